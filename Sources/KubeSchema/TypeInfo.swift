@@ -6,7 +6,7 @@ package struct TypeID: Hashable, Sendable {
 }
 
 /// What a field holds.
-package indirect enum ValueType: Hashable, Sendable {
+package enum ValueType: Hashable, Sendable {
   case string, boolean, int32, int64, double
   /// Base64 in JSON.
   case bytes
@@ -17,11 +17,11 @@ package indirect enum ValueType: Hashable, Sendable {
   case any
   case fieldsV1
   case object(TypeID)
-  case array(ValueType)
+  indirect case array(ValueType)
   /// By strings.
-  case map(ValueType)
+  indirect case map(ValueType)
   /// A list that protobuf wraps into a message of its own.
-  case wrappedArray(ValueType)
+  indirect case wrappedArray(ValueType)
   /// JSON schemas in the forms that definitions of custom resources have them in: one or a list, one or a
   /// flag, one or a list of texts.
   case schemaOrArray, schemaOrBool, schemaOrStrings
@@ -104,6 +104,8 @@ package final class TypeInfo: Sendable {
   package let layout: [WireField]
   /// For each of `wire`, its place in `layout`.
   package let ranks: [Int]
+  /// For each of `fields`, whether JSON always has it: most are absent, and are passed over unseen.
+  package let alwaysWritten: [Bool]
   private let byName: [String: Int]
   /// The place in `wire` of each number; -1 for one that isn't there. Numbers are low.
   private let places: [Int16]
@@ -118,6 +120,7 @@ package final class TypeInfo: Sendable {
     self.wire = wire
     self.layout = layout
     self.ranks = ranks
+    alwaysWritten = fields.map(\.isAlwaysWritten)
     byName = Dictionary(fields.enumerated().map { ($1.name, $0) }) { _, last in last }
     var places = [Int16](repeating: -1, count: (wire.last?.number ?? -1) + 1)
     for (place, field) in wire.enumerated() { places[field.number] = Int16(place) }

@@ -175,7 +175,9 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
 
   func sendHead(_ exchange: ServerExchange, status: Int, _ headers: WebHeaders, _ framing: ResponseFraming) {
     guard let stream = exchange.stream else { return }
-    var fields: [(name: String, value: String)] = [(":status", String(status))]
+    var fields: [(name: String, value: String)] = []
+    fields.reserveCapacity(headers.fields.count + 2)
+    fields.append((":status", String(status)))
     var hasDate = false
     for field in headers.fields {
       switch field.name {

@@ -116,6 +116,11 @@ package final class WebBody: @unchecked Sendable {
 
   /// All of it, at most `limit` bytes. Throws when it isn't whole within a minute.
   package func collect(upTo limit: Int) async throws -> [UInt8] {
+    // A small body came with its head: nothing is to wait for.
+    if loop?.inEventLoop ?? false, case .success = end, chunks.count <= 1, buffered <= limit {
+      buffered = 0
+      return chunks.popFirst() ?? []
+    }
     var timer: Scheduled<Void>?
     if let loop, !loop.inEventLoop || end == nil {
       timer = loop.scheduleTask(in: Self.patience) { self.fail(.timeout) }

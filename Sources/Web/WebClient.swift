@@ -165,7 +165,8 @@ package final class WebClient: Sendable {
         return hosts[key]?.idle.popLast()
       }
       if let kept {
-        let isUsable = try await kept.loop.submit { kept.isUsable }.get()
+        let isUsable =
+          kept.loop.inEventLoop ? kept.isUsable : try await kept.loop.submit { kept.isUsable }.get()
         if isUsable { return (kept, true) }
         forget(kept, key)
         continue

@@ -5,6 +5,7 @@ package struct WebHeaders: Sendable, ExpressibleByDictionaryLiteral {
   package init() {}
 
   package init(dictionaryLiteral elements: (String, String)...) {
+    fields.reserveCapacity(elements.count + 2)
     for (name, value) in elements { add(name, value) }
   }
 
@@ -16,18 +17,23 @@ package struct WebHeaders: Sendable, ExpressibleByDictionaryLiteral {
   package subscript(name: String) -> String? {
     get {
       let name = Self.lowercased(name)
-      return fields.first { $0.name == name }?.value
+      return fields.indices.first { isNamed($0, name) }.map { fields[$0].value }
     }
     set {
       let name = Self.lowercased(name)
-      fields.removeAll { $0.name == name }
+      if fields.indices.contains(where: { isNamed($0, name) }) { fields.removeAll { $0.name == name } }
       if let newValue { fields.append((name, newValue)) }
     }
   }
 
   package func all(_ name: String) -> [String] {
     let name = Self.lowercased(name)
-    return fields.compactMap { $0.name == name ? $0.value : nil }
+    return fields.indices.compactMap { isNamed($0, name) ? fields[$0].value : nil }
+  }
+
+  /// Names are ASCII, so their lengths tell most of them apart.
+  private func isNamed(_ index: Int, _ name: String) -> Bool {
+    fields[index].name.utf8.count == name.utf8.count && fields[index].name == name
   }
 
   package mutating func add(_ name: String, _ value: String) {
@@ -37,6 +43,7 @@ package struct WebHeaders: Sendable, ExpressibleByDictionaryLiteral {
   /// Whether a field that is a list of tokens has `token`, in any case.
   package func has(_ name: String, token: String) -> Bool {
     for value in all(name) {
+      if value == token { return true }
       for part in value.split(separator: ",")
       where Self.lowercased(String(part.prefix { $0 != ";" }).trimmingBlanks()) == token { return true }
     }
@@ -44,7 +51,8 @@ package struct WebHeaders: Sendable, ExpressibleByDictionaryLiteral {
   }
 
   static func lowercased(_ name: String) -> String {
-    name.utf8.contains { $0 >= 0x41 && $0 <= 0x5A } ? name.lowercased() : name
+    var name = name
+    return name.withUTF8 { $0.contains { $0 >= 0x41 && $0 <= 0x5A } } ? name.lowercased() : name
   }
 }
 

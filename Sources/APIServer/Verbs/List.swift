@@ -76,14 +76,12 @@ extension ResourceEndpoint {
   ) throws(APIStatus) -> WebResponse {
     let contentType = writer.form.contentType(stream: false)
     let size = items.reduce(0) { $0 + $1.value.count }
-    if size <= Self.maxWhole || !writer.form.isWrittenInParts {
-      var list = ListWriter(writer, metadata)
-      var body = try list.head()
-      body.reserveCapacity(size * 2)
+    var list = ListWriter(writer, metadata)
+    if size <= Self.maxWhole || !list.isWrittenInParts {
+      var body: [UInt8] = []
       var unreadable: [String] = []
       for item in items { body += list.lenientItem(item, &unreadable) }
-      body += try list.end()
-      return Answer.body(200, contentType: contentType, body, warnings: unreadable)
+      return Answer.body(200, contentType: contentType, try list.whole(body), warnings: unreadable)
     }
     let takesGzip = call.takesGzip
     var headers = Answer.headers(contentType)
@@ -91,21 +89,18 @@ extension ResourceEndpoint {
       headers["content-encoding"] = "gzip"
       headers["vary"] = "Accept-Encoding"
     }
-    return .stream(status: 200, headers: headers) { writerOfBytes in
+    return .stream(status: 200, headers: headers) { [list] writerOfBytes in
       let gzip = takesGzip ? GzipWriter(writerOfBytes) : nil
       let out: any WebWriter = gzip ?? writerOfBytes
-      var list = ListWriter(writer, metadata)
-      var piece = try list.head()
-      var unreadable: [String] = []
-      for item in items {
-        piece += list.lenientItem(item, &unreadable)
-        if piece.count >= 64 << 10 {
-          try await out.write(piece)
-          piece.removeAll(keepingCapacity: true)
-        }
+      var length = 0
+      if writer.form.encoding == .protobuf {
+        // Its length comes first, so it is written twice rather than held (as in KEP-5116).
+        try await list.write(items) { length += $0.count }
       }
-      piece += try list.end()
-      try await out.write(piece)
+      let (head, end) = try list.frame(around: length)
+      try await out.write(head)
+      try await list.write(items, to: out.write)
+      try await out.write(end)
       try await gzip?.finish()
     }
   }
@@ -138,13 +133,22 @@ extension ResourceEndpoint {
   }
 }
 
-extension AnswerForm {
-  /// Whether a list can be written without all of it being there: protobuf has its length first, YAML sorts
-  /// its keys.
-  var isWrittenInParts: Bool { encoding == .json && !isPretty }
-}
-
 extension ListWriter {
+  /// The items in pieces, between which the event loop's other requests have their turn.
+  fileprivate func write(_ items: [CachedObject], to out: ([UInt8]) async throws -> Void) async throws {
+    var list = self
+    var piece: [UInt8] = []
+    var unreadable: [String] = []
+    for item in items {
+      piece += list.lenientItem(item, &unreadable)
+      guard piece.count >= 64 << 10 else { continue }
+      try await out(piece)
+      piece.removeAll(keepingCapacity: true)
+      await Task.yield()
+    }
+    try await out(piece)
+  }
+
   /// The item, or what stands for one that can't be read: its name, so that it can be found and deleted.
   mutating func lenientItem(_ item: CachedObject, _ unreadable: inout [String]) -> [UInt8] {
     let key = String(decoding: item.key, as: UTF8.self)

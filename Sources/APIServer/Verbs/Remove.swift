@@ -51,7 +51,7 @@ extension ResourceEndpoint {
     }
     let writer = try writer(form, call.query)
     var list = ListWriter(writer, ListMetadata(revision: page.revision))
-    var body = try list.head()
+    var body: [UInt8] = []
     for item in page.items {
       let parts = String(decoding: item.key, as: UTF8.self).dropFirst(served.storagePrefix.utf8.count)
         .split(separator: "/")
@@ -66,7 +66,7 @@ extension ResourceEndpoint {
         continue
       }
     }
-    body += try list.end()
+    body = try list.whole(body)
     return Answer.body(200, contentType: form.contentType(stream: false), body)
   }
 

@@ -74,8 +74,8 @@ extension PatchBody {
       if form == .apply {
         self.init(form: form, value: try YAML.parse(bytes))
       } else {
-        let tape = try JSONTape(bytes, limits: .request)
-        self.init(form: form, value: tape.root.value, duplicates: tape.duplicates)
+        let tree = try JSONTape(bytes, limits: .request).root.tree()
+        self.init(form: form, value: tree.value, duplicates: tree.duplicates)
       }
     } catch {
       throw .badRequest(

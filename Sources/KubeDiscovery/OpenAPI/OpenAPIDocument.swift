@@ -74,7 +74,7 @@ struct OpenAPIDocument {
     func add(_ name: String, _ value: JSONValue) {
       if !isFirst { bytes.append(UInt8(ascii: ",")) }
       isFirst = false
-      JSONWriting.string(name, into: &bytes)
+      JSONValue.string(name).write(into: &bytes)
       bytes.append(UInt8(ascii: ":"))
       value.write(into: &bytes)
     }

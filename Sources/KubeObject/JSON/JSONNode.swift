@@ -62,9 +62,10 @@ package struct JSONNode: Sendable {
   }
 
   private func isText(_ text: String) -> Bool {
-    if entry.form == .plainString, rawBytes.elementsEqual(text.utf8) { return true }
     // Escapes, and bytes that are no UTF-8, stand for others.
-    guard entry.form == .escapedString || rawBytes.contains(where: { $0 >= 0x80 }) else { return false }
+    if entry.form == .plainString, rawBytes.withUnsafeBufferPointer({ $0.isASCII }) {
+      return rawBytes.count == text.utf8.count && rawBytes.elementsEqual(text.utf8)
+    }
     return string.map { exactly($0, text) } ?? false
   }
 
@@ -94,8 +95,9 @@ package struct JSONNode: Sendable {
 
   package var value: JSONValue { tree().value }
 
-  /// The value as a tree, and the paths of members that stand twice.
-  func tree() -> (value: JSONValue, duplicates: [String]) {
+  /// The value as a tree, and the paths of members that stand twice in their object, as
+  /// `spec.containers[0].name`; the last one counts.
+  package func tree() -> (value: JSONValue, duplicates: [String]) {
     var builder = JSONTreeBuilder()
     let value = tape.bytes.withUnsafeBufferPointer { text in
       tape.entries.withUnsafeBufferPointer { entries in builder.build(text, entries, index) }

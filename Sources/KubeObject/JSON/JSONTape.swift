@@ -19,13 +19,15 @@ package struct JSONTape: Sendable {
 
   package let bytes: [UInt8]
   let entries: [Entry]
+  /// Whether white space stands between its tokens.
+  let hasBlanks: Bool
 
   package init(_ bytes: [UInt8], limits: JSONLimits = .request) throws(JSONError) {
     guard bytes.count <= limits.maxBytes, bytes.count < Int(UInt32.max) else {
       throw JSONError(message: "the text is larger than \(limits.maxBytes) bytes", offset: limits.maxBytes)
     }
     self.bytes = bytes
-    var scanner = JSONScanner(limits: limits, capacity: bytes.count / 12 + 4)
+    var scanner = JSONScanner(limits: limits, capacity: bytes.count / 8 + 4)
     let failure: JSONError? = bytes.withUnsafeBufferPointer { text in
       do throws(JSONError) {
         try scanner.scan(text)
@@ -36,21 +38,23 @@ package struct JSONTape: Sendable {
     }
     if let failure { throw failure }
     entries = scanner.entries
+    hasBlanks = scanner.hasBlanks
   }
 
   package var root: JSONNode { JSONNode(tape: self, index: 0) }
-
-  /// The paths of members that stand twice in their object, as `spec.containers[0].name`; the last one counts.
-  package var duplicates: [String] { root.tree().duplicates }
 }
 
-/// One pass over a text. Containers that are open stand on a stack of their own, so depth costs no stack.
+/// One pass over a text. Containers that are open are chained on the tape, so depth costs no stack.
 struct JSONScanner {
   typealias Text = UnsafeBufferPointer<UInt8>
   typealias Entry = JSONTape.Entry
 
   private(set) var entries: [Entry] = []
-  private var open: [Int] = []
+  private(set) var hasBlanks = false
+  /// The innermost container that is open. Its entry keeps, until it closes, the index (in `next`) and the
+  /// count of the one around it.
+  private var open = (index: 0, count: UInt32(0), isObject: false)
+  private var depth = 0
   private let limits: JSONLimits
 
   init(limits: JSONLimits, capacity: Int) {
@@ -66,16 +70,16 @@ struct JSONScanner {
     var at = 0
     var expecting = Expecting.value
     while true {
-      while at < text.count, Self.isSpace(text[at]) { at += 1 }
+      skipBlanks(text, &at)
       guard at < text.count else {
-        if case .afterValue = expecting, open.isEmpty { return }
+        if case .afterValue = expecting, depth == 0 { return }
         throw JSONError(message: "unexpected end of JSON input", offset: at)
       }
       let byte = text[at]
       switch expecting {
       case .afterValue:
-        guard let container = open.last else { throw unexpected(text, at, "after top-level value") }
-        expecting = try next(text, &at, container)
+        guard depth > 0 else { throw unexpected(text, at, "after top-level value") }
+        expecting = try next(text, &at)
       case .firstKey where byte == UInt8(ascii: "}"):
         close(&at)
         expecting = .afterValue
@@ -86,15 +90,15 @@ struct JSONScanner {
         close(&at)
         expecting = .afterValue
       case .value, .firstElement:
-        if let container = open.last { entries[container].count &+= 1 }
+        open.count &+= 1
         expecting = try value(text, &at)
       }
     }
   }
 
   /// After a value: a comma, or the container's end.
-  private mutating func next(_ text: Text, _ at: inout Int, _ container: Int) throws(JSONError) -> Expecting {
-    let isObject = entries[container].form == .object
+  private mutating func next(_ text: Text, _ at: inout Int) throws(JSONError) -> Expecting {
+    let isObject = open.isObject
     switch text[at] {
     case UInt8(ascii: ","):
       at += 1
@@ -109,9 +113,12 @@ struct JSONScanner {
 
   private mutating func close(_ at: inout Int) {
     at += 1
-    guard let container = open.popLast() else { return }
-    entries[container].end = UInt32(truncatingIfNeeded: at)
-    entries[container].next = UInt32(truncatingIfNeeded: entries.count)
+    let begun = entries[open.index]
+    entries[open.index] = Entry(
+      start: begun.start, end: UInt32(truncatingIfNeeded: at),
+      next: UInt32(truncatingIfNeeded: entries.count), count: open.count, form: begun.form)
+    open = (Int(begun.next), begun.count, entries[Int(begun.next)].form == .object)
+    depth -= 1
   }
 
   private mutating func key(_ text: Text, _ at: inout Int) throws(JSONError) {
@@ -119,7 +126,7 @@ struct JSONScanner {
       throw unexpected(text, at, "looking for beginning of object key string")
     }
     try string(text, &at)
-    while at < text.count, Self.isSpace(text[at]) { at += 1 }
+    skipBlanks(text, &at)
     guard at < text.count else { throw JSONError(message: "unexpected end of JSON input", offset: at) }
     guard text[at] == UInt8(ascii: ":") else { throw unexpected(text, at, "after object key") }
     at += 1
@@ -146,9 +153,13 @@ struct JSONScanner {
   }
 
   private mutating func begin(_ form: JSONTape.Form, _ at: Int) throws(JSONError) {
-    guard open.count < limits.maxDepth else { throw JSONError(message: "exceeded max depth", offset: at) }
-    open.append(entries.count)
-    entries.append(Entry(start: UInt32(truncatingIfNeeded: at), end: 0, next: 0, count: 0, form: form))
+    guard depth < limits.maxDepth else { throw JSONError(message: "exceeded max depth", offset: at) }
+    entries.append(
+      Entry(
+        start: UInt32(truncatingIfNeeded: at), end: 0, next: UInt32(truncatingIfNeeded: open.index),
+        count: open.count, form: form))
+    open = (entries.count - 1, 0, form == .object)
+    depth += 1
   }
 
   private mutating func add(_ form: JSONTape.Form, _ start: Int, _ end: Int) {
@@ -266,6 +277,14 @@ struct JSONScanner {
     guard at < text.count else { throw JSONError(message: "unexpected end of JSON input", offset: at) }
     guard text[at] &- 48 < 10 else { throw unexpected(text, at, place) }
     while at < text.count, text[at] &- 48 < 10 { at += 1 }
+  }
+
+  @inline(__always)
+  private mutating func skipBlanks(_ text: Text, _ at: inout Int) {
+    while at < text.count, Self.isSpace(text[at]) {
+      at += 1
+      hasBlanks = true
+    }
   }
 
   @inline(__always)

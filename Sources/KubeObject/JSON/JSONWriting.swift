@@ -7,7 +7,6 @@ extension JSONValue {
 
   package func encoded() -> [UInt8] {
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(256)
     write(into: &bytes)
     return bytes
   }
@@ -15,6 +14,12 @@ extension JSONValue {
   package var text: String { String(decoding: encoded(), as: UTF8.self) }
 
   package func write(into bytes: inout [UInt8]) {
+    var text = TextBuffer()
+    write(into: &text)
+    text.copy(to: &bytes)
+  }
+
+  func write(into bytes: inout TextBuffer) {
     switch self {
     case .null: bytes.append(utf8: "null")
     case .bool(let value): bytes.append(utf8: value ? "true" : "false")
@@ -45,12 +50,14 @@ extension JSONValue {
 
   /// Over several lines, two spaces a level: what `?pretty=true` asks for.
   package func pretty() -> [UInt8] {
+    var text = TextBuffer()
+    writePretty(into: &text, level: 0)
     var bytes: [UInt8] = []
-    writePretty(into: &bytes, level: 0)
+    text.copy(to: &bytes)
     return bytes
   }
 
-  private func writePretty(into bytes: inout [UInt8], level: Int) {
+  private func writePretty(into bytes: inout TextBuffer, level: Int) {
     func newLine(_ level: Int) {
       bytes.append(UInt8(ascii: "\n"))
       for _ in 0..<level { bytes.append(utf8: "  ") }
@@ -83,10 +90,29 @@ extension JSONValue {
   }
 }
 
-package enum JSONWriting {
+extension JSONTape {
+  /// The text on one line, and valid UTF-8.
+  package func encoded() -> [UInt8] {
+    var text = TextBuffer(capacity: bytes.count)
+    write(into: &text)
+    var result: [UInt8] = []
+    text.copy(to: &result)
+    return result
+  }
+
+  /// What programs wrote has that form already, and is copied.
+  func write(into text: inout TextBuffer) {
+    bytes.withUnsafeBufferPointer { source in
+      if !hasBlanks, source.isASCII { text.append(contentsOf: source) } else { root.value.write(into: &text) }
+    }
+  }
+}
+
+enum JSONWriting {
   /// 0: as it is; 1: escaped as `\u00XX`; 2: may begin U+2028 or U+2029; else the letter after a backslash.
-  private static let escapes: [UInt8] = (0..<256).map { byte in
-    switch UInt8(byte) {
+  @inline(__always)
+  private static func escape(_ byte: UInt8) -> UInt8 {
+    switch byte {
     case UInt8(ascii: "\""): UInt8(ascii: "\"")
     case UInt8(ascii: "\\"): UInt8(ascii: "\\")
     case 0x08: UInt8(ascii: "b")
@@ -102,54 +128,50 @@ package enum JSONWriting {
 
   private static let hex = Array("0123456789abcdef".utf8)
 
-  package static func string(_ text: String, into bytes: inout [UInt8]) {
+  static func string(_ text: String, into bytes: inout TextBuffer) {
     var text = text
     text.withUTF8 { string($0, into: &bytes) }
   }
 
   /// A text of valid UTF-8, with its quotes.
-  package static func string(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout [UInt8]) {
+  static func string(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout TextBuffer) {
     bytes.append(UInt8(ascii: "\""))
-    escapes.withUnsafeBufferPointer { escapes in
-      var from = 0
-      var at = ordinaryEnd(text, 0, escapes)
-      while at < text.count {
-        // Each way on from here goes to the next that isn't ordinary.
-        defer { at = ordinaryEnd(text, at, escapes) }
-        let byte = text[at]
-        let escape = escapes[Int(byte)]
-        if escape == 2 {
-          guard at + 2 < text.count, text[at + 1] == 0x80, text[at + 2] & 0xFE == 0xA8 else {
-            at += 1
-            continue
-          }
-          bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<at]))
-          bytes.append(utf8: text[at + 2] == 0xA8 ? "\\u2028" : "\\u2029")
-          at += 3
-        } else {
-          bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<at]))
-          if escape == 1 {
-            bytes.append(utf8: "\\u00")
-            bytes.append(hex[Int(byte >> 4)])
-            bytes.append(hex[Int(byte & 15)])
-          } else {
-            bytes.append(UInt8(ascii: "\\"))
-            bytes.append(escape)
-          }
+    var from = 0
+    var at = ordinaryEnd(text, 0)
+    while at < text.count {
+      // Each way on from here goes to the next that isn't ordinary.
+      defer { at = ordinaryEnd(text, at) }
+      let byte = text[at]
+      let escape = escape(byte)
+      if escape == 2 {
+        guard at + 2 < text.count, text[at + 1] == 0x80, text[at + 2] & 0xFE == 0xA8 else {
           at += 1
+          continue
         }
-        from = at
+        bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<at]))
+        bytes.append(utf8: text[at + 2] == 0xA8 ? "\\u2028" : "\\u2029")
+        at += 3
+      } else {
+        bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<at]))
+        if escape == 1 {
+          bytes.append(utf8: "\\u00")
+          bytes.append(hex[Int(byte >> 4)])
+          bytes.append(hex[Int(byte & 15)])
+        } else {
+          bytes.append(UInt8(ascii: "\\"))
+          bytes.append(escape)
+        }
+        at += 1
       }
-      bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<text.count]))
+      from = at
     }
+    bytes.append(contentsOf: UnsafeBufferPointer(rebasing: text[from..<text.count]))
     bytes.append(UInt8(ascii: "\""))
   }
 
-  /// Where a byte stands next that `escapes` has something for; the end where none does. Eight bytes at a time.
+  /// Where a byte stands next that `escape` has something for; the end where none does. Eight bytes at a time.
   @inline(__always)
-  private static func ordinaryEnd(
-    _ text: UnsafeBufferPointer<UInt8>, _ from: Int, _ escapes: UnsafeBufferPointer<UInt8>
-  ) -> Int {
+  private static func ordinaryEnd(_ text: UnsafeBufferPointer<UInt8>, _ from: Int) -> Int {
     let ones: UInt64 = 0x0101_0101_0101_0101
     let highs: UInt64 = 0x8080_8080_8080_8080
     /// Has a byte's high bit set where it is zero; above the first such byte it may tell of others wrongly.
@@ -166,20 +188,7 @@ package enum JSONWriting {
       if found != 0 { return at + found.trailingZeroBitCount / 8 }
       at += 8
     }
-    while at < text.count, escapes[Int(text[at])] == 0 { at += 1 }
+    while at < text.count, escape(text[at]) == 0 { at += 1 }
     return at
-  }
-}
-
-extension [UInt8] {
-  @inline(__always)
-  mutating func append(utf8 text: StaticString) {
-    append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
-  }
-
-  @inline(__always)
-  mutating func append(text: String) {
-    var text = text
-    text.withUTF8 { append(contentsOf: $0) }
   }
 }

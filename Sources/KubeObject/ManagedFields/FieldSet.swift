@@ -30,6 +30,7 @@ package struct FieldSet: Sendable, Equatable {
   subscript(_ step: PathElement) -> FieldSet { children[step] ?? FieldSet() }
 
   package func union(_ other: FieldSet) -> FieldSet {
+    if isEmpty { return other }
     var result = self
     result.members.formUnion(other.members)
     for (step, set) in other.children { result.children[step] = result[step].union(set) }
@@ -48,11 +49,11 @@ package struct FieldSet: Sendable, Equatable {
   }
 
   package func difference(_ other: FieldSet) -> FieldSet {
-    var result = FieldSet()
-    result.members = members.subtracting(other.members)
+    var result = self
+    for step in members where other.members.contains(step) { result.members.remove(step) }
     for (step, set) in children {
-      let rest = other.children[step].map { set.difference($0) } ?? set
-      if !rest.isEmpty { result.children[step] = rest }
+      guard let rest = other.children[step].map(set.difference) else { continue }
+      result.children[step] = rest.isEmpty ? nil : rest
     }
     return result
   }

@@ -94,11 +94,7 @@ package enum ManagedFields {
       return
     }
     let known = live?.at("metadata", "managedFields")?.array
-    var after = new
-    after.remove("metadata", "managedFields")
-    var before = live ?? empty()
-    before.remove("metadata", "managedFields")
-    let comparison = FieldComparison(before, after, schema)
+    let comparison = FieldComparison(ownable(live ?? empty()), ownable(new), schema)
     let changed = comparison.modified.union(comparison.added)
     let own = isReset(stripped(changed))
     if let known, !known.isEmpty, sent == nil || sent == known, comparison.removed.isEmpty,
@@ -184,15 +180,28 @@ package enum ManagedFields {
   /// Fields that are the server's, or that name the object, are nobody's.
   private static func stripped(_ set: FieldSet) -> FieldSet { set.difference(nobodys) }
 
+  /// Without the metadata that is nobody's, which clients may send or leave out.
+  private static func ownable(_ object: JSONValue) -> JSONValue {
+    guard let metadata = object["metadata"]?.object else { return object }
+    var rest = JSONObject()
+    for (name, value) in metadata where !nobodysMetadata.contains(where: { exactly($0, name) }) {
+      rest.append(name, value)
+    }
+    var object = object
+    object["metadata"] = .object(rest)
+    return object
+  }
+
+  private static let nobodysMetadata = [
+    "name", "namespace", "creationTimestamp", "selfLink", "uid", "clusterName", "generation", "managedFields",
+    "resourceVersion",
+  ]
+
   private static let nobodys: FieldSet = {
     let metadata = PathElement.member("metadata")
-    let names = [
-      "name", "namespace", "creationTimestamp", "selfLink", "uid", "clusterName", "generation",
-      "managedFields", "resourceVersion",
-    ]
     var set = FieldSet()
     for path in [[metadata], [.member("apiVersion")], [.member("kind")]] { set.insert(path[...]) }
-    for name in names { set.insert([metadata, .member(name)][...]) }
+    for name in nobodysMetadata { set.insert([metadata, .member(name)][...]) }
     return set
   }()
 

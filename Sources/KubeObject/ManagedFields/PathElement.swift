@@ -29,7 +29,13 @@ package struct PathElement: Hashable, Sendable {
   }
 
   /// The name of a member; nil for other steps.
-  var memberName: String? { text.text.hasPrefix("f:") ? String(text.text.dropFirst(2)) : nil }
+  var memberName: String? {
+    var text = text.text
+    return text.withUTF8 { bytes in
+      guard bytes.first == UInt8(ascii: "f") else { return nil }
+      return String(decoding: UnsafeBufferPointer(rebasing: bytes.dropFirst(2)), as: UTF8.self)
+    }
+  }
 
   /// As messages name it: `.spec`, `[name="x"]`.
   package var shown: String {

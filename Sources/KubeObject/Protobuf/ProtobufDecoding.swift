@@ -30,7 +30,8 @@ struct ProtobufDecoder {
     var slots = [JSONValue?](repeating: nil, count: info.fields.count)
     try fill(&slots, from: 0, range, info, depth)
     var object = JSONObject(minimumCapacity: slots.count { $0 != nil } + 2)
-    for (index, field) in info.fields.enumerated() {
+    for index in slots.indices where slots[index] != nil || info.alwaysWritten[index] {
+      let field = info.fields[index]
       if let value = slots[index] {
         object.append(field.name, value)
       } else if field.isAlwaysWritten {
@@ -109,7 +110,8 @@ struct ProtobufDecoder {
     switch type {
     case .string, .bytes: value.string?.isEmpty ?? true
     case .boolean: value.bool == false
-    case .int32, .int64, .double: value.double == 0
+    case .int32, .int64: value.int64 == 0
+    case .double: value.double == 0
     default: false
     }
   }

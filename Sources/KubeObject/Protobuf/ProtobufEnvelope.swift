@@ -61,15 +61,35 @@ extension Protobuf {
   ) throws(CodecError) -> [UInt8] {
     guard case .object = object else { throw CodecError("an object was expected") }
     var bytes: [UInt8] = []
-    bytes.reserveCapacity(1024)
+    bytes.reserveCapacity(960)
     try begin(kind, &bytes)
     try bytes.appendBlock(2) { (bytes) throws(CodecError) in try encode(object, as: type, into: &bytes) }
     end(&bytes)
     return bytes
   }
 
+  /// What stands before and after a message of so many bytes, for those who write it piece by piece.
+  package static func envelope(around length: Int, kind: GroupVersionKind) -> (head: [UInt8], end: [UInt8]) {
+    var (head, tail): ([UInt8], [UInt8]) = ([], [])
+    try? begin(kind, &head)
+    head.append(tag: 2, wire: 2)
+    head.append(varint: UInt64(length))
+    end(&tail)
+    return (head, tail)
+  }
+
+  /// A message that has one field, a text or a message. Messages are joined by appending them.
+  package static func field(_ number: Int, _ content: ArraySlice<UInt8>) -> [UInt8] {
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(content.count + 8)
+    bytes.append(tag: number, wire: 2)
+    bytes.append(varint: UInt64(content.count))
+    bytes += content
+    return bytes
+  }
+
   /// Of a message that is there already.
-  package static func envelope(raw: some Collection<UInt8>, kind: GroupVersionKind) -> [UInt8] {
+  package static func envelope(raw: [UInt8], kind: GroupVersionKind) -> [UInt8] {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(raw.count + 64)
     try? begin(kind, &bytes)

@@ -12,20 +12,19 @@ extension Protobuf {
   ) throws(CodecError) {
     var failure: CodecError?
     raw.withUnsafeBufferPointer { buffer in
-      var writer = ProtobufJSONWriter(bytes: buffer, text: text)
-      text = []
+      var writer = ProtobufJSONWriter(bytes: buffer)
       do throws(CodecError) {
         try writer.object(buffer.indices, type, kind, resourceVersion)
       } catch {
         failure = error
       }
-      text = writer.text
+      writer.text.copy(to: &text)
     }
     if let failure { throw failure }
   }
 }
 
-private struct ProtobufJSONWriter {
+private struct ProtobufJSONWriter: ~Copyable {
   /// A field that was found in the message, and where.
   private struct Found {
     var rank: Int
@@ -34,16 +33,17 @@ private struct ProtobufJSONWriter {
   }
 
   let bytes: UnsafeBufferPointer<UInt8>
-  var text: [UInt8]
+  var text: TextBuffer
   private let schema = Schema.shared
   private let decoder: ProtobufDecoder
   /// All messages that are open, one after the other.
   private var found: [Found] = []
 
-  init(bytes: UnsafeBufferPointer<UInt8>, text: [UInt8]) {
+  init(bytes: UnsafeBufferPointer<UInt8>) {
     self.bytes = bytes
-    self.text = text
+    text = TextBuffer(capacity: bytes.count * 2 + 128)
     decoder = ProtobufDecoder(bytes: bytes)
+    found.reserveCapacity(30)
   }
 
   mutating func object(
@@ -64,8 +64,10 @@ private struct ProtobufJSONWriter {
   private mutating func key(_ name: String, _ isFirst: inout Bool) {
     if !isFirst { text.append(UInt8(ascii: ",")) }
     isFirst = false
-    JSONWriting.string(name, into: &text)
-    text.append(UInt8(ascii: ":"))
+    // Names of the tables need no escapes.
+    text.append(UInt8(ascii: "\""))
+    text.append(text: name)
+    text.append(utf8: "\":")
   }
 
   /// Notes what the message holds, by the order in which JSON has it. Protobuf's own order is mostly the same.
@@ -83,11 +85,11 @@ private struct ProtobufJSONWriter {
       found.append(Found(rank: rank, wire: wire, range: at..<reader.at))
     }
     if !isSorted {
-      // Sorting an array's slice is stable in Swift's library; elements of a list must keep their order.
-      let sorted = found[start...].enumerated().sorted {
-        ($0.element.rank, $0.offset) < ($1.element.rank, $1.offset)
+      found.withUnsafeMutableBufferPointer { all in
+        var own = UnsafeMutableBufferPointer(rebasing: all[start...])
+        // Elements of a list keep their order.
+        own.sort { ($0.rank, $0.range.lowerBound) < ($1.rank, $1.range.lowerBound) }
       }
-      found.replaceSubrange(start..., with: sorted.map(\.element))
     }
     return start..<found.count
   }
@@ -109,8 +111,9 @@ private struct ProtobufJSONWriter {
           try members(block, schema[inner], &isFirst, depth: depth + 1)
         }
       case .field(let index):
+        guard first < at || info.alwaysWritten[index] || isMetadata else { continue }
         let field = info.fields[index]
-        if isMetadata, let resourceVersion, field.name == "resourceVersion" {
+        if isMetadata, let resourceVersion, exactly(field.name, "resourceVersion") {
           key(field.name, &isFirst)
           JSONWriting.string(resourceVersion, into: &text)
         } else if first < at {
@@ -122,7 +125,7 @@ private struct ProtobufJSONWriter {
         }
       }
     }
-    found.removeSubrange(all)
+    found.removeLast(all.count)
   }
 
   /// What Go writes of a field that nobody set and that has no pointer.
@@ -175,8 +178,8 @@ private struct ProtobufJSONWriter {
         text.append(UInt8(ascii: "}"))
       } else {
         try value(last, field.type, depth)
-        if text.count - valueStart == 4, text[valueStart...].elementsEqual("null".utf8) {
-          text.removeSubrange(start...)
+        if text[valueStart] == UInt8(ascii: "n") {
+          text.truncate(to: start)
           isFirst = wasFirst
         }
       }
@@ -219,7 +222,7 @@ private struct ProtobufJSONWriter {
   /// Text of the message, which may not be UTF-8.
   private mutating func string(_ range: Range<Int>) {
     let raw = UnsafeBufferPointer(rebasing: bytes[range])
-    if raw.allSatisfy({ $0 < 0x80 }) {
+    if raw.isASCII {
       JSONWriting.string(raw, into: &text)
     } else {
       JSONWriting.string(String(decoding: raw, as: UTF8.self), into: &text)
@@ -235,6 +238,12 @@ private struct ProtobufJSONWriter {
       var isFirst = true
       try members(range, schema[inner], &isFirst, depth: depth + 1)
       text.append(UInt8(ascii: "}"))
+    case .fieldsV1:
+      // A third of most objects, and JSON already.
+      guard let json = try SpecialParts(bytes, try block(found)).firstBlock,
+        let tape = try? JSONTape(Array(UnsafeBufferPointer(rebasing: bytes[json])), limits: .stored)
+      else { fallthrough }
+      tape.write(into: &text)
     default:
       var reader = WireReader(bytes, found.range)
       try decoder.value(&reader, found.wire, type, depth).write(into: &text)

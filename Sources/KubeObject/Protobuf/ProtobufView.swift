@@ -3,7 +3,7 @@ package import KubeSchema
 /// A message seen through its type: finds single fields by passing over the others, for whoever needs a few of an
 /// object, as labels and names of all that is in the store.
 package struct ProtobufView: Sendable {
-  private let bytes: ArraySlice<UInt8>
+  package let bytes: ArraySlice<UInt8>
   private let type: ValueType
 
   package init(_ raw: ArraySlice<UInt8>, _ type: TypeID) {
@@ -23,8 +23,7 @@ package struct ProtobufView: Sendable {
     guard let field = info.field(name) else { return nil }
     for wire in info.wire {
       switch wire.content {
-      case .field(let index)
-      where info.fields[index].number == field.number && info.fields[index].name == name:
+      case .field(let index) where wire.number == field.number && info.fields[index] === field:
         return blocks(wire.number).last.map { ProtobufView(bytes: $0, type: field.type) }
       case .inlined(let inner, _) where Schema.shared[inner].field(name) != nil:
         return blocks(wire.number).last.flatMap { ProtobufView(bytes: $0, type: .object(inner))[name] }
@@ -44,10 +43,10 @@ package struct ProtobufView: Sendable {
   package func number(_ name: String) -> Int64? {
     guard case .object(let id) = type else { return nil }
     let info = Schema.shared[id]
-    for wire in info.wire {
-      if case .field(let index) = wire.content, info.fields[index].name == name { return varint(wire.number) }
-    }
-    return nil
+    guard let field = info.field(name), let place = info.wireIndex(field.number),
+      case .field(let index) = info.wire[place].content, info.fields[index] === field
+    else { return nil }
+    return varint(field.number)
   }
 
   /// A map of texts.

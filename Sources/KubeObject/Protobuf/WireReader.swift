@@ -99,6 +99,7 @@ extension [UInt8] {
   mutating func appendText(_ number: Int, _ text: String) {
     append(tag: number, wire: 2)
     append(varint: UInt64(text.utf8.count))
-    append(text: text)
+    var text = text
+    text.withUTF8 { append(contentsOf: $0) }
   }
 }

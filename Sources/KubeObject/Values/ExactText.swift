@@ -6,9 +6,17 @@
 
 /// Whether two texts are the same bytes. Swift's `==` takes composed and decomposed letters for the same; Kubernetes,
 /// whose strings are bytes, doesn't.
+@inline(__always)
 package func exactly(_ one: String, _ other: String) -> Bool {
-  let count = one.utf8.count
-  guard count == other.utf8.count else { return false }
+  guard one.utf8.count == other.utf8.count else { return false }
+  // Short texts lie in the value itself, and long names mostly share their storage with the tables.
+  let isCopy = withUnsafeBytes(of: one) { left in
+    withUnsafeBytes(of: other) { $0.load(as: (Int, Int).self) == left.load(as: (Int, Int).self) }
+  }
+  return isCopy || haveSameBytes(one, other, count: one.utf8.count)
+}
+
+private func haveSameBytes(_ one: String, _ other: String, count: Int) -> Bool {
   let isSame = one.utf8.withContiguousStorageIfAvailable { left in
     other.utf8.withContiguousStorageIfAvailable { right in
       guard count > 0, let left = left.baseAddress, let right = right.baseAddress else { return true }
@@ -34,6 +42,7 @@ package struct ExactText: Hashable, Comparable, Sendable, CustomStringConvertibl
 
   /// Go's order of strings: by their bytes.
   package static func < (one: ExactText, other: ExactText) -> Bool {
-    one.text.utf8.lexicographicallyPrecedes(other.text.utf8)
+    var (left, right) = (one.text, other.text)
+    return left.withUTF8 { left in right.withUTF8 { left.lexicographicallyPrecedes($0) } }
   }
 }

@@ -9,7 +9,7 @@ package struct JSONObject: Sendable {
   }
 
   /// Few members are found by looking at each.
-  private static let indexedAbove = 16
+  private static let indexedAbove = 32
 
   private var members: [Member] = []
   private var gaps = 0
@@ -18,7 +18,10 @@ package struct JSONObject: Sendable {
 
   package init() {}
 
-  package init(minimumCapacity: Int) { members.reserveCapacity(minimumCapacity) }
+  package init(minimumCapacity: Int) {
+    // Managed fields are mostly empty objects, which need no memory.
+    if minimumCapacity > 0 { members.reserveCapacity(minimumCapacity) }
+  }
 
   package var count: Int { members.count - gaps }
   package var isEmpty: Bool { count == 0 }
@@ -26,9 +29,11 @@ package struct JSONObject: Sendable {
 
   private func position(_ key: String) -> Int? {
     if let index { return index[ExactText(key)] }
-    return members.withUnsafeBufferPointer { members in
-      members.indices.first { exactly(members[$0].key, key) && members[$0].value != nil }
+    let length = key.utf8.count
+    for at in members.indices where members[at].key.utf8.count == length {
+      if exactly(members[at].key, key), gaps == 0 || members[at].value != nil { return at }
     }
+    return nil
   }
 
   package subscript(_ key: String) -> JSONValue? {
@@ -138,7 +143,7 @@ package struct JSONObject: Sendable {
 
   /// In the byte order of the keys, as Go writes its maps.
   package func sorted() -> [(key: String, value: JSONValue)] {
-    self.map { ($0.key, $0.value) }.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+    self.map { ($0.key, $0.value) }.sorted { ExactText($0.key) < ExactText($1.key) }
   }
 }
 
@@ -165,6 +170,11 @@ extension JSONObject: Sequence {
 extension JSONObject: Equatable {
   package static func == (one: JSONObject, other: JSONObject) -> Bool {
     guard one.count == other.count else { return false }
+    // What a change left alone is still shared.
+    let isShared = one.members.withUnsafeBufferPointer { left in
+      other.members.withUnsafeBufferPointer { $0.baseAddress == left.baseAddress }
+    }
+    if isShared { return true }
     for (key, value) in one {
       guard let there = other[key], there == value else { return false }
     }

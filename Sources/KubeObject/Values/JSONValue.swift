@@ -97,6 +97,9 @@ extension JSONValue {
     return value
   }
 
+  /// The same without an array of names, for what is asked most.
+  package func at(_ outer: String, _ inner: String) -> JSONValue? { self[outer]?[inner] }
+
   /// Sets the member at the end of a path, making the objects on the way.
   package mutating func set(_ path: String..., to value: JSONValue) { put(path[...], value) }
 
@@ -117,7 +120,10 @@ extension JSONValue {
   }
 
   /// Removes the member at the end of a path, and nothing on the way to it.
-  package mutating func remove(_ path: String...) { take(path[...]) }
+  package mutating func remove(_ path: String...) {
+    // Taking nothing would still copy what is shared on the way.
+    if path.reduce(Optional(self), { $0?[$1] }) != nil { take(path[...]) }
+  }
 
   private mutating func take(_ path: ArraySlice<String>) {
     guard let first = path.first, case .object(var object) = self else { return }

@@ -30,13 +30,10 @@ package struct Timestamp: Sendable, Hashable, Comparable {
   }
 
   /// `2006-01-02T15:04:05Z`, as metav1.Time is written.
-  package var text: String { calendar + "Z" }
+  package var text: String { text(withFraction: false) }
 
   /// With six digits of fraction, as metav1.MicroTime is.
-  package var microText: String {
-    let micros = String(nanoseconds / 1000)
-    return calendar + "." + String(repeating: "0", count: 6 - micros.count) + micros + "Z"
-  }
+  package var microText: String { text(withFraction: true) }
 
   package func adding(seconds more: Int64) -> Timestamp {
     let (sum, overflows) = seconds.addingReportingOverflow(more)
@@ -47,33 +44,32 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     (one.seconds, one.nanoseconds) < (other.seconds, other.nanoseconds)
   }
 
-  private var calendar: String {
+  private func text(withFraction: Bool) -> String {
     // Years 0 to 9999 are what the form can say.
     let seconds = min(max(seconds, -62_167_219_200), 253_402_300_799)
     let day = seconds >= 0 ? seconds / 86_400 : (seconds - 86_399) / 86_400
     let clock = Int(seconds - day * 86_400)
     let (year, month, dayOfMonth) = Self.civil(day)
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(19)
-    func put(_ value: Int, _ width: Int) {
-      var scale = width == 4 ? 1000 : 10
-      while scale > 0 {
-        bytes.append(UInt8(48 + value / scale % 10))
-        scale /= 10
+    return String(unsafeUninitializedCapacity: 27) { bytes in
+      var count = 0
+      func put(_ value: Int, _ width: Int, then mark: Unicode.Scalar) {
+        var rest = value.magnitude
+        for place in (count..<count + width).reversed() {
+          bytes[place] = UInt8(48 + rest % 10)
+          rest /= 10
+        }
+        bytes[count + width] = UInt8(ascii: mark)
+        count += width + 1
       }
+      put(year, 4, then: "-")
+      put(month, 2, then: "-")
+      put(dayOfMonth, 2, then: "T")
+      put(clock / 3600, 2, then: ":")
+      put(clock / 60 % 60, 2, then: ":")
+      put(clock % 60, 2, then: withFraction ? "." : "Z")
+      if withFraction { put(nanoseconds / 1000, 6, then: "Z") }
+      return count
     }
-    put(year, 4)
-    bytes.append(UInt8(ascii: "-"))
-    put(month, 2)
-    bytes.append(UInt8(ascii: "-"))
-    put(dayOfMonth, 2)
-    bytes.append(UInt8(ascii: "T"))
-    put(clock / 3600, 2)
-    bytes.append(UInt8(ascii: ":"))
-    put(clock / 60 % 60, 2)
-    bytes.append(UInt8(ascii: ":"))
-    put(clock % 60, 2)
-    return String(decoding: bytes, as: UTF8.self)
   }
 
   /// Days since 1970-01-01, of the proleptic Gregorian calendar. Years begin in March here, so that a leap day is a

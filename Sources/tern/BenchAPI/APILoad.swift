@@ -3,8 +3,10 @@ import Histogram
 import KubeClient
 import KubeObject
 import KubeSchema
+import NIOCore
 import NIOPosix
 import Synchronization
+import Web
 
 /// Clients of an API server that do one thing as often as they can.
 struct APILoad: Sendable {
@@ -65,6 +67,7 @@ struct APILoad: Sendable {
   static let space = "/api/v1/namespaces/bench"
   private static let leases = "/apis/coordination.k8s.io/v1/namespaces/bench/leases"
 
+  private let executor = LoopTaskExecutor(MultiThreadedEventLoopGroup.singleton.next())
   private let config: KubeConfig
   private let workload: BenchAPICommand.Workload
   private let connections: Int
@@ -89,9 +92,13 @@ struct APILoad: Sendable {
     self.seconds = seconds
   }
 
+  /// On one thread with its connections, as `tern bench` by default: it shares the cores with what it measures.
   func measure() async throws -> Report {
-    let group = MultiThreadedEventLoopGroup.singleton
-    let pool = try (0..<connections).map { _ in try KubeClient(config, group: group) }
+    try await withTaskExecutorPreference(executor) { try await measureOnLoop() }
+  }
+
+  private func measureOnLoop() async throws -> Report {
+    let pool = try (0..<connections).map { _ in try KubeClient(config, group: executor.loop) }
     // Connecting is no part of what is measured.
     for client in pool { _ = try await client.raw("GET", "/version") }
     try await ignoringConflict {
@@ -112,7 +119,9 @@ struct APILoad: Sendable {
       await withTaskGroup { tasks in
         for index in 0..<clients {
           let client = pool[index % pool.count]
-          tasks.addTask { await work(client, index, "\(run)-\(index)", until: end, figures) }
+          tasks.addTask(executorPreference: executor) {
+            await work(client, index, "\(run)-\(index)", until: end, figures)
+          }
         }
       }
     }
@@ -219,7 +228,7 @@ struct APILoad: Sendable {
     var tasks: [Task<Void, Never>] = []
     for index in 0..<watchers {
       let opened = try await pool[index % pool.count].watch(.configMaps, in: "bench", options)
-      tasks.append(Task { await Self.note(opened, figures) })
+      tasks.append(Task(executorPreference: executor) { await Self.note(opened, figures) })
     }
     return tasks
   }
@@ -284,10 +293,7 @@ struct APILoad: Sendable {
       """.utf8)
   }
 
-  /// The first resource version in an answer: the object's own, for nothing stands before its metadata.
   private static func version(in body: [UInt8]) -> String {
-    let mark = Array("\"resourceVersion\":\"".utf8)
-    guard let start = body.firstRange(of: mark)?.upperBound else { return "" }
-    return String(decoding: body[start...].prefix { $0 != UInt8(ascii: "\"") }, as: UTF8.self)
+    (try? JSONTape(body))?.root["metadata"]?["resourceVersion"]?.string ?? ""
   }
 }

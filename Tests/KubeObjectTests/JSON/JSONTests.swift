@@ -54,7 +54,7 @@ struct JSONTests {
   @Test("members that stand twice are told of by their paths, and the last counts")
   func duplicates() throws {
     let tape = try JSONTape(Array(#"{"a":1,"b":[{"c":1,"c":2},{"d":{"e":1,"e":1}}],"a":3}"#.utf8))
-    #expect(tape.duplicates == ["b[0].c", "b[1].d.e", "a"])
+    #expect(tape.root.tree().duplicates == ["b[0].c", "b[1].d.e", "a"])
     #expect(tape.root["a"]?.int64 == 3 && tape.root.value["a"] == 3)
   }
 

@@ -18,6 +18,7 @@ package enum ReadBody {
   /// Throws 415 for what can't be read here.
   package static func media(contentType: String?, hasProtobuf: Bool) throws(APIStatus) -> Media {
     guard let contentType, !contentType.isEmpty, contentType != "application/json" else { return .json }
+    if hasProtobuf, contentType == AnswerForm.Encoding.protobuf.mediaType { return .protobuf }
     let range = MediaRange.list(contentType).first
     switch range.map({ "\($0.type)/\($0.subtype)".lowercased() }) {
     case "application/json"?: return .json
@@ -67,8 +68,8 @@ package enum ReadBody {
     do {
       switch media {
       case .json:
-        let tape = try JSONTape(bytes, limits: .request)
-        return (try objectOnly(tape.root.value, expected), tape.duplicates)
+        let tree = try JSONTape(bytes, limits: .request).root.tree()
+        return (try objectOnly(tree.value, expected), tree.duplicates)
       case .yaml: return (try objectOnly(try YAML.parse(bytes), expected), [])
       case .protobuf:
         let envelope = try Protobuf.open(bytes)

@@ -73,28 +73,18 @@ package struct EventWriter: Sendable {
 
   private func frame(_ kind: Kind, _ object: [UInt8]) -> [UInt8] {
     guard writer.form.encoding == .protobuf else {
-      var body = object
-      if body.last == 0x0A { body.removeLast() }
-      return Array(#"{"type":"\#(kind.rawValue)","object":"#.utf8) + body + Array("}\n".utf8)
+      var line: [UInt8] = []
+      line.reserveCapacity(object.count + 32)
+      line += #"{"type":"\#(kind.rawValue)","object":"#.utf8
+      line += object.dropLast(object.last == 0x0A ? 1 : 0)
+      line += "}\n".utf8
+      return line
     }
-    var raw: [UInt8] = []
-    Self.append(&raw, field: 1, Array(kind.rawValue.utf8))
-    var extensionBytes: [UInt8] = []
-    Self.append(&extensionBytes, field: 1, object)
-    Self.append(&raw, field: 2, extensionBytes)
+    let raw =
+      Protobuf.field(1, ArraySlice(kind.rawValue.utf8))
+      + Protobuf.field(2, Protobuf.field(1, object[...])[...])
     let length = UInt32(truncatingIfNeeded: raw.count)
     return (0..<4).map { UInt8(truncatingIfNeeded: length >> UInt32(24 - 8 * $0)) } + raw
-  }
-
-  private static func append(_ bytes: inout [UInt8], field: UInt8, _ block: [UInt8]) {
-    bytes.append(field << 3 | 2)
-    var rest = UInt64(block.count)
-    while rest >= 0x80 {
-      bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    bytes.append(UInt8(truncatingIfNeeded: rest))
-    bytes += block
   }
 }
 

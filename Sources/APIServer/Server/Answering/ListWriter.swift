@@ -24,14 +24,12 @@ package struct ListMetadata: Sendable {
 }
 
 /// Writes a list piece by piece, so that its size doesn't matter: a head, its items one after the other, an
-/// end. Forms that can't be written so (protobuf, whose length comes first, and YAML, whose keys are sorted)
-/// gather.
+/// end. Forms for people (YAML, whose keys are sorted, and indented JSON) gather until the end.
 package struct ListWriter: Sendable {
   private let writer: ObjectWriter
   private let metadata: ListMetadata
   private var count = 0
   private var gathered: [JSONValue] = []
-  private var message: [UInt8] = []
 
   package init(_ writer: ObjectWriter, _ metadata: ListMetadata) {
     self.writer = writer
@@ -39,33 +37,60 @@ package struct ListWriter: Sendable {
   }
 
   private var form: AnswerForm { writer.form }
-  private var isStreamed: Bool { form.encoding == .json && !form.isPretty }
+  private var isTable: Bool { if case .table = form.shape { true } else { false } }
+  private var itemsName: String { isTable ? "rows" : "items" }
 
-  package func head() throws(APIStatus) -> [UInt8] {
-    guard isStreamed else { return [] }
-    let (kind, apiVersion): (String, String)
-    var columns: [UInt8] = []
-    switch form.shape {
-    case .object: (kind, apiVersion) = (writer.served.listKind, writer.served.kind.apiVersion)
-    case .metadata(let version): (kind, apiVersion) = ("PartialObjectMetadataList", "meta.k8s.io/\(version)")
-    case .table(let version):
-      (kind, apiVersion) = ("Table", "meta.k8s.io/\(version)")
-      columns = Array(#","columnDefinitions":"#.utf8) + JSONValue.array(writer.columns).encoded()
-    }
-    let head: JSONValue = [
-      "kind": .string(kind), "apiVersion": .string(apiVersion), "metadata": metadata.json,
-    ]
-    return head.encoded().dropLast() + columns + Array((isTable ? #","rows":["# : #","items":["#).utf8)
+  /// Whether the list can be written without all of it being there.
+  var isWrittenInParts: Bool {
+    form.encoding == .protobuf ? !isTable : form.encoding == .json && !form.isPretty
   }
 
-  private var isTable: Bool { if case .table = form.shape { true } else { false } }
+  private var kind: GroupVersionKind {
+    switch form.shape {
+    case .object: GroupVersionKind(apiVersion: writer.served.kind.apiVersion, kind: writer.served.listKind)
+    case .metadata(let version):
+      GroupVersionKind(group: "meta.k8s.io", version: version, kind: "PartialObjectMetadataList")
+    case .table(let version): GroupVersionKind(group: "meta.k8s.io", version: version, kind: "Table")
+    }
+  }
+
+  private var withoutItems: JSONValue {
+    var list: JSONValue = [
+      "kind": .string(kind.kind), "apiVersion": .string(kind.apiVersion), "metadata": metadata.json,
+    ]
+    if isTable { list["columnDefinitions"] = .array(writer.columns) }
+    return list
+  }
+
+  /// What stands before and after the items, of a list that is written in parts.
+  /// - length: of all that the items add. Only protobuf needs it.
+  func frame(around length: Int) throws(APIStatus) -> (head: [UInt8], end: [UInt8]) {
+    guard form.encoding == .protobuf else {
+      return (withoutItems.encoded().dropLast() + Array(#","\#(itemsName)":["#.utf8), Array("]}\n".utf8))
+    }
+    guard let type = Schema.shared.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta"),
+      let message = try? Protobuf.encode(metadata.json, as: type)
+    else { throw .internalError("unable to encode the metadata of a list") }
+    let first = Protobuf.field(1, message[...])
+    let envelope = Protobuf.envelope(around: first.count + length, kind: kind)
+    return (envelope.head + first, envelope.end)
+  }
+
+  /// The whole list, of all that its items added.
+  package func whole(_ items: [UInt8]) throws(APIStatus) -> [UInt8] {
+    guard isWrittenInParts else {
+      var list = withoutItems
+      list[itemsName] = .array(gathered)
+      return try writer.encode(list)
+    }
+    let (head, end) = try frame(around: items.count)
+    return head + items + end
+  }
 
   /// What the item adds.
   package mutating func item(_ kept: KeptObject, key: String) throws(APIStatus) -> [UInt8] {
-    guard case .object = form.shape, isStreamed || form.encoding == .protobuf else {
-      return try add(try writer.object(kept, key))
-    }
-    return add(encoded: try writer.plain(kept, key: key, withKind: isStreamed && !writer.isBuiltIn))
+    if let bytes = try writer.transcoded(kept, key: key, isItem: true) { return add(encoded: bytes) }
+    return try add(try writer.object(kept, key))
   }
 
   /// What stands for an item that can't be read: that it is there, and why no more of it is shown.
@@ -76,78 +101,27 @@ package struct ListWriter: Sendable {
 
   /// An item in the served version.
   package mutating func add(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
+    var item = object
     switch form.shape {
     case .object:
-      var object = object
       if writer.isBuiltIn, form.encoding != .yaml {
-        object["kind"] = nil
-        object["apiVersion"] = nil
+        item["kind"] = nil
+        item["apiVersion"] = nil
       }
-      if form.encoding == .protobuf { return add(encoded: try writer.message(object)) }
-      return gather(object)
     case .metadata(let version):
-      return gather(writer.metadata(object, kind: "PartialObjectMetadata", version: version))
-    case .table(let version): return gather(writer.row(object, version: version))
+      item = writer.metadata(object, kind: "PartialObjectMetadata", version: version)
+    case .table(let version): item = writer.row(object, version: version)
     }
+    guard isWrittenInParts else {
+      gathered.append(item)
+      return []
+    }
+    return add(encoded: form.encoding == .protobuf ? try writer.message(item) : item.encoded())
   }
 
   private mutating func add(encoded item: [UInt8]) -> [UInt8] {
-    if isStreamed { return separated(item) }
-    message.append(0x12)
-    appendLength(item.count)
-    message += item
-    return []
-  }
-
-  private mutating func gather(_ value: JSONValue) -> [UInt8] {
-    if isStreamed { return separated(value.encoded()) }
-    gathered.append(value)
-    return []
-  }
-
-  private mutating func separated(_ text: [UInt8]) -> [UInt8] {
     defer { count += 1 }
-    return count == 0 ? text : [UInt8(ascii: ",")] + text
-  }
-
-  private mutating func appendLength(_ length: Int) {
-    var rest = UInt64(length)
-    while rest >= 0x80 {
-      message.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    message.append(UInt8(truncatingIfNeeded: rest))
-  }
-
-  package mutating func end() throws(APIStatus) -> [UInt8] {
-    if isStreamed { return Array("]}\n".utf8) }
-    switch form.shape {
-    case .object where form.encoding == .protobuf:
-      let kind = GroupVersionKind(
-        group: writer.served.kind.group, version: writer.served.kind.version, kind: writer.served.listKind)
-      var list: [UInt8] = []
-      do {
-        guard let type = Schema.shared.type(of: kind) else { throw CodecError("no type of \(kind)") }
-        list = try Protobuf.encode(["metadata": metadata.json], as: type)
-      } catch {
-        throw .internalError("unable to encode a list: \(error)")
-      }
-      return Protobuf.envelope(raw: list + message, kind: kind)
-    case .object:
-      return try writer.encode([
-        "kind": .string(writer.served.listKind), "apiVersion": .string(writer.served.kind.apiVersion),
-        "metadata": metadata.json, "items": .array(gathered),
-      ])
-    case .metadata(let version):
-      return try writer.encode([
-        "kind": "PartialObjectMetadataList", "apiVersion": .string("meta.k8s.io/\(version)"),
-        "metadata": metadata.json, "items": .array(gathered),
-      ])
-    case .table(let version):
-      return try writer.encode([
-        "kind": "Table", "apiVersion": .string("meta.k8s.io/\(version)"), "metadata": metadata.json,
-        "columnDefinitions": .array(writer.columns), "rows": .array(gathered),
-      ])
-    }
+    if form.encoding == .protobuf { return Protobuf.field(2, item[...]) }
+    return count == 0 ? item : [UInt8(ascii: ",")] + item
   }
 }

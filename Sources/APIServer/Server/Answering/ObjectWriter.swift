@@ -34,13 +34,8 @@ package struct ObjectWriter: Sendable {
 
   /// One object that is stored, whole: an answer's body.
   package func body(_ kept: KeptObject, key: String) throws(APIStatus) -> [UInt8] {
-    switch form.shape {
-    case .object: return try plain(kept, key: key, withKind: true)
-    case .metadata(let version):
-      return try encode(metadata(try object(kept, key), kind: "PartialObjectMetadata", version: version))
-    case .table(let version):
-      return try encode(table([try object(kept, key)], version: version, metadata: [:]))
-    }
+    if let bytes = try transcoded(kept, key: key, isItem: false) { return bytes }
+    return try body(try object(kept, key))
   }
 
   /// One object that is not in the store as it stands, in the served version.
@@ -57,36 +52,41 @@ package struct ObjectWriter: Sendable {
     try codec.versioned(try codec.decode(kept, key: key), as: served.kind)
   }
 
-  /// An object in the encoding asked for, without a shape of its own. Items of lists of built-in kinds have
-  /// no kind.
-  func plain(_ kept: KeptObject, key: String, withKind: Bool) throws(APIStatus) -> [UInt8] {
-    if case .builtIn(let type) = served.shape, let raw = storedMessage(kept) {
-      let version = String(kept.revision)
-      do {
-        switch form.encoding {
-        case .json where !form.isPretty:
-          var text: [UInt8] = []
-          text.reserveCapacity(raw.count * 2 + 128)
-          try Protobuf.writeJSON(
-            raw, as: type, kind: withKind ? served.kind : nil, resourceVersion: version, into: &text)
-          return text
-        case .protobuf:
-          let message = try Protobuf.raw(raw, resourceVersion: version)
-          return withKind ? Protobuf.envelope(raw: message, kind: served.kind) : message
-        default: break
-        }
-      } catch {
-        throw .internalError("unable to decode what is stored at \"\(key)\": \(error)")
+  /// The object or its metadata, straight from the stored message; nil where an object has to be made first.
+  /// - isItem: of a list, where objects have no kind and messages no envelope.
+  func transcoded(_ kept: KeptObject, key: String, isItem: Bool) throws(APIStatus) -> [UInt8]? {
+    guard form.encoding != .yaml, !form.isPretty, case .builtIn(var type) = served.shape,
+      var raw = storedMessage(kept)
+    else { return nil }
+    var kind = served.kind
+    switch form.shape {
+    case .object: break
+    case .table: return nil
+    case .metadata(let version):
+      guard let partial = Self.metadataType, let metadata = ProtobufView(raw, type)["metadata"] else {
+        return nil
       }
+      kind = GroupVersionKind(group: "meta.k8s.io", version: version, kind: "PartialObjectMetadata")
+      (type, raw) = (partial, Protobuf.field(1, metadata.bytes)[...])
     }
-    var object = try object(kept, key)
-    if !withKind, case .builtIn = served.shape {
-      object["kind"] = nil
-      object["apiVersion"] = nil
-      if form.encoding == .protobuf { return try message(object) }
+    let version = String(kept.revision)
+    do {
+      if form.encoding == .protobuf {
+        let message = try Protobuf.raw(raw, resourceVersion: version)
+        return isItem ? message : Protobuf.envelope(raw: message, kind: kind)
+      }
+      var text: [UInt8] = []
+      try Protobuf.writeJSON(
+        raw, as: type, kind: isItem && form.shape == .object ? nil : kind, resourceVersion: version,
+        into: &text)
+      return text
+    } catch {
+      throw .internalError("unable to decode what is stored at \"\(key)\": \(error)")
     }
-    return try encode(object)
   }
+
+  private static let metadataType = Schema.shared.type(
+    named: "io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata")
 
   /// The stored bytes, where they say all that is served. Those of a StatefulSet's claims don't tell their
   /// kind.
@@ -97,8 +97,15 @@ package struct ObjectWriter: Sendable {
     return kept.bytes[envelope.raw]
   }
 
+  /// The object or its metadata in protobuf, without an envelope.
   func message(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
-    guard case .builtIn(let type) = served.shape else { throw .notAcceptable(["application/json"]) }
+    let type: TypeID? =
+      switch (form.shape, served.shape) {
+      case (.object, .builtIn(let type)): type
+      case (.metadata, _): Self.metadataType
+      default: nil
+      }
+    guard let type else { throw .notAcceptable(["application/json"]) }
     do {
       return try Protobuf.encode(object, as: type)
     } catch {

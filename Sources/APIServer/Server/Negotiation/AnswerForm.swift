@@ -76,9 +76,12 @@ package struct Offer: Sendable {
 
   /// The first form that the client asks for and that there is. Throws 406 when there is none.
   package func choose(accept: String?, pretty: String?, userAgent: String?) throws(APIStatus) -> AnswerForm {
-    // Nearly all clients send one of a few, and most of those this one.
+    // Nearly all clients send one of a few, and most of those this one or client-go's.
     if accept?.isEmpty ?? true || accept == AnswerForm.Encoding.json.mediaType {
       return AnswerForm(encoding: .json, isPretty: isPretty(pretty, userAgent))
+    }
+    if hasProtobuf, accept == "application/vnd.kubernetes.protobuf,application/json" {
+      return AnswerForm(encoding: .protobuf)
     }
     for range in MediaRange.list(accept ?? "") {
       for encoding in [AnswerForm.Encoding.json, .yaml, .protobuf] where takes(encoding, range) {

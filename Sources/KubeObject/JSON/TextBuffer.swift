@@ -1,0 +1,71 @@
+/// Bytes that are appended a few at a time. An array asks the runtime at each append whether it is shared,
+/// which takes longer than the append; this can't be shared.
+///
+/// Invariant: `count <= capacity`, and the first `count` bytes at `start` are written.
+struct TextBuffer: ~Copyable {
+  private var start: UnsafeMutablePointer<UInt8>
+  private var capacity: Int
+  private(set) var count = 0
+
+  /// The default is what the allocator still has at hand for each thread.
+  init(capacity: Int = 1000) {
+    self.capacity = capacity
+    start = .allocate(capacity: capacity)
+  }
+
+  deinit { start.deallocate() }
+
+  @inline(__always)
+  mutating func append(_ byte: UInt8) {
+    if count == capacity { grow(by: 1) }
+    start[count] = byte
+    count &+= 1
+  }
+
+  @inline(__always)
+  mutating func append(contentsOf bytes: UnsafeBufferPointer<UInt8>) {
+    guard let source = bytes.baseAddress else { return }
+    if bytes.count > capacity &- count { grow(by: bytes.count) }
+    (start + count).initialize(from: source, count: bytes.count)
+    count &+= bytes.count
+  }
+
+  @inline(__always)
+  mutating func append(utf8 text: StaticString) {
+    append(contentsOf: UnsafeBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
+  }
+
+  @inline(__always)
+  mutating func append(text: String) {
+    var text = text
+    text.withUTF8 { append(contentsOf: $0) }
+  }
+
+  subscript(_ index: Int) -> UInt8 {
+    precondition(index >= 0 && index < count)
+    return start[index]
+  }
+
+  mutating func truncate(to length: Int) {
+    precondition(length >= 0 && length <= count)
+    count = length
+  }
+
+  func copy(to bytes: inout [UInt8]) {
+    bytes.append(contentsOf: UnsafeBufferPointer(start: start, count: count))
+  }
+
+  @inline(never)
+  private mutating func grow(by more: Int) {
+    capacity = max(capacity * 2, count + more)
+    let larger = UnsafeMutablePointer<UInt8>.allocate(capacity: capacity)
+    larger.initialize(from: start, count: count)
+    start.deallocate()
+    start = larger
+  }
+}
+
+extension UnsafeBufferPointer<UInt8> {
+  /// Without a branch for each byte, so that the compiler takes many at a time.
+  var isASCII: Bool { reduce(0, |) < 0x80 }
+}
