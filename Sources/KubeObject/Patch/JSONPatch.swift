@@ -33,20 +33,18 @@ package enum JSONPatch {
     case "replace":
       let value = try fitting(try value(operation, kind), path)
       guard find(path, in: document) != nil else { throw missing(kind, path) }
-      try replace(value, at: path.steps[...], in: &document)
+      _ = change(path.steps[...], in: &document) { $0 = value }
     case "move":
       let from = try pointer(operation, "from", kind)
-      let value = try fitting(try remove(at: from.steps[...], in: &document, from, kind), path)
+      let value = try remove(at: from.steps[...], in: &document, from, kind)
+      // What moves down has to be looked through, at the cost of a copy.
+      if path.steps.count > from.steps.count { try charge(try fitting(value, path), &copied) }
       try add(value, at: path.steps[...], in: &document, path, kind)
     case "copy":
       let from = try pointer(operation, "from", kind)
       guard let found = find(from, in: document) else { throw missing(kind, from) }
       let value = try fitting(found, path)
-      copied += value.encoded().count
-      guard copied <= maxCopiedBytes else {
-        throw PatchError(
-          fault: .tooLarge, message: "the copies of a JSON patch are larger than \(maxCopiedBytes) bytes")
-      }
+      try charge(value, &copied)
       try add(value, at: path.steps[...], in: &document, path, kind)
     case "test":
       let expected = operation["value"] ?? .null
@@ -54,6 +52,14 @@ package enum JSONPatch {
         throw .unfitting("testing value \(path) failed: test failed")
       }
     default: throw .malformed("Unexpected kind: \(kind)")
+    }
+  }
+
+  private static func charge(_ value: JSONValue, _ copied: inout Int) throws(PatchError) {
+    copied += value.encoded().count
+    guard copied <= maxCopiedBytes else {
+      throw PatchError(
+        fault: .tooLarge, message: "the copies of a JSON patch are larger than \(maxCopiedBytes) bytes")
     }
   }
 
@@ -122,93 +128,55 @@ package enum JSONPatch {
     _ value: JSONValue, at steps: ArraySlice<ExactText>, in document: inout JSONValue, _ path: JSONPointer,
     _ kind: String
   ) throws(PatchError) {
-    guard let step = steps.first?.text else {
-      document = value
-      return
-    }
-    switch document {
-    case .object(var object):
-      if steps.count == 1 {
-        document = .null
-        object[step] = value
-      } else {
-        guard var inner = object[step] else { throw missing(kind, path) }
-        document = .null
-        object[step] = .null
-        try add(value, at: steps.dropFirst(), in: &inner, path, kind)
-        object[step] = inner
+    guard let step = steps.last?.text else { return document = value }
+    let isAdded = change(steps.dropLast(), in: &document) { parent -> Bool? in
+      if parent.object != nil {
+        parent[step] = value
+        return true
       }
-      document = .object(object)
-    case .array(var items):
-      document = .null
-      if steps.count == 1 {
-        guard let at = step == "-" ? items.count : index(step, items.count) else {
-          throw .unfitting(
-            "\(kind) operation does not apply: doc is missing path: \"\(path)\": "
-              + "Unable to access invalid index: \(step): invalid index referenced")
-        }
+      return changeItems(&parent) { items in
+        guard let at = step == "-" ? items.count : index(step, items.count) else { return false }
         items.insert(value, at: at)
-      } else {
-        guard let at = index(step, items.count - 1) else { throw missing(kind, path) }
-        try add(value, at: steps.dropFirst(), in: &items[at], path, kind)
+        return true
       }
-      document = .array(items)
-    default: throw missing(kind, path)
+    }
+    guard let isAdded else { throw missing(kind, path) }
+    guard isAdded else {
+      throw .unfitting(
+        "\(kind) operation does not apply: doc is missing path: \"\(path)\": "
+          + "Unable to access invalid index: \(step): invalid index referenced")
     }
   }
 
   private static func remove(
     at steps: ArraySlice<ExactText>, in document: inout JSONValue, _ path: JSONPointer, _ kind: String
   ) throws(PatchError) -> JSONValue {
-    guard let step = steps.first?.text else { throw missing(kind, path) }
-    let removed: JSONValue
-    switch document {
-    case .object(var object):
-      guard var inner = object[step] else { throw missing(kind, path) }
-      document = .null
-      if steps.count == 1 {
-        removed = inner
-        object[step] = nil
-      } else {
-        object[step] = .null
-        removed = try remove(at: steps.dropFirst(), in: &inner, path, kind)
-        object[step] = inner
-      }
-      document = .object(object)
-    case .array(var items):
-      guard let at = index(step, items.count - 1) else { throw missing(kind, path) }
-      document = .null
-      removed =
-        steps.count == 1
-        ? items.remove(at: at) : try remove(at: steps.dropFirst(), in: &items[at], path, kind)
-      document = .array(items)
-    default: throw missing(kind, path)
+    guard let step = steps.last?.text else { throw missing(kind, path) }
+    let removed = change(steps.dropLast(), in: &document) { parent -> JSONValue? in
+      if parent.object != nil { return parent[step].take() }
+      return changeItems(&parent) { items in index(step, items.count - 1).map { items.remove(at: $0) } }
     }
+    guard let removed else { throw missing(kind, path) }
     return removed
   }
 
-  /// Of what is known to be there.
-  private static func replace(
-    _ value: JSONValue, at steps: ArraySlice<ExactText>, in document: inout JSONValue
-  ) throws(PatchError) {
-    guard let step = steps.first?.text else {
-      document = value
-      return
+  /// Changes what the steps lead to without copying what holds it; nil where they lead nowhere.
+  private static func change<Result>(
+    _ steps: ArraySlice<ExactText>, in value: inout JSONValue, _ body: (inout JSONValue) -> Result?
+  ) -> Result? {
+    guard let step = steps.first?.text else { return body(&value) }
+    if let result = value.update(step, body: { change(steps.dropFirst(), in: &$0, body) }) { return result }
+    return changeItems(&value) { items in
+      index(step, items.count - 1).flatMap { change(steps.dropFirst(), in: &items[$0], body) }
     }
-    switch document {
-    case .object(var object):
-      guard var inner = object[step] else { return }
-      document = .null
-      object[step] = .null
-      try replace(value, at: steps.dropFirst(), in: &inner)
-      object[step] = inner
-      document = .object(object)
-    case .array(var items):
-      guard let at = index(step, items.count - 1) else { return }
-      document = .null
-      try replace(value, at: steps.dropFirst(), in: &items[at])
-      document = .array(items)
-    default: return
-    }
+  }
+
+  private static func changeItems<Result>(
+    _ value: inout JSONValue, _ body: (inout [JSONValue]) -> Result?
+  ) -> Result? {
+    guard var items = value.array else { return nil }
+    value = .null
+    defer { value = .array(items) }
+    return body(&items)
   }
 }

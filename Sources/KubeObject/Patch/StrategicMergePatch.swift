@@ -23,6 +23,9 @@ private struct StrategicMerger {
   private static let deletion = "$deleteFromPrimitiveList/"
   private static let order = "$setElementOrder/"
 
+  /// Into one element of a list: each takes as long as the element is. Upstream has no such bound.
+  private static let maxMerges = 16
+
   private let schema = Schema.shared
 
   private func field(_ name: String, of type: ValueType?) -> FieldInfo? {
@@ -153,6 +156,7 @@ private struct StrategicMerger {
     for (index, item) in there.enumerated() {
       if let value = item[key] { places[ExactText(value.text), default: []].append(index) }
     }
+    var merges = [Int](repeating: 0, count: there.count + items.count)
     for item in items {
       guard case .object(let change) = item else {
         throw .malformed("a list that is merged by \(key) has an element that is no object")
@@ -164,6 +168,10 @@ private struct StrategicMerger {
       if change[Self.directive]?.string == "delete" {
         for place in places.removeValue(forKey: name) ?? [] { merged[place] = nil }
       } else if let place = places[name]?.first, let old = merged[place]?.object {
+        merges[place] += 1
+        guard merges[place] <= Self.maxMerges else {
+          throw .malformed("the patch names the element \(key)=\(name) more than \(Self.maxMerges) times")
+        }
         merged[place] = .object(try merge(change, into: old, element, depth: depth + 1))
       } else {
         places[name] = [merged.count]

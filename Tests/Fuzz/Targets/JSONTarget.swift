@@ -9,6 +9,8 @@ extension FuzzTarget {
     try check(
       try JSONValue.parse(text) == value, "JSON that is read as another value than it was written from")
     try check(try JSONValue.parse(value.pretty()) == value, "pretty JSON that is read as another value")
+    try check(try JSONValue.parse(tape.encoded()) == value, "a tape that is written as another value")
+    try check(!tape.encoded().contains(0x0A), "a line break, which would end an event of a watch")
     for (key, _) in tape.root.members {
       try check(tape.root[key] != nil && value[key] != nil, "a member that isn't found by its name")
     }
@@ -26,7 +28,7 @@ extension FuzzTarget {
   /// YAML: what is read can be written, and is read as the same.
   static let yaml = FuzzTarget(name: "yaml", maxBytes: 2048) { bytes in
     guard let value = try? YAML.parse(bytes) else { return }
-    try check(try JSONValue.parse(value.encoded()) == value, "a value that JSON can't say")
+    try check(try JSONValue.parse(value.encoded(), limits: .stored) == value, "a value that JSON can't say")
   } seeds: {
     [
       ("manifest", Array("apiVersion: v1\nkind: A\ndata:\n  a: |\n    x\n  b: [1, yes, ~]\n- c\n".utf8)),

@@ -78,6 +78,29 @@ struct YAMLTests {
     #expect(throws: YAMLError.self) { try parse("a: .nan") }
   }
 
+  @Test(
+    "depth is bounded, however it is disguised",
+    arguments: [#"["]","#, "[ #]\n", "? ", "{a: "])
+  func depth(_ level: String) {
+    let error = #expect(throws: YAMLError.self) { try parse(String(repeating: level, count: 100_000)) }
+    #expect(error?.message.hasSuffix("exceeded max depth") == true)
+  }
+
+  @Test("aliases count with the length and the depth of what they stand for, not by their number")
+  func aliasWeight() throws {
+    let uses = "\nb: [" + String(repeating: "*a,", count: 100) + "]"
+    #expect(try parse("a: &a short" + uses)["b"]?.array?.count == 100)
+    #expect(throws: YAMLError.self) { try parse("a: &a " + String(repeating: "x", count: 100_000) + uses) }
+    let tower = (1...300).map { "- &a\($0) [*a\($0 - 1)]\n" }.joined()
+    #expect(throws: YAMLError.self) { try parse("- &a0 x\n" + tower) }
+  }
+
+  @Test("JSON is taken with all its escapes, and a byte order mark is passed over")
+  func otherSpellings() throws {
+    #expect(try parse(#"{"a":"\ud83d\ude00"}"#) == ["a": "😀"])
+    #expect(try parse("\u{FEFF}a: 1\r\nb: 2\r\n") == ["a": 1, "b": 2])
+  }
+
   @Test("objects are written as kubectl shows them")
   func write() throws {
     let value: JSONValue = [
