@@ -412,9 +412,12 @@ enum WebTarget {
       rest = after.dropFirst(host.count)
       if rest.utf8.first != UInt8(ascii: "/") { rest = "/" + rest }
     }
-    let path = rest.prefix { $0 != "?" && $0 != "#" }
-    let query = rest.dropFirst(path.count)
-    return (String(path), query.first == "?" ? String(query.dropFirst()) : nil, authority)
+    let bytes = rest.utf8
+    guard let end = bytes.firstIndex(where: { $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "#") }) else {
+      return (String(rest), nil, authority)
+    }
+    let query = bytes[end] == UInt8(ascii: "?") ? String(bytes[end...].dropFirst()) : nil
+    return (String(Substring(bytes[..<end])), query, authority)
   }
 }
 

@@ -6,7 +6,7 @@ internal import KubeSchema
 
 /// The server's hand on an object, and what makes it invalid: by the rules of a built-in kind, or by the
 /// definition of a custom one.
-struct ObjectRules: Sendable {
+final class ObjectRules: Sendable {
   private let kind: GroupVersionKind
   private let custom: CustomVersion?
   private let plain: KindRules

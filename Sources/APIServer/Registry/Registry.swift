@@ -7,7 +7,7 @@ package import ServiceAllocation
 
 /// The verbs of one resource, on the bytes that the store has. It has no state of its own: what it knows of
 /// objects it reads for each request, and every write names the revision that it was made of.
-package struct Registry: Sendable {
+package final class Registry: Sendable {
   package let codec: ObjectCodec
   package let keeper: any ObjectKeeper
   package let environment: RegistryEnvironment

@@ -152,7 +152,7 @@ struct DefinitionKeeper: Sendable {
 
 extension ServedResource {
   /// A version of a custom resource.
-  init(_ definition: CustomDefinition, _ version: CustomVersion) {
+  convenience init(_ definition: CustomDefinition, _ version: CustomVersion) {
     let kind = version.kind
     var verbs = ["delete", "deletecollection", "get", "list", "watch"]
     // Only what discovery says; objects of a definition that goes can still be changed, so that they can go.

@@ -37,17 +37,8 @@ final class EndpointBuilder: Sendable {
   }
 
   func state(custom: [ServedResource]) -> EndpointTable.State {
-    let builtIn = ServedCatalog.usual(Schema.shared.resources).map { info in
-      var served = ServedResource(info)
-      served.storagePrefix = relocated(served.storagePrefix)
-      return served
-    }
-    let custom = custom.map { served in
-      var served = served
-      served.storagePrefix = relocated(served.storagePrefix)
-      return served
-    }
-    let catalog = ServedCatalog(builtIn: builtIn, custom: custom)
+    let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
+    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
     drop(except: Set(all.map(\.storagePrefix)))
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
@@ -62,9 +53,9 @@ final class EndpointBuilder: Sendable {
   }
 
   /// The tables have upstream's usual prefix.
-  private func relocated(_ prefix: String) -> String {
-    guard prefix.hasPrefix("/registry") else { return prefix }
-    return storePrefix + prefix.dropFirst("/registry".utf8.count)
+  private func relocated(_ served: ServedResource) -> ServedResource {
+    guard served.storagePrefix.hasPrefix("/registry") else { return served }
+    return served.stored(under: storePrefix + served.storagePrefix.dropFirst("/registry".utf8.count))
   }
 
   /// Those of resources that are no longer served end.

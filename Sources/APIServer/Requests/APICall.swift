@@ -3,7 +3,7 @@ package import KubeObject
 package import Web
 
 /// A request that was let in, with what its path and query say.
-package struct APICall: Sendable {
+package final class APICall: Sendable {
   package let request: WebRequest
   package let info: RequestInfo
   package let query: QueryItems

@@ -10,7 +10,7 @@ internal import Web
 ///     read the path → authenticate → authorize → bound the load → decode → default → admit → validate → store → encode
 ///
 /// The first four stand here; what follows is `Router`'s and the registry's.
-struct RequestPipeline: Sendable {
+final class RequestPipeline: Sendable {
   typealias Authenticate = @Sendable (WebRequest, RequestInfo) async throws(APIStatus) -> UserInfo
 
   let authenticate: Authenticate

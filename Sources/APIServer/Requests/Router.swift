@@ -6,7 +6,7 @@ package import NIOCore
 package import Web
 
 /// Finds who answers a request that was let in.
-package struct Router: Sendable {
+package final class Router: Sendable {
   /// Asks for more than the request itself needed. Throws 403.
   package typealias Permission = @Sendable (RequestAttributes) async throws(APIStatus) -> Void
 
@@ -61,7 +61,7 @@ package struct Router: Sendable {
     if served.isNamespaced, info.namespace.isEmpty, !["list", "watch"].contains(info.verb) {
       throw info.name.isEmpty ? .methodNotAllowed : .noSuchPath
     }
-    let creation = check(info, call.user, "create", allows)
+    let creation = check(call, "create", allows)
     switch info.verb {
     case "get": return try await endpoint.get(call)
     case "list": return try await endpoint.list(call)
@@ -71,7 +71,7 @@ package struct Router: Sendable {
     case "patch": return try await endpoint.patch(call, mayCreate: creation)
     case "delete":
       return try await endpoint.remove(
-        call, mayIgnoreErrors: check(info, call.user, "unsafe-delete-ignore-read-errors", allows))
+        call, mayIgnoreErrors: check(call, "unsafe-delete-ignore-read-errors", allows))
     case "deletecollection": return try await endpoint.removeMany(call)
     default: throw .methodNotAllowed
     }
@@ -79,12 +79,13 @@ package struct Router: Sendable {
 
   /// Asks for another verb on the same object.
   private func check(
-    _ info: RequestInfo, _ user: UserInfo, _ verb: String, _ allows: @escaping Permission
+    _ call: APICall, _ verb: String, _ allows: @escaping Permission
   ) -> PermissionCheck {
-    var attributes = info.attributes(of: user)
-    attributes.verb = verb
-    let asked = attributes
-    return { () async throws(APIStatus) in try await allows(asked) }
+    { () async throws(APIStatus) in
+      var attributes = call.info.attributes(of: call.user)
+      attributes.verb = verb
+      try await allows(attributes)
+    }
   }
 
   private func subresource(

@@ -3,7 +3,10 @@ package import KubeSchema
 
 /// A resource in one version, as clients name it. What differs between built-in and custom ones is its shape;
 /// all else takes the same way.
-package struct ServedResource: Sendable {
+///
+/// A class, as all that is large and that each request is handed: a copy would count a reference for each
+/// text in it, and take room in the frame of each asynchronous call.
+package final class ServedResource: Sendable {
   package enum Shape: Sendable {
     /// Its type by the tables. Stored as protobuf.
     case builtIn(TypeID)
@@ -24,20 +27,20 @@ package struct ServedResource: Sendable {
     }
   }
 
-  package var name: GroupVersionResource
-  package var kind: GroupVersionKind
-  package var listKind: String
-  package var singular: String
-  package var shortNames: [String]
-  package var categories: [String]
-  package var isNamespaced: Bool
-  package var verbs: [String]
-  package var subresources: [Subresource]
+  package let name: GroupVersionResource
+  package let kind: GroupVersionKind
+  package let listKind: String
+  package let singular: String
+  package let shortNames: [String]
+  package let categories: [String]
+  package let isNamespaced: Bool
+  package let verbs: [String]
+  package let subresources: [Subresource]
   /// The part of the store's keys that stands before namespace and name, without a slash at its end. Empty
   /// for what is not stored.
-  package var storagePrefix: String
-  package var storedAs: GroupVersionKind
-  package var shape: Shape
+  package let storagePrefix: String
+  package let storedAs: GroupVersionKind
+  package let shape: Shape
 
   package var groupResource: GroupResource { GroupResource(group: name.group, resource: name.resource) }
 
@@ -48,6 +51,14 @@ package struct ServedResource: Sendable {
   package var custom: CustomVersion? { if case .custom(let version) = shape { version } else { nil } }
 
   package func subresource(_ name: String) -> Subresource? { subresources.first { $0.name == name } }
+
+  /// The same resource at another place in the store.
+  package func stored(under prefix: String) -> ServedResource {
+    ServedResource(
+      name: name, kind: kind, listKind: listKind, singular: singular, shortNames: shortNames,
+      categories: categories, isNamespaced: isNamespaced, verbs: verbs, subresources: subresources,
+      storagePrefix: prefix, storedAs: storedAs, shape: shape)
+  }
 
   package init(_ info: ResourceInfo) {
     name = GroupVersionResource(group: info.group, version: info.version, resource: info.resource)

@@ -104,6 +104,10 @@ struct APILoad: Sendable {
     try await ignoringConflict {
       _ = try await pool[0].raw("POST", "/api/v1/namespaces", body: Self.named("bench"))
     }
+    // Pods need it, and the server may run without the controller that makes it.
+    try await ignoringConflict {
+      _ = try await pool[0].raw("POST", Self.space + "/serviceaccounts", body: Self.named("default"))
+    }
     if workload == .list { try await makePods(pool, SharedFigures()) }
     if workload == .get { try await put(pool[0], "get", "0") }
     let figures = SharedFigures()

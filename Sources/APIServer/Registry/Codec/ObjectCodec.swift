@@ -10,7 +10,7 @@ package import KubeSchema
 /// known fewer fields.
 ///
 /// Verbs work on the storage version alone: a client's version is converted on its way in and out.
-package struct ObjectCodec: Sendable {
+package final class ObjectCodec: Sendable {
   package let storedAs: GroupVersionKind
   package let resource: GroupResource
   private let custom: CustomVersion?

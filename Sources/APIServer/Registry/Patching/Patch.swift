@@ -76,7 +76,7 @@ extension Registry {
       &intent, served: scope.served, call.options, duplicates: patch.duplicates)
     try Self.checkName(intent, scope)
     let applied = intent
-    let change: ObjectChange = { (current) async throws(APIStatus) -> JSONValue in
+    let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
       var result = try merge(applied, into: current, call)
       try BodyCheck.complete(&result, served: scope.served)
       var new = try stored(result, from: scope.served.kind)
