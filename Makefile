@@ -6,7 +6,7 @@
 # make planted   finds bugs that are planted in a build of its own, to see what the simulator is worth
 # make failpoints  real members that die at each failpoint, in the same build (ARGS="-k snapshot" goes to pytest)
 # make fuzz    each decoder fed with mutated bytes, ten minutes each (ARGS="--seconds 60 hpack" and the like)
-# make bench   Tern beside a real etcd, and the API server's figures
+# make bench   Tern beside a real etcd, and the API server beside a real kube-apiserver
 # make format  put all files in the project's form
 # make lint    check that they are
 
@@ -53,7 +53,7 @@ fuzz:
 bench: build
 	scripts/setup test
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
-	TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
+	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 
 format:
 	scripts/lint --fix

@@ -9,6 +9,8 @@ let strict: [SwiftSetting] = [
   .enableUpcomingFeature("ExistentialAny"),
   .enableUpcomingFeature("InternalImportsByDefault"),
   .enableUpcomingFeature("MemberImportVisibility"),
+  // As in Tern's own release build.
+  .unsafeFlags(["-enforce-exclusivity=unchecked"]),
 ]
 
 /// A module of Tern's. With `testable`, its internal parts can be measured one by one too.
@@ -36,9 +38,11 @@ let package = Package(
     .target(name: "CChecksum"),
     library("Bytes", ["CChecksum"]),
     library("LMDB", ["CLMDB"]),
-    library("Raft", [collections]),
-    library("WriteAheadLog", ["Bytes", "Raft"]),
-    library("Keyspace", ["Bytes", "LMDB", collections]),
+    library("PlantedBugs"),
+    library("Failpoints"),
+    library("Raft", ["PlantedBugs", collections]),
+    library("WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
+    library("Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections]),
     library("HTTP2", [nio, nioPosix, collections], testable: true),
     library("KubeSchema"),
     library("KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),

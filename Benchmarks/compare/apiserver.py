@@ -8,6 +8,7 @@ import json
 import os
 import pathlib
 import re
+import shutil
 import ssl
 import subprocess
 import sys
@@ -23,13 +24,15 @@ from compare import busy_cores, say, settle
 from report import mark, number
 
 SPREAD = {"clients": 64, "connections": 8}
+# As many as the store is measured with: a large cluster has a kubelet for each.
+CROWD = {"clients": 1000, "connections": 20}
 MEBIBYTE = 1 << 20
 
 
 def arguments():
     parser = argparse.ArgumentParser(
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
-        epilog="TERN in the environment names the program's file.")
+        epilog="TERN in the environment names the program's file; KUBERNETES_BIN a folder with kube-apiserver.")
     parser.add_argument("--seconds", type=float, default=10, help="how long each load goes on (default 10)")
     parser.add_argument("--objects", type=int, default=100_000, help="for the memory that they take")
     parser.add_argument("--watchers", type=int, default=1000, help="how many follow the writes (default 1000)")
@@ -44,18 +47,33 @@ def arguments():
 class Replica(Member):
     """An API server; asked as its own administrator, by the certificate that it made."""
 
-    def __init__(self, executable, masters, directory):
-        port = clusters.free_ports(1)[0]
-        self.certificates = pathlib.Path(directory) / "certificates"
-        command = [
-            executable, "apiserver", "--etcd-servers", masters.endpoints(), "--bind-address", "127.0.0.1",
-            "--secure-port", str(port), "--cert-dir", str(self.certificates)
-        ]
-        super().__init__("apiserver", command, pathlib.Path(directory) / "apiserver", port, port)
+    def __init__(self, command, masters, directory, port):
+        self.certificates = directory / "certificates"
+        command += [f"--etcd-servers={masters.endpoints()}", "--bind-address=127.0.0.1", f"--secure-port={port}"]
+        super().__init__("apiserver", command, directory / "apiserver", port, port)
 
-    def page(self, path):
+    @classmethod
+    def of_tern(cls, executable, masters, directory):
+        command = [executable, "apiserver", f"--cert-dir={directory}/certificates"]
+        return cls(command, masters, directory, clusters.free_ports(1)[0])
+
+    def peer(self, executable, masters):
+        """A kube-apiserver in this one's place: its port, its keys."""
+        keys = self.certificates
+        command = [
+            executable, f"--tls-cert-file={keys}/apiserver.crt", f"--tls-private-key-file={keys}/apiserver.key",
+            f"--client-ca-file={keys}/ca.crt", f"--service-account-key-file={keys}/sa.key",
+            f"--service-account-signing-key-file={keys}/sa.key", "--service-account-issuer=https://bench",
+            "--authorization-mode=Node,RBAC", "--advertise-address=192.0.2.1"]
+        return Replica(command, masters, keys.parent, self.client)
+
+    def tls(self):
         context = ssl.create_default_context(cafile=self.certificates / "ca.crt")
         context.load_cert_chain(self.certificates / "admin.crt", self.certificates / "admin.key")
+        return context
+
+    def page(self, path):
+        context = self.tls()
         try:
             with urllib.request.urlopen(f"https://127.0.0.1:{self.client}{path}", timeout=10, context=context) as page:
                 return page.read().decode()
@@ -96,14 +114,14 @@ class Bench:
         say(f"{name}: {number(value)} {unit}")
         return row
 
-    def direct(self, size):
+    def direct(self, size, spread):
         """Puts of as many bytes as a Lease has, into the store itself."""
         settle([self.masters])
         report = load.measure(
             self.tern, self.masters, "put", self.masters.endpoints(), duration=self.given.seconds, value_size=size,
-            **SPREAD)
+            **spread)
         done = report["operationsPerSecond"]
-        self.add("puts into the store itself", done, "/s", report={
+        self.add(f"puts into the store itself, {spread['clients']:,} clients", done, "/s", report={
             "p50": report["latencies"][-1]["p50"], "p99": report["latencies"][-1]["p99"],
             "masters": report["serverSeconds"] / report["seconds"] / done * 1e6,
             "load": report["clientProcessorMicrosecondsPerOperation"], "report": report,
@@ -145,49 +163,84 @@ class Bench:
         self.add(name, value, unit, f"≥ {bar:,}" if bar else "", value >= bar if bar else None, report)
 
 
-def measure(given, tern, masters, replica):
-    bench = Bench(given, tern, masters, replica)
+def loads(bench):
+    """What is asked of any API server."""
+    given = bench.given
     time.sleep(5)
-    idle = replica.memory()["VmRSS"] * MEBIBYTE / 1e6
+    idle = bench.replica.memory()["VmRSS"] * MEBIBYTE / 1e6
     bench.add("resident memory, idle", idle, "MB", "≤ 60", idle <= 60)
-    bench.direct(400)
-    bench.measure("Lease updates", "lease", bar=8000)
+    bench.measure("Lease updates, 1,000 clients", "lease", bar=8000, **CROWD)
+    bench.measure("Lease updates, 64 clients", "lease")
     bench.measure("creates of ConfigMaps", "create")
     bench.measure("reads of a ConfigMap", "get")
     listed = min(given.objects, 10_000)
-    bench.run("fill", objects=listed)
-    bench.measure(f"LISTs of {listed:,} pods", "list", clients=2, connections=2, objects=listed)
-    watching = f"events to {given.watchers:,} watchers"
-    bench.measure(f"{watching}, 5 writes/s", "watch", clients=5, watchers=given.watchers, rate=5)
-    bench.measure(f"{watching}, all that fit", "watch", clients=5, watchers=given.watchers)
-    if given.objects > listed:
-        bench.measure(f"creates of pods, up to {given.objects:,}", "fill", objects=given.objects)
-    resident = replica.memory()["VmRSS"] * MEBIBYTE / 1e6
-    bench.add("resident memory after all that", resident, "MB")
-    # Begun anew, it has the objects and nothing that is left of the load.
-    replica.stop()
+    bench.measure("creates of pods", "fill", objects=listed)
+    bench.measure(f"LISTs of {listed:,} pods", "list", clients=2, connections=2, objects=0)
+    watching = {"clients": 5, "connections": 20, "watchers": given.watchers}
+    bench.measure(f"events to {given.watchers:,} watchers, 5 writes/s", "watch", rate=5, **watching)
+    bench.measure(f"events to {given.watchers:,} watchers, all that fit", "watch", **watching)
+
+
+def cached_pods(replica):
+    """Anonymous bytes of a replica that is begun anew, without controllers, once it has all pods in its cache; and
+    the bytes that the store has of them."""
+    usual = replica.command
+    replica.command = usual + ["--no-controllers"]
     replica.start()
     time.sleep(2)
-    before = replica.memory()["RssAnon"] * MEBIBYTE
-    replica.page("/api/v1/pods?limit=1&resourceVersion=0")
-    time.sleep(5)
-    stored = replica.stored("pods")
-    now = replica.memory()
-    resident = now["VmRSS"] * MEBIBYTE / 1e6
-    bench.add(f"resident memory with {given.objects:,} pods, begun anew", resident, "MB")
-    if stored:
-        ratio = (now["RssAnon"] * MEBIBYTE - before) / stored
-        bench.add(f"memory for each stored byte of them ({stored / 1e6:.0f} MB)", ratio, "", "≤ 1.5", ratio <= 1.5)
+    figures = replica.memory()["RssAnon"] * MEBIBYTE, replica.stored("pods")
+    replica.stop()
+    replica.command = usual
+    return figures
+
+
+def measure(given, tern, masters, replica):
+    bench = Bench(given, tern, masters, replica)
+    empty, _ = cached_pods(replica)
+    replica.start()
+    loads(bench)
+    for spread in (CROWD, SPREAD):
+        bench.direct(400, spread)
+    if given.objects > 10_000:
+        bench.run("fill", objects=given.objects)
+    resident = replica.memory()["VmRSS"] * MEBIBYTE / 1e6
+    bench.add(f"resident memory after all that, {given.objects:,} pods", resident, "MB")
+    replica.stop()
+    full, stored = cached_pods(replica)
+    ratio = (full - empty) / stored
+    bench.add(f"memory for each stored byte of them ({stored / 1e6:.0f} MB)", ratio, "", "≤ 1.5", ratio <= 1.5)
     return bench.rows
+
+
+def compare(rows, given, tern, replica, directory):
+    """Adds to the rows what a real kube-apiserver does above new masters, where there is one."""
+    executable = shutil.which("kube-apiserver", path=os.environ.get("KUBERNETES_BIN"))
+    if not executable:
+        return say("nothing to compare with: no kube-apiserver in KUBERNETES_BIN or on the PATH")
+    say(subprocess.check_output([executable, "--version"], text=True).strip())
+    masters = clusters.tern(tern, directory / "peer")
+    bench = Bench(given, tern, masters, replica.peer(executable, masters))
+    kill = clusters.end_with(masters, clusters.Cluster("peer", "", [bench.replica]))
+    try:
+        masters.start()
+        bench.replica.start()
+        loads(bench)
+    finally:
+        kill()
+    for row, other in zip(rows, bench.rows):
+        row["peer"], row["peerReport"] = other["value"], other
 
 
 def table(rows):
     titles = ["", "", "", "bar", "", "p50 ms", "p99 ms", "API server µs", "masters µs", "load µs"]
+    titles += ["kube-apiserver", "tern/kube"]
     cells = [titles]
     for row in rows:
         times = [f"{row[key] / 1000:.2f}" if key in row else "" for key in ("p50", "p99")]
         spent = [f"{row[key]:.0f}" if key in row else "" for key in ("replica", "masters", "load")]
-        cells.append([row["name"], number(row["value"]), row["unit"], row["bar"], mark(row["met"]), *times, *spent])
+        peer = [number(row["peer"]), f"{row['value'] / row['peer']:.2f}"] if "peer" in row else ["", ""]
+        cells.append(
+            [row["name"], number(row["value"]), row["unit"], row["bar"], mark(row["met"]), *times, *spent, *peer])
     widths = [max(len(row[column]) for row in cells) for column in range(len(titles))]
     left = {0, 2, 3, 4}
     lines = [
@@ -206,14 +259,14 @@ def main():
         tern = executables.tern()
         with clusters.scratch(executables.BENCHMARKS / ".build", given.keep) as directory:
             masters = clusters.tern(tern, directory / "tern")
-            replica = Replica(tern, masters, directory)
+            replica = Replica.of_tern(tern, masters, directory)
             kill = clusters.end_with(masters, clusters.Cluster("replica", "", [replica]))
             try:
                 masters.start()
-                replica.start()
                 rows = measure(given, tern, masters, replica)
             finally:
                 kill()
+            compare(rows, given, tern, replica, directory)
     except Failure as failure:
         print(f"apiserver: {failure}", file=sys.stderr)
         return 1

@@ -13,7 +13,7 @@ func kubeBenchmarks() {
       }
     }
     way("JSON", "tape") { blackHole(try JSONTape($0.json)) }
-    way("tape", "JSON") { blackHole($0.tape.root.encoded()) }
+    way("tape", "JSON") { blackHole($0.tape.encoded()) }
     way("JSON", "value") { blackHole(try JSONValue.parse($0.json)) }
     way("value", "JSON") { blackHole($0.object.encoded()) }
     way("protobuf", "value") { blackHole(try Protobuf.decode($0.protobuf[...], as: $0.type)) }

@@ -35,7 +35,7 @@ struct KubeSample {
       """)
   }
 
-  /// About 7 KB: two containers that run.
+  /// About 7 KB: three containers that run.
   static func pod() throws -> KubeSample {
     try KubeSample(
       GroupVersionKind(group: "", version: "v1", kind: "Pod"),
@@ -54,7 +54,8 @@ struct KubeSample {
           {"configMap": {"name": "kube-root-ca.crt", "items": [{"key": "ca.crt", "path": "ca.crt"}]}},
           {"downwardAPI": {"items": [{"path": "namespace",
             "fieldRef": {"apiVersion": "v1", "fieldPath": "metadata.namespace"}}]}}]}}],
-        "containers": [\(container("web", port: 8080)), \(container("proxy", port: 15001))],
+        "containers": [\(container("web", port: 8080)), \(container("proxy", port: 15001)),
+         \(container("metrics", port: 9090))],
         "restartPolicy": "Always", "terminationGracePeriodSeconds": 30, "dnsPolicy": "ClusterFirst",
         "serviceAccountName": "default", "serviceAccount": "default", "nodeName": "worker-17",
         "securityContext": {"runAsNonRoot": true, "runAsUser": 1000}, "schedulerName": "default-scheduler",
@@ -62,7 +63,8 @@ struct KubeSample {
         "priority": 0, "enableServiceLinks": true, "preemptionPolicy": "PreemptLowerPriority"},
        "status": {"phase": "Running", "conditions": [\(conditions)], "hostIP": "10.0.3.17",
         "hostIPs": [{"ip": "10.0.3.17"}], "podIP": "10.244.17.31", "podIPs": [{"ip": "10.244.17.31"}],
-        "startTime": "\(time)", "containerStatuses": [\(status("proxy")), \(status("web"))],
+        "startTime": "\(time)", "containerStatuses": [\(status("metrics")),
+         \(status("proxy")), \(status("web"))],
         "qosClass": "Burstable"}}
       """)
   }
