@@ -1,5 +1,6 @@
 """Replicas of the API server over a cluster of masters, and a real kubectl to talk to them."""
 
+import copy
 import json
 import os
 import pathlib
@@ -13,6 +14,8 @@ import urllib.request
 from cluster import ROOT, Cluster, Member, free_ports, tern_binary
 
 KUBECTL = os.environ.get("KUBECTL", str(pathlib.Path(sys.executable).parent / "kubectl"))
+# Many releases older: it checks manifests itself by OpenAPI v2, and knows no aggregated discovery.
+DEBIAN_KUBECTL = ROOT / ".build-tools/usr/bin/kubectl"
 
 
 class Replica(Member):
@@ -35,7 +38,9 @@ class Replica(Member):
 class Kube:
     """`masters` are a Cluster's, of Tern or of a real etcd; replicas share a directory of credentials."""
 
-    def __init__(self, replicas=1, masters=None, options=()):
+    def __init__(self, replicas=1, masters=None, options=(), client=KUBECTL):
+        self.client = client
+        self.editor = "true"
         self.masters = masters or Cluster()
         self.owns_masters = masters is None
         self.directory = self.masters.directory
@@ -88,12 +93,19 @@ class Kube:
 
     # kubectl
 
+    @property
+    def newest(self):
+        """The same cluster through the newest kubectl, for commands and options that older ones lack."""
+        other = copy.copy(self)
+        other.client = KUBECTL
+        return other
+
     def run(self, *arguments, input=None, timeout=60, replica=0):
         """The finished process of `kubectl ARGUMENT...`; its streams are text."""
         environment = {
-            **os.environ, "KUBECONFIG": str(self.kubeconfig), "HOME": str(self.directory), "KUBE_EDITOR": "true"}
+            **os.environ, "KUBECONFIG": str(self.kubeconfig), "HOME": str(self.directory), "KUBE_EDITOR": self.editor}
         return subprocess.run(
-            [KUBECTL, f"--server={self.replicas[replica].url}", *map(str, arguments)], input=input,
+            [self.client, f"--server={self.replicas[replica].url}", *map(str, arguments)], input=input,
             capture_output=True, text=True, timeout=timeout, env=environment)
 
     def kubectl(self, *arguments, input=None, timeout=60, replica=0):

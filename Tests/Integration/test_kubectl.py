@@ -1,21 +1,24 @@
-"""What people do with kubectl, asked of the real one: its output and its exit code."""
+"""What people do with kubectl, asked of two real ones, the newest and Debian's: output and exit code."""
 
 import json
+import os
 import re
 import subprocess
 import time
 
 import pytest
 
-from kube import KUBECTL, Kube
+from kube import DEBIAN_KUBECTL, KUBECTL, Kube
 from manifests import CHART, CONFIG_MAP, DEPLOYMENT, POD, SERVICE
 
 pytestmark = pytest.mark.tern
 
 
-@pytest.fixture(scope="module")
-def kube():
-    with Kube() as kube:
+@pytest.fixture(scope="module", params=[KUBECTL, DEBIAN_KUBECTL], ids=["newest", "debian"])
+def kube(request):
+    if not os.path.exists(request.param):
+        pytest.skip(f"no {request.param}: scripts/setup unpacks it where the system has the package")
+    with Kube(client=request.param) as kube:
         yield kube
         assert kube.replicas[0].is_running, kube.replicas[0].log_tail()
 
@@ -46,14 +49,14 @@ def test_a_fresh_cluster_has_its_namespaces_and_its_service(kube):
 
 
 def test_versions_resources_and_cluster_info(kube):
-    assert "Server Version: v1.36" in kube.kubectl("version")
+    assert re.search(r"Server Version: .*v1\.36", kube.kubectl("version"))
     versions = kube.kubectl("api-versions").split()
     assert {"v1", "apps/v1", "batch/v1", "rbac.authorization.k8s.io/v1"} <= set(versions)
     resources = kube.kubectl("api-resources")
     assert re.search(r"^deployments +deploy +apps/v1 +true +Deployment$", resources, re.M)
     assert re.search(r"^nodes +no +v1 +false +Node$", resources, re.M)
     wide = kube.kubectl("api-resources", "--namespaced=false", "-o", "wide")
-    assert "create,delete,deletecollection,get,list,patch,update,watch" in wide
+    assert "create,delete,deletecollection,get,list,patch,update,watch" in wide.replace(" ", ",")
     assert "control plane" in kube.kubectl("cluster-info")
 
 
@@ -76,8 +79,8 @@ def test_create_get_and_delete(kube, namespace):
     assert row[:4] == ["d", "0/2", "0", "0"]
     wide = kube.kubectl("get", "deploy", "-o", "wide", *n)
     assert "nginx" in wide and "app=d" in wide
-    assert kube.kubectl("create", "job", "j", "--image=busybox", "--", "true", *n).startswith("job.batch/j created")
-    assert kube.kubectl("create", "cronjob", "cj", "--image=busybox", "--schedule=0 1 * * *", *n) == (
+    assert kube.kubectl("create", "job", "j", "--image=busybox", *n, "--", "true").startswith("job.batch/j created")
+    assert kube.newest.kubectl("create", "cronjob", "cj", "--image=busybox", "--schedule=0 1 * * *", *n) == (
         "cronjob.batch/cj created\n")
     assert kube.kubectl("create", "ingress", "i", "--rule=a.example/*=s:80", *n) == (
         "ingress.networking.k8s.io/i created\n")
@@ -119,7 +122,7 @@ def test_apply_on_the_server_and_its_conflicts(kube, namespace):
     assert "Apply failed with 1 conflict" in said.stderr and ".spec.replicas" in said.stderr
     kube.apply(DEPLOYMENT, "--server-side", "--force-conflicts", *n)
     assert kube.get("deploy", "web", *n)["spec"]["replicas"] == 3
-    managers = kube.get("deploy", "web", "--show-managed-fields", *n)["metadata"]["managedFields"]
+    managers = kube.newest.get("deploy", "web", "--show-managed-fields", *n)["metadata"]["managedFields"]
     assert ("kubectl", "Apply") in [(m["manager"], m["operation"]) for m in managers]
 
 
@@ -138,6 +141,9 @@ def test_a_whole_chart_applies_and_a_second_time_changes_nothing(kube, namespace
     # there, where quantities are in their canonical form, lists are complete, and stringData is gone.
     again = {"secret/shop", "deployment.apps/shop", "statefulset.apps/shop-db",
              "networkpolicy.networking.k8s.io/shop", "poddisruptionbudget.policy/shop"}
+    if kube.client == DEBIAN_KUBECTL:
+        # It is older than batch/v1's CronJob, and replaces the lists of kinds that it doesn't know.
+        again.add("cronjob.batch/shop-report")
     assert {line.split()[0] for line in second.splitlines() if not line.endswith(" unchanged")} <= again, second
     kube.apply(CHART, "--server-side", "--force-conflicts", *n)
     before = versions()
@@ -194,7 +200,7 @@ def test_watching_sees_each_change(kube, namespace):
     n = ["-n", namespace]
     kube.kubectl("create", "cm", "w", "--from-literal=v=1", *n)
     watch = subprocess.Popen(
-        [KUBECTL, f"--server={kube.replicas[0].url}", f"--kubeconfig={kube.kubeconfig}", "get", "cm", "w",
+        [kube.client, f"--server={kube.replicas[0].url}", f"--kubeconfig={kube.kubeconfig}", "get", "cm", "w",
          "--watch", "--output-watch-events", "-o", "jsonpath={.type} {.object.data.v}{\"\\n\"}", *n],
         stdout=subprocess.PIPE, text=True)
     try:
@@ -221,7 +227,7 @@ def test_describe(kube, namespace):
 
 def test_explain(kube):
     said = kube.kubectl("explain", "pod.spec.containers")
-    assert "FIELD: containers <[]Container>" in said
+    assert re.search(r"(FIELD|RESOURCE): containers <\[\](Container|Object)>", said)
     assert re.search(r"^ +image\t<string>", said, re.M)
     assert "livenessProbe" in kube.kubectl("explain", "deployment.spec.template.spec", "--recursive")
     assert 'field "nothing" does not exist' in kube.refused("explain", "pod.spec.nothing")
@@ -234,7 +240,7 @@ def test_patches_of_each_kind(kube, namespace):
     n = ["-n", namespace]
     kube.apply(DEPLOYMENT, *n)
 
-    def patch(kind, body, *more):
+    def patch(kind, body, *more, kube=kube):
         return kube.kubectl("patch", "deploy", "web", f"--type={kind}", "-p", json.dumps(body), *more, *n)
 
     sidecar = {"spec": {"template": {"spec": {"containers": [{"name": "side", "image": "busybox"}]}}}}
@@ -244,7 +250,8 @@ def test_patches_of_each_kind(kube, namespace):
     assert patch("merge", {"spec": {"replicas": 9}}) == "deployment.apps/web patched\n"
     assert patch("merge", {"spec": {"replicas": 9}}) == "deployment.apps/web patched (no change)\n"
     assert patch("json", [{"op": "replace", "path": "/spec/replicas", "value": 2}]).startswith("deployment")
-    assert patch("merge", {"spec": {"replicas": 4}}, "--subresource=scale").startswith("scale.autoscaling/web")
+    scaled = patch("merge", {"spec": {"replicas": 4}}, "--subresource=scale", kube=kube.newest)
+    assert scaled.startswith("scale.autoscaling/web")
     assert kube.get("deploy", "web", *n)["spec"]["replicas"] == 4
     wrong = kube.refused("patch", "deploy", "web", "--type=merge", "-p", '{"spec":{"replicas":-1}}', *n)
     assert "spec.replicas: Invalid value: -1: must be greater than or equal to 0" in wrong
@@ -258,7 +265,7 @@ def test_label_annotate_replace_edit(kube, namespace):
     assert kube.kubectl("label", "cm", "c", "a=b", *n) == "configmap/c labeled\n"
     assert "already has a value" in kube.refused("label", "cm", "c", "a=c", *n)
     assert kube.kubectl("label", "cm", "c", "a=c", "--overwrite", *n) == "configmap/c labeled\n"
-    assert kube.kubectl("label", "cm", "c", "a-", *n) == "configmap/c unlabeled\n"
+    assert re.fullmatch("configmap/c (un)?labeled\n", kube.kubectl("label", "cm", "c", "a-", *n))
     assert kube.kubectl("annotate", "cm", "c", "note=it is", *n) == "configmap/c annotated\n"
     whole = kube.get("cm", "c", *n)
     whole["data"] = {"new": "1"}
@@ -268,6 +275,9 @@ def test_label_annotate_replace_edit(kube, namespace):
     assert kube.kubectl("replace", "--force", "-f", "-", *n, input=CONFIG_MAP.replace("NAME", "c")).endswith(
         "configmap/c replaced\n")
     assert "Edit cancelled, no changes made." in kube.run("edit", "cm", "c", *n).stderr
+    kube.editor = "sed -i 's/^data:$/data:\\n  edited: by hand/'"
+    assert kube.kubectl("edit", "cm", "c", *n) == "configmap/c edited\n"
+    assert kube.get("cm", "c", *n)["data"]["edited"] == "by hand"
 
 
 def test_scale_rollout_set_expose_autoscale(kube, namespace):
@@ -290,7 +300,7 @@ def test_scale_rollout_set_expose_autoscale(kube, namespace):
     assert kube.kubectl("expose", "deploy", "web", "--port=80", "--type=NodePort", *n) == "service/web exposed\n"
     port = kube.get("svc", "web", *n)["spec"]["ports"][0]["nodePort"]
     assert 30000 <= port <= 32767
-    assert kube.kubectl("autoscale", "deploy", "web", "--max=5", "--cpu=80%", *n) == (
+    assert kube.kubectl("autoscale", "deploy", "web", "--max=5", "--cpu-percent=80", *n) == (
         "horizontalpodautoscaler.autoscaling/web autoscaled\n")
     assert kube.get("hpa", "web", *n)["spec"]["maxReplicas"] == 5
 
@@ -305,9 +315,9 @@ def test_run_wait_and_deletion_forms(kube, namespace):
     late = kube.refused("wait", "pod/p", "--for=condition=Ready", "--timeout=1s", *n)
     assert "timed out waiting for the condition on pods/p" in late
     patch = {"status": {"conditions": [{"type": "Ready", "status": "True"}], "phase": "Running"}}
-    kube.kubectl("patch", "pod", "p", "--subresource=status", "-p", json.dumps(patch), *n)
+    kube.newest.kubectl("patch", "pod", "p", "--subresource=status", "-p", json.dumps(patch), *n)
     assert kube.kubectl("wait", "pod/p", "--for=condition=Ready", "--timeout=5s", *n) == "pod/p condition met\n"
-    assert kube.kubectl("wait", "pod/p", "--for=jsonpath={.status.phase}=Running", *n) == "pod/p condition met\n"
+    assert kube.newest.kubectl("wait", "pod/p", "--for=jsonpath={.status.phase}=Running", *n) == "pod/p condition met\n"
     # It is on no node, so nobody has to be waited for.
     kube.kubectl("delete", "pod", "p", "--now", *n)
     kube.apply(DEPLOYMENT, *n)
@@ -320,13 +330,30 @@ def test_run_wait_and_deletion_forms(kube, namespace):
     kube.refused("get", "namespace", namespace)
 
 
+@pytest.mark.parametrize("cascade", ["background", "foreground", "orphan"])
+def test_what_becomes_of_dependents(kube, namespace, cascade):
+    n = ["-n", namespace]
+    kube.apply(DEPLOYMENT, *n)
+    owner = {"apiVersion": "apps/v1", "kind": "Deployment", "name": "web", "blockOwnerDeletion": True,
+             "uid": kube.get("deploy", "web", *n)["metadata"]["uid"]}
+    kube.apply(json.dumps(
+        {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "owned", "ownerReferences": [owner]}}), *n)
+    kube.kubectl("delete", "deploy", "web", f"--cascade={cascade}", *n)
+    if cascade == "orphan":
+        assert "ownerReferences" not in kube.get("secret", "owned", *n)["metadata"]
+        return
+    if cascade == "background":
+        kube.newest.kubectl("wait", "secret/owned", "--for=delete", *n)
+    assert "NotFound" in kube.refused("get", "secret", "owned", *n)
+
+
 # Access
 
 
 def test_can_i_whoami_and_tokens(kube, namespace):
     n = ["-n", namespace]
     assert kube.kubectl("auth", "can-i", "create", "pods", *n) == "yes\n"
-    assert "kubernetes-admin" in kube.kubectl("auth", "whoami")
+    assert "kubernetes-admin" in kube.newest.kubectl("auth", "whoami")
     reader = ["--as", f"system:serviceaccount:{namespace}:reader"]
     assert kube.run("auth", "can-i", "list", "pods", *reader, *n).stdout == "no\n"
     kube.kubectl("create", "serviceaccount", "reader", *n)
@@ -337,7 +364,7 @@ def test_can_i_whoami_and_tokens(kube, namespace):
     assert re.search(r"^pods +\[\] +\[\] +\[get list\]$", kube.kubectl("auth", "can-i", "--list", *reader, *n), re.M)
     said = kube.refused("delete", "pod", "p", *reader, *n)
     assert f'User "system:serviceaccount:{namespace}:reader" cannot' in said
-    token = kube.kubectl("create", "token", "reader", "--duration=1h", *n).strip()
+    token = kube.newest.kubectl("create", "token", "reader", "--duration=1h", *n).strip()
     assert len(token.split(".")) == 3
     # Not the administrator's certificate: a kubeconfig without a user.
     config = kube.directory / "bare.conf"
@@ -415,7 +442,7 @@ def test_events(kube, namespace):
         "message": "it was", "involvedObject": {"kind": "Pod", "name": "p", "namespace": namespace},
         "firstTimestamp": "2026-01-01T00:00:00Z", "lastTimestamp": "2026-01-01T00:00:00Z", "count": 1}
     kube.kubectl("create", "-f", "-", *n, input=json.dumps(event))
-    said = kube.kubectl("events", *n)
+    said = kube.newest.kubectl("events", *n)
     assert "Tested" in said and "Pod/p" in said and "it was" in said
     assert "Tested" in kube.kubectl("get", "events", "--field-selector", "reason=Tested", *n)
 
@@ -433,9 +460,10 @@ def test_kustomize(kube, namespace, tmp_path):
 def test_mistakes_are_named(kube, namespace):
     n = ["-n", namespace]
     unknown = DEPLOYMENT.replace("replicas: 3", "replicas: 3\n  replikas: 3")
-    said = kube.refused("apply", "-f", "-", *n, input=unknown)
+    assert re.search('unknown field "(spec.)?replikas"', kube.refused("apply", "-f", "-", *n, input=unknown))
+    said = kube.newest.refused("apply", "-f", "-", *n, input=unknown)
     assert 'strict decoding error: unknown field "spec.replikas"' in said
-    said = kube.run("apply", "--validate=warn", "-f", "-", *n, input=unknown)
+    said = kube.newest.run("apply", "--validate=warn", "-f", "-", *n, input=unknown)
     assert said.returncode == 0 and 'Warning: unknown field "spec.replikas"' in said.stderr
     said = kube.refused("apply", "-f", "-", *n, input=POD.replace("image: nginx", 'image: ""'))
     assert "spec.containers[0].image: Required value" in said

@@ -1,14 +1,17 @@
 """The official python client: every group, watches, informers' way of listing, the dynamic client, leader election."""
 
+import base64
 import concurrent.futures
 import json
 import queue
+import subprocess
 import threading
 import time
 import uuid
 
 import kubernetes
 import pytest
+from google.protobuf.internal.decoder import _DecodeVarint
 from kubernetes.client.rest import ApiException
 from kubernetes.informer import ADDED, DELETED, ERROR, MODIFIED, SharedInformer
 from kubernetes.leaderelection import electionconfig, leaderelection
@@ -82,6 +85,39 @@ def test_a_list_in_pages_is_of_one_moment(client):
     assert len(revisions) == 1
 
 
+def fields(message, number):
+    """Of a protobuf message that has only texts and messages."""
+    at = 0
+    while at < len(message):
+        tag = message[at]
+        length, at = _DecodeVarint(message, at + 1)
+        assert tag & 7 == 2 and at + length <= len(message)
+        if tag >> 3 == number:
+            yield message[at:at + length]
+        at += length
+
+
+@pytest.mark.parametrize("shape", ["", ";as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"])
+def test_a_long_list_is_streamed_in_json_and_in_protobuf(client, shape):
+    core = kubernetes.client.CoreV1Api(client)
+    space, names = "long-" + uuid.uuid4().hex[:6], [f"s{at}" for at in range(8)]
+    core.create_namespace({"metadata": {"name": space}})
+    for name in names:
+        core.create_namespaced_secret(space, {"metadata": {"name": name}, "stringData": {"a": "x" * 50_000}})
+
+    def listed(encoding):
+        answer = client.rest_client.pool_manager.request(
+            "GET", f"{client.configuration.host}/api/v1/namespaces/{space}/secrets",
+            headers={"Accept": f"application/{encoding}{shape}"})
+        assert "content-length" not in answer.headers
+        assert (len(answer.data) < 50_000) == bool(shape)
+        return answer.data
+
+    assert [item["metadata"]["name"] for item in json.loads(listed("json"))["items"]] == names
+    [message] = fields(listed("vnd.kubernetes.protobuf").removeprefix(b"k8s\0"), 2)
+    assert [next(fields(next(fields(item, 1)), 1)).decode() for item in fields(message, 2)] == names
+
+
 def test_a_watch_goes_on_where_it_ended(client):
     core = kubernetes.client.CoreV1Api(client)
     space = "watch-" + uuid.uuid4().hex[:6]
@@ -112,10 +148,23 @@ def test_a_watch_has_one_line_for_each_event_whoever_asks(client):
     assert {event["object"]["metadata"]["name"] for event in events} >= {"default", "kube-system"}
 
 
-# One object of each group, as small as may be.
+# One object of each group that keeps any, as small as may be. Webhooks and policies are refused as yet.
 POD_SPEC = {"containers": [{"name": "c", "image": "i"}]}
 POD_TEMPLATE = {"metadata": {"labels": {"a": "b"}}, "spec": POD_SPEC}
+SIGNING_REQUEST = subprocess.run(
+    "openssl req -new -newkey rsa:2048 -nodes -subj /CN=jane -keyout /dev/null".split(), capture_output=True).stdout
 OF_EACH_GROUP = {
+    ("apiextensions.k8s.io/v1", "CustomResourceDefinition"): {
+        "metadata": {"name": "informed.example.com"},
+        "spec": {"group": "example.com", "scope": "Cluster", "names": {"plural": "informed", "kind": "Informed"},
+                 "versions": [{"name": "v1", "served": True, "storage": True,
+                               "schema": {"openAPIV3Schema": {"type": "object"}}}]}},
+    ("apiregistration.k8s.io/v1", "APIService"): {
+        "metadata": {"name": "v1.informed.example"},
+        "spec": {"group": "informed.example", "version": "v1", "groupPriorityMinimum": 1, "versionPriority": 1}},
+    ("certificates.k8s.io/v1", "CertificateSigningRequest"): {
+        "spec": {"request": base64.b64encode(SIGNING_REQUEST).decode(), "signerName": "example.com/signer",
+                 "usages": ["client auth"]}},
     ("v1", "ConfigMap"): {"data": {"k": "v"}},
     ("apps/v1", "Deployment"): {"spec": {"selector": {"matchLabels": {"a": "b"}}, "template": POD_TEMPLATE}},
     ("autoscaling/v2", "HorizontalPodAutoscaler"): {
@@ -160,7 +209,7 @@ def test_informers_of_every_kind_follow_what_is_done(client):
     seen, faults = {ADDED: set(), MODIFIED: set(), DELETED: set()}, []
 
     def note(event):
-        return lambda it: seen[event].add(type(it).__name__) if it.metadata.name == "informed" else None
+        return lambda it: seen[event].add(type(it).__name__) if "informed" in it.metadata.name else None
 
     informers = []
     for function in typed_lists(client):
@@ -173,6 +222,9 @@ def test_informers_of_every_kind_follow_what_is_done(client):
         informers.append(informer)
     assert len(informers) > 40
     dynamic = kubernetes.dynamic.DynamicClient(client)
+
+    def name(body):
+        return body["metadata"]["name"]
 
     def each(act, event):
         for (version, kind), content in OF_EACH_GROUP.items():
@@ -187,9 +239,10 @@ def test_informers_of_every_kind_follow_what_is_done(client):
     try:
         each(lambda resource, body, space: resource.create(body=body, **space), ADDED)
         patch = {"metadata": {"labels": {"changed": "yes"}}}
-        each(lambda resource, _, space: resource.patch(
-            name="informed", body=patch, content_type="application/merge-patch+json", **space), MODIFIED)
-        each(lambda resource, _, space: resource.delete(name="informed", **space), DELETED)
+        each(lambda resource, body, space: resource.patch(
+            name=name(body), body=patch, content_type="application/merge-patch+json", **space), MODIFIED)
+        each(lambda resource, body, space: resource.replace(body=resource.get(name=name(body), **space)), MODIFIED)
+        each(lambda resource, body, space: resource.delete(name=name(body), **space), DELETED)
         assert not faults
     finally:
         with concurrent.futures.ThreadPoolExecutor(len(informers)) as pool:
