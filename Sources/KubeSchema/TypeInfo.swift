@@ -47,7 +47,7 @@ package final class FieldInfo: Sendable {
   /// As JSON.
   package let defaultValue: String?
   package let list: ListSemantics?
-  /// A map or an object that is replaced as a whole.
+  /// A map or an object that is replaced as a whole; of a list, each element is.
   package let isAtomicMap: Bool
   /// Of strategic merge patches.
   package let patchMerges: Bool

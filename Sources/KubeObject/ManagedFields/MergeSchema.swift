@@ -59,9 +59,8 @@ package struct TypedSchema: MergeSchema {
   }
 
   package var form: MergeForm {
-    if field?.isAtomicMap == true { return .leaf }
     switch type {
-    case .object, .map: return .object
+    case .object, .map: return field?.isAtomicMap == true ? .leaf : .object
     case .array(let element):
       switch field?.list {
       case .set: return .set
@@ -88,7 +87,7 @@ package struct TypedSchema: MergeSchema {
   }
 
   package var element: any MergeSchema {
-    if case .array(let element) = type { return TypedSchema(element, nil) }
+    if case .array(let element) = type { return TypedSchema(element, field) }
     return FreeSchema()
   }
 

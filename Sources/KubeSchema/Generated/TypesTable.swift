@@ -193,7 +193,7 @@ let typesTable: StaticString = #"""
   failurePolicy	4	s	p
   auditAnnotations	5	[@7	La
   matchConditions	6	[@10	Lm:name	Pm	K:name
-  variables	7	[@40	Lm:name	Pm	K:name
+  variables	7	[@40	Lm:name	Ma	Pm	K:name
   T	api.admissionregistration.v1.ValidatingAdmissionPolicyStatus
   observedGeneration	1	l
   typeChecking	2	@28
@@ -1320,7 +1320,7 @@ let typesTable: StaticString = #"""
   spec	2	@269	z	={}
   status	3	@270	z	={}
   T	api.autoscaling.v1.ScaleSpec
-  replicas	1	i	z	=0
+  replicas	1	i	=0
   T	api.autoscaling.v1.ScaleStatus
   replicas	1	i	r	z	=0
   selector	2	s
@@ -1748,7 +1748,7 @@ let typesTable: StaticString = #"""
   diskURI	2	s	r	z	=""
   cachingMode	3	s	p	="ReadWrite"
   fsType	4	s	p	="ext4"
-  readOnly	5	b	z	=false
+  readOnly	5	b	p	=false
   kind	6	s	p	="Shared"
   T	api.core.v1.AzureFilePersistentVolumeSource
   secretName	1	s	r	z	=""
@@ -2096,7 +2096,7 @@ let typesTable: StaticString = #"""
   readOnly	4	b
   T	api.core.v1.GRPCAction
   port	1	i	r	z	=0
-  service	2	s	z	=""
+  service	2	s	p	=""
   T	api.core.v1.GitRepoVolumeSource
   repository	1	s	r	z	=""
   revision	2	s
@@ -2105,7 +2105,7 @@ let typesTable: StaticString = #"""
   endpoints	1	s	r	z	=""
   path	2	s	r	z	=""
   readOnly	3	b
-  endpointsNamespace	4	s
+  endpointsNamespace	4	s	p
   T	api.core.v1.GlusterfsVolumeSource
   endpoints	1	s	r	z	=""
   path	2	s	r	z	=""
@@ -2203,7 +2203,7 @@ let typesTable: StaticString = #"""
   T	api.core.v1.LoadBalancerStatus
   ingress	1	[@439	La
   T	api.core.v1.LocalObjectReference
-  name	1	s	z	=""
+  name	1	s	=""
   T	api.core.v1.LocalVolumeSource
   path	1	s	r	z	=""
   fsType	2	s	p
@@ -2566,7 +2566,7 @@ let typesTable: StaticString = #"""
   hostIPC	13	b
   shareProcessNamespace	27	b	p
   securityContext	14	@507
-  imagePullSecrets	15	[@441	Lm:name	Pm	K:name
+  imagePullSecrets	15	[@441	Lm:name	Ma	Pm	K:name
   hostname	16	s
   subdomain	17	s
   affinity	18	@350
@@ -2710,7 +2710,7 @@ let typesTable: StaticString = #"""
   items	2	[@527	r
   T	api.core.v1.ReplicationControllerSpec
   replicas	1	i	p	=1
-  minReadySeconds	4	i	z	=0
+  minReadySeconds	4	i	=0
   selector	2	{s	Ma
   template	3	@514
   T	api.core.v1.ReplicationControllerStatus
@@ -2849,7 +2849,7 @@ let typesTable: StaticString = #"""
   kind	0	s
   apiVersion	0	s
   metadata	1	@1169	z	={}
-  secrets	2	[@471	Lm:name	Pm	K:name
+  secrets	2	[@471	Lm:name	Ma	Pm	K:name
   imagePullSecrets	3	[@441	La
   automountServiceAccountToken	4	b	p
   T	api.core.v1.ServiceAccountList	/v1/ServiceAccountList
@@ -4250,8 +4250,8 @@ let typesTable: StaticString = #"""
   opaque	1	@903
   T	api.resource.v1.DeviceConstraint
   requests	1	[s	La
-  matchAttribute	2	s
-  distinctAttribute	3	s
+  matchAttribute	2	s	p
+  distinctAttribute	3	s	p
   T	api.resource.v1.DeviceCounterConsumption
   counterSet	1	s	r	z	=""
   counters	2	{@878	r
@@ -4517,8 +4517,8 @@ let typesTable: StaticString = #"""
   opaque	1	@960
   T	api.resource.v1beta1.DeviceConstraint
   requests	1	[s	La
-  matchAttribute	2	s
-  distinctAttribute	3	s
+  matchAttribute	2	s	p
+  distinctAttribute	3	s	p
   T	api.resource.v1beta1.DeviceCounterConsumption
   counterSet	1	s	r	z	=""
   counters	2	{@936	r
@@ -4721,8 +4721,8 @@ let typesTable: StaticString = #"""
   opaque	1	@1009
   T	api.resource.v1beta2.DeviceConstraint
   requests	1	[s	La
-  matchAttribute	2	s
-  distinctAttribute	3	s
+  matchAttribute	2	s	p
+  distinctAttribute	3	s	p
   T	api.resource.v1beta2.DeviceCounterConsumption
   counterSet	1	s	r	z	=""
   counters	2	{@979	r
@@ -5290,7 +5290,7 @@ let typesTable: StaticString = #"""
   T	apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps
   id	1	s
   $schema	2	s
-  $ref	3	s
+  $ref	3	s	p
   description	4	s
   type	5	s
   format	6	s
@@ -5439,7 +5439,7 @@ let typesTable: StaticString = #"""
   T	apiextensions-apiserver.pkg.apis.apiextensions.v1beta1.JSONSchemaProps
   id	1	s
   $schema	2	s
-  $ref	3	s
+  $ref	3	s	p
   description	4	s
   type	5	s
   format	6	s
@@ -5632,7 +5632,7 @@ let typesTable: StaticString = #"""
   deletionGracePeriodSeconds	10	l	p
   labels	11	{s
   annotations	12	{s
-  ownerReferences	13	[@1170	Lm:uid	Pm	K:uid
+  ownerReferences	13	[@1170	Lm:uid	Ma	Pm	K:uid
   finalizers	14	[s	Ls	Pm
   managedFields	17	[@1168	La
   T	apimachinery.pkg.apis.meta.v1.OwnerReference
