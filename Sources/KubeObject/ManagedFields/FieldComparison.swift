@@ -65,11 +65,15 @@ extension FieldComparison {
 /// The parts of a value, by the steps that lead to them.
 struct FieldChildren {
   private(set) var entries: [(step: PathElement, value: JSONValue)] = []
+  private(set) var repeated: PathElement?
   private var index: [PathElement: Int] = [:]
 
   mutating func add(_ step: PathElement, _ value: JSONValue) {
     // A key that stands twice is one field for those who own it; the first counts.
-    guard index[step] == nil else { return }
+    guard index[step] == nil else {
+      repeated = step
+      return
+    }
     index[step] = entries.count
     entries.append((step, value))
   }

@@ -66,7 +66,8 @@ enum FieldMerge {
     return .value(item)
   }
 
-  /// Without the fields in `gone`; what holds something in `kept` stays.
+  /// Without the fields in `gone`. A struct goes with the last field that anyone has `kept` in it, and takes its
+  /// defaults along; an element of a list goes whatever others wrote into it.
   static func pruned(
     _ value: JSONValue, _ schema: any MergeSchema, gone: FieldSet, kept: FieldSet
   ) -> JSONValue {
@@ -76,23 +77,20 @@ enum FieldMerge {
       for name in members.keys {
         let step = PathElement.member(name)
         guard gone.touches(step), let there = members[name] else { continue }
-        members[name] = remaining(there, step, schema.member(name) ?? FreeSchema(), gone, kept)
+        let goes = !kept.touches(step) && (schema.names(name) || gone.members.contains(step))
+        let inner = schema.member(name) ?? FreeSchema()
+        members[name] = goes ? nil : pruned(there, inner, gone: gone[step], kept: kept[step])
       }
       return .object(members)
     case (.set, .array(let items)), (.list, .array(let items)):
       return .array(
         items.compactMap { item in
           let step = step(item, form)
-          return gone.touches(step) ? remaining(item, step, schema.element, gone, kept) : item
+          if gone.members.contains(step) { return nil }
+          return gone.touches(step) ? pruned(item, schema.element, gone: gone[step], kept: kept[step]) : item
         })
     default: return value
     }
   }
 
-  private static func remaining(
-    _ value: JSONValue, _ step: PathElement, _ schema: any MergeSchema, _ gone: FieldSet, _ kept: FieldSet
-  ) -> JSONValue? {
-    if gone.members.contains(step), !kept.touches(step) { return nil }
-    return pruned(value, schema, gone: gone[step], kept: kept[step])
-  }
 }

@@ -70,6 +70,12 @@ package struct FieldSet: Sendable, Equatable {
     names.reduce(self) { $0.without(.member($1)) }
   }
 
+  package func without(_ name: String, in member: String) -> FieldSet {
+    var result = self
+    result.children[.member(member)] = children[.member(member)]?.without([name])
+    return result
+  }
+
   /// Only what lies behind the steps named.
   func only(_ steps: [PathElement]) -> FieldSet {
     var result = FieldSet()

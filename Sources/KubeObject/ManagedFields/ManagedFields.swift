@@ -87,21 +87,23 @@ package enum ManagedFields {
     live: JSONValue?, new: inout JSONValue, manager: FieldManager, schema: any MergeSchema,
     empty: @autoclosure () -> JSONValue, now: Timestamp, isReset: (FieldSet) -> FieldSet
   ) {
-    // A client that sends none of it means what is there; one that sends an empty list wants it forgotten.
-    let sent = new.at("metadata", "managedFields")?.array
-    if let sent, sent.isEmpty || (sent.count == 1 && (sent[0].object?.isEmpty ?? false)) {
-      new.remove("metadata", "managedFields")
-      return
-    }
+    // A client that sends none of it, or nonsense, means what is there; one that sends an empty list or an empty
+    // entry wants it forgotten. Subresources have no say.
+    var sent = manager.subresource.isEmpty ? new.at("metadata", "managedFields")?.array : nil
+    if sent?.count == 1, sent?.first?.object?.isEmpty == true { sent = [] }
+    if sent?.contains(where: { FieldManager($0) == nil }) == true { sent = nil }
     let known = live?.at("metadata", "managedFields")?.array
+    // What was forgotten stays so until someone applies: a part of the truth would hide conflicts.
+    if live != nil, (sent ?? known ?? []).isEmpty { return new.remove("metadata", "managedFields") }
     var after = new
     after.remove("metadata", "managedFields")
     var before = live ?? empty()
     before.remove("metadata", "managedFields")
     let comparison = FieldComparison(before, after, schema)
-    let changed = comparison.modified.union(comparison.added)
-    let own = isReset(stripped(changed))
-    if let known, !known.isEmpty, sent == nil || sent == known, comparison.removed.isEmpty,
+    let changed = isReset(comparison.modified.union(comparison.added))
+    let removed = isReset(comparison.removed)
+    let own = stripped(changed)
+    if let known, !known.isEmpty, sent == nil || sent == known, removed.isEmpty,
       let renewed = renewed(known, changed: changed, own: own, manager, now)
     {
       return new.set("metadata", "managedFields", to: .array(renewed))
@@ -110,7 +112,7 @@ package enum ManagedFields {
     for at in entries.indices where !entries[at].manager.isSame(as: manager) {
       entries[at].fields = entries[at].fields.difference(changed)
     }
-    for at in entries.indices { entries[at].fields = entries[at].fields.difference(comparison.removed) }
+    for at in entries.indices { entries[at].fields = entries[at].fields.difference(removed) }
     if !own.isEmpty {
       if let at = entries.firstIndex(where: { $0.manager.isSame(as: manager) }) {
         entries[at].fields = entries[at].fields.union(own)
@@ -137,21 +139,25 @@ package enum ManagedFields {
     if live != nil, !hadEntries {
       let all = FieldComparison(empty(), before, schema).added
       let first = FieldManager(name: beforeFirst, operation: .update, apiVersion: manager.apiVersion)
-      entries.append(Entry(manager: first, fields: stripped(all), time: now.text))
+      entries.append(Entry(manager: first, fields: isReset(stripped(all)), time: now.text))
     }
-    let own = isReset(stripped(FieldWalk.fields(of: intent, schema)))
+    let named = FieldWalk.fields(of: intent, schema)
+    let own = isReset(stripped(named))
     let place = entries.firstIndex { $0.manager.isSame(as: manager) }
     let last = place.map { entries[$0].fields } ?? FieldSet()
     let others = entries.indices.filter { $0 != place }
-    let kept = others.reduce(own) { $0.union(entries[$1].fields) }
+    let kept = others.reduce(named.union(nobodys)) { $0.union(entries[$1].fields) }
     var result = FieldMerge.merged(before, intent, schema)
     result = FieldMerge.pruned(result, schema, gone: last.difference(kept), kept: kept)
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))
+    let inherited = LastApplied.fields(of: before, for: manager, schema)
     var conflicts: [(manager: String, path: String)] = []
     for at in others {
       let both = entries[at].fields.intersection(changed)
-      conflicts += both.paths.map { (entries[at].manager.shown, $0.map(\.shown).joined()) }
+      conflicts += both.difference(inherited).paths.map {
+        (entries[at].manager.shown, $0.map(\.shown).joined())
+      }
       entries[at].fields = entries[at].fields.difference(both).difference(comparison.removed)
     }
     if !conflicts.isEmpty, !force { throw ApplyConflict(conflicts: conflicts) }
@@ -163,8 +169,20 @@ package enum ManagedFields {
     } else {
       entries.append(Entry(manager: manager, fields: own, time: now.text))
     }
+    LastApplied.renew(in: &result, intent: intent, for: manager)
     write(entries, into: &result)
     return result
+  }
+
+  /// The way to an element that has the key of another in its list, so that nobody could own it; nil: there is none.
+  package static func ambiguity(in intent: JSONValue, _ schema: any MergeSchema) -> String? {
+    let form = FieldWalk.form(of: intent, schema)
+    let children = FieldWalk.children(of: intent, schema, form)
+    if let step = children.repeated { return ": duplicate entries for key \(step.shown)" }
+    for (step, child) in children.entries {
+      if let rest = ambiguity(in: child, FieldWalk.schema(of: step, schema)) { return step.shown + rest }
+    }
+    return nil
   }
 
   /// Gives `new` the times of `old` when nothing but them tells the two apart: such a write changes nothing.

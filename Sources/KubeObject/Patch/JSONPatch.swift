@@ -32,7 +32,11 @@ package enum JSONPatch {
       _ = try remove(at: path.steps[...], in: &document, path, kind)
     case "replace":
       let value = try fitting(try value(operation, kind), path)
-      guard find(path, in: document) != nil else { throw missing(kind, path) }
+      guard find(path, in: document) != nil else {
+        // Departs from section 4.3 as upstream does: a member that isn't there, as no zero is, can be replaced.
+        guard find(path, in: document, above: 1)?.object != nil else { throw missing(kind, path) }
+        return try add(value, at: path.steps[...], in: &document, path, kind)
+      }
       try replace(value, at: path.steps[...], in: &document)
     case "move":
       let from = try pointer(operation, "from", kind)
@@ -95,9 +99,9 @@ package enum JSONPatch {
     .unfitting("\(kind) operation does not apply: doc is missing path: \"\(path)\": missing value")
   }
 
-  private static func find(_ path: JSONPointer, in document: JSONValue) -> JSONValue? {
+  private static func find(_ path: JSONPointer, in document: JSONValue, above: Int = 0) -> JSONValue? {
     var value = document
-    for step in path.steps {
+    for step in path.steps.dropLast(above) {
       let next: JSONValue?
       switch value {
       case .object(let object): next = object[step.text]

@@ -65,7 +65,8 @@ private struct StrategicMerger {
     for (name, order) in patch where name.hasPrefix(Self.order) {
       let list = String(name.dropFirst(Self.order.count))
       guard patch[list] == nil, let there = result[list]?.array else { continue }
-      result[list] = .array(try ordered(there, order, key: field(list, of: type)?.patchMergeKey, first: []))
+      result[list] = .array(
+        try ordered(there, order, key: field(list, of: type)?.patchMergeKey, first: [], before: there))
     }
     return result
   }
@@ -100,9 +101,8 @@ private struct StrategicMerger {
       } else {
         merged = try mergeValues(items, into: there, deleting: patch[Self.deletion + name])
       }
-      if let order = patch[Self.order + name] {
-        merged = try ordered(merged, order, key: info.patchMergeKey, first: items)
-      }
+      let order = patch[Self.order + name] ?? .array(items.filter { $0[Self.directive] == nil })
+      merged = try ordered(merged, order, key: info.patchMergeKey, first: items, before: there)
       result[name] = .array(merged)
     default: result[name] = change
     }
@@ -174,9 +174,9 @@ private struct StrategicMerger {
   }
 
   /// The elements in the order that the patch asks for; those that it doesn't name keep their places among the others:
-  /// each goes before the first named one that it stood before.
+  /// each goes before the first named one that it stood `before`, and after those that are new.
   private func ordered(
-    _ items: [JSONValue], _ order: JSONValue, key: String?, first: [JSONValue]
+    _ items: [JSONValue], _ order: JSONValue, key: String?, first: [JSONValue], before: [JSONValue]
   ) throws(PatchError) -> [JSONValue] {
     guard let order = order.array else { throw .malformed("the value of $setElementOrder must be a list") }
     func name(_ item: JSONValue) -> ExactText { ExactText((key.flatMap { item[$0] } ?? item).text) }
@@ -193,7 +193,8 @@ private struct StrategicMerger {
     var others = items.enumerated().filter { rank[name($0.element)] == nil }.map { ($0.offset, $0.element) }[
       ...]
     var place: [ExactText: Int] = [:]
-    for (index, item) in items.enumerated() { place[name(item)] = index }
+    let known = Set(before.map(name))
+    for (index, item) in items.enumerated() where known.contains(name(item)) { place[name(item)] = index }
     while next < named.count || !others.isEmpty {
       if let other = others.first, next >= named.count || other.0 < place[name(named[next])] ?? 0 {
         result.append(other.1)

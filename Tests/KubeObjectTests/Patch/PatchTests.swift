@@ -53,7 +53,7 @@ struct PatchTests {
   @Test(
     "a JSON patch that doesn't fit changes nothing",
     arguments: [
-      #"[{"op":"remove","path":"/x"}]"#, #"[{"op":"replace","path":"/x","value":1}]"#,
+      #"[{"op":"remove","path":"/x"}]"#, #"[{"op":"replace","path":"/x/y","value":1}]"#,
       #"[{"op":"add","path":"/x/y","value":1}]"#,
       #"[{"op":"add","path":"/l/5","value":1}]"#, #"[{"op":"test","path":"/a","value":2}]"#,
       #"[{"op":"add","path":"/l/01","value":1}]"#,
