@@ -48,6 +48,12 @@ struct PodPriority: AdmissionPlugin {
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
+    if request.operation == .delete, request.scope.resource == Self.classes,
+      request.scope.name.hasPrefix("system-")
+    {
+      throw .forbidden(
+        Self.classes, request.scope.name, "this is a system priority class and cannot be deleted")
+    }
     guard request.scope.resource == Self.classes, let object, object["globalDefault"]?.bool == true,
       let standard = try await standard(),
       request.operation == .create || !exactly(standard.name, object.name)

@@ -14,11 +14,17 @@ enum CertificateRules {
   /// The requester's name, groups and extra are the registry's to write: they come from authentication, and
   /// what a client sends for them is dropped here.
   private static let request = KindRules.made { rules in
+    // Kubelets name theirs in base64.
+    rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = true
     rules.prepareForCreate = { object, context in
       object.inside("spec") { spec in
         for member in ["username", "uid", "groups", "extra"] { spec.remove(member) }
         if !context.user.isEmpty { spec["username"] = .string(context.user) }
+        let (uid, groups, extra) = context.credentials
+        if !uid.isEmpty { spec["uid"] = .string(uid) }
+        if !groups.isEmpty { spec["groups"] = .array(groups.map { .string($0) }) }
+        for (key, values) in extra { spec.set("extra", key, to: .array(values.map { .string($0) })) }
       }
       object["status"] = [:]
     }

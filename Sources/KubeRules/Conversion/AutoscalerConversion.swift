@@ -49,7 +49,9 @@ enum AutoscalerConversion {
     }
     for name in ["scaleTargetRef", "minReplicas", "maxReplicas"] { spec[name] = object.walk(["spec", name]) }
     var metrics = (saved("metrics")?.array ?? []).map(AutoscalerMetrics.specToV2)
-    if let wanted = object.walk(["spec", "targetCPUUtilizationPercentage"]) {
+    if let wanted = object.walk(["spec", "targetCPUUtilizationPercentage"])
+      ?? (metrics.isEmpty ? .integer(80) : nil)
+    {
       metrics.append([
         "type": "Resource",
         "resource": ["name": "cpu", "target": ["type": "Utilization", "averageUtilization": wanted]],

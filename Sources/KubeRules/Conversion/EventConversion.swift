@@ -19,7 +19,7 @@ enum EventConversion {
   private static func renamed(_ event: JSONValue, _ names: [String: String]) -> JSONValue {
     guard let object = event.object else { return event }
     var result = JSONObject()
-    for (key, value) in object { result[names[key] ?? key] = value }
+    for (key, value) in object where value != "" { result[names[key] ?? key] = value }
     return .object(result)
   }
 }

@@ -27,15 +27,15 @@ enum CoordinationRules {
   }
 
   private static let event = KindRules.made { rules in
-    rules.nameRule = .anything
+    rules.nameRule = .pathSegment
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
     rules.validate = { object, errors, context in
-      EventValidation.check(object, isNew: context.kind.group == "events.k8s.io", &errors)
+      EventValidation.check(object, isNew: context.group == "events.k8s.io", &errors)
     }
     rules.validateUpdate = { new, old, errors, context in
-      EventValidation.check(new, isNew: context.kind.group == "events.k8s.io", &errors)
-      if context.kind.group == "events.k8s.io" { EventValidation.checkUpdate(new, old, &errors) }
+      EventValidation.check(new, isNew: false, &errors)
+      if context.group == "events.k8s.io" { EventValidation.checkUpdate(new, old, &errors) }
     }
   }
 

@@ -6,6 +6,7 @@ enum EventValidation {
   static func check(_ event: JSONValue, isNew: Bool, _ errors: inout FieldErrors) {
     checkLegacy(event, isNew: isNew, &errors)
     guard isNew else { return }
+    Checks.subdomain(event.name, FieldPath("metadata").child("name"), &errors)
     checkSeries(event, &errors)
     if !event.has("eventTime") { errors.required(FieldPath("eventTime"), "") }
     let type = event.word("type")
@@ -48,7 +49,7 @@ enum EventValidation {
       }
     }
     if event.word("message").utf8.count > 1024 {
-      errors.invalid(FieldPath(isNew ? "note" : "message"), "", "can have at most 1024 characters")
+      errors.invalid(FieldPath("message"), "", "can have at most 1024 characters")
     }
   }
 
@@ -61,13 +62,12 @@ enum EventValidation {
 
   /// Of an event sent to events.k8s.io only the series may change.
   static func checkUpdate(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
-    let names = [
-      ("involvedObject", "regarding"), ("reason", "reason"), ("message", "note"), ("type", "type"),
-      ("eventTime", "eventTime"), ("action", "action"), ("related", "related"),
-      ("reportingComponent", "reportingController"), ("reportingInstance", "reportingInstance"),
+    if !Checks.same(new["series"], old["series"]) { checkSeries(new, &errors) }
+    let fixed = [
+      "involvedObject", "reason", "message", "type", "eventTime", "action", "related", "reportingInstance",
     ]
-    for (member, name) in names {
-      Checks.unchanged(new[member], old[member], FieldPath(name), &errors)
-    }
+    for member in fixed { Checks.unchanged(new[member], old[member], FieldPath(member), &errors) }
+    Checks.unchanged(
+      new["reportingComponent"], old["reportingComponent"], FieldPath("reportingController"), &errors)
   }
 }

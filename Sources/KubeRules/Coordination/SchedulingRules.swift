@@ -57,13 +57,7 @@ enum SchedulingRules {
 
   private static let runtimeClass = KindRules.made { rules in
     rules.allowsUnconditionalUpdate = false
-    rules.defaults = { object in
-      object.inside("scheduling") { scheduling in
-        scheduling.eachItem("tolerations") { toleration in
-          if toleration.word("operator").isEmpty { toleration["operator"] = "Equal" }
-        }
-      }
-    }
+    rules.allowsCreateOnUpdate = true
     rules.validate = { object, errors, _ in checkRuntime(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
       Checks.unchanged(new["handler"], old["handler"], FieldPath("handler"), &errors)
@@ -78,6 +72,8 @@ enum SchedulingRules {
       Checks.notNegative(
         quantity: amount, FieldPath("overhead").child("podFixed").key(name), &errors)
     }
+    AffinityValidation.checkTolerations(
+      object.items("scheduling", "tolerations"), FieldPath("scheduling").child("tolerations"), &errors)
     Checks.labels(
       object.pairs("scheduling", "nodeSelector"), FieldPath("scheduling").child("nodeSelector"), &errors)
   }

@@ -41,6 +41,7 @@ enum CoreConfigRules {
     rules.nameRule = .dnsLabel
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { namespace in
+      namespace.inside("status") { $0.fillEmpty("phase", "Active") }
       let name = namespace.word("metadata", "name")
       if !name.isEmpty {
         namespace.set("metadata", "labels", NamespaceValidation.nameLabel, to: .string(name))
@@ -72,6 +73,7 @@ enum CoreConfigRules {
 
   private static let limitRange = KindRules.made { rules in
     rules.allowsUnconditionalUpdate = true
+    rules.allowsCreateOnUpdate = true
     rules.defaults = { LimitRangeValidation.fillDefaults(&$0) }
     rules.validateBoth { LimitRangeValidation.check($0, &$1) }
   }
@@ -96,6 +98,9 @@ enum CoreConfigRules {
   private static let endpoints = KindRules.made { rules in
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
+    rules.defaults = { endpoints in
+      endpoints.eachItem("subsets") { $0.eachItem("ports") { $0.fillEmpty("protocol", "TCP") } }
+    }
     rules.validateBoth { EndpointsValidation.check($0, &$1) }
   }
 
@@ -127,8 +132,7 @@ enum NamespaceValidation {
 
   static func checkFinalizers(_ namespace: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("spec").child("finalizers")
-    for (index, name) in namespace.words("spec", "finalizers").enumerated() {
-      let path = path.index(index)
+    for name in namespace.words("spec", "finalizers") {
       Checks.qualifiedName(name, path, &errors)
       let standard = ["kubernetes", "orphan", "foregroundDeletion"].contains(name)
       if !name.utf8.contains(UInt8(ascii: "/")) && !standard {

@@ -31,7 +31,7 @@ enum NodeRules {
     node.inside("spec") { spec in
       let one = spec.word("podCIDR")
       let all = spec.words("podCIDRs")
-      if !one.isEmpty && all.isEmpty { spec["podCIDRs"] = [.string(one)] }
+      if !one.isEmpty && all.first != one { spec["podCIDRs"] = [.string(one)] }
       if let first = all.first, one.isEmpty { spec["podCIDR"] = .string(first) }
     }
   }

@@ -20,6 +20,7 @@ enum ServiceRules {
         return
       }
       Separation.keep("status", in: &new, of: old)
+      if new.word("spec", "type") != "LoadBalancer" { new.set("status", "loadBalancer", to: [:]) }
       ServiceUpdate.takeAllocated(&new, old)
       ServiceUpdate.normalizeClusterIPs(&new, old)
       ServiceUpdate.dropUnused(&new, old)
@@ -100,6 +101,7 @@ enum ServiceUpdate {
     let before = old.part("spec")
     new.inside("spec") { spec in
       if ServiceTraits.needsClusterIP(before) && ServiceTraits.needsClusterIP(spec) {
+        if !spec.has("ipFamilyPolicy") { spec["ipFamilyPolicy"] = before["ipFamilyPolicy"] }
         if spec.word("clusterIP").isEmpty { spec["clusterIP"] = before["clusterIP"] }
         if spec.items("clusterIPs").isEmpty, spec.word("clusterIP") == before.word("clusterIP") {
           spec["clusterIPs"] = before["clusterIPs"]
@@ -164,6 +166,7 @@ enum ServiceUpdate {
           spec.remove("clusterIP")
           spec.remove("clusterIPs")
         }
+        if same("internalTrafficPolicy") { spec.remove("internalTrafficPolicy") }
         if same("ipFamilies") { spec.remove("ipFamilies") }
         if same("ipFamilyPolicy") { spec.remove("ipFamilyPolicy") }
       }

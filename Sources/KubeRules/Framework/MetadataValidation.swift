@@ -65,6 +65,7 @@ package enum MetadataValidation {
     Checks.labels(new.pairs("labels"), path.child("labels"), &errors)
     checkAnnotations(new.pairs("annotations"), path.child("annotations"), &errors)
     checkOwners(new.items("ownerReferences"), path.child("ownerReferences"), &errors)
+    checkFinalizers(new.words("finalizers"), path.child("finalizers"), &errors)
     checkManagers(new.items("managedFields"), path.child("managedFields"), &errors)
   }
 

@@ -21,10 +21,14 @@ package enum SchemaCheck {
   /// Drops from the object what its type doesn't know, and nulls. Throws 400 for a value of another type, in
   /// the decoder's words.
   /// - duplicates: the paths of members that stood twice in the text, as its parser reports them.
+  /// - isWhole: it is all of an object, not what someone applies of one, and is left as it would come back
+  ///   from the store: without zeros and empty lists that stand for nothing, with what is always there. Else
+  ///   `tty: false` would count as a change.
   package static func read(
-    _ object: inout JSONValue, as kind: GroupVersionKind, duplicates: [String] = []
+    _ object: inout JSONValue, as kind: GroupVersionKind, duplicates: [String] = [], isWhole: Bool = false
   ) throws(APIStatus) -> Findings {
     var reader = SchemaReader()
+    reader.isWhole = isWhole
     for path in duplicates { reader.findings.add("duplicate field \"\(path)\"") }
     guard let type = Schema.shared.type(of: kind) else { return reader.findings }
     do {
@@ -59,6 +63,7 @@ struct SchemaReader {
   }
 
   var findings = SchemaCheck.Findings()
+  var isWhole = false
   private var path: [Step] = []
   /// The struct that is being read.
   private var owner: TypeInfo?
@@ -105,10 +110,28 @@ struct SchemaReader {
       }
       if case .null = member { return false }
       try self.value(&member, field.type)
-      return true
+      return !isWhole || !Self.standsForNothing(member, field)
+    }
+    for field in info.fields where isWhole && field.isAlwaysWritten && members[field.name] == nil {
+      var zero = GoTypes.zero(of: field.type)
+      if case .object(let inner) = field.type { try object(&zero, inner) }
+      members[field.name] = zero
     }
     value = .object(members)
     owner = outer
+  }
+
+  private static func standsForNothing(_ value: JSONValue, _ field: FieldInfo) -> Bool {
+    if field.isPointer || field.isAlwaysWritten { return false }
+    switch field.type {
+    case .string, .bytes: return value.string?.isEmpty == true
+    case .boolean: return value.bool == false
+    case .int32, .int64: return value.int64 == 0
+    // An empty list of managers asks for them to be forgotten.
+    case .array: return value.array?.isEmpty == true && field.name != "managedFields"
+    case .map: return value.object?.isEmpty == true
+    default: return false
+    }
   }
 
   private mutating func value(_ value: inout JSONValue, _ type: ValueType) throws(SchemaMismatch) {
@@ -116,7 +139,10 @@ struct SchemaReader {
     case .object(let id): try object(&value, id)
     case .array(let element), .wrappedArray(let element): try array(&value, element, type)
     case .map(let element): try map(&value, element, type)
-    case .any, .fieldsV1, .rawExtension, .schemaOrArray, .schemaOrBool, .schemaOrStrings: return
+    case .any, .fieldsV1, .rawExtension: return
+    case .schemaOrArray, .schemaOrBool, .schemaOrStrings:
+      // Only schemas hold these.
+      if value.object != nil, let id = Schema.shared.type(named: owner?.name ?? "") { try object(&value, id) }
     case .string:
       guard case .string = value else { throw mismatch(Self.name(of: value), "string") }
     case .boolean:
@@ -156,6 +182,12 @@ struct SchemaReader {
       defer { path.removeLast() }
       if case .null = member { member = GoTypes.zero(of: element) }
       try self.value(&member, element)
+      // Lists of resources know nothing finer than thousandths.
+      if case .quantity = element, let text = member.string,
+        let amount = Quantity(text), amount != amount.roundedToMilli
+      {
+        member = .string(amount.roundedToMilli.canonical)
+      }
       return true
     }
     value = .object(members)

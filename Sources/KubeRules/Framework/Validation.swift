@@ -43,12 +43,21 @@ package enum Preparation {
       metadata["deletionTimestamp"] = nil
       metadata["deletionGracePeriodSeconds"] = nil
       metadata["selfLink"] = nil
+      dropRepeatedOwners(&metadata)
     }
     KindRules.of(context.kind).prepareForCreate(&object, context)
     object.inside("metadata") { metadata in
       metadata["creationTimestamp"] = .string(context.now.text)
       if !context.generateUID.isEmpty { metadata["uid"] = .string(context.generateUID) }
     }
+  }
+
+  private static func dropRepeatedOwners(_ metadata: inout JSONValue) {
+    let owners = metadata.items("ownerReferences")
+    guard owners.count > 1 else { return }
+    var seen: [ExactText: JSONValue] = [:]
+    metadata["ownerReferences"] = .array(
+      owners.filter { seen.updateValue($0, forKey: ExactText($0.word("uid"))) != $0 })
   }
 
   /// Brings over from the old object what a client may leave out, or can't set.
@@ -58,8 +67,13 @@ package enum Preparation {
       let before = old.part("metadata")
       metadata["generation"] = before["generation"]
       metadata["selfLink"] = nil
-      for name in ["uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"]
-      where !metadata.has(name) { metadata[name] = before[name] }
+      dropRepeatedOwners(&metadata)
+      for name in ["creationTimestamp", "deletionTimestamp"] where before.has(name) {
+        metadata[name] = before[name]
+      }
+      for name in ["uid", "deletionGracePeriodSeconds"] where !metadata.has(name) {
+        metadata[name] = before[name]
+      }
     }
     KindRules.of(context.kind).prepareForUpdate(&new, old, context)
   }

@@ -51,7 +51,7 @@ enum NetworkingRules {
   }
 
   private static let ipAddress = KindRules.made { rules in
-    rules.nameRule = .anything
+    rules.nameRule = .pathSegment
     rules.prepareForUpdate = { _, _, _ in }
     rules.validate = { object, errors, _ in
       AddressValidation.checkName(object, &errors)

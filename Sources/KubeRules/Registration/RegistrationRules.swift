@@ -18,7 +18,7 @@ enum RegistrationRules {
   private static let admission = "admissionregistration.k8s.io"
 
   private static let apiService = KindRules.made { rules in
-    rules.nameRule = .anything
+    rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus(generation: false)
     rules.defaults = { object in

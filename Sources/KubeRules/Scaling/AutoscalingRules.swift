@@ -12,22 +12,24 @@ enum AutoscalingRules {
     rules.separateStatus(generation: false)
     rules.defaults = { fillDefaults(&$0) }
     rules.validate = { object, errors, _ in check(object, &errors) }
-    rules.validateUpdate = { new, _, errors, context in
+    rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" {
         let status = FieldPath("status")
         for member in ["currentReplicas", "desiredReplicas"] {
           Checks.notNegative(new.integer("status", member), status.child(member), &errors)
         }
       } else {
-        check(new, &errors)
+        check(new, old: old, &errors)
       }
     }
   }
 
   private static func fillDefaults(_ object: inout JSONValue) {
     if object["spec"] == nil { object["spec"] = [:] }
+    let isOld = object.apiVersion == "autoscaling/v1"
     object.inside("spec") { spec in
       spec.fill("minReplicas", 1)
+      if isOld { return }
       if spec.isEmptyPart("metrics") {
         spec["metrics"] = [
           [
@@ -57,7 +59,7 @@ enum AutoscalingRules {
     }
   }
 
-  private static func check(_ object: JSONValue, _ errors: inout FieldErrors) {
+  private static func check(_ object: JSONValue, old: JSONValue? = nil, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
     let values = object.part("spec")
     let minimum = values.optionalInteger("minReplicas")
@@ -73,6 +75,13 @@ enum AutoscalingRules {
         spec.child("maxReplicas"), .integer(maximum), "must be greater than or equal to `minReplicas`")
     }
     MetricValidation.check(reference: values.part("scaleTargetRef"), spec.child("scaleTargetRef"), &errors)
+    let version = values.word("scaleTargetRef", "apiVersion")
+    if !version.contains("/"), values.word("scaleTargetRef", "kind") != "ReplicationController",
+      !Checks.same(values["scaleTargetRef"], old?.at("spec", "scaleTargetRef"))
+    {
+      errors.invalid(
+        spec.child("scaleTargetRef", "apiVersion"), .string(version), "apiVersion must specify API group")
+    }
     for (index, metric) in values.items("metrics").enumerated() {
       MetricValidation.check(metric, spec.child("metrics").index(index), &errors)
     }

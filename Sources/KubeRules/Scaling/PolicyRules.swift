@@ -10,6 +10,8 @@ enum PolicyRules {
 
   private static let budget = KindRules.made { rules in
     rules.separateStatus()
+    rules.nameRule = .pathSegment
+    rules.allowsUnconditionalUpdate = false
     rules.validate = { object, errors, _ in check(object, &errors) }
     rules.validateUpdate = { new, _, errors, context in
       if context.subresource == "status" { checkStatus(new, &errors) } else { check(new, &errors) }

@@ -5,6 +5,13 @@ enum ClaimValidation {
   /// A claim's data source under its old name and its new one say the same, unless it is in another
   /// namespace.
   static func alignDataSources(_ spec: inout JSONValue) {
+    // KEP-1495: the old name alone knows two kinds, and passes over all else, as the `{}` of charts.
+    let kind = spec.word("dataSource", "apiGroup") + "/" + spec.word("dataSource", "kind")
+    if !spec.has("dataSourceRef"),
+      !["/PersistentVolumeClaim", "snapshot.storage.k8s.io/VolumeSnapshot"].contains(kind)
+    {
+      spec["dataSource"] = nil
+    }
     if let source = spec.walk(["dataSource"]), !spec.has("dataSourceRef") {
       spec["dataSourceRef"] = source
     } else if let source = spec.walk(["dataSourceRef"]), !spec.has("dataSource"),

@@ -51,6 +51,9 @@ enum PersistentVolumeValidation {
     if let affinity = values.walk(["nodeAffinity"]), !affinity.has("required") {
       errors.required(spec.child("nodeAffinity").child("required"), "must specify required node constraints")
     }
+    if let required = values.walk(["nodeAffinity", "required"]) {
+      AffinityValidation.checkNodeSelector(required, spec.child("nodeAffinity", "required"), &errors)
+    }
     checkSources(values, &errors)
     if policy == "Recycle", isRoot(values.word("hostPath", "path")) {
       errors.forbidden(

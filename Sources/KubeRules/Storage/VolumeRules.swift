@@ -100,7 +100,8 @@ enum VolumeRules {
   }
 
   private static let volumeAttachment = KindRules.made { rules in
-    rules.separateStatus(generation: false)
+    rules.allowsUnconditionalUpdate = false
+    rules.separateStatus(generation: false, statusKeepsMetadata: true)
     rules.validate = { object, errors, _ in StorageClassValidation.checkAttachment(object, &errors) }
     rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" { return }
@@ -109,6 +110,7 @@ enum VolumeRules {
   }
 
   private static let csiDriver = KindRules.made { rules in
+    rules.allowsUnconditionalUpdate = false
     rules.defaults = { object in
       if object["spec"] == nil { object["spec"] = [:] }
       object.inside("spec") { spec in
@@ -122,15 +124,13 @@ enum VolumeRules {
       }
     }
     rules.prepareForUpdate = { new, old, _ in
-      let counted = ["tokenRequests", "requiresRepublish", "seLinuxMount"]
-      let changed = counted.contains { !Checks.same(new.at("spec", $0), old.at("spec", $0)) }
-      guard changed else { return }
+      guard !Checks.same(new["spec"], old["spec"]) else { return }
       new.set("metadata", "generation", to: .integer(old.integer("metadata", "generation") &+ 1))
     }
     rules.validate = { object, errors, _ in CSIValidation.checkDriver(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
       let spec = FieldPath("spec")
-      for member in ["attachRequired", "fsGroupPolicy", "volumeLifecycleModes"] {
+      for member in ["attachRequired", "volumeLifecycleModes"] {
         Checks.unchanged(new.at("spec", member), old.at("spec", member), spec.child(member), &errors)
       }
       CSIValidation.checkDriver(new, &errors)
@@ -138,6 +138,7 @@ enum VolumeRules {
   }
 
   private static let csiNode = KindRules.made { rules in
+    rules.allowsUnconditionalUpdate = false
     rules.validate = { object, errors, _ in CSIValidation.checkNode(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
       CSIValidation.checkNode(new, &errors)

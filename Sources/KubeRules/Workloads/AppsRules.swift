@@ -44,6 +44,11 @@ enum AppsRules {
         "replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration",
         "currentReplicas", "updatedReplicas", "unavailableReplicas", "collisionCount",
       ], path, &errors)
+    if status.integer("availableReplicas") > status.integer("readyReplicas") {
+      errors.invalid(
+        path.child("availableReplicas"), .integer(status.integer("availableReplicas")),
+        "cannot be greater than readyReplicas")
+    }
     let replicas = status.integer("replicas")
     for name in ["fullyLabeledReplicas", "readyReplicas", "availableReplicas", "updatedReplicas"]
     where status.integer(name) > replicas {

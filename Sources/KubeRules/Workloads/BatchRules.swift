@@ -17,6 +17,7 @@ enum BatchRules {
     rules.prepareForCreate = { object, context in
       Separation.create(&object, generation: true)
       if !object.flag("spec", "manualSelector") { makeSelector(&object, uid: context.generateUID) }
+      fillJob(&object)
     }
     rules.validate = { object, errors, _ in
       checkJob(object.part("spec"), spec, hasSelector: true, &errors)
@@ -29,7 +30,8 @@ enum BatchRules {
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else {
         TemplateChecks.notNegative(
-          new.part("status"), ["active", "succeeded", "failed"], FieldPath("status"), &errors)
+          new.part("status"), ["active", "succeeded", "failed", "ready", "terminating"], FieldPath("status"),
+          &errors)
         return
       }
       checkJob(new.part("spec"), spec, hasSelector: true, &errors)
@@ -46,7 +48,7 @@ enum BatchRules {
       spec.fill("parallelism", 1)
       let limit: JSONValue = spec.has("backoffLimitPerIndex") ? 2_147_483_647 : 6
       spec.fill("backoffLimit", limit)
-      spec.fillEmpty("completionMode", "NonIndexed")
+      spec.fill("completionMode", "NonIndexed")
       spec.fill("suspend", false)
       spec.fill("manualSelector", false)
       let replacement = spec.has("podFailurePolicy") ? "Failed" : "TerminatingOrFailed"
@@ -107,6 +109,7 @@ enum BatchRules {
           "must be less than or equal to 100000 when completion mode is Indexed")
       }
     }
+    JobPolicies.check(values, path, &errors)
     let template = path.child("template")
     PodSpecValidation.checkTemplate(values.part("template"), template, &errors)
     let policy = values.word("template", "spec", "restartPolicy")
@@ -122,7 +125,9 @@ enum BatchRules {
   }
 
   private static func checkChange(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
-    for member in ["selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy"] {
+    for member in [
+      "selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy",
+    ] {
       Checks.unchanged(new[member], old[member], spec.child(member), &errors)
     }
     let isElastic =

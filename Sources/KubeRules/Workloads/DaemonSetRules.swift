@@ -5,7 +5,19 @@ enum DaemonSetRules {
 
   static let rules = KindRules.made { rules in
     rules.separateStatus()
-    rules.defaults = { object in object.inside("spec", fill) }
+    rules.defaults = { object in
+      object.inside("spec", fill)
+      if object.annotations[generation] == nil { count(0, in: &object) }
+    }
+    rules.prepareForCreate = { object, _ in
+      Separation.create(&object, generation: true)
+      count(max(1, templates(of: object)), in: &object)
+    }
+    rules.prepareForUpdate = { [separate = rules.prepareForUpdate] new, old, context in
+      separate(&new, old, context)
+      let isSame = Checks.same(new.at("spec", "template"), old.at("spec", "template"))
+      count(templates(of: old) &+ (isSame ? 0 : 1), in: &new)
+    }
     rules.validate = { object, errors, _ in check(object.part("spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else { return checkStatus(new, &errors) }
@@ -13,6 +25,18 @@ enum DaemonSetRules {
       Checks.unchanged(
         new.at("spec", "selector"), old.at("spec", "selector"), spec.child("selector"), &errors)
     }
+  }
+
+  /// Counts the changes of the template. The controller labels pods with it, and takes those with the same number for
+  /// up to date.
+  private static let generation = "deprecated.daemonset.template.generation"
+
+  private static func templates(of object: JSONValue) -> Int64 {
+    Int64(object.annotations[generation]?.string ?? "") ?? 0
+  }
+
+  private static func count(_ templates: Int64, in object: inout JSONValue) {
+    object.set("metadata", "annotations", generation, to: .string(String(templates)))
   }
 
   private static func fill(_ spec: inout JSONValue) {

@@ -10,8 +10,18 @@ enum StatefulSetRules {
 
   static let rules = KindRules.made { rules in
     rules.separateStatus()
+    rules.nameRule = .dnsLabel
     rules.defaults = { object in object.inside("spec", fill) }
-    rules.validate = { object, errors, _ in check(object.part("spec"), &errors) }
+    rules.validate = { object, errors, _ in
+      check(object.part("spec"), &errors)
+      // These can't change, so they are asked of new ones only.
+      let service = object.word("spec", "serviceName")
+      if !service.isEmpty { Checks.dnsLabel(service, spec.child("serviceName"), &errors) }
+      for (index, claim) in object.items("spec", "volumeClaimTemplates").enumerated() {
+        ClaimValidation.check(
+          claim.part("spec"), spec.child("volumeClaimTemplates").index(index).child("spec"), &errors)
+      }
+    }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else { return AppsRules.checkStatus(new, &errors) }
       check(new.part("spec"), &errors)
@@ -23,9 +33,9 @@ enum StatefulSetRules {
     spec.fillEmpty("podManagementPolicy", "OrderedReady")
     spec.fill("updateStrategy", [:])
     spec.inside("updateStrategy") { strategy in
+      if strategy.word("type").isEmpty { strategy.fill("rollingUpdate", [:]) }
       strategy.fillEmpty("type", "RollingUpdate")
       guard strategy.word("type") == "RollingUpdate" else { return }
-      strategy.fill("rollingUpdate", [:])
       strategy.inside("rollingUpdate") { $0.fill("partition", 0) }
     }
     spec.fill("persistentVolumeClaimRetentionPolicy", [:])
@@ -56,7 +66,7 @@ enum StatefulSetRules {
         values.word("persistentVolumeClaimRetentionPolicy", member), ["Retain", "Delete"], path, &errors)
     }
     TemplateChecks.notNegative(
-      values, ["replicas", "minReadySeconds", "revisionHistoryLimit"], spec, &errors)
+      values, ["replicas", "minReadySeconds"], spec, &errors)
     if let start = values.optionalInteger("ordinals", "start") {
       Checks.notNegative(start, spec.child("ordinals", "start"), &errors)
     }
@@ -64,14 +74,20 @@ enum StatefulSetRules {
     checkTemplate(values, &errors)
   }
 
-  /// Upstream looks at a template's labels and annotations only, for the volumes of the claims aren't in it
-  /// yet; what else is wrong comes out when pods are made.
+  /// As its pods will be: with a volume for each claim, and named by the controller.
   private static func checkTemplate(_ values: JSONValue, _ errors: inout FieldErrors) {
     let path = spec.child("template")
     guard values.has("template") else { return errors.required(path, "") }
-    let metadata = values.part("template", "metadata")
-    Checks.labels(metadata.pairs("labels"), path.child("labels"), &errors)
-    MetadataValidation.checkAnnotations(metadata.pairs("annotations"), path.child("annotations"), &errors)
+    var template = values.part("template")
+    let claims = values.items("volumeClaimTemplates").map(\.name).sortedUnique()
+    let claimed = Set(claims)
+    let volumes: [JSONValue] = claims.map {
+      ["name": .string($0), "persistentVolumeClaim": ["claimName": .string($0)]]
+    }
+    let others = template.items("spec", "volumes").filter { !claimed.contains($0.word("name")) }
+    template.set("spec", "volumes", to: .array(volumes + others))
+    for member in ["hostname", "subdomain"] { template.remove("spec", member) }
+    PodSpecValidation.checkTemplate(template, path, &errors)
     let policy = values.word("template", "spec", "restartPolicy")
     if policy != "Always" {
       errors.notSupported(path.child("spec", "restartPolicy"), .string(policy), ["Always"])

@@ -198,7 +198,8 @@ struct KindProblemsTests {
   static let scaling = [
     Refusal(
       "autoscaling", "HorizontalPodAutoscaler",
-      #"{"spec":{"scaleTargetRef":{"kind":"Deployment","name":"d"},"minReplicas":3,"maxReplicas":2}}"#,
+      #"{"spec":{"scaleTargetRef":{"apiVersion":"apps/v1","kind":"Deployment","name":"d"},"#
+        + #""minReplicas":3,"maxReplicas":2}}"#,
       "spec.maxReplicas: Invalid value: 2: must be greater than or equal to `minReplicas`"),
     Refusal(
       "policy", "PodDisruptionBudget", #"{"spec":{"minAvailable":"101%","maxUnavailable":1}}"#,
