@@ -29,10 +29,12 @@ package struct Registry: Sendable {
   func context(_ call: WriteCall) -> RuleContext {
     var context = RuleContext(
       now: environment.now(), kind: codec.storedAs, subresource: call.scope.subresource)
+    context.group = call.scope.served.kind.group
     context.resource = call.scope.resource.resource
     context.namespace = call.scope.namespace
     context.name = call.scope.name
     context.user = call.user.name
+    context.credentials = (call.user.uid, call.user.groups, call.user.extra)
     return context
   }
 
@@ -66,7 +68,8 @@ package struct Registry: Sendable {
           "the namespace of the provided object does not match the namespace sent on the request")
       }
     } else if !said.isEmpty {
-      throw .badRequest("namespace may not be set on cluster-scoped objects")
+      // Charts and kustomizations write a namespace into everything.
+      object.remove("metadata", "namespace")
     }
   }
 

@@ -51,6 +51,7 @@ struct AskedResources: VirtualResources {
       try ReadBody.other(try await call.body(), contentType: call.contentType, kind: kind) ?? [:]
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
+    if object["metadata"] == nil { object["metadata"] = [:] }
     let isLocal = kind.kind == "LocalSubjectAccessReview"
     if isLocal, object.namespace.isEmpty {
       object.set("metadata", "namespace", to: .string(call.info.namespace))

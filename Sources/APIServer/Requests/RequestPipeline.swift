@@ -68,6 +68,10 @@ struct RequestPipeline: Sendable {
     }
     let call = APICall(request: request, info: info, query: query, user: user)
     if info.isLongRunning || info.isProbe { return try await router.answer(call, allows: authorize) }
+    if let timeout = query["timeout"], !timeout.isEmpty, GoDuration.parse(timeout) == nil {
+      throw .badRequest(
+        "invalid timeout specified in the request URL - time: invalid duration \(goQuoted(timeout))")
+    }
     let kind: RequestMetrics.Kind = info.isReadOnly ? .readOnly : .mutating
     guard load.enter(kind) else {
       throw .tooManyRequests("Too many requests, please try again later.", retryAfter: 1)

@@ -66,6 +66,8 @@ package struct Router: Sendable {
     case "get": return try await endpoint.get(call)
     case "list": return try await endpoint.list(call)
     case "watch": return try await endpoint.watch(call, on: timers, watches)
+    case "create" where !info.name.isEmpty, "update" where info.name.isEmpty, "patch" where info.name.isEmpty:
+      throw .methodNotAllowed
     case "create": return try await endpoint.create(call)
     case "update": return try await endpoint.replace(call, mayCreate: creation)
     case "patch": return try await endpoint.patch(call, mayCreate: creation)

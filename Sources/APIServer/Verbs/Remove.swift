@@ -82,10 +82,10 @@ extension ResourceEndpoint {
     case "":
       [
         "pods", "podtemplates", "persistentvolumes", "persistentvolumeclaims", "resourcequotas",
-        "serviceaccounts",
+        "serviceaccounts", "services",
       ]
       .contains(served.name.resource)
-    case "storage.k8s.io": true
+    case "storage.k8s.io", "resource.k8s.io": true
     default: false
     }
   }

@@ -46,11 +46,15 @@ extension ResourceEndpoint {
       if whole == nil { throw .badRequest("a Scale was expected") }
     }
     let sent = whole
-    let written = try await registry.updateScale(writeCall(call, options, "scale")) {
+    let isApply = patch?.form == .apply && patch?.value.at("spec", "replicas") != nil
+    let written = try await registry.updateScale(writeCall(call, options, "scale"), isApply: isApply) {
       (current) throws(APIStatus) in
       if let sent { return sent }
       guard let patch else { return current }
-      return try Self.patched(current, patch, scope)
+      var patched = try Self.patched(current, patch, scope)
+      // What is no number must not be taken for zero.
+      _ = try SchemaCheck.read(&patched, as: ScaleConversion.kind)
+      return patched
     }
     return try Self.answer(200, try registry.scale(written.object, scope), form)
   }

@@ -10,12 +10,14 @@ package import KubeSchema
 package enum BodyCheck {
   /// The warnings. Throws 400 for values of a wrong type, and for what strict clients don't want dropped.
   package static func read(
-    _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions, duplicates: [String] = []
+    _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions, duplicates: [String] = [],
+    isWhole: Bool = true
   ) throws(APIStatus) -> [String] {
     let findings: [String]
     switch served.shape {
     case .builtIn:
-      findings = try SchemaCheck.read(&object, as: served.kind, duplicates: duplicates).messages
+      findings = try SchemaCheck.read(&object, as: served.kind, duplicates: duplicates, isWhole: isWhole)
+        .messages
     case .custom(let version):
       findings = duplicates.map { "duplicate field \"\($0)\"" } + (try version.prune(&object))
     }

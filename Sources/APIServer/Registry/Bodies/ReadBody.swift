@@ -37,6 +37,9 @@ package enum ReadBody {
     let isBuiltIn = if case .builtIn = served.shape { true } else { false }
     let media = try media(contentType: contentType, hasProtobuf: isBuiltIn)
     var (object, duplicates) = try parse(bytes, media, expected: served.kind)
+    if !isBuiltIn, GroupVersionKind(of: object) == nil {
+      throw .badRequest("Object 'Kind' or 'apiVersion' is missing")
+    }
     try BodyCheck.checkKind(object, expected: served.kind)
     let warnings: [String]
     if media == .protobuf {

@@ -83,6 +83,22 @@ package struct ObjectCodec: Sendable {
     .internalError("unable to decode an object of \(resource) stored at \"\(key)\": \(why)")
   }
 
+  /// As it would come back from the store: the answer to a dry run.
+  func rehearsed(_ object: JSONValue) throws(APIStatus) -> JSONValue {
+    var result = try decode(try encode(object), key: "")
+    if let version = object.at("metadata", "resourceVersion") {
+      result.set("metadata", "resourceVersion", to: version)
+    }
+    return result
+  }
+
+  /// Whether two encodings of one object differ in nothing that a write should mend. Another storage version is
+  /// such a thing: storage is migrated by updates that change nothing.
+  func isAsGood(_ stored: [UInt8], as new: [UInt8]) -> Bool {
+    guard isText else { return (try? Protobuf.open(stored))?.kind == storedAs }
+    return (try? JSONValue.parse(stored, limits: .stored)).map(CustomText.encoded) == new
+  }
+
   /// What is stored: nothing in it tells its revision, which only the store knows.
   package func encode(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
     var object = object

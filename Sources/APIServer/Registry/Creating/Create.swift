@@ -24,6 +24,7 @@ extension Registry {
     }
     let name = object.at("metadata", "name")?.string ?? ""
     let prefix = name.isEmpty ? object.at("metadata", "generateName")?.string ?? "" : ""
+    for name in ["deletionTimestamp", "deletionGracePeriodSeconds"] { object.remove("metadata", name) }
     if !isTracked { object = try track(object, live: nil, call) }
     var tries = 0
     while true {
@@ -72,7 +73,7 @@ extension Registry {
           if let claim { await allocator?.release(claim) }
           return nil
         }
-        return WrittenObject(object: object, kept: nil, isNew: true, warnings: warnings)
+        return WrittenObject(object: try codec.rehearsed(object), kept: nil, isNew: true, warnings: warnings)
       }
       let bytes = try codec.encode(object)
       switch try await keeper.create(key, bytes, ttl: ttl) {

@@ -43,13 +43,19 @@ extension Registry {
       }
       let live = try versioned(current, as: call.scope.served.kind)
       var patched = try Self.patched(live, patch, call)
-      findings.set(
-        try BodyCheck.read(&patched, served: call.scope.served, call.options, duplicates: patch.duplicates))
+      do throws(APIStatus) {
+        findings.set(
+          try BodyCheck.read(&patched, served: call.scope.served, call.options, duplicates: patch.duplicates))
+      } catch {
+        throw .invalid(
+          kind: GroupKind(group: "", kind: ""), name: "",
+          errors: [.invalid(FieldPath("patch"), patch.value, error.message)])
+      }
+      if patched.name.isEmpty { throw .badRequest("name must be provided") }
       try Self.checkName(patched, call.scope)
       try BodyCheck.complete(&patched, served: call.scope.served)
       var new = try stored(patched, from: call.scope.served.kind)
       try checkNamespace(&new, call.scope)
-      try Self.checkIdentity(new, current, call.scope)
       return try track(new, live: current, call)
     }
     written.warnings = findings.messages + written.warnings
@@ -72,23 +78,28 @@ extension Registry {
     if intent.at("metadata", "managedFields")?.array?.isEmpty == false {
       throw .badRequest("metadata.managedFields must be nil")
     }
-    let warnings = try BodyCheck.read(
-      &intent, served: scope.served, call.options, duplicates: patch.duplicates)
+    // Nobody can own what the type doesn't know, whatever the client says of validation.
+    var strict = call.options
+    strict.fieldValidation = .strict
+    _ = try BodyCheck.read(
+      &intent, served: scope.served, strict, duplicates: patch.duplicates, isWhole: false)
+    if let ambiguity = ManagedFields.ambiguity(in: intent, scope.served.mergeSchema) {
+      throw .badRequest("failed to create typed patch object: \(ambiguity)")
+    }
     try Self.checkName(intent, scope)
     let applied = intent
     let change: ObjectChange = { (current) async throws(APIStatus) -> JSONValue in
       var result = try merge(applied, into: current, call)
+      _ = try BodyCheck.read(&result, served: scope.served, call.options)
       try BodyCheck.complete(&result, served: scope.served)
       var new = try stored(result, from: scope.served.kind)
       try checkNamespace(&new, scope)
       if let current { try Self.checkIdentity(new, current, scope) }
       return new
     }
-    var written: WrittenObject
     while true {
       do throws(APIStatus) {
-        written = try await update(call, change)
-        break
+        return try await update(call, change)
       } catch  where error.reason == "NotFound" && scope.subresource.isEmpty {
         if !(applied.at("metadata", "uid")?.string ?? "").isEmpty {
           throw scope.conflict(
@@ -98,15 +109,12 @@ extension Registry {
         var new = try versioned(try await change(nil), as: scope.served.kind)
         new.set("metadata", "name", to: .string(scope.name))
         do {
-          written = try await create(new, call, isTracked: true)
-          break
+          return try await create(new, call, isTracked: true)
         } catch  where error.reason == "AlreadyExists" {
           continue
         }
       }
     }
-    written.warnings = warnings + written.warnings
-    return written
   }
 
   private static func patched(

@@ -24,8 +24,10 @@ extension Registry {
       guard var pod = current else { throw scope.notFound() }
       try Self.checkBindable(pod, binding, scope)
       pod.set("spec", "nodeName", to: .string(node))
-      for (key, value) in binding.at("metadata", "annotations")?.object ?? JSONObject() {
-        pod.set("metadata", "annotations", key, to: value)
+      for part in ["annotations", "labels"] {
+        for (key, value) in binding.at("metadata", part)?.object ?? JSONObject() {
+          pod.set("metadata", part, key, to: value)
+        }
       }
       Self.markScheduled(&pod, now)
       return pod

@@ -22,7 +22,8 @@ extension Registry {
 
   /// Writes the replicas that the new scale asks for, `change` making it of the one that is there.
   package func updateScale(
-    _ call: WriteCall, _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
+    _ call: WriteCall, isApply: Bool = false,
+    _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
   ) async throws(APIStatus) -> WrittenObject {
     let scope = call.scope
     return try await update(call) { (current) async throws(APIStatus) -> JSONValue in
@@ -39,13 +40,15 @@ extension Registry {
         throw .invalid(
           kind: GroupKind(group: "autoscaling", kind: "Scale"), name: scope.name, errors: errors)
       }
-      var new = current
+      // Who applies a scale applies that one field of the object.
+      var new: JSONValue = isApply ? ["metadata": [:]] : current
       if case .custom(let version) = scope.served.shape {
         version.apply(scale, to: &new)
       } else {
         ScaleConversion.apply(scale, to: &new)
       }
-      return try track(new, live: current, call)
+      guard isApply else { return try track(new, live: current, call) }
+      return try stored(try merge(new, into: current, call), from: scope.served.kind)
     }
   }
 }

@@ -104,7 +104,7 @@ extension Registry {
       let outcome = try await check(
         new, old, request, context,
         then: { (warnings) async throws(APIStatus) in
-          try await write(new, over: kept, call, warnings)
+          try await write(new, over: kept, old, call, warnings)
         })
       if let claim {
         if case .written = outcome { await allocator?.keep(claim) } else { await allocator?.release(claim) }
@@ -157,13 +157,13 @@ extension Registry {
 
   /// Writes what was checked; what is as it was is left alone, and keeps its revision.
   private func write(
-    _ new: JSONValue, over kept: KeptObject, _ call: WriteCall, _ warnings: [String]
+    _ new: JSONValue, over kept: KeptObject, _ old: JSONValue, _ call: WriteCall, _ warnings: [String]
   ) async throws(APIStatus) -> UpdateOutcome {
     var new = new
     let key = call.scope.key
     let isEmptied = DeletionPlan.isEmptied(new, kind: codec.storedAs)
     if call.options.isDryRun {
-      return .written(WrittenObject(object: new, kept: nil, warnings: warnings))
+      return .written(WrittenObject(object: try codec.rehearsed(new), kept: nil, warnings: warnings))
     }
     if isEmptied {
       switch try await keeper.remove(key, at: kept.revision) {
@@ -174,7 +174,10 @@ extension Registry {
       }
     }
     let bytes = try codec.encode(new)
-    if bytes == kept.bytes {
+    // kube-apiserver writes zeros that we leave out, so the same object may have other bytes.
+    if bytes == kept.bytes
+      || (bytes.count != kept.bytes.count && new == old && codec.isAsGood(kept.bytes, as: bytes))
+    {
       new.set("metadata", "resourceVersion", to: .string(String(kept.revision)))
       return .written(WrittenObject(object: new, kept: kept, warnings: warnings))
     }

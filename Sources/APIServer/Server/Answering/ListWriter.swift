@@ -79,7 +79,7 @@ package struct ListWriter: Sendable {
     switch form.shape {
     case .object:
       var object = object
-      if writer.isBuiltIn, form.encoding != .yaml {
+      if writer.isBuiltIn {
         object["kind"] = nil
         object["apiVersion"] = nil
       }

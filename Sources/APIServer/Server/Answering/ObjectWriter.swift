@@ -89,9 +89,10 @@ package struct ObjectWriter: Sendable {
   }
 
   /// The stored bytes, where they say all that is served. Those of a StatefulSet's claims don't tell their
-  /// kind.
+  /// kind, and kube-apiserver stores a new claim without its phase.
   private func storedMessage(_ kept: KeptObject) -> ArraySlice<UInt8>? {
     guard served.kind == codec.storedAs, served.kind.kind != "StatefulSet",
+      served.kind.kind != "PersistentVolumeClaim",
       let envelope = try? Protobuf.open(kept.bytes), envelope.kind == served.kind
     else { return nil }
     return kept.bytes[envelope.raw]
