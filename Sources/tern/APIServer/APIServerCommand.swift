@@ -201,6 +201,10 @@ struct APIServerCommand: AsyncParsableCommand {
     options.accountIssuer = serviceAccountIssuer
     options.audiences = apiAudiences
     options.allowsAnonymous = anonymousAuth
+    guard ["Node,RBAC", "RBAC,Node", "AlwaysAllow"].contains(authorizationMode) else {
+      throw ValidationError(
+        "--authorization-mode: \(authorizationMode) isn't supported; give Node,RBAC or AlwaysAllow")
+    }
     options.allowsEverything = authorizationMode == "AlwaysAllow"
     options.serviceRanges = serviceClusterIPRange.split(separator: ",").map(String.init)
     options.shutdownDelay = shutdownDelayDuration
