@@ -1,0 +1,52 @@
+"""The gravest of what test_upstream.py has found, for machines without a kube-apiserver to compare with."""
+
+import pytest
+
+from cluster import Cluster
+from kube import Kube
+from upstream import APPLY, STRATEGIC, Client
+
+CORE, APPS = "/api/v1/namespaces/default", "/apis/apps/v1/namespaces/default"
+
+
+@pytest.fixture(scope="module")
+def api():
+    with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
+        yield Client(kube.replicas[0])
+
+
+def workload(name, **container):
+    return {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": name}, "spec": {
+        "selector": {"matchLabels": {"a": "b"}},
+        "template": {
+            "metadata": {"labels": {"a": "b"}}, "spec": {"containers": [{"name": "c", "image": "i", **container}]}}}}
+
+
+def containers(workload):
+    return workload["spec"]["template"]["spec"]["containers"]
+
+
+def test_a_pod_is_bound_once(api):
+    api("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})
+    api("POST", f"{CORE}/pods", {"metadata": {"name": "p"}, "spec": {"containers": containers(workload(""))}})
+    assert [api("POST", f"{CORE}/pods/p/binding", {"target": {"name": node}})["code"] for node in "ab"] == [201, 409]
+    pod = api.read(f"{CORE}/pods/p")
+    assert (pod["spec"]["nodeName"], pod["status"]["conditions"][0]["type"]) == ("a", "PodScheduled")
+
+
+def test_zeros_and_empty_lists_are_no_change(api):
+    created = api("POST", f"{APPS}/statefulsets", workload("zeros"))
+    assert api("PUT", f"{APPS}/statefulsets/zeros", workload("zeros", tty=False, env=[])) == created
+
+
+def test_what_is_no_longer_applied_goes_with_its_defaults(api):
+    url = f"{APPS}/statefulsets/applied?fieldManager=a"
+    probed = api("PATCH", url, workload("applied", livenessProbe={"httpGet": {"port": 80}}), APPLY)
+    assert containers(probed)[0]["livenessProbe"]["periodSeconds"] == 10
+    assert "livenessProbe" not in containers(api("PATCH", url, workload("applied"), APPLY))[0]
+
+
+def test_what_a_strategic_patch_adds_comes_first(api):
+    api("POST", f"{APPS}/statefulsets", workload("patched"))
+    patch = {"spec": {"template": {"spec": {"containers": [{"name": "d", "image": "i"}]}}}}
+    assert [c["name"] for c in containers(api("PATCH", f"{APPS}/statefulsets/patched", patch, STRATEGIC))] == ["d", "c"]

@@ -1,0 +1,448 @@
+"""The same requests to a real kube-apiserver and to Tern's, whose answers have to be the same; and upstream's
+controllers and scheduler on Tern.
+
+Upstream's programs are looked for in KUBERNETES_BIN, else on PATH; conda-forge has them as kubernetes-server.
+"""
+
+import concurrent.futures
+import json
+import re
+
+import pytest
+
+from cluster import Cluster
+from kube import Kube
+from upstream import (
+    APPLY, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
+    eventually, mutated, mutations, real_apiserver)
+
+pytestmark = pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
+
+# Why a difference is accepted, and the lines of the report that it stands for.
+KNOWN = {
+    # What no client acts upon.
+    "refusals are held to their codes, reasons and causes, not to their words":
+        r"=> \.body(\.details\.causes\..*)?\.message: |\.details(\.kind|\.group|\.causes)?: |\"w2\".*\.reason",
+    "the same refusal names a field nearby, or one that follows from it more or less": r"\.causes\.\S*(" + "|".join([
+        "template.metadata.labels", "selector", "Selectors", "taints", "strategy", r"\w+Replicas", "sleep", "projected",
+        r"volumes\[8", "Gates", "topologyKey,", "capacity", "attach", "drivers", "overhead", "devices", "dataSource",
+        "podManagementPolicy", "Index", "managedBy", "status.ready", "storedVersions", "spec.version ", "default ",
+        "dryRun", "spec.ports ", "VolumeName"]) + r")|(events|jobs|tions)\S* \S+ \w+ /metadata.*causes|scale -1.*causes",
+    "a client's fault is a 4xx": r"real 500 .*tern 4\d\d",
+    "of two faults the other is told": r"real 422 .*(must be Thing|fieldManager|rejected).*tern 400|real 404 .*tern 406",
+    "members that Go writes as null or empty are left out, and are nobody's":
+        r": real None, tern nothing$|continue: real ''|acceptedNames: |\.f:(last\w+Time|topologyKeys|apiGroup): "
+        r"|(remove \S+ null|\[\]|\{\}|None\} \{\}) => \.body\.metadata\.managedFields.*tern nothing$",
+    "upstream sees a change where Go spells a value otherwise (1 and \"1\", null)":
+        r"fieldManager=a .*(resources\.\w+\.|real 409 .*(dataSource|hard.pods|podFixed))|/revision .*data: Invalid"
+        r"|events/new\S*fieldManager=a.*tester Update",
+    "Tern notes a time with each manager, who scaled, and fields of elements that stand twice":
+        r"Apply \w*\.time: real nothing|Update scale: real nothing| add /.*managedFields",
+    "the server's own writes, reviews and tokens have other metadata":
+        r"managedFields\.(kube-apiserver|tern) |(reviews|/token) .*\.metadata\.(managedFields|uid)|kubernetes .*Port"
+        r"|DELETE \S*things.a.io.*metadata\.(generation|deletionGrace)",
+    "the facts have no prose, and other trifles of discovery":
+        r"columnDefinitions\[\d+\]\.description|events.*\.format|\.verbs\[|/apis/odd/|kubernetes.io/behavior",
+    "upstream completes these only when it reads them": r"(claims|jobs)/\w+ is kept|^/\S*jobs/\w+ => \.metadata\.labels",
+    "stored in another form, which the first update changes": r"^/\S*(resourceclaims|definitions)/.*resourceVersion",
+    "Tern selects by two fields more": r"v1/\S*(events by involvedObject|replicasets by status).*real 400, tern 200",
+    "upstream forgets all managers at an element without its key": r"/secrets/0.*managedFields: real nothing",
+    "1.34 is not 1.36": r"serviceaccounts/full\?includeObject|initContainers/0/restartPolicy",
+    "upstream takes nonsense": r"limitranges.*real 201 .*name: Required|endpointslices.*/port .*real 201|nodePort -1",
+    # What is still to do.
+    "not all of upstream's advice is given": r"\.warnings: real \[.+\], tern \[\]$",
+    "a scale has no table, so kubectl shows its name alone": r"/scale .*as=Table.*tern 406",
+    "not checked yet": r"real 422 .*(" + "|".join([
+        "unknown time zone", "startTime cannot be removed", "more ready pods", "both matchLabelKeys and labelSelector",
+        "at least one Policy", "persistentVolumeName", r"labels\[controller-uid"]) + ").*tern 20[01]",
+}
+
+CORE, APPS = "/api/v1/namespaces/test", "/apis/apps/v1/namespaces/test"
+MAPS, PODS, DEPLOYMENTS = f"{CORE}/configmaps", f"{CORE}/pods", f"{APPS}/deployments"
+REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+THINGS = "/apis/a.io/v1/namespaces/test/things"
+
+
+def named(name, body={}, **metadata):
+    return {**body, "metadata": {**body.get("metadata", {}), "name": name, **metadata}}
+
+
+def sample(resource, name, **metadata):
+    return named(name, next(body for path, body in OBJECTS if path.endswith("/" + resource)), **metadata)
+
+
+def each_object():
+    return [(path, f"{path}/{body['metadata']['name']}", body) for path, body in OBJECTS]
+
+
+def creation(api):
+    api("POST", "/api/v1/namespaces", named("test"))
+    api("POST", f"{CORE}/serviceaccounts", named("default"))
+    for path, _, body in each_object():
+        eventually(lambda: api.send("GET", path)["code"] == 200)
+        api("POST", path, body, why=body["metadata"]["name"])
+
+
+def every_kind(api):
+    for path, url, body in each_object():
+        stored = api("GET", url)
+        kind = {"apiVersion": stored["apiVersion"], "kind": stored["kind"]}
+        api("GET", url + "?includeObject=None", accept=TABLE)
+        api.note(f"{url} is kept by a PUT of itself", api.send("PUT", url, stored)["body"] == stored)
+        api("PUT", url + "?dryRun=All", body, why="as it was sent")
+        api("PUT", url + "-new?dryRun=All", named(body["metadata"]["name"] + "-new", body), why="")
+        api("PATCH", url + "?dryRun=All&fieldManager=a", kind | body, APPLY, why="")
+        api("PATCH", f"{path}/new?dryRun=All&fieldManager=a", named("new", kind | body), APPLY, why="")
+        api("POST", path + "?dryRun=All", named("bare", kind), why="bare")
+        api("DELETE", url + "?dryRun=All")
+        if "status" in body:
+            api("PATCH", url + "/status", {"metadata": {"labels": {"by": "status"}}, "status": body["status"]}, why="")
+            api("PUT", url + "?dryRun=All", body | {"status": {}}, why="without its status")
+            api("GET", url + "?includeObject=None", accept=TABLE)
+
+
+def mutated_fields(api):
+    every = [(*entry, mutation) for entry in each_object() for mutation in mutations(entry[2])]
+    for path, url, body, mutation in every:
+        why = f"{body['metadata']['name']} {mutation['op']} {mutation['path']} {json.dumps(mutation.get('value'))}"
+        if why.startswith("full remove /spec/completions"):
+            continue  # kube-apiserver 1.34 panics.
+        if mutation["path"].startswith("/status"):
+            api("PATCH", url + "/status?dryRun=All", [mutation], JSON_PATCH, why=why)
+            continue
+        new = json.loads(json.dumps(named("things.a.io" if "things.a.io" in url else "new", body))
+                         .replace("30010", "30011"))
+        if api("POST", path + "?dryRun=All", mutated(new, mutation), why=why).get("code", 409) == 409:
+            api("PATCH", url + "?dryRun=All", [mutation], JSON_PATCH, why=why)
+
+
+def writes(api):
+    url = f"{MAPS}/written"
+    api("POST", MAPS, named("written", {"data": {"a": "b"}}))
+    for body in [
+            named("written"), {"metadata": {"generateName": "generated-"}}, named("w1", namespace="other"),
+            named("w2", resourceVersion="1"), named("w3", {"kind": "Secret", "apiVersion": "v1"}),
+            named("w4", {"apiVersion": "v2"}), named("w5", {"data": {"a": 1}}), named("w6", {"odd": 1}),
+            named("w7", uid="u", generation=3, deletionTimestamp="2001-01-01T00:00:00Z"),
+            named("w8", {"data": {"a": None}}, managedFields=[]), b"", b"{", b"[]"]:
+        api("POST", MAPS, body)
+    for query in ["fieldValidation=Strict", "fieldValidation=odd", "dryRun=odd", "timeout=odd", "timeout=9s"]:
+        api("POST", f"{MAPS}?{query}", named("w9", {"odd": 1}))
+    api("POST", MAPS, b"metadata: {name: yaml}\ndata: {a: b}\nimmutable: no", "application/yaml")
+    api("POST", MAPS, b"{}", "text/plain")
+    api("POST", "/api/v1/namespaces/none/configmaps", named("a"))
+    api("POST", "/api/v1/nodes?dryRun=All", named("a", namespace="test"))
+    api("POST", f"{CORE}/secrets", named("lines", {"data": {"a": "YWJj\nYWJj\n"}}))
+    api("POST", THINGS, named("kindless"))
+    request = sample("certificatesigningrequests", "forged")
+    forged = api.send("POST", REQUESTS, request | {"spec": request["spec"] | {"groups": ["a"], "uid": "a"}})
+    api.note("who asks for a certificate", forged["body"]["spec"])
+    for metadata in [
+            {"resourceVersion": "1"}, {"uid": "u"}, {"name": "other"}, {"name": None}, {"generation": 7},
+            {"creationTimestamp": "2001-01-01T00:00:00Z"}, {"deletionTimestamp": "2001-01-01T00:00:00Z"},
+            {"managedFields": []}, {"managedFields": [{}]}, {"managedFields": [{"manager": "m"}]},
+            {"finalizers": ["a/b/c"]}, {"labels": {"a": 1}}]:
+        for method in ["PUT", "PATCH"]:
+            api(method, url + "?dryRun=All", {"metadata": {"name": "written", **metadata}, "data": {"a": "b"}})
+    for method, path in [("POST", url), ("PUT", MAPS), ("PATCH", MAPS), ("POST", "/api/v1/configmaps")]:
+        api(method, path, named("a"))
+
+
+def patches(api):
+    url = f"{DEPLOYMENTS}/least?dryRun=All"
+    for pod in [
+            {"containers": [{"name": "d", "image": "j"}]}, {"containers": [{"image": "j"}]},
+            {"containers": [{"name": "c", "$patch": "delete"}, {"name": "d", "image": "j"}]},
+            {"containers": [{"$patch": "replace"}, {"name": "d", "image": "j"}]},
+            {"$setElementOrder/containers": [{"name": "c"}, {"name": "d"}], "containers": [{"name": "d", "image": "j"}]},
+            {"containers": [{"name": "c", "env": [], "resources": None, "tty": False}]}, {"odd": 1},
+            {"volumes": [{"name": "v", "$retainKeys": ["name", "emptyDir"], "emptyDir": {}}]}]:
+        api("PATCH", url, {"spec": {"template": {"spec": pod}}}, STRATEGIC)
+    api("PATCH", url, {"spec": {"strategy": {"$retainKeys": ["type"], "type": "Recreate"}}}, STRATEGIC)
+    for step in [{"op": "test", "path": "/kind", "value": "a"}, {"op": "remove", "path": "/a"}, {"op": "odd"},
+                 {"op": "copy", "from": "/spec/selector/matchLabels", "path": "/metadata/labels"},
+                 {"op": "replace", "path": "/spec/paused", "value": True}]:
+        api("PATCH", url, [step], JSON_PATCH)
+    for type in [MERGE, STRATEGIC, JSON_PATCH, APPLY, "application/json"]:
+        for body in [b"{", b"[]", b'{"odd": 1}']:
+            api("PATCH", url + "&fieldValidation=Strict", body, type)
+    api("PATCH", f"{THINGS}/full", {}, STRATEGIC)
+    api("PATCH", f"{CORE}/services/none", {})
+    for type in ["ClusterIP", "NodePort", "ExternalName"]:
+        api("PATCH", f"{CORE}/services/full?dryRun=All",
+            {"spec": {"type": type, "loadBalancerSourceRanges": None, "externalName": "a.io"}})
+
+
+def server_side_apply(api):
+    def deployment(name, container={}, **spec):
+        body = json.loads(json.dumps(sample("deployments", name))) | {"apiVersion": "apps/v1", "kind": "Deployment"}
+        body["spec"]["template"]["spec"]["containers"][0] |= container
+        body["spec"] |= spec
+        return body
+
+    def apply(manager, container={}, name="applied", **spec):
+        return api("PATCH", f"{DEPLOYMENTS}/{name}?fieldManager={manager}", deployment(name, container, **spec),
+                   APPLY, why=f"{container} {spec}")
+
+    rich = {"ports": [{"containerPort": 80}], "livenessProbe": {"httpGet": {"port": 80}}, "tty": False, "env": [],
+            "resources": {"limits": {"cpu": 0.5}}, "securityContext": {"runAsUser": 1}}
+    api.note("twice is once", apply("a", rich, replicas=2) == apply("a", rich, replicas=2))
+    apply("b", replicas=3)
+    apply("b&force=true", replicas=3)
+    api("PATCH", f"{DEPLOYMENTS}/applied",
+        [{"op": "add", "path": "/spec/template/spec/containers/0/ports/0/name", "value": "a"}], JSON_PATCH)
+    apply("a")
+    for container in [{"odd": 1}, {"env": [{"name": "A"}, {"name": "A"}]}, {"resources": None, "args": None}]:
+        apply("a&dryRun=All", container)
+    scale = named("applied", {"apiVersion": "autoscaling/v1", "kind": "Scale", "spec": {"replicas": 4}})
+    for query in ["", "&force=true"]:
+        api("PATCH", f"{DEPLOYMENTS}/applied/scale?fieldManager=c{query}", scale, APPLY)
+    api("PATCH", f"{DEPLOYMENTS}/applied/status?fieldManager=d", deployment("applied") | {"status": {"replicas": 1}}, APPLY)
+    api("PATCH", f"{DEPLOYMENTS}/applied", {"metadata": {"managedFields": [{}]}})
+    api("PATCH", f"{DEPLOYMENTS}/applied", {"spec": {"replicas": 5}})
+    apply("a", replicas=6)
+    api("PATCH", "/api/v1/namespaces/none/configmaps/a?fieldManager=a",
+        named("a", {"apiVersion": "v1", "kind": "ConfigMap"}), APPLY)
+    # What kubectl applied on its side becomes its own on the server's, but for what others changed since.
+    first = deployment("moved", replicas=2)
+    last = {"kubectl.kubernetes.io/last-applied-configuration": json.dumps(first)}
+    api("POST", DEPLOYMENTS + "?fieldManager=kubectl-client-side-apply", named("moved", first, annotations=last))
+    apply("kubectl", {"image": "j"}, "moved", replicas=2)
+    api("PATCH", f"{DEPLOYMENTS}/moved/scale", {"spec": {"replicas": 5}})
+    apply("kubectl", {"image": "k"}, "moved", replicas=3)
+    for spec in [{"mode": "a", "tags": {"a": "b"}, "parts": [{"name": "a"}]}, {"mode": "a"}]:
+        api("PATCH", f"{THINGS}/applied?fieldManager=a", sample("things", "applied") | {"spec": spec}, APPLY)
+
+
+def subresources(api):
+    for url in [f"{APPS}/replicasets/least", f"{APPS}/statefulsets/least", f"{CORE}/replicationcontrollers/least",
+                f"{THINGS}/full"]:
+        scale = api("GET", url + "/scale")
+        api("GET", url + "/scale", accept=TABLE)
+        for replicas in [-1, 0, 3]:
+            api("PUT", url + "/scale", scale | {"spec": {"replicas": replicas}}, why=str(replicas))
+        api("GET", url)
+    url = f"{PODS}/sub"
+    api("POST", PODS, sample("pods", "sub"))
+    api("GET", url + "/log")
+    for target in [{}, {"name": "none"}, {"name": "other"}]:
+        api("POST", url + "/binding", named("sub", {"target": target}, annotations={"a": "b"}))
+    api("PATCH", url + "/ephemeralcontainers", {"spec": {"ephemeralContainers": [{"name": "e", "image": "i"}]}})
+    api("PATCH", url + "/ephemeralcontainers", {"spec": {"ephemeralContainers": None}})
+    for pod in [url, f"{PODS}/container"]:
+        api("PATCH", pod + "/resize?dryRun=All",
+            {"spec": {"containers": [{"name": "c", "resources": {"requests": {"cpu": "1"}}}]}}, STRATEGIC)
+    api("POST", url + "/eviction", named("sub", {"apiVersion": "policy/v1", "kind": "Eviction"}))
+    api("GET", url)
+    for spec in [{}, {"expirationSeconds": 1}, {"boundObjectRef": {"apiVersion": "v1", "kind": "Pod", "name": "least"}}]:
+        api("POST", f"{CORE}/serviceaccounts/default/token", {"spec": spec})
+    for type in ["Approved", "Denied"]:
+        api("PATCH", f"{REQUESTS}/full/approval", {"status": {"conditions": [{"type": type, "status": "True"}]}})
+
+
+def deletions(api):
+    for at, options in enumerate([
+            None, {"propagationPolicy": "Foreground"}, {"propagationPolicy": "Orphan"}, {"propagationPolicy": "odd"},
+            {"orphanDependents": False}, {"preconditions": {"uid": "u"}}, {"gracePeriodSeconds": 0},
+            {"gracePeriodSeconds": 5}, {"dryRun": ["All"]}]):
+        for path in [DEPLOYMENTS, PODS, THINGS]:
+            body = sample(path.split("/")[-1], f"gone-{at}", labels={"gone": "soon"})
+            api.send("POST", path, body | {"spec": body["spec"] | {"nodeName": "none"}})
+            api("DELETE", f"{path}/gone-{at}", options)
+            api("PATCH", f"{path}/gone-{at}", {"metadata": {"finalizers": None}})
+    for path in [DEPLOYMENTS, THINGS]:
+        api("DELETE", path + "?labelSelector=gone")
+    url = "/api/v1/namespaces/gone"
+    api("POST", "/api/v1/namespaces", named("gone"))
+    api("DELETE", url)
+    api("DELETE", url)
+    api("PUT", url + "/finalize", api.read(url) | {"spec": {}}, why="")
+    api("GET", url)
+    api("DELETE", "/api/v1/namespaces/default")
+
+
+def lists_and_watches(api):
+    path = "/api/v1/namespaces/full/configmaps"
+    start = api("GET", path)["metadata"]["resourceVersion"]
+    for name in "abc":
+        api.send("POST", path, named(name, labels={"is": name}))
+    page = api("GET", path + "?limit=2")
+    api.send("PATCH", path + "/a", named("a", labels={"is": "d"}))
+    api.send("DELETE", path + "/c")
+    for query in [
+            "limit=2&continue=" + page["metadata"]["continue"], "continue=odd", "limit=odd", "limit=-1",
+            "labelSelector=is+in+(a,b)", "labelSelector=!is", "labelSelector=((", "labelSelector=is&limit=1",
+            "fieldSelector=metadata.name!=a", "fieldSelector=odd=1", "resourceVersion=0&limit=1", "resourceVersion=x",
+            f"resourceVersion={start}&resourceVersionMatch=Exact", "resourceVersionMatch=Exact",
+            "sendInitialEvents=true", "watch=1&sendInitialEvents=true",
+            f"watch=1&timeoutSeconds=1&resourceVersion={start}&labelSelector=is+in+(a,c)",
+            "watch=1&timeoutSeconds=1&fieldSelector=metadata.name=a"]:
+        api("GET", f"{path}?{query}")
+    events = api.read(f"{path}?watch=1&timeoutSeconds=1&sendInitialEvents=true&allowWatchBookmarks=true"
+                      "&resourceVersionMatch=NotOlderThan&fieldSelector=metadata.name=a")
+    api.note("a watch's initial events and their end", events[:2])
+    for url, _, _ in each_object():
+        for field in ["type", "reason", "status.phase", "spec.clusterIP", "involvedObject.uid", "regarding.name",
+                      "spec.signerName", "spec.unschedulable", "status.successful", "status.replicas"]:
+            api.note(f"{url} by {field}", api.send("GET", f"{url}?fieldSelector={field}=a")["code"])
+    partial = "application/json;g=meta.k8s.io;v=v1;as=PartialObjectMetadata"
+    for accept in ["*/*", "application/yaml", "text/html", PROTOBUF, TABLE, partial, partial + "List"]:
+        for url in [path, path + "/a", path + "/none", THINGS + "?fieldSelector=metadata.name=full"]:
+            api("GET", url, accept=accept)
+    for url in [
+            "/api/v1/odd", "/apis/odd/v1", path + "/a/odd", "/api/v1/configmaps/a", f"{CORE}/nodes", "/apis/apps",
+            "/apis/a.io/v1", "/apis/apps/v1", "/api/v1", f"{PODS}?fieldSelector=spec.nodeName=full,status.phase!=Failed",
+            f"{CORE}/events/new", "/apis/events.k8s.io/v1/namespaces/test/events/old",
+            "/apis/autoscaling/v1/namespaces/test/horizontalpodautoscalers/full",
+            "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers/old",
+            "/api/v1/namespaces/default/services/kubernetes"]:
+        api("GET", url)
+
+
+def reviews(api):
+    jo, may, who = {"Impersonate-User": "jo"}, "/apis/authorization.k8s.io/v1", "/apis/authentication.k8s.io/v1"
+    for verb in ["get", "delete"]:
+        spec = {"resourceAttributes": {"verb": verb, "resource": "pods", "namespace": "test"}}
+        api("POST", f"{may}/selfsubjectaccessreviews", {"spec": spec}, headers=jo)
+        api("POST", f"{may}/subjectaccessreviews", {"spec": spec})
+        api("POST", f"{may}/namespaces/test/localsubjectaccessreviews", {"spec": spec | {"user": "jo"}})
+    token = api.send("POST", f"{CORE}/serviceaccounts/default/token", {})["body"]["status"]["token"]
+    for text in [token, "odd", ""]:
+        api("POST", f"{who}/tokenreviews", {"spec": {"token": text}})
+    for headers in [{}, jo, {"Impersonate-User": "system:node:full", "Impersonate-Group": "system:nodes"}]:
+        api("POST", f"{who}/selfsubjectreviews", {}, headers=headers)
+        api("GET", f"{CORE}/secrets/none", headers=headers)
+
+
+def access_and_admission(api):
+    node = {"Impersonate-User": "system:node:full", "Impersonate-Group": "system:nodes"}
+    for method, url, body in [
+            ("GET", f"{CORE}/secrets/s", None), ("GET", PODS, None), ("PATCH", f"{PODS}/least/status", {}),
+            ("PATCH", f"{PODS}/volumes/status", {"status": {"phase": "Running"}}), ("POST", PODS, sample("pods", "a")),
+            ("PATCH", "/api/v1/nodes/full", {"metadata": {"labels": {"node-role.kubernetes.io/a": ""}}}),
+            ("PATCH", "/api/v1/nodes/full/status", {"status": {"phase": "Running"}}),
+            ("POST", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases", named("full")),
+            ("POST", REQUESTS, sample("certificatesigningrequests", "node-csr-A_b"))]:
+        api(method, url, body, headers=node)
+    rbac, admin = "/apis/rbac.authorization.k8s.io/v1/namespaces/test", {"Impersonate-User": "admin"}
+    api("POST", f"{rbac}/rolebindings", named("admin", {
+        "roleRef": {"kind": "ClusterRole", "name": "system:aggregate-to-admin"},
+        "subjects": [{"kind": "User", "name": "admin"}]}))
+    eventually(lambda: api.send("GET", f"{rbac}/roles", headers=admin)["code"] == 200)
+    for resource in ["roles", "rolebindings"]:
+        api("POST", f"{rbac}/{resource}", sample(resource, "more"), headers=admin)
+    for spec in [{"serviceAccountName": "none"}, {"serviceAccountName": "full"}, {"priorityClassName": "full"},
+                 {"runtimeClassName": "full"}, {"resources": {"limits": {"cpu": 1}}}, {"priority": 1}]:
+        pod = sample("pods", "admitted")
+        api("POST", PODS + "?dryRun=All", pod | {"spec": pod["spec"] | spec}, why=str(spec))
+    api("PATCH", f"{PODS}/least", {"metadata": {"labels": {"a": "b"}}})
+    api("POST", f"{PODS}/least/eviction", named("least", {"apiVersion": "policy/v1", "kind": "Eviction"}))
+    api("DELETE", "/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical?dryRun=All")
+
+
+SCENARIOS = [
+    every_kind, mutated_fields, writes, patches, server_side_apply, subresources, deletions, lists_and_watches, reviews,
+    access_and_admission]
+
+
+def play(scenario, servers):
+    """The differences that aren't known."""
+    real, tern = clients = [Client(server) for server in servers]
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(scenario, clients))
+    # A request that only one was asked follows from an answer that differs.
+    lines = [
+        f"{name} => {line}" for name in real.answers if name in tern.answers
+        for line in differences(real.answers[name], tern.answers[name])]
+    return unknown(lines)
+
+
+def unknown(lines):
+    return "\n".join(line for line in lines if not any(re.search(known, line) for known in KNOWN.values()))
+
+
+@pytest.fixture(scope="module")
+def kube():
+    with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
+        yield kube
+
+
+@pytest.fixture(scope="module")
+def servers(kube):
+    with real_apiserver(kube, "/real") as real:
+        kube.wait_ready(real, timeout=90)
+        yield real, kube.replicas[0]
+
+
+@pytest.fixture(scope="module")
+def created(servers):
+    return play(creation, servers)
+
+
+def test_objects_are_created_alike(created):
+    assert not created, created
+
+
+@pytest.mark.parametrize("scenario", SCENARIOS)
+def test_answers_are_alike(servers, created, scenario):
+    report = play(scenario, servers)
+    assert not report, report
+
+
+def test_protobuf_as_go_writes_it_is_read_alike(servers, created):
+    bodies = [(path, url, Client(servers[0]).send("GET", url, accept=PROTOBUF)) for path, url, _ in each_object()]
+
+    def scenario(api):
+        for path, url, answer in bodies:
+            if answer["code"] == 200:
+                # Another name of the same length, and the resource version as a field that nobody knows.
+                name = url.split("/")[-1].encode()
+                body = answer["body"].replace(bytes([10, len(name)]) + name, bytes([10, len(name)]) + b"x" + name[1:], 1)
+                api("POST", path + "?dryRun=All", re.sub(rb"(\*\$[-0-9a-f]{36})2", rb"\1z", body, 1), PROTOBUF, why=url)
+
+    report = play(scenario, servers)
+    assert not report, report
+
+
+def test_each_reads_what_the_other_stored(kube, servers, created):
+    options = ["--no-controllers", "--etcd-prefix=/real"]
+    with Kube(masters=kube.masters, options=options) as beside:
+        real, tern = Client(servers[0]), Client(beside.replicas[0])
+        report = []
+        for _, url, _ in each_object():
+            stored = real.read(url)
+            # An update that changes nothing keeps the resource version.
+            report += [f"{url} => {line}" for line in differences(stored, tern.send("PUT", url, tern.read(url))["body"])]
+            written = tern.send("PATCH", url, {"metadata": {"labels": {"by": "tern"}}})["body"]
+            report += [f"{url} => {line}" for line in differences(real.read(url), written)]
+        assert not unknown(report), unknown(report)
+
+
+def test_upstream_controllers_and_scheduler_make_pods_on_a_node():
+    with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
+        api, config = Client(kube.replicas[0]), f"--kubeconfig={kube.kubeconfig}"
+        api("POST", "/api/v1/namespaces", named("test"))
+        api("POST", "/api/v1/nodes", named("node", {"status": {
+            "capacity": {"cpu": 4, "memory": "4Gi", "pods": 99}, "conditions": [{"type": "Ready", "status": "True"}]}}))
+        for path in [DEPLOYMENTS, f"{APPS}/statefulsets", f"{APPS}/daemonsets", "/apis/batch/v1/namespaces/test/jobs"]:
+            api("POST", path, sample(path.split("/")[-1], path.split("/")[-1]))
+        api("POST", f"{CORE}/services", named("service", {"spec": {"selector": {"a": "b"}, "ports": [{"port": 80}]}}))
+        controllers = Component(
+            kube, "kube-controller-manager", config, "--use-service-account-credentials", "--kube-api-qps=500",
+            f"--service-account-private-key-file={kube.credentials}/sa.key")
+        with controllers, Component(kube, "kube-scheduler", config) as scheduler:
+            eventually(lambda: len(api.read(PODS + "?fieldSelector=spec.nodeName=node")["items"]) == 4)
+            # As a kubelet would.
+            for at, pod in enumerate(api.read(PODS)["items"]):
+                name = pod["metadata"]["name"]
+                api("PATCH", f"{PODS}/{name}/status", {"status": {
+                    "phase": "Succeeded" if name.startswith("jobs") else "Running", "podIP": f"10.1.0.{at + 1}",
+                    "conditions": [{"type": "Ready", "status": "True"}]}}, STRATEGIC)
+            eventually(lambda: api.read(f"{DEPLOYMENTS}/deployments")["status"].get("availableReplicas"))
+            eventually(lambda: api.read("/apis/batch/v1/namespaces/test/jobs/jobs")["status"].get("completionTime"))
+            slices = "/apis/discovery.k8s.io/v1/namespaces/test/endpointslices"
+            eventually(lambda: sum(len(s.get("endpoints", [])) for s in api.read(slices)["items"]) == 3)
+        # Controllers race with each other on any server; and Tern doesn't track the use of legacy tokens.
+        races = r'the object has been modified|legacy-service-account-token-tracking|serviceaccount \\*"default\\*" not found'
+        errors = re.findall(r"^E\d{4} .*", controllers.log.read_text() + scheduler.log.read_text(), re.M)
+        assert [line for line in errors if not re.search(races, line)] == []
