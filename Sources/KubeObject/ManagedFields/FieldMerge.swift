@@ -66,8 +66,8 @@ enum FieldMerge {
     return .value(item)
   }
 
-  /// Without the fields in `gone`. A struct goes with the last field that anyone has `kept` in it, and takes its
-  /// defaults along; an element of a list goes whatever others wrote into it.
+  /// Without the fields in `gone`. A struct goes with the last field that anyone has `kept` in it, and takes
+  /// its defaults along; an element of a list goes whatever others wrote into it.
   static func pruned(
     _ value: JSONValue, _ schema: any MergeSchema, gone: FieldSet, kept: FieldSet
   ) -> JSONValue {

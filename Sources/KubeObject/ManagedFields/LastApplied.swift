@@ -1,5 +1,6 @@
 /// The annotation in which `kubectl apply` notes what it applied on its own side. By it users go over to
-/// `--server-side` without conflicts with themselves, and back again (KEP-555, "Upgrade / Downgrade Strategy").
+/// `--server-side` without conflicts with themselves, and back again (KEP-555, "Upgrade / Downgrade
+/// Strategy").
 enum LastApplied {
   private static let key = "kubectl.kubernetes.io/last-applied-configuration"
   /// Of all annotations together.

@@ -87,8 +87,8 @@ package enum ManagedFields {
     live: JSONValue?, new: inout JSONValue, manager: FieldManager, schema: any MergeSchema,
     empty: @autoclosure () -> JSONValue, now: Timestamp, isReset: (FieldSet) -> FieldSet
   ) {
-    // A client that sends none of it, or nonsense, means what is there; one that sends an empty list or an empty
-    // entry wants it forgotten. Subresources have no say.
+    // A client that sends none of it, or nonsense, means what is there; one that sends an empty list or an
+    // empty entry wants it forgotten. Subresources have no say.
     var sent = manager.subresource.isEmpty ? new.at("metadata", "managedFields")?.array : nil
     if sent?.count == 1, sent?.first?.object?.isEmpty == true { sent = [] }
     if sent?.contains(where: { FieldManager($0) == nil }) == true { sent = nil }
@@ -174,7 +174,8 @@ package enum ManagedFields {
     return result
   }
 
-  /// The way to an element that has the key of another in its list, so that nobody could own it; nil: there is none.
+  /// The way to an element that has the key of another in its list, so that nobody could own it; nil: there
+  /// is none.
   package static func ambiguity(in intent: JSONValue, _ schema: any MergeSchema) -> String? {
     let form = FieldWalk.form(of: intent, schema)
     let children = FieldWalk.children(of: intent, schema, form)

@@ -33,7 +33,8 @@ package enum JSONPatch {
     case "replace":
       let value = try fitting(try value(operation, kind), path)
       guard find(path, in: document) != nil else {
-        // Departs from section 4.3 as upstream does: a member that isn't there, as no zero is, can be replaced.
+        // Departs from section 4.3 as upstream does: a member that isn't there, as no zero is, can be
+        // replaced.
         guard find(path, in: document, above: 1)?.object != nil else { throw missing(kind, path) }
         return try add(value, at: path.steps[...], in: &document, path, kind)
       }

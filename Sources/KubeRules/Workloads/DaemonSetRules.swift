@@ -27,8 +27,8 @@ enum DaemonSetRules {
     }
   }
 
-  /// Counts the changes of the template. The controller labels pods with it, and takes those with the same number for
-  /// up to date.
+  /// Counts the changes of the template. The controller labels pods with it, and takes those with the same
+  /// number for up to date.
   private static let generation = "deprecated.daemonset.template.generation"
 
   private static func templates(of object: JSONValue) -> Int64 {

@@ -92,8 +92,8 @@ package struct ObjectCodec: Sendable {
     return result
   }
 
-  /// Whether two encodings of one object differ in nothing that a write should mend. Another storage version is
-  /// such a thing: storage is migrated by updates that change nothing.
+  /// Whether two encodings of one object differ in nothing that a write should mend. Another storage version
+  /// is such a thing: storage is migrated by updates that change nothing.
   func isAsGood(_ stored: [UInt8], as new: [UInt8]) -> Bool {
     guard isText else { return (try? Protobuf.open(stored))?.kind == storedAs }
     return (try? JSONValue.parse(stored, limits: .stored)).map(CustomText.encoded) == new
