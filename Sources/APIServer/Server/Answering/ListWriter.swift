@@ -104,7 +104,7 @@ package struct ListWriter: Sendable {
     var item = object
     switch form.shape {
     case .object:
-      if writer.isBuiltIn, form.encoding != .yaml {
+      if writer.isBuiltIn {
         item["kind"] = nil
         item["apiVersion"] = nil
       }
