@@ -52,7 +52,9 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
   // MARK: For the connection, on the loop
 
   func start(_ request: WebRequest, on executor: LoopTaskExecutor, _ handler: @escaping WebServer.Handler) {
-    task = Task(executorPreference: executor) {
+    var request = request
+    request.exchange = self
+    task = Task(executorPreference: executor) { [request] in
       await self.answer(await handler(request))
     }
   }
@@ -61,6 +63,15 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
   func cancel(_ error: WebError) {
     guard sink != nil else { return }
     over(error)
+    task?.cancel()
+  }
+
+  /// The handler took too long: whatever it answers now goes nowhere.
+  func expire(with response: WebResponse) {
+    guard case .full(let status, let headers, let bytes) = response else {
+      preconditionFailure("an answer in a handler's place must be whole")
+    }
+    sendFull(status, headers, bytes)
     task?.cancel()
   }
 

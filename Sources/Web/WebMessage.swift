@@ -1,3 +1,5 @@
+package import NIOCore
+
 /// One request to the server.
 package struct WebRequest: Sendable {
   package enum Version: Sendable {
@@ -17,6 +19,7 @@ package struct WebRequest: Sendable {
   package var remoteAddress: String
   package var body: WebBody
   package var authority: String
+  var exchange: ServerExchange?
 
   package init(
     method: String, path: String, query: String? = nil, headers: WebHeaders = WebHeaders(),
@@ -33,6 +36,14 @@ package struct WebRequest: Sendable {
     self.remoteAddress = remoteAddress
     self.body = body
     self.authority = authority
+  }
+
+  /// After `time` the client gets `late`, a full answer, and the handler's task is cancelled. The handler
+  /// cancels the timer before it answers. nil for a request that came by no connection.
+  package func expire(
+    after time: TimeAmount, with late: @escaping @Sendable () -> WebResponse
+  ) -> Scheduled<Void>? {
+    exchange.map { exchange in exchange.loop.scheduleTask(in: time) { exchange.expire(with: late()) } }
   }
 }
 

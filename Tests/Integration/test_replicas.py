@@ -7,6 +7,7 @@ TERN_SECONDS sets how long (15).
 import http.client
 import os
 import random
+import signal
 import time
 
 import pytest
@@ -64,6 +65,22 @@ def test_a_replica_that_is_asked_to_stop_fails_no_request(kube):
         load.stop()
         load.check()
         assert not load.refused and not load.unanswered, (load.refused, load.unanswered)
+
+
+def test_a_request_ends_at_its_timeout_while_the_masters_are_silent(kube):
+    api, path = Api(kube, 0, []), "/api/v1/namespaces/default"
+    for member in kube.masters.members:
+        member.signal(signal.SIGSTOP)
+    try:
+        status, content = api.read(path + "?timeout=200ms")
+        assert (status, content["reason"]) == (504, "Timeout")
+        assert "allotted timeout" in kube.refused("get", "--raw", path + "?timeout=200ms")
+    finally:
+        for member in kube.masters.members:
+            member.signal(signal.SIGCONT)
+    kube.masters.wait_healthy()
+    # The late answer is not taken for that of the connection's next request.
+    assert api.read("/api/v1/namespaces/kube-system")[1]["metadata"]["name"] == "kube-system"
 
 
 WIDGETS = """

@@ -68,16 +68,27 @@ final class RequestPipeline: Sendable {
     }
     let call = APICall(request: request, info: info, query: query, user: user)
     if info.isLongRunning || info.isProbe { return try await router.answer(call, allows: authorize) }
-    if let timeout = query["timeout"], !timeout.isEmpty, GoDuration.parse(timeout) == nil {
-      throw .badRequest(
-        "invalid timeout specified in the request URL - time: invalid duration \(goQuoted(timeout))")
+    let timer = request.expire(after: try Self.timeout(query)) {
+      Answer.failure(.timeout("request did not complete within the allotted timeout"), call.request)
     }
+    defer { timer?.cancel() }
     let kind: RequestMetrics.Kind = info.isReadOnly ? .readOnly : .mutating
     guard load.enter(kind) else {
       throw .tooManyRequests("Too many requests, please try again later.", retryAfter: 1)
     }
     defer { load.leave(kind) }
     return try await router.answer(call, allows: authorize)
+  }
+
+  /// Until the answer begins: upstream's minute, or less if the client asks. Throws 400.
+  private static func timeout(_ query: QueryItems) throws(APIStatus) -> TimeAmount {
+    let longest = TimeAmount.minutes(1)
+    guard let text = query["timeout"], !text.isEmpty else { return longest }
+    guard let asked = GoDuration.parse(text) else {
+      throw .badRequest(
+        "invalid timeout specified in the request URL - time: invalid duration \(goQuoted(text))")
+    }
+    return asked > 0 ? min(.nanoseconds(asked), longest) : longest
   }
 
   /// Throws 403.
