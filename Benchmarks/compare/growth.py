@@ -14,6 +14,7 @@ from apiserver import Replica
 
 SMALL, FACTOR, BOUND = 1200, 8, 24
 MAPS, PODS = "/api/v1/namespaces/default/configmaps", "/api/v1/namespaces/default/pods"
+DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 JSON, YAML, PROTOBUF = "application/json", "application/yaml", "application/vnd.kubernetes.protobuf"
 OPERATIONS, MERGE = "application/json-patch+json", "application/merge-patch+json"
 STRATEGIC, APPLY = "application/strategic-merge-patch+json", "application/apply-patch+yaml"
@@ -64,6 +65,12 @@ CASES = [
     ("JSON: unknown members", MAPS, JSON, lambda n: {"metadata": {"name": "new"}, **keys(n)}),
     ("JSON: one member again and again", MAPS, JSON, lambda n: "{" + '"data":{},' * n + '"metadata":{"name":"new"}}'),
     ("JSON: invalid labels", MAPS, JSON, lambda n: {"metadata": {"labels": {f"-{i}": "-" for i in range(n)}}}),
+    ("JSON: owners that all control", MAPS, JSON, lambda n: {
+        "metadata": {"ownerReferences": [{"uid": k, "controller": True} for k in keys(n)]}}),
+    ("JSON: duplicates below a long name", MAPS, JSON, lambda n: (
+        '{"a":' * (n // 40) + '{"' + "k" * n * 100 + '":{' + '"x":0,' * 100 + '"x":0}}' + "}" * (n // 40))),
+    ("JSON: unknown members below a long name", DEFINITIONS, JSON, lambda n: {
+        "spec": {"versions": [{"schema": {"openAPIV3Schema": {"properties": {"k" * n * 100: keys(n)}}}}]}}),
     ("JSON: variables", PODS, JSON, lambda n: pod("new", env=named(n))),
     ("JSON: volumes and mounts", PODS, JSON, lambda n: pod(
         "new", named(n), volumeMounts=[{**it, "mountPath": "/" + it["name"]} for it in named(n)])),
@@ -85,6 +92,8 @@ CASES = [
         "spec": {"volumes": named(n), "$setElementOrder/volumes": named(n)}}),
     ("strategic patch: one element again and again", PODS, STRATEGIC, lambda n: {
         "spec": {"containers": [{"name": "c", "env": [it]} for it in named(n)]}}),
+    ("strategic patch: a long name behind many", PODS, STRATEGIC, lambda n: {"spec": {"containers": [
+        {"name": "c", "env": before + [{"name": "k" * n * 20}]} for before in (named(n), [])]}}),
     ("apply: elements", PODS, APPLY, lambda n: pod("old", env=named(n))),
 ]
 

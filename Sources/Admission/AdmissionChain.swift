@@ -14,8 +14,8 @@ internal import KubeSchema
 ///   all.
 /// - Validating policies and webhooks, then ResourceQuota: at the end of `validate`.
 ///
-/// Objects that would configure what isn't there are refused (`UnsupportedKinds`), except LimitRange and
-/// ResourceQuota: they are kept, and limit nothing yet.
+/// Objects that would configure what isn't there are refused (`UnsupportedKinds`), or kept with a warning
+/// (`Unenforced`).
 package struct AdmissionChain: AdmissionSteps {
   /// By what they look at, each list in order.
   private let plugins: [GroupResource: [any AdmissionPlugin]]
@@ -47,6 +47,7 @@ package struct AdmissionChain: AdmissionSteps {
       CertificateSubjectRestriction(),
       DefaultIngressClass(reader: reader),
       PodTopologyLabels(reader: reader),
+      AdminAccess(reader: reader),
       // Upstream asks this where roles are stored, after all that may change them.
       RoleEscalation(check: EscalationCheck(authorizer: authorizer, reader: reader)),
     ]

@@ -50,3 +50,27 @@ def test_what_a_strategic_patch_adds_comes_first(api):
     api("POST", f"{APPS}/statefulsets", workload("patched"))
     patch = {"spec": {"template": {"spec": {"containers": [{"name": "d", "image": "i"}]}}}}
     assert [c["name"] for c in containers(api("PATCH", f"{APPS}/statefulsets/patched", patch, STRATEGIC))] == ["d", "c"]
+
+
+def test_admin_access_to_devices_needs_a_label_on_the_namespace(api):
+    claims = "/apis/resource.k8s.io/v1/namespaces/default/resourceclaims"
+    claim = {"metadata": {"name": "c"}, "spec": {"devices": {
+        "requests": [{"name": "r", "exactly": {"deviceClassName": "d", "adminAccess": True}}]}}}
+    assert api.send("POST", claims, claim)["code"] == 422
+    api("PATCH", CORE, {"metadata": {"labels": {"resource.kubernetes.io/admin-access": "true"}}})
+    assert api.send("POST", claims, claim)["code"] == 201
+
+
+def test_applying_a_scale_leaves_what_kubectl_applied_last(api):
+    scaled = workload("scaled")
+    noted = scaled["metadata"]["annotations"] = {"kubectl.kubernetes.io/last-applied-configuration": "{}"}
+    api("POST", f"{APPS}/statefulsets", scaled)
+    scale = {"apiVersion": "autoscaling/v1", "kind": "Scale", "metadata": {"name": "scaled"}, "spec": {"replicas": 2}}
+    api("PATCH", f"{APPS}/statefulsets/scaled/scale?fieldManager=kubectl&force=true", scale, APPLY)
+    scaled = api.read(f"{APPS}/statefulsets/scaled")
+    assert (scaled["spec"]["replicas"], scaled["metadata"]["annotations"]) == (2, noted)
+
+
+def test_what_is_kept_and_not_enforced_is_warned_of(api):
+    strict = {"metadata": {"name": "strict", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
+    assert "has no effect" in api.send("POST", "/api/v1/namespaces", strict)["warnings"][0]

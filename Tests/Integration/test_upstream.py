@@ -50,6 +50,7 @@ KNOWN = {
     "1.34 is not 1.36": r"serviceaccounts/full\?includeObject|initContainers/0/restartPolicy",
     "upstream takes nonsense": r"limitranges.*real 201 .*name: Required|endpointslices.*/port .*real 201|nodePort -1",
     # What is still to do.
+    "Tern warns of what it keeps and doesn't enforce": r"\.warnings\S*: .*tern .*are not supported yet",
     "not all of upstream's advice is given": r"\.warnings: real \[.+\], tern \[\]$",
     "a scale has no table, so kubectl shows its name alone": r"/scale .*as=Table.*tern 406",
     "not checked yet": r"real 422 .*(" + "|".join([

@@ -1,3 +1,4 @@
+internal import Admission
 internal import CustomResources
 internal import KubeDiscovery
 internal import KubeObject
@@ -47,6 +48,6 @@ final class ObjectRules: Sendable {
   private var isDefinition: Bool { kind.kind == "CustomResourceDefinition" }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
-    custom?.warnings(new, old) ?? plain.warnings(new, old)
+    custom?.warnings(new, old) ?? plain.warnings(new, old) + Unenforced.warnings(new, of: kind)
   }
 }

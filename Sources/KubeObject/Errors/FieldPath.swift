@@ -13,13 +13,13 @@ package struct FieldPath: Sendable, Hashable, CustomStringConvertible {
       case .root(let name): text += name
       case .child(let before, let name):
         before.write(into: &text)
-        text += text.isEmpty ? name : "." + name
+        text += (text.isEmpty ? "" : ".") + shortened(name)
       case .index(let before, let index):
         before.write(into: &text)
         text += "[\(index)]"
       case .key(let before, let key):
         before.write(into: &text)
-        text += "[\(key)]"
+        text += "[\(shortened(key))]"
       }
     }
   }
@@ -49,4 +49,9 @@ package struct FieldPath: Sendable, Hashable, CustomStringConvertible {
   package static func == (one: FieldPath, other: FieldPath) -> Bool { one.description == other.description }
 
   package func hash(into hasher: inout Hasher) { hasher.combine(description) }
+}
+
+/// A client's name of a member, as a step in paths that are told back to it: many of them may repeat it.
+package func shortened(_ name: String) -> String {
+  name.utf8.count <= 512 ? name : String(decoding: name.utf8.prefix(512), as: UTF8.self) + "..."
 }

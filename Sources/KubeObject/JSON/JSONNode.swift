@@ -109,6 +109,7 @@ package struct JSONNode: Sendable {
 private struct JSONTreeBuilder {
   /// More than this many nobody reads.
   private static let maxDuplicates = 100
+  private static let maxPathBytes = 1024
 
   var duplicates: [String] = []
 
@@ -143,7 +144,9 @@ private struct JSONTreeBuilder {
         let known = duplicates.count
         let value = build(text, entries, at + 1)
         prefix(from: known, key)
-        if object.insert(key, value), duplicates.count < Self.maxDuplicates { duplicates.append(key) }
+        if object.insert(key, value), duplicates.count < Self.maxDuplicates {
+          duplicates.append(shortened(key))
+        }
         at = Int(entries[at + 1].next)
       }
       return .object(object)
@@ -158,8 +161,8 @@ private struct JSONTreeBuilder {
   /// Duplicates found inside a value get the way to it put before them.
   private mutating func prefix(from first: Int, _ step: @autoclosure () -> String) {
     guard duplicates.count > first else { return }
-    let step = step()
-    for at in first..<duplicates.count {
+    let step = shortened(step())
+    for at in first..<duplicates.count where duplicates[at].utf8.count < Self.maxPathBytes {
       let rest = duplicates[at]
       duplicates[at] = rest.hasPrefix("[") ? step + rest : step + "." + rest
     }

@@ -8,7 +8,7 @@ enum LastApplied {
 
   /// Those that kubectl applied and that nobody has changed since.
   static func fields(of live: JSONValue, for manager: FieldManager, _ schema: any MergeSchema) -> FieldSet {
-    guard manager.name == "kubectl", let text = live.annotations[key]?.string,
+    guard manager.name == "kubectl", manager.subresource != "scale", let text = live.annotations[key]?.string,
       let last = try? JSONValue.parse(Array(text.utf8)), last.apiVersion == manager.apiVersion
     else { return FieldSet() }
     let since = FieldComparison(last, live, schema)
@@ -16,7 +16,9 @@ enum LastApplied {
   }
 
   static func renew(in object: inout JSONValue, intent: JSONValue, for manager: FieldManager) {
-    guard manager.name == "kubectl", object.annotations[key]?.string?.isEmpty == false else { return }
+    guard manager.name == "kubectl", manager.subresource != "scale",
+      object.annotations[key]?.string?.isEmpty == false
+    else { return }
     var intent = intent
     intent.remove("metadata", "annotations", key)
     let text = String(decoding: sorted(intent).encoded(), as: UTF8.self) + "\n"

@@ -193,26 +193,22 @@ private struct StrategicMerger {
     for item in first where item[Self.directive] == nil && rank[name(item)] == nil {
       throw .malformed("The order in patch list doesn't match $setElementOrder list")
     }
-    let named = items.filter { rank[name($0)] != nil }.enumerated().sorted {
-      (rank[name($0.element)] ?? 0, $0.offset) < (rank[name($1.element)] ?? 0, $1.offset)
-    }.map(\.element)
-    var result: [JSONValue] = []
-    var next = 0
-    var others = items.enumerated().filter { rank[name($0.element)] == nil }.map { ($0.offset, $0.element) }[
-      ...]
-    var place: [ExactText: Int] = [:]
-    let known = Set(before.map(name))
-    for (index, item) in items.enumerated() where known.contains(name(item)) { place[name(item)] = index }
-    while next < named.count || !others.isEmpty {
-      if let other = others.first, next >= named.count || other.0 < place[name(named[next])] ?? 0 {
-        result.append(other.1)
-        others.removeFirst()
-      } else {
-        result.append(named[next])
-        next += 1
-      }
+    let names = items.map(name)
+    let ranks = names.map { rank[$0] }
+    let named = items.indices.filter { ranks[$0] != nil }.sorted {
+      (ranks[$0] ?? 0, $0) < (ranks[$1] ?? 0, $1)
     }
-    return result
+    var others = items.indices.filter { ranks[$0] == nil }[...]
+    var places: [ExactText: Int] = [:]
+    let known = Set(before.map(name))
+    for (index, name) in names.enumerated() where known.contains(name) { places[name] = index }
+    var result: [Int] = []
+    for index in named {
+      let place = places[names[index]] ?? 0
+      while let other = others.first, other < place { result.append(others.removeFirst()) }
+      result.append(index)
+    }
+    return (result + others).map { items[$0] }
   }
 
   /// Directives are no part of what is stored.

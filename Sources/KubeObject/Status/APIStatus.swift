@@ -166,6 +166,12 @@ extension APIStatus {
   }
 
   package static func invalid(kind: GroupKind, name: String, errors: [FieldError]) -> APIStatus {
+    // Each may show a value as long as the request, so a short request could ask for gigabytes.
+    var room = 64 << 10
+    let errors = errors.prefix { error in
+      defer { room -= error.message.utf8.count }
+      return room > 0
+    }
     var details = Details()
     details.group = kind.group
     details.kind = kind.kind

@@ -110,7 +110,7 @@ package enum MetadataValidation {
       }
       guard owner.flag("controller") else { continue }
       if let controller {
-        errors.invalid(
+        return errors.invalid(
           path, .array(owners),
           "Only one reference can have Controller set to true. Found \"true\" in references for \(controller) and "
             + owner.word("name"))

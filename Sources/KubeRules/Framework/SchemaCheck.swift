@@ -10,10 +10,13 @@ package enum SchemaCheck {
   package struct Findings: Sendable {
     package private(set) var messages: [String] = []
     private var seen: Set<ExactText> = []
+    private var count = 0
 
-    mutating func add(_ message: @autoclosure () -> String) {
-      guard messages.count < 100 else { return }
-      let message = message()
+    var isFull: Bool { count >= 100 }
+
+    mutating func add(_ message: String) {
+      guard !isFull else { return }
+      count += 1
       if seen.insert(ExactText(message)).inserted { messages.append(message) }
     }
   }
@@ -72,7 +75,7 @@ struct SchemaReader {
     var text = ""
     for step in path {
       switch step {
-      case .name(let name), .key(let name): text += text.isEmpty ? name : "." + name
+      case .name(let name), .key(let name): text += (text.isEmpty ? "" : ".") + shortened(name)
       case .index(let index): text += "[\(index)]"
       }
     }
@@ -104,15 +107,16 @@ struct SchemaReader {
       path.append(.name(key))
       defer { path.removeLast() }
       guard let field = info.field(key) else {
-        let place = indexedPath
-        findings.add("unknown field \"\(place)\"")
+        if !findings.isFull { findings.add("unknown field \"\(indexedPath)\"") }
         return false
       }
       if case .null = member { return false }
       try self.value(&member, field.type)
       return !isWhole || !Self.standsForNothing(member, field)
     }
-    for field in info.fields where isWhole && field.isAlwaysWritten && members[field.name] == nil {
+    for index in info.fields.indices where isWhole && info.alwaysWritten[index] {
+      let field = info.fields[index]
+      guard members[field.name] == nil else { continue }
       var zero = GoTypes.zero(of: field.type)
       if case .object(let inner) = field.type { try object(&zero, inner) }
       members[field.name] = zero

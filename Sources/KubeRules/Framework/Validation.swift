@@ -24,7 +24,12 @@ package enum Validation {
     MetadataValidation.checkUpdate(new.part("metadata"), old.part("metadata"), &errors)
     MetadataValidation.checkFinalizerNames(new.part("metadata"), &errors)
     KindRules.of(context.kind).validateUpdate(new, old, &errors, context)
-    return errors.errors
+    guard !errors.isEmpty, new["spec"] == old["spec"] else { return errors.errors }
+    // A spec that was stored under laxer rules must not keep its object from losing a finalizer.
+    var standing = FieldErrors()
+    KindRules.of(context.kind).validateUpdate(old, old, &standing, context)
+    let tolerated = Set(standing.errors.map(\.path).filter { $0.description.hasPrefix("spec.") })
+    return errors.errors.filter { !tolerated.contains($0.path) }
   }
 
   /// Questions that are asked by posting an object have no name and are never stored.

@@ -73,6 +73,8 @@ enum ClaimValidation {
     let spec = FieldPath("spec")
     var after = new.part("spec")
     var before = old.part("spec")
+    // It may have been stored before there were two of them.
+    alignDataSources(&before)
     let grown = spec.child("resources").child("requests").child("storage")
     let newSize = Quantity(after.word("resources", "requests", "storage"))
     let oldSize = Quantity(before.word("resources", "requests", "storage"))

@@ -199,7 +199,7 @@ struct APIServerCommand: AsyncParsableCommand {
     }
     options.accountKeyFiles = serviceAccountKeyFile
     options.accountIssuer = serviceAccountIssuer
-    options.audiences = apiAudiences
+    options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
     options.allowsAnonymous = anonymousAuth
     guard ["Node,RBAC", "RBAC,Node", "AlwaysAllow"].contains(authorizationMode) else {
       throw ValidationError(

@@ -42,12 +42,8 @@ package enum ReadBody {
       throw .badRequest("Object 'Kind' or 'apiVersion' is missing")
     }
     try BodyCheck.checkKind(object, expected: served.kind)
-    let warnings: [String]
-    if media == .protobuf {
-      warnings = []
-    } else {
-      warnings = try BodyCheck.read(&object, served: served, options, duplicates: duplicates)
-    }
+    // Protobuf too, so that an object is the same in whichever encoding it came.
+    let warnings = try BodyCheck.read(&object, served: served, options, duplicates: duplicates)
     try BodyCheck.complete(&object, served: served)
     return RequestBody(object: object, warnings: warnings)
   }
