@@ -160,7 +160,7 @@ let package = Package(
       exclude: isForMasters
         ? [
           "APIServer", "Balance", "BenchAPI", "Status/ReplicaProbe.swift", "Status/StatusCommand.swift",
-          "Up/APIServers.swift", "Up/UpCommand.swift", "Up/UpSession.swift",
+          "Up/APIServers.swift", "Up/Screen.swift", "Up/UpCommand.swift", "Up/UpSession.swift",
         ] : [],
       swiftSettings: strict + (isForMasters ? [.define("MASTERS_ONLY")] : [])),
     // Power cuts: what a member's files may hold after one, recovered. Part of the tests, with a program of its own.
