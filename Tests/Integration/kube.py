@@ -61,7 +61,7 @@ class Kube:
             self.masters.start()
         for replica in self.replicas:
             replica.start()
-            # The first makes the credentials that all share.
+        for replica in self.replicas:
             self.wait_ready(replica)
         return self
 

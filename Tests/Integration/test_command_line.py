@@ -12,8 +12,9 @@ import time
 
 import pytest
 
-from cluster import SYSTEM, Cluster
+from cluster import SYSTEM, Cluster, free_ports
 from etcdctl import Etcdctl
+from kube import KUBECTL
 
 pytestmark = pytest.mark.tern
 
@@ -66,6 +67,27 @@ def test_up_detached_and_down(here):
 
     assert tern(here, "up", "--detach").returncode == 0
     assert Etcdctl(here.endpoints)("get", "a", "--print-value-only") == ["1"], "data outlives the processes"
+
+
+@pytest.mark.parametrize("replica", ["apiserver-1", "apiserver-2"])
+def test_kubectl_goes_on_when_the_leader_and_an_api_server_of_up_are_killed(here, replica):
+    balancer, *replicas = (f"127.0.0.1:{port}" for port in free_ports(3))
+    with open(here.directory / "cluster.conf", "a") as file:
+        file.write(f'\n[kubernetes]\naddress = "{balancer}"\nreplicas = {json.dumps(replicas)}\n')
+    done = tern(here, "up", "--detach")
+    assert done.returncode == 0, done.stdout + done.stderr
+    environment = {"KUBECONFIG": re.search("KUBECONFIG=(.*);", done.stdout)[1], "HOME": str(here.directory)}
+
+    def kubectl(command):
+        return subprocess.check_output([KUBECTL, *command.split()], env=environment, text=True, timeout=60)
+
+    assert balancer in kubectl("cluster-info")
+    kubectl("create deployment web --image=nginx")
+    leader = next((member.name for member in here.members if member.is_leader()), "a")
+    for name in (leader, replica):
+        os.kill(int((here.directory / "data" / name / "tern.pid").read_text()), signal.SIGKILL)
+    kubectl("scale deployment web --replicas=5")
+    assert "0/5" in kubectl("get deployment web")
 
 
 def test_up_without_a_terminal_prints_lines_and_stops_on_ctrl_c(here):

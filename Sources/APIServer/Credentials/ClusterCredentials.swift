@@ -39,6 +39,10 @@ package struct ClusterCredentials: Sendable {
   /// - hosts: names and addresses by which clients reach the servers.
   /// - now: seconds since 1970.
   package func ensure(server: String, hosts: [String], now: Int64) throws {
+    // Replicas that start at once would each make an authority of their own.
+    let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { if lock >= 0 { close(lock) } }
+    while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
     let authority = try ensureAuthority(now)
     if Files.read(accountKeyFile) == nil {
       try write(accountKeyFile, try PrivateKey.generateRSA2048().pem, isSecret: true)

@@ -43,6 +43,12 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
+      "A balancer before the replicas, for the certificate and the kubeconfig in --cert-dir.",
+      valueName: "host:port"))
+  var controlPlaneEndpoint: String?
+
+  @Option(
+    help: ArgumentHelp(
       "The server's certificate, with those between it and its authority.", valueName: "file"))
   var tlsCertFile: String?
 
@@ -218,11 +224,17 @@ struct APIServerCommand: AsyncParsableCommand {
       StandardError.print(trouble)
       throw ExitCode.failure
     }
+    let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
+    let url = "https://" + (controlPlaneEndpoint ?? "\(host):\(securePort)")
+    let balancer = controlPlaneEndpoint.flatMap { _ in ServerAddress(url: url)?.host }
+    guard controlPlaneEndpoint == nil || balancer != nil else {
+      throw ValidationError(
+        "--control-plane-endpoint: a host and a port are wanted, as in cluster.example:6443")
+    }
     do {
-      let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
       try options.use(
-        ClusterCredentials(directory: directory), server: "https://\(host):\(securePort)",
-        hosts: [advertiseAddress])
+        ClusterCredentials(directory: directory), server: url,
+        hosts: [advertiseAddress] + (balancer.map { [$0] } ?? []))
     } catch {
       StandardError.print("--cert-dir: \(error)")
       throw ExitCode.failure

@@ -37,8 +37,7 @@ final class APIServers: Sendable {
         arguments: [
           "apiserver", "--etcd-servers", endpoints, "--bind-address", address.host, "--secure-port",
           "\(address.port)", "--advertise-address", address.host, "--cert-dir", credentials.directory,
-          "--claim",
-          "\(directory)/\(name)",
+          "--control-plane-endpoint", "\(configuration.address)", "--claim", "\(directory)/\(name)",
         ])
     }
     processes.append(
