@@ -18,13 +18,28 @@ package enum YAML {
     }
     // Programs apply JSON under YAML's name, with surrogate pairs that YAML doesn't have.
     if let tree = try? JSONTape(bytes, limits: limits).root.tree(), tree.duplicates.isEmpty {
-      return tree.value
+      return withResolvedNumbers(tree.value)
     }
     let text = bytes.dropFirst(bytes.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
     guard directiveBytes(text) <= maxDirectiveBytes else {
       throw YAMLError(message: "error converting YAML to JSON: yaml: too many %TAG directives")
     }
     return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.read(text, limits) }
+  }
+
+  /// For YAML `1.0` and `1e3` are integers.
+  private static func withResolvedNumbers(_ value: JSONValue) -> JSONValue {
+    switch value {
+    case .number(let number): return YAMLScalar.resolve(number.text) ?? value
+    case .array(let items): return .array(items.map(withResolvedNumbers))
+    case .object(var members):
+      members.edit { _, member in
+        member = withResolvedNumbers(member)
+        return true
+      }
+      return .object(members)
+    default: return value
+    }
   }
 
   /// Of lines that begin with `%TAG`. Some of YAML's line breaks lie beyond ASCII, and no directive does.

@@ -112,7 +112,7 @@ struct YAMLReader {
     var merged: [JSONValue] = []
     var height = 0
     while case let event = try next(), let key = try node(event, depth: depth + 1) {
-      let name = try name(key.value)
+      let name = try name(event, key.value)
       guard let member = try node(try next(), depth: depth + 1) else { throw failure("a key has no value") }
       height = max(height, member.height)
       if case .scalar("<<", isPlain: true, _) = event {
@@ -130,11 +130,10 @@ struct YAMLReader {
     return Node(value: .object(object), height: height + 1)
   }
 
-  private func name(_ key: JSONValue) throws(YAMLError) -> String {
-    switch key {
-    case .string(let text): text
-    case .number, .bool, .null: key.text
-    case .array, .object: throw failure("a key is no scalar")
-    }
+  /// A key is the text that stands there: `y` and `on` are names, where upstream makes "true" of them.
+  private func name(_ event: Event, _ key: JSONValue) throws(YAMLError) -> String {
+    if case .scalar(let text, _, _) = event { return text }
+    guard let text = key.string else { throw failure("a key is no text") }
+    return text
   }
 }
