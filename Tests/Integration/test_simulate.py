@@ -22,6 +22,11 @@ def test_the_same_seed_gives_the_same_run():
     assert fingerprint(7) != fingerprint(8)
 
 
+def test_a_watch_may_be_the_first_to_find_rot():
+    run = simulate("--seed", "3415350908843")
+    assert run.returncode == 0, run.stdout + run.stderr
+
+
 def test_some_seeds_keep_all_promises():
     run = simulate("--seeds", "4", "--duration", "10", "--output", "json")
     assert run.returncode == 0, run.stdout + run.stderr

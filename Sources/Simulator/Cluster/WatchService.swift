@@ -23,6 +23,7 @@ final class WatchService {
 
   private static let progressInterval = TimeAmount.seconds(1)
   private unowned let world: World
+  private unowned let owner: SimulatedMember
   private let process: SimulatedProcess
   private let machine: Int
   /// nil after the end: clients may hold on to this service, but must not keep the store's files open.
@@ -36,6 +37,7 @@ final class WatchService {
 
   init(_ world: World, _ owner: SimulatedMember, _ member: Member, _ eventLoop: any EventLoop) {
     self.world = world
+    self.owner = owner
     process = owner.process
     machine = owner.process.machine
     self.member = member
@@ -136,6 +138,12 @@ final class WatchService {
       switch error {
       case .answerTooLarge: change { $0.historyTooLarge(read) }
       case .compacted(let revision): change { $0.historyCompacted(read, compactRevision: revision) }
+      case .corrupt where owner.mayFail.contains(.bitRot):
+        // As the real service: the streams end, and their clients go on at another member.
+        for (id, stream) in streams.sorted(by: { $0.key < $1.key }) {
+          tellEnd(stream)
+          close(id)
+        }
       default: world.violated("WatchHistory", "history cannot be read for watches: \(error)")
       }
     }
