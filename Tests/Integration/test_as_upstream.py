@@ -29,9 +29,13 @@ def containers(workload):
 def test_a_pod_is_bound_once(api):
     api("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})
     api("POST", f"{CORE}/pods", {"metadata": {"name": "p"}, "spec": {"containers": containers(workload(""))}})
-    assert [api("POST", f"{CORE}/pods/p/binding", {"target": {"name": node}})["code"] for node in "ab"] == [201, 409]
+    noted = {"metadata": {"annotations": {"k": "v"}}}
+    first, second = (api("POST", f"{CORE}/pods/p/binding", noted | {"target": {"name": node}}) for node in "ab")
+    assert (first["code"], second["code"]) == (201, 409)
+    assert 'pod p is already assigned to node "a"' in second["message"]
     pod = api.read(f"{CORE}/pods/p")
     assert (pod["spec"]["nodeName"], pod["status"]["conditions"][0]["type"]) == ("a", "PodScheduled")
+    assert (pod["status"]["conditions"][0]["status"], pod["metadata"]["annotations"]["k"]) == ("True", "v")
 
 
 def test_zeros_and_empty_lists_are_no_change(api):

@@ -30,6 +30,10 @@ def namespace(kube, request):
     return name
 
 
+def by_client(kube, newest, debian):
+    return debian if kube.client == DEBIAN_KUBECTL else newest
+
+
 def lines(text):
     return [line.split() for line in text.strip().splitlines()]
 
@@ -49,14 +53,16 @@ def test_a_fresh_cluster_has_its_namespaces_and_its_service(kube):
 
 
 def test_versions_resources_and_cluster_info(kube):
-    assert re.search(r"Server Version: .*v1\.36", kube.kubectl("version"))
+    version = by_client(kube, "v1.36", 'version.Info{Major:"1", Minor:"36"')
+    assert f"Server Version: {version}" in kube.kubectl("version")
     versions = kube.kubectl("api-versions").split()
     assert {"v1", "apps/v1", "batch/v1", "rbac.authorization.k8s.io/v1"} <= set(versions)
     resources = kube.kubectl("api-resources")
     assert re.search(r"^deployments +deploy +apps/v1 +true +Deployment$", resources, re.M)
     assert re.search(r"^nodes +no +v1 +false +Node$", resources, re.M)
     wide = kube.kubectl("api-resources", "--namespaced=false", "-o", "wide")
-    assert "create,delete,deletecollection,get,list,patch,update,watch" in wide.replace(" ", ",")
+    verbs = "create,delete,deletecollection,get,list,patch,update,watch"
+    assert by_client(kube, verbs, verbs.replace(",", " ")) in wide
     assert "control plane" in kube.kubectl("cluster-info")
 
 
@@ -227,7 +233,7 @@ def test_describe(kube, namespace):
 
 def test_explain(kube):
     said = kube.kubectl("explain", "pod.spec.containers")
-    assert re.search(r"(FIELD|RESOURCE): containers <\[\](Container|Object)>", said)
+    assert by_client(kube, "FIELD: containers <[]Container>", "RESOURCE: containers <[]Object>") in said
     assert re.search(r"^ +image\t<string>", said, re.M)
     assert "livenessProbe" in kube.kubectl("explain", "deployment.spec.template.spec", "--recursive")
     assert 'field "nothing" does not exist' in kube.refused("explain", "pod.spec.nothing")
@@ -265,7 +271,7 @@ def test_label_annotate_replace_edit(kube, namespace):
     assert kube.kubectl("label", "cm", "c", "a=b", *n) == "configmap/c labeled\n"
     assert "already has a value" in kube.refused("label", "cm", "c", "a=c", *n)
     assert kube.kubectl("label", "cm", "c", "a=c", "--overwrite", *n) == "configmap/c labeled\n"
-    assert re.fullmatch("configmap/c (un)?labeled\n", kube.kubectl("label", "cm", "c", "a-", *n))
+    assert kube.kubectl("label", "cm", "c", "a-", *n) == f"configmap/c {by_client(kube, 'unlabeled', 'labeled')}\n"
     assert kube.kubectl("annotate", "cm", "c", "note=it is", *n) == "configmap/c annotated\n"
     whole = kube.get("cm", "c", *n)
     whole["data"] = {"new": "1"}
@@ -300,7 +306,8 @@ def test_scale_rollout_set_expose_autoscale(kube, namespace):
     assert kube.kubectl("expose", "deploy", "web", "--port=80", "--type=NodePort", *n) == "service/web exposed\n"
     port = kube.get("svc", "web", *n)["spec"]["ports"][0]["nodePort"]
     assert 30000 <= port <= 32767
-    assert kube.kubectl("autoscale", "deploy", "web", "--max=5", "--cpu-percent=80", *n) == (
+    target = by_client(kube, "--cpu=80%", "--cpu-percent=80")
+    assert kube.kubectl("autoscale", "deploy", "web", "--max=5", target, *n) == (
         "horizontalpodautoscaler.autoscaling/web autoscaled\n")
     assert kube.get("hpa", "web", *n)["spec"]["maxReplicas"] == 5
 

@@ -28,7 +28,9 @@ extension FuzzTarget {
   /// YAML: what is read can be written, and is read as the same.
   static let yaml = FuzzTarget(name: "yaml", maxBytes: 2048) { bytes in
     guard let value = try? YAML.parse(bytes) else { return }
-    try check(try JSONValue.parse(value.encoded(), limits: .stored) == value, "a value that JSON can't say")
+    // Aliases and escapes may make it longer than a request, but never deeper.
+    let limits = JSONLimits(maxBytes: JSONLimits.stored.maxBytes, maxDepth: JSONLimits.request.maxDepth)
+    try check(try JSONValue.parse(value.encoded(), limits: limits) == value, "a value that JSON can't say")
   } seeds: {
     [
       ("manifest", Array("apiVersion: v1\nkind: A\ndata:\n  a: |\n    x\n  b: [1, yes, ~]\n- c\n".utf8)),
