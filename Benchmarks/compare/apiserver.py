@@ -6,7 +6,6 @@ import argparse
 import datetime
 import json
 import os
-import pathlib
 import re
 import shutil
 import ssl

@@ -18,6 +18,13 @@ KUBECTL = os.environ.get("KUBECTL", str(pathlib.Path(sys.executable).parent / "k
 DEBIAN_KUBECTL = ROOT / ".build-tools/usr/bin/kubectl"
 
 
+def administrator(credentials):
+    """A TLS context with the administrator's certificate from that directory."""
+    context = ssl.create_default_context(cafile=credentials / "ca.crt")
+    context.load_cert_chain(credentials / "admin.crt", credentials / "admin.key")
+    return context
+
+
 class Replica(Member):
     """One API server; `Member` gives it start, kill and its log."""
 

@@ -7,10 +7,11 @@ import json
 import os
 import random
 import select
-import ssl
 import subprocess
 import threading
 import time
+
+from kube import administrator
 
 
 class Gone(Exception):
@@ -26,8 +27,7 @@ class Api:
         self.at = first
         self.unanswered = unanswered
         self.headers = {}
-        self.context = ssl.create_default_context(cafile=str(kube.credentials / "ca.crt"))
-        self.context.load_cert_chain(kube.credentials / "admin.crt", kube.credentials / "admin.key")
+        self.context = administrator(kube.credentials)
         self.connection = None
 
     @property

@@ -6,13 +6,12 @@ import os
 import pathlib
 import re
 import shutil
-import ssl
 import time
 
 import yaml
 
 from cluster import free_ports
-from kube import Replica
+from kube import Replica, administrator
 
 MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-patch+json"
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
@@ -75,9 +74,7 @@ class Client:
     """The administrator. `answers` has what the server said to each call, under a name made of the request."""
 
     def __init__(self, server):
-        keys = server.cluster.credentials
-        context = ssl.create_default_context(cafile=keys / "ca.crt")
-        context.load_cert_chain(keys / "admin.crt", keys / "admin.key")
+        context = administrator(server.cluster.credentials)
         self.connection = http.client.HTTPSConnection("127.0.0.1", server.port, context=context, timeout=30)
         self.answers = {}
 
