@@ -11,6 +11,7 @@ public enum Failpoint: String, CaseIterable, Sendable {
   case logProofWritten = "log-proof-written"
   case logMarked = "log-marked"
   case logBeforeSpare = "log-before-spare"
+  case logWithoutSpare = "log-without-spare"
   case logSpareWritten = "log-spare-written"
   case logSpareRenamed = "log-spare-renamed"
   case logSegmentHeaderWritten = "log-segment-header-written"
@@ -145,7 +146,7 @@ public enum Failpoint: String, CaseIterable, Sendable {
 extension Failpoint {
   /// Those that stand before a system call whose error can be had there (`Failpoints.failure`).
   public static let failing: Set<Failpoint> = [
-    .logBeforeWrite, .logBeforeSync, .logBeforeSpare, .checkpointBeforeCommit, .snapshotBeforeWrite,
-    .snapshotBeforeSync, .identityBeforeReplace,
+    .logBeforeWrite, .logBeforeSync, .logBeforeSpare, .logWithoutSpare, .checkpointBeforeCommit,
+    .snapshotBeforeWrite, .snapshotBeforeSync, .identityBeforeReplace,
   ]
 }

@@ -225,6 +225,8 @@ NEW_DATA = Scenario(prepare=lose_data, renews=True)
 DAMAGED = Scenario(prepare=lose_log, renews=True)
 TAKING_IN = Scenario(drive=let_another_lose_data)
 STOPPING = Scenario(drive=stop)
+# It has no spare, and making one is held up.
+WITHOUT_SPARE = Scenario(prepare=remove_spares, also=",log-before-spare=pause:8000")
 
 SCENARIOS = {
     "log-before-write": Scenario(turn=40),
@@ -236,6 +238,7 @@ SCENARIOS = {
     "log-proof-written": LOADED,
     "log-marked": LOADED,
     "log-before-spare": Scenario(prepare=remove_spares),
+    "log-without-spare": WITHOUT_SPARE,
     "log-spare-written": Scenario(prepare=remove_spares),
     "log-spare-renamed": Scenario(prepare=remove_spares),
     "log-segment-header-written": LOADED,
@@ -246,8 +249,7 @@ SCENARIOS = {
     "log-segment-started": LOADED,
     "log-before-cut": LOADED,
     "log-cut-durable": LOADED,
-    # It has to want a spare: so making one is held up.
-    "log-segment-recycled": Scenario(prepare=remove_spares, also=",log-before-spare=pause:8000"),
+    "log-segment-recycled": WITHOUT_SPARE,
     "log-recycled": LOADED,
     "log-reset-buffered": LAGGING,
     "log-reset-durable": LAGGING,

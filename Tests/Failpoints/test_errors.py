@@ -19,6 +19,8 @@ CASES = [
     ("log-before-sync", errno.EIO, scenarios.SCENARIOS["log-before-sync"], False),
     ("log-before-spare", errno.ENOSPC, scenarios.SCENARIOS["log-before-spare"], True),
     ("log-before-spare", errno.EIO, scenarios.SCENARIOS["log-before-spare"], True),
+    ("log-without-spare", errno.ENOSPC, scenarios.WITHOUT_SPARE, True),
+    ("log-without-spare", errno.EIO, scenarios.WITHOUT_SPARE, False),
     ("checkpoint-before-commit", errno.ENOSPC, scenarios.LOADED, True),
     ("checkpoint-before-commit", errno.EROFS, scenarios.LOADED, False),
     ("snapshot-before-write", errno.ENOSPC, scenarios.LAGGING, True),
@@ -38,7 +40,7 @@ def test_error(point, code, scenario, goes_on, shared, record):
         member = scene.member
         member.kill()
         scenario.prepare(scene)
-        scene.arm(f"{point}=fail:{code}@{scenario.turn}")
+        scene.arm(f"{point}=fail:{code}@{scenario.turn}{scenario.also}")
         scene.wait(stage.PATIENCE, lambda: point in scene.fired and goes_on)
         assert point in scene.fired, f"never failed at {point}:\n{member.log_tail()}"
         scene.disarm()

@@ -37,12 +37,12 @@ final class SegmentSupply: Sendable {
   /// A ready file, or one made now.
   func take() throws(LogError) -> Spare {
     if let ready = state.withLock({ $0.ready.popLast() }) { return ready }
-    return try make()
+    return try make(.logWithoutSpare)
   }
 
   func prepare() throws(LogError) -> Bool {
     guard needsSpare else { return false }
-    let spare = try make()
+    let spare = try make(.logBeforeSpare)
     state.withLock { $0.ready.append(spare) }
     return true
   }
@@ -97,12 +97,13 @@ final class SegmentSupply: Sendable {
   }
 
   /// Synced piece by piece, so that the log's own syncs do not queue up behind a whole segment.
-  private func make() throws(LogError) -> Spare {
+  /// - point: the caller's own, because a failure ends the writer and only delays who works ahead of it.
+  private func make(_ point: Failpoint) throws(LogError) -> Spare {
     let name = nextName()
     let temporary = name + Self.temporarySuffix
     do throws(LogError) {
       let file = try storage.create(temporary)
-      try LogError.reach(.logBeforeSpare, "pwrite", temporary)
+      try LogError.reach(point, "pwrite", temporary)
       let zeros = [UInt8](repeating: 0, count: min(Self.pieceBytes, segmentBytes))
       var offset = 0
       while offset < segmentBytes {
