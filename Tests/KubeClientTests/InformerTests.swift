@@ -78,6 +78,8 @@ final class History: Sendable {
       if round == 200 {
         await servers[0].drain(deadline: .now() + .milliseconds(10))
       }
+      // What is compacted before it was heard comes as one change.
+      if round == 280 { #expect(await eventually { isSame(informer, cluster) }) }
       if round == 300 {
         cluster.compact()
         cluster.breakWatches()

@@ -143,7 +143,7 @@ private final class DeadPort {
           }
         }
       }
-      group.addTask { await servers[0].drain(deadline: .now() + .milliseconds(500)) }
+      group.addTask { await servers[0].drain(deadline: .now() + .seconds(3)) }
     }
     #expect(cluster.objects("configmaps").count == 51)
     let status = await failure {

@@ -3,6 +3,7 @@ import Foundation
 import KubeStorage
 import NIOCore
 import NIOPosix
+import Synchronization
 import Testing
 
 /// Real processes that keep an `EtcdStore`'s objects, on ports of the loopback.
@@ -135,10 +136,15 @@ final class TestCluster: @unchecked Sendable {
   }
 
   /// Below those that the kernel gives to whoever asks for any, and above those of members within this process.
+  /// Two modules have this file, and their tests run side by side.
+  private static let firstPort = #fileID.hasPrefix("KubeStorageTests") ? 30_001 : 31_301
+  /// A port that is free may be promised to a member that is starting, or killed: none is given out twice.
+  private static let portsTried = Atomic(Int.random(in: 0..<1300))
+
   private static func freePorts(_ count: Int) throws -> [Int] {
     var found: Set<Int> = []
     while found.count < count {
-      let port = Int.random(in: 30_001..<32_700)
+      let port = firstPort + portsTried.add(1, ordering: .relaxed).newValue % 1300
       let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
       defer { close(descriptor) }
       var address = sockaddr_in()

@@ -16,7 +16,8 @@ final class RealEtcd: @unchecked Sendable {
   static var exists: Bool { FileManager.default.isExecutableFile(atPath: binary.path) }
 
   private let folder = URL(filePath: NSTemporaryDirectory()).appending(path: "tern-cache-\(UUID())")
-  private let port = Int.random(in: 15_000..<30_000)
+  /// Below those of the members that other tests run meanwhile.
+  private let port = Int.random(in: 4000..<9999)
   /// Changed only by the one task that starts and kills.
   private var process = Process()
 

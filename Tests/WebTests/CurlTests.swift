@@ -27,10 +27,10 @@ import Web
     fclose(file)
   }
 
-  /// What a shell command prints. On a thread of its own: it blocks.
+  /// What a shell command prints.
   private func run(_ command: String) async -> String {
     let folder = folder
-    return await Task.detached {
+    return await blocking {
       var output: [UInt8] = []
       if let pipe = popen("cd \(folder); \(command)", "r") {
         var buffer = [UInt8](repeating: 0, count: 65_536)
@@ -38,7 +38,7 @@ import Web
         pclose(pipe)
       }
       return text(output)
-    }.value
+    }
   }
 
   private func serve(_ seen: Seen) async throws -> WebServer {

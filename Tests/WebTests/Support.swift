@@ -86,6 +86,9 @@ func handler(_ seen: Seen) -> WebServer.Handler {
       seen.slow.withLock { $0 += 1 }
       try? await Task.sleep(for: .milliseconds(300))
       return .full(status: 200, headers: [:], body: Array("slow".utf8))
+    case "/never":
+      try? await Task.sleep(for: .seconds(600))
+      return .full(status: 200, headers: [:], body: [])
     case "/broken":
       return .stream(status: 200, headers: [:]) { writer in
         try await writer.write(Array("part".utf8))
@@ -114,15 +117,30 @@ func eventually(_ condition: () -> Bool) async -> Bool {
 
 func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
+/// Runs what blocks away from the few threads that all tasks share, the server's handlers too.
+func blocking<T: Sendable>(_ work: @escaping @Sendable () -> T) async -> T {
+  await withCheckedContinuation { done in blockingThreads.submit { _ in done.resume(returning: work()) } }
+}
+
+private let blockingThreads = {
+  let pool = NIOThreadPool(numberOfThreads: 8)
+  pool.start()
+  return pool
+}()
+
 /// Writes to a server's socket and gives what came until it closed or was silent for `milliseconds`.
-func talk(_ port: Int, _ bytes: [UInt8], patience milliseconds: Int = 500) -> String {
+func talk(_ port: Int, _ bytes: [UInt8], patience milliseconds: Int = 10_000) async -> String {
+  await blocking { exchange(port, bytes, milliseconds) }
+}
+
+private func exchange(_ port: Int, _ bytes: [UInt8], _ milliseconds: Int) -> String {
   let socket = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
   defer { close(socket) }
   var address = sockaddr_in()
   address.sin_family = sa_family_t(AF_INET)
   address.sin_port = in_port_t(port).bigEndian
   address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-  var limit = timeval(tv_sec: 0, tv_usec: milliseconds * 1000)
+  var limit = timeval(tv_sec: milliseconds / 1000, tv_usec: milliseconds % 1000 * 1000)
   setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
   let connected = withUnsafePointer(to: &address) {
     $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {

@@ -70,10 +70,12 @@ import Web
     let client = try client(trust, http2: http2)
     var response: WebClientResponse? = try await client.send(request(server, "/flood"))
     _ = try await response?.body.next()
-    try await Task.sleep(for: .milliseconds(700))
-    let written = seen.written.withLock { $0 }
-    try await Task.sleep(for: .milliseconds(300))
-    #expect(seen.written.withLock { $0 } == written && written > 0 && written < 16 << 20)
+    var (written, before) = (0, -1)
+    while written != before, written < 16 << 20 {
+      try await Task.sleep(for: .milliseconds(500))
+      (written, before) = (seen.written.withLock { $0 }, written)
+    }
+    #expect(written > 0 && written < 16 << 20)
     response = nil
     var watch: WebClientResponse? = try await client.send(request(server, "/watch"))
     #expect(text(try await watch?.body.next() ?? []) == "first\n")
@@ -201,10 +203,10 @@ import Web
     let trust = try Trust()
     let server = try await serve(trust)
     let client = try client(trust, http2: http2)
-    var slow = request(server, "/slow")
+    var slow = request(server, "/never")
     slow.timeout = .milliseconds(50)
     await #expect(throws: WebError.timeout) { try await client.send(slow) }
-    let task = Task { try await client.send(self.request(server, "/slow")) }
+    let task = Task { try await client.send(self.request(server, "/never")) }
     try await Task.sleep(for: .milliseconds(50))
     task.cancel()
     await #expect(throws: (any Error).self) { try await task.value }
@@ -234,14 +236,15 @@ import Web
       "\u{16}\u{3}\u{1}\n\n",
     ]
     for text in bad {
-      let answer = talk(server.port, Array(text.utf8))
+      let answer = await talk(server.port, Array(text.utf8))
       #expect(answer.hasPrefix("HTTP/1.1 400"), "\(text.debugDescription): \(answer)")
     }
     for _ in 0..<30 {
-      _ = talk(server.port, Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + SecureRandom.bytes(200))
+      _ = await talk(
+        server.port, Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + SecureRandom.bytes(200), patience: 500)
     }
     let pipelined = "GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.0\r\n\r\n"
-    #expect(talk(server.port, Array(pipelined.utf8)).contains("GET /2"))
+    #expect(await talk(server.port, Array(pipelined.utf8)).contains("GET /2"))
     await server.drain(deadline: .now() + .seconds(2))
   }
 
@@ -250,8 +253,10 @@ import Web
     let server = try await serve(nil)
     let line = "X-Filler: " + String(repeating: "a", count: 1000) + "\r\n"
     let bomb = "GET / HTTP/1.1\r\nHost: a\r\n" + String(repeating: line, count: 1100)
-    #expect(talk(server.port, Array(bomb.utf8)).hasPrefix("HTTP/1.1 431"))
-    #expect(talk(server.port, Array("GET /x HTTP/1.1\r\nHost: a\r\n\r\n".utf8)).contains("GET /x"))
+    #expect(await talk(server.port, Array(bomb.utf8)).hasPrefix("HTTP/1.1 431"))
+    #expect(
+      await talk(server.port, Array("GET /x HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".utf8)).contains(
+        "GET /x"))
     await server.drain(deadline: .now() + .seconds(2))
   }
 
@@ -260,8 +265,9 @@ import Web
     let trust = try Trust()
     let server = try await serve(trust)
     for length in [0, 1, 5, 100, 20_000] {
-      _ = talk(server.port, [0x16, 0x03, 0x01, 0x02, 0x00, 0x01] + SecureRandom.bytes(length), patience: 20)
-      _ = talk(server.port, SecureRandom.bytes(length), patience: 20)
+      _ = await talk(
+        server.port, [0x16, 0x03, 0x01, 0x02, 0x00, 0x01] + SecureRandom.bytes(length), patience: 20)
+      _ = await talk(server.port, SecureRandom.bytes(length), patience: 20)
     }
     let client = try client(trust)
     #expect(try await client.send(request(server, "/")).status == 200)
