@@ -154,8 +154,8 @@ let package = Package(
         + (isForMasters
           ? []
           : [
-            "APIServer", "Controllers", "KubeClient", "KubeObject", "KubeSchema", "LoadBalancer", "PKI",
-            "Web",
+            "APIServer", "Controllers", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema",
+            "LoadBalancer", "PKI", "Web",
           ]),
       exclude: isForMasters
         ? [

@@ -81,7 +81,7 @@ package final class CustomVersion: Sendable {
   /// Reads an object that a client sent: what the schema and the type of metadata don't know falls away, and
   /// is told of as strict decoding does, `unknown field "spec.foo"`. Throws 400 for metadata of another form.
   package func prune(_ object: inout JSONValue) throws(APIStatus) -> [String] {
-    if let number = CustomText.settleNumbers(&object) {
+    if let number = CustomNumbers.settleAll(&object) {
       throw refusal("json: cannot unmarshal number \(number.text) into Go value of type float64")
     }
     var unknown: [String] = []

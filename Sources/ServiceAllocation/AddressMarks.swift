@@ -26,20 +26,20 @@ struct ServiceName: Hashable, Sendable {
 
 /// The addresses that are taken: an IPAddress object each, which the store lets only one replica create.
 struct AddressMarks: Sendable {
-  static let prefix = Array("/registry/ipaddresses/".utf8)
   static let managedBy = "ipaddress.kubernetes.io/managed-by"
   static let manager = "ipallocator.k8s.io"
 
   let store: any ObjectStore
+  let prefix: [UInt8]
   let environment: AllocationEnvironment
 
-  static func key(_ address: NetworkAddress) -> [UInt8] { prefix + Array(address.text.utf8) }
+  func key(_ address: NetworkAddress) -> [UInt8] { prefix + Array(address.text.utf8) }
 
   /// The revision of the mark; nil where the address is taken.
   func take(_ address: NetworkAddress, for owner: ServiceName) async throws(APIStatus) -> Int64? {
     let bytes = try StoredForm.encode(object(address, owner), StoredForm.address)
     do throws(StoreFailure) {
-      switch try await store.create(Self.key(address), value: bytes, ttl: nil) {
+      switch try await store.create(key(address), value: bytes, ttl: nil) {
       case .done(let revision): return revision
       case .conflict: return nil
       }
@@ -81,7 +81,7 @@ struct AddressMarks: Sendable {
 
   /// What can't be freed now is found by a repair.
   private func free(_ address: NetworkAddress, where isOurs: (StoredObject) -> Bool) async {
-    let key = Self.key(address)
+    let key = key(address)
     var found = try? await store.get(key).object
     while let object = found, isOurs(object) {
       let outcome = try? await store.delete(key, at: object.modRevision)
@@ -92,11 +92,11 @@ struct AddressMarks: Sendable {
 
   /// Every address that is taken.
   func all() async throws(StoreFailure) -> Set<NetworkAddress> {
-    let marks = try await store.page(prefix: Self.prefix, from: nil, limit: 0, revision: 0).objects
-    return Set(marks.compactMap { Self.address($0.key) })
+    let marks = try await store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
+    return Set(marks.compactMap { self.address($0.key) })
   }
 
-  static func address(_ key: [UInt8]) -> NetworkAddress? {
+  func address(_ key: [UInt8]) -> NetworkAddress? {
     NetworkAddress(String(decoding: key.dropFirst(prefix.count), as: UTF8.self))
   }
 }

@@ -5,7 +5,6 @@ internal import Synchronization
 
 /// What a replica that died between two steps left behind, and what an operator changed by hand.
 extension StoredServiceAllocator {
-  private static let services = Array("/registry/services/specs/".utf8)
   /// Seconds. A service that is being made holds its addresses and ports for less than this before it is
   /// stored.
   private static let grace: Int64 = 120
@@ -26,7 +25,7 @@ extension StoredServiceAllocator {
   /// Every service that is stored now; a failure where one can't be read, for nobody knows what it holds.
   private func storedServices() async throws(APIStatus) -> [JSONValue] {
     var services: [JSONValue] = []
-    for object in try await all(Self.services) {
+    for object in try await all(servicePrefix) {
       guard let service = StoredForm.decode(object.value, StoredForm.service) else {
         throw .internalError("\(String(decoding: object.key, as: UTF8.self)) can't be decoded")
       }
@@ -73,7 +72,7 @@ extension StoredServiceAllocator {
   }
 
   private func repairAddresses() async throws(APIStatus) {
-    let marked = try await all(AddressMarks.prefix)
+    let marked = try await all(marks.prefix)
     var missing: [NetworkAddress: ServiceName] = [:]
     for service in try await storedServices() {
       for address in ServiceAllocation.held(service).addresses.compactMap({ NetworkAddress($0) }) {
@@ -81,7 +80,7 @@ extension StoredServiceAllocator {
       }
     }
     for mark in marked {
-      guard let address = AddressMarks.address(mark.key),
+      guard let address = marks.address(mark.key),
         let object = StoredForm.decode(mark.value, StoredForm.address)
       else { continue }
       let owner = ServiceName(parentOf: object)

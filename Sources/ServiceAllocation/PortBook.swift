@@ -10,9 +10,8 @@ actor PortBook {
   /// first.
   typealias Order = @Sendable (inout PortBitmap) -> Result<PortPlan, APIStatus>
 
-  static let key = Array("/registry/ranges/servicenodeports".utf8)
-
   private let store: any ObjectStore
+  private let key: [UInt8]
   private let environment: AllocationEnvironment
   private let ports: ClosedRange<Int>
   private var waiting: [(order: Order, done: CheckedContinuation<Result<PortPlan, APIStatus>, Never>)] = []
@@ -20,8 +19,11 @@ actor PortBook {
   /// As it was seen last, which spares reading it. The store tells when it is outdated.
   private var known: StoredObject?
 
-  init(_ store: any ObjectStore, _ ports: ClosedRange<Int>, _ environment: AllocationEnvironment) {
+  init(
+    _ store: any ObjectStore, key: [UInt8], _ ports: ClosedRange<Int>, _ environment: AllocationEnvironment
+  ) {
     self.store = store
+    self.key = key
     self.ports = ports
     self.environment = environment
   }
@@ -87,7 +89,7 @@ actor PortBook {
 
   private func read() async throws(APIStatus) -> StoredObject? {
     do throws(StoreFailure) {
-      known = try await store.get(Self.key).object
+      known = try await store.get(key).object
       return known
     } catch {
       throw APIStatus(error, "failed to allocate a nodePort")
@@ -132,15 +134,15 @@ actor PortBook {
     do throws(StoreFailure) {
       let outcome =
         if let stored {
-          try await store.update(Self.key, value: value, at: stored.modRevision, ttl: nil)
+          try await store.update(key, value: value, at: stored.modRevision, ttl: nil)
         } else {
-          try await store.create(Self.key, value: value, ttl: nil)
+          try await store.create(key, value: value, ttl: nil)
         }
       switch outcome {
       case .done(let revision):
         return .done(
           StoredObject(
-            key: Self.key, value: value, modRevision: revision,
+            key: key, value: value, modRevision: revision,
             createRevision: stored?.createRevision ?? revision))
       case .conflict(let current): return .conflict(current)
       }

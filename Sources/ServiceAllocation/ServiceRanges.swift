@@ -4,10 +4,10 @@ internal import KubeStorage
 /// The ranges that services get their addresses from: ServiceCIDR objects, of which the cluster's first is
 /// made from the replicas' configuration.
 struct ServiceRanges: Sendable {
-  static let prefix = Array("/registry/servicecidrs/".utf8)
   private static let defaultName = "kubernetes"
 
   let store: any ObjectStore
+  let prefix: [UInt8]
   let environment: AllocationEnvironment
   /// One of each family at most, the default family's first.
   let configured: [AddressRange]
@@ -19,7 +19,7 @@ struct ServiceRanges: Sendable {
   func ready() async throws(APIStatus) -> [AddressRange] {
     let stored: [StoredObject]
     do throws(StoreFailure) {
-      stored = try await store.page(prefix: Self.prefix, from: nil, limit: 0, revision: 0).objects
+      stored = try await store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
     } catch {
       throw APIStatus(error, "failed to allocate a serviceIP")
     }
@@ -43,7 +43,7 @@ struct ServiceRanges: Sendable {
   /// Makes the cluster's first range, where it isn't there; a cluster that gained a second family gets its
   /// range added.
   func ensureDefault() async throws(APIStatus) {
-    let key = Self.prefix + Array(Self.defaultName.utf8)
+    let key = prefix + Array(Self.defaultName.utf8)
     do throws(StoreFailure) {
       var found = try await store.get(key).object
       while true {

@@ -6,6 +6,7 @@ internal import Synchronization
 /// The allocator over the store that all replicas share.
 package final class StoredServiceAllocator: ServiceAllocator {
   let store: any ObjectStore
+  let servicePrefix: [UInt8]
   let environment: AllocationEnvironment
   let ranges: ServiceRanges
   let marks: AddressMarks
@@ -13,16 +14,20 @@ package final class StoredServiceAllocator: ServiceAllocator {
   /// Ports that were marked though no service had them, and since when, in seconds.
   let suspects = Mutex<[Int: Int64]>([:])
 
-  /// `ranges`: of one family, or one of each, the default family's first.
+  /// `ranges`: of one family, or one of each, the default family's first. `prefix`: of all the cluster's keys.
   package init(
-    _ store: any ObjectStore, ranges: [AddressRange], nodePorts: ClosedRange<Int> = 30000...32767,
+    _ store: any ObjectStore, prefix: String, ranges: [AddressRange],
+    nodePorts: ClosedRange<Int> = 30000...32767,
     environment: AllocationEnvironment
   ) {
     self.store = store
     self.environment = environment
-    self.ranges = ServiceRanges(store: store, environment: environment, configured: ranges)
-    marks = AddressMarks(store: store, environment: environment)
-    ports = PortBook(store, nodePorts, environment)
+    func key(_ rest: String) -> [UInt8] { Array("\(prefix)/\(rest)".utf8) }
+    servicePrefix = key("services/specs/")
+    self.ranges = ServiceRanges(
+      store: store, prefix: key("servicecidrs/"), environment: environment, configured: ranges)
+    marks = AddressMarks(store: store, prefix: key("ipaddresses/"), environment: environment)
+    ports = PortBook(store, key: key("ranges/servicenodeports"), nodePorts, environment)
   }
 
   package func claim(

@@ -37,6 +37,14 @@ PORTS = itertools.cycle(range(10_000, 30_000))
 next(itertools.islice(PORTS, os.getpid() * 97 % 20_000, None))
 
 
+def eventually(condition, timeout=40):
+    deadline = time.monotonic() + timeout
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"not within {timeout} s"
+        time.sleep(0.05)
+    return result
+
+
 def free_ports(count):
     """Ports that nobody listens on, and that weren't given out before."""
     found = []

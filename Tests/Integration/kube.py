@@ -34,7 +34,7 @@ class Replica(Member):
         self.url = f"https://127.0.0.1:{port}"
 
     def is_ready(self):
-        context = ssl.create_default_context(cafile=str(self.cluster.credentials / "ca.crt"))
+        context = administrator(self.cluster.credentials)
         try:
             with urllib.request.urlopen(self.url + "/readyz", timeout=2, context=context) as answer:
                 return answer.status == 200

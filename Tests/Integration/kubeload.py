@@ -29,6 +29,7 @@ class Api:
         self.headers = {}
         self.context = administrator(kube.credentials)
         self.connection = None
+        self.last_used = 0
 
     @property
     def port(self):
@@ -40,6 +41,10 @@ class Api:
             if self.connection and self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
                 # Closed while nothing was asked; http.client doesn't look.
                 self.connection.close()
+            if self.connection and time.monotonic() - self.last_used > 0.2:
+                # A replica that stops closes those that are idle for 250 ms, and in HTTP/1.1 it can't say so first.
+                self.connection.close()
+            self.last_used = time.monotonic()
             if self.connection is None:
                 self.connection = http.client.HTTPSConnection(
                     "127.0.0.1", self.port, context=self.context, timeout=timeout)

@@ -9,12 +9,15 @@ import time
 
 import pytest
 
+from cluster import eventually
 from kube import KUBECTL, Kube
+from upstream import Client
 
 pytestmark = pytest.mark.tern
 
 DEFINITION = (pathlib.Path(__file__).parent / "brokers.yaml").read_text()
 NAME = "brokers.mq.example.com"
+DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 
 BROKER = """\
 apiVersion: mq.example.com/v1
@@ -85,10 +88,13 @@ def test_a_second_apply_changes_nothing(kube):
 
 
 def test_it_is_served_at_once_at_both_replicas(kube, n):
-    kube.apply(moved("second.example.com"), "--server-side")
-    for replica in (1, 0):
-        listed = kube.kubectl("get", "--raw", "/apis/second.example.com/v1/brokers", replica=replica)
-        assert json.loads(listed)["kind"] == "BrokerList"
+    # On open connections: kubectl's start would give the replicas time.
+    first, second = clients = [Client(replica) for replica in kube.replicas]
+    path = "/apis/second.example.com/v1/brokers"
+    assert [client.send("GET", path)["code"] for client in clients] == [404, 404]
+    first.send("POST", DEFINITIONS, moved("second.example.com").encode(), "application/yaml")
+    assert [client.read(path)["kind"] for client in (second, first)] == ["BrokerList"] * 2
+    assert second.send("GET", path.replace("v1", "v9"))["code"] == 404
     kube.kubectl("create", "-f", "-", *n, input=BROKER.replace("mq.example", "second.example"), replica=1)
     assert "orders" in kube.kubectl("get", "brokers.second.example.com", *n)
     kube.kubectl("delete", "crd", "brokers.second.example.com")
@@ -275,10 +281,12 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
     group = "gone.example.com"
     broker = BROKER.replace("mq.example.com", group)
     kube.apply(moved(group))
+    kube.kubectl("get", "--raw", f"/apis/{group}/v1/brokers")
     kube.apply(broker, *n)
     held = broker.replace("name: orders\n", "name: held\n  finalizers: [example.com/wait]\n")
     kube.apply(held, *n)
     kube.kubectl("delete", "crd", f"brokers.{group}", "--wait=false")
+    eventually(lambda: '"create"' not in kube.kubectl("get", "--raw", f"/apis/{group}/v1"), timeout=5)
     refused = (
         f'Error from server (Forbidden): error when creating "STDIN": brokers.{group} "late" is forbidden: '
         "create not allowed while custom resource definition is terminating\n")
@@ -292,8 +300,9 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
     kube.kubectl("patch", f"brokers.{group}", "held", "--type=merge", "-p", '{"metadata":{"finalizers":null}}', *n)
     kube.kubectl("wait", f"crd/brokers.{group}", "--for=delete", "--timeout=10s")
     for replica in (0, 1):
-        done = kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica)
-        assert "(NotFound)" in done.stderr
+        eventually(
+            lambda: "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr,
+            timeout=5)
     # The same again begins with nothing.
     kube.apply(moved(group))
     kube.kubectl("wait", f"crd/brokers.{group}", "--for=condition=Established", "--timeout=5s")

@@ -4,10 +4,10 @@ import json
 import os
 import re
 import subprocess
-import time
 
 import pytest
 
+from cluster import eventually
 from kube import DEBIAN_KUBECTL, KUBECTL, Kube
 from manifests import CHART, CONFIG_MAP, DEPLOYMENT, POD, SERVICE
 
@@ -27,6 +27,7 @@ def kube(request):
 def namespace(kube, request):
     name = "t-" + re.sub("[^a-z0-9]+", "-", request.node.name.lower())[-50:].strip("-")
     kube.kubectl("create", "namespace", name)
+    eventually(lambda: kube.run("get", "sa/default", "cm/kube-root-ca.crt", "-n", name).returncode == 0)
     return name
 
 
@@ -366,7 +367,7 @@ def test_can_i_whoami_and_tokens(kube, namespace):
     kube.kubectl("create", "serviceaccount", "reader", *n)
     kube.kubectl("create", "role", "read", "--verb=get,list", "--resource=pods", *n)
     kube.kubectl("create", "rolebinding", "read", "--role=read", f"--serviceaccount={namespace}:reader", *n)
-    time.sleep(0.2)
+    eventually(lambda: kube.run("auth", "can-i", "list", "pods", *reader, *n).returncode == 0, timeout=5)
     assert kube.kubectl("auth", "can-i", "list", "pods", *reader, *n) == "yes\n"
     assert re.search(r"^pods +\[\] +\[\] +\[get list\]$", kube.kubectl("auth", "can-i", "--list", *reader, *n), re.M)
     said = kube.refused("delete", "pod", "p", *reader, *n)
@@ -408,9 +409,8 @@ def test_certificates(kube, tmp_path):
 def test_rights_in_a_namespace_end_there(kube, namespace):
     n = ["-n", namespace]
     kube.kubectl("create", "rolebinding", "all", "--clusterrole=cluster-admin", "--user=jane", *n)
-    time.sleep(0.2)
     jane = ["--as=jane"]
-    assert kube.kubectl("get", "cm", *jane, *n) is not None
+    eventually(lambda: kube.run("get", "cm", *jane, *n).returncode == 0, timeout=5)
     within = f"/api/v1/namespaces/{namespace}"
     assert f'"name":"{namespace}"' in kube.kubectl("get", "--raw", within, *jane)
     for path in (within + "/namespaces/default", within + "/namespaces", "/api/v1/namespaces/default"):

@@ -10,11 +10,11 @@ import re
 
 import pytest
 
-from cluster import Cluster
+from cluster import Cluster, eventually
 from kube import Kube
 from upstream import (
     APPLY, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
-    eventually, mutated, mutations, real_apiserver)
+    mutated, mutations, real_apiserver)
 
 pytestmark = pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
 
@@ -26,7 +26,7 @@ KNOWN = {
     "the same refusal names a field nearby, or one that follows from it more or less": r"\.causes\.\S*(" + "|".join([
         "template.metadata.labels", "selector", "Selectors", "taints", "strategy", r"\w+Replicas", "sleep", "projected",
         r"volumes\[8", "Gates", "topologyKey,", "capacity", "attach", "drivers", "overhead", "devices", "dataSource",
-        "podManagementPolicy", "Index", "managedBy", "status.ready", "storedVersions", "spec.version ", "default ",
+        "podManagementPolicy", "Index", "managedBy", "storedVersions", "spec.version ", "default ",
         "dryRun", "spec.ports ", "VolumeName"]) + r")|(events|jobs|tions)\S* \S+ \w+ /metadata.*causes|scale -1.*causes",
     "a client's fault is a 4xx": r"real 500 .*tern 4\d\d",
     "of two faults the other is told": r"real 422 .*(must be Thing|fieldManager|rejected).*tern 400|real 404 .*tern 406",
@@ -45,6 +45,8 @@ KNOWN = {
         r"columnDefinitions\[\d+\]\.description|events.*\.format|\.verbs\[|/apis/odd/|kubernetes.io/behavior",
     "upstream completes these only when it reads them": r"(claims|jobs)/\w+ is kept|^/\S*jobs/\w+ => \.metadata\.labels",
     "stored in another form, which the first update changes": r"^/\S*(resourceclaims|definitions)/.*resourceVersion",
+    "a custom resource's scale is as all others":
+        r"things/full/scale (with another uid => : real 200, tern 409|.*columnDefinitions\[(0\]\.format|3\]\.type))",
     "Tern selects by two fields more": r"v1/\S*(events by involvedObject|replicasets by status).*real 400, tern 200",
     "upstream forgets all managers at an element without its key": r"/secrets/0.*managedFields: real nothing",
     "1.34 is not 1.36": r"serviceaccounts/full\?includeObject|initContainers/0/restartPolicy",
@@ -52,10 +54,9 @@ KNOWN = {
     # What is still to do.
     "Tern warns of what it keeps and doesn't enforce": r"\.warnings\S*: .*tern .*are not supported yet",
     "not all of upstream's advice is given": r"\.warnings: real \[.+\], tern \[\]$",
-    "a scale has no table, so kubectl shows its name alone": r"/scale .*as=Table.*tern 406",
     "not checked yet": r"real 422 .*(" + "|".join([
-        "unknown time zone", "startTime cannot be removed", "more ready pods", "both matchLabelKeys and labelSelector",
-        "at least one Policy", "persistentVolumeName", r"labels\[controller-uid"]) + ").*tern 20[01]",
+        "unknown time zone", "both matchLabelKeys and labelSelector", "at least one Policy",
+        r"labels\[controller-uid"]) + ").*tern 20[01]",
 }
 
 CORE, APPS = "/api/v1/namespaces/test", "/apis/apps/v1/namespaces/test"
@@ -241,6 +242,41 @@ def subresources(api):
         api("PATCH", f"{REQUESTS}/full/approval", {"status": {"conditions": [{"type": type, "status": "True"}]}})
 
 
+def faulty_subresources(api):
+    """Bodies with a field that nobody knows, or that mean another object of the same name."""
+    pod = f"{PODS}/faulty"
+    api("POST", PODS, sample("pods", "faulty"))
+    for query in [f"?dryRun=All&fieldValidation={mode}" for mode in ["Ignore", "Warn", "Strict"]]:
+        for method, url, body in [
+                ("PUT", f"{DEPLOYMENTS}/least/scale", named("least", {"spec": {"replicas": 2}})),
+                ("PATCH", f"{DEPLOYMENTS}/least/scale", {}),
+                ("POST", f"{pod}/binding", named("faulty", {"target": {"name": "none"}})),
+                ("POST", f"{pod}/eviction", named("faulty", {"apiVersion": "policy/v1", "kind": "Eviction"})),
+                ("POST", f"{CORE}/serviceaccounts/default/token", {"spec": {}}),
+                ("POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", {})]:
+            answer = api.send(method, url + query, body | {"odd": 1})
+            api.note(f"{method} {url}{query}", [answer["code"], *answer["warnings"]])
+    api("PATCH", f"{DEPLOYMENTS}/least/scale", {"spec": {"replicas": "many"}})
+    for url in [f"{THINGS}/full/status", f"{THINGS}/full/scale", f"{DEPLOYMENTS}/least/scale", f"{pod}/status",
+                f"{pod}/resize", f"{pod}/ephemeralcontainers", f"{REQUESTS}/full/approval"]:
+        other = api.read(url)
+        other["metadata"]["uid"] = "other"
+        for method in ["PUT", "PATCH"]:
+            api.note(f"{method} {url} with another uid", api.send(method, url + "?dryRun=All", other)["code"])
+
+
+def finished_jobs(api):
+    path = "/apis/batch/v1/namespaces/test/jobs"
+    api("POST", path, sample("jobs", "done"))
+    conditions = [{"type": type, "status": "True"} for type in ["SuccessCriteriaMet", "Complete"]]
+    early, late = "2001-01-01T00:00:00Z", "2001-01-02T00:00:00Z"
+    for status in [
+            {"startTime": early, "completionTime": late, "succeeded": 1, "failed": 1, "conditions": conditions},
+            {"succeeded": 0}, {"failed": 0}, {"completionTime": early}, {"startTime": late},
+            {"conditions": conditions[:1]}, {"conditions": conditions[1:]}, {"failed": 2}]:
+        api.note(str(status), api.send("PATCH", f"{path}/done/status", {"status": status})["code"])
+
+
 def deletions(api):
     for at, options in enumerate([
             None, {"propagationPolicy": "Foreground"}, {"propagationPolicy": "Orphan"}, {"propagationPolicy": "odd"},
@@ -342,8 +378,8 @@ def access_and_admission(api):
 
 
 SCENARIOS = [
-    every_kind, mutated_fields, writes, patches, server_side_apply, subresources, deletions, lists_and_watches, reviews,
-    access_and_admission]
+    every_kind, mutated_fields, writes, patches, server_side_apply, subresources, faulty_subresources, finished_jobs,
+    deletions, lists_and_watches, reviews, access_and_admission]
 
 
 def play(scenario, servers):
@@ -417,6 +453,27 @@ def test_each_reads_what_the_other_stored(kube, servers, created):
             written = tern.send("PATCH", url, {"metadata": {"labels": {"by": "tern"}}})["body"]
             report += [f"{url} => {line}" for line in differences(real.read(url), written)]
         assert not unknown(report), unknown(report)
+
+
+@pytest.mark.parametrize("modes", ["RBAC", "Node", "AlwaysAllow"])
+def test_other_authorization_modes_decide_alike(kube, modes):
+    def scenario(api):
+        reviews = "/apis/authorization.k8s.io/v1/selfsubject"
+        for user, group in [("somebody", "some"), ("system:node:a", "system:nodes"), ("system:kube-proxy", "some")]:
+            headers = {"Impersonate-User": user, "Impersonate-Group": group}
+            api.note(f"{user} lists", api.send("GET", "/api/v1/services", headers=headers)["code"])
+            question = {"spec": {"resourceAttributes": {"verb": "list", "resource": "services"}}}
+            api("POST", reviews + "accessreviews", question, headers=headers)
+            role = named(user, {"rules": [{"apiGroups": [""], "resources": ["secrets"], "verbs": ["get"]}]})
+            api("POST", "/apis/rbac.authorization.k8s.io/v1/clusterroles", role, headers=headers)
+            if modes == "AlwaysAllow":
+                api("POST", reviews + "rulesreviews", {"spec": {"namespace": "default"}}, headers=headers)
+
+    options = ["--no-controllers", f"--etcd-prefix=/tern-{modes}", f"--authorization-mode={modes}"]
+    with Kube(masters=kube.masters, options=options) as tern, real_apiserver(kube, f"/real-{modes}", modes) as real:
+        kube.wait_ready(real, timeout=90)
+        report = play(scenario, (real, tern.replicas[0]))
+    assert not report, report
 
 
 def test_upstream_controllers_and_scheduler_make_pods_on_a_node():

@@ -6,7 +6,6 @@ import os
 import pathlib
 import re
 import shutil
-import time
 
 import yaml
 
@@ -47,11 +46,11 @@ class Component(Replica):
         self.kill()
 
 
-def real_apiserver(kube, prefix):
+def real_apiserver(kube, prefix, modes="Node,RBAC"):
     keys = kube.credentials
     return Component(
         kube, "kube-apiserver", f"--etcd-servers={kube.masters.endpoints}", f"--etcd-prefix={prefix}",
-        "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", "--authorization-mode=Node,RBAC",
+        "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", f"--authorization-mode={modes}",
         f"--tls-cert-file={keys}/apiserver.crt", f"--tls-private-key-file={keys}/apiserver.key",
         f"--client-ca-file={keys}/ca.crt", f"--service-account-key-file={keys}/sa.key",
         f"--service-account-signing-key-file={keys}/sa.key", "--service-cluster-ip-range=10.96.0.0/12",
@@ -60,14 +59,6 @@ def real_apiserver(kube, prefix):
         # Those that Tern doesn't have yet (AdmissionChain.swift).
         "--disable-admission-plugins=LimitRanger,ResourceQuota,StorageObjectInUseProtection",
         port=free_ports(1)[0])
-
-
-def eventually(condition, timeout=40):
-    deadline = time.monotonic() + timeout
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"not within {timeout} s"
-        time.sleep(0.1)
-    return result
 
 
 class Client:

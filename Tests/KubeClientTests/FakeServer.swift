@@ -1,4 +1,5 @@
 import KubeObject
+import KubeSchema
 import NIOCore
 import Synchronization
 import Web
@@ -63,7 +64,8 @@ extension FakeCluster {
     case "GET" where target.name.isEmpty: return list(target)
     case "GET":
       let found = state.withLock { $0.objects[target.resource]?[target.key] }
-      return found.map { Self.answer(200, $0) } ?? Self.status(404, "NotFound")
+      let missing = APIStatus.notFound(GroupResource(group: "", resource: target.resource), target.name)
+      return found.map { Self.answer(200, $0) } ?? Self.answer(404, missing.json)
     case "DELETE": return delete(target, body)
     default: return write(target, body, request.method)
     }

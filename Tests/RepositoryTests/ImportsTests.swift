@@ -51,7 +51,7 @@ struct ImportsTests {
     "tern": [
       "Bytes", "CCrash", "Simulator", "PlantedBugs", "Failpoints", "Configuration", "Raft", "Keyspace",
       "HTTP2", "EtcdAPI", "Member", "EtcdServer", "EtcdClient", "PKI", "Web", "KubeSchema", "KubeObject",
-      "APIServer", "KubeClient", "Controllers", "LoadBalancer",
+      "KubeAccess", "APIServer", "KubeClient", "Controllers", "LoadBalancer",
     ],
   ]
 

@@ -24,7 +24,7 @@ struct StoredServiceAllocatorTests {
   ) -> StoredServiceAllocator {
     let clock = clock
     return StoredServiceAllocator(
-      store, ranges: ranges.compactMap { AddressRange($0) }, nodePorts: ports,
+      store, prefix: "/registry", ranges: ranges.compactMap { AddressRange($0) }, nodePorts: ports,
       environment: AllocationEnvironment(
         now: { Timestamp(seconds: clock.now) }, makeUID: { UUID().uuidString.lowercased() }))
   }

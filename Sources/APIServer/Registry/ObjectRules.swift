@@ -11,11 +11,13 @@ final class ObjectRules: Sendable {
   private let kind: GroupVersionKind
   private let custom: CustomVersion?
   private let plain: KindRules
+  private let hasStatus: Bool
 
   init(_ served: ServedResource) {
     kind = served.storedAs
     custom = served.custom
     plain = KindRules.of(served.storedAs)
+    hasStatus = served.subresource("status") != nil
   }
 
   var allowsCreateOnUpdate: Bool { custom == nil && plain.allowsCreateOnUpdate }
@@ -31,23 +33,38 @@ final class ObjectRules: Sendable {
     custom?.prepareForUpdate(&new, old, subresource: context.subresource)
   }
 
+  /// Those of the fields that a write comes to own: a resource's own verbs leave its status alone, and those of
+  /// its status its spec.
+  func owned(_ fields: FieldSet, subresource: String) -> FieldSet {
+    let fields = custom == nil ? plain.resetFields(fields, subresource) : fields
+    return switch subresource {
+    case "" where hasStatus: fields.without(["status"])
+    case "status", "approval": fields.without(["spec"])
+    default: fields
+    }
+  }
+
   func errors(ofNew object: JSONValue, isNamespaced: Bool, _ context: RuleContext) throws(APIStatus)
     -> [FieldError]
   {
     if let custom { return custom.validateCreate(object) }
     let errors = Validation.create(object, isNamespaced: isNamespaced, context)
-    return errors.isEmpty && isDefinition ? try DefinitionCheck.errors(in: object, old: nil) : errors
+    return errors.isEmpty && kind.isDefinition ? try DefinitionCheck.errors(in: object, old: nil) : errors
   }
 
   func errors(of new: JSONValue, old: JSONValue, _ context: RuleContext) throws(APIStatus) -> [FieldError] {
     if let custom { return custom.validateUpdate(new, old, subresource: context.subresource) }
     let errors = Validation.update(new, old, context)
-    return errors.isEmpty && isDefinition ? try DefinitionCheck.errors(in: new, old: old) : errors
+    return errors.isEmpty && kind.isDefinition ? try DefinitionCheck.errors(in: new, old: old) : errors
   }
-
-  private var isDefinition: Bool { kind.kind == "CustomResourceDefinition" }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
     custom?.warnings(new, old) ?? plain.warnings(new, old) + Unenforced.warnings(new, of: kind)
   }
+}
+
+/// By group too: a custom kind may have any name.
+extension GroupVersionKind {
+  var isEvent: Bool { kind == "Event" && (group.isEmpty || group == "events.k8s.io") }
+  var isDefinition: Bool { kind == "CustomResourceDefinition" && group == "apiextensions.k8s.io" }
 }

@@ -39,7 +39,7 @@ package final class Registry: Sendable {
   }
 
   /// Events are forgotten after an hour, as upstream does; all else stays.
-  var ttl: Int64? { codec.storedAs.kind == "Event" ? 3600 : nil }
+  var ttl: Int64? { codec.storedAs.isEvent ? 3600 : nil }
 
   /// A client's version as the storage version.
   func stored(_ object: JSONValue, from kind: GroupVersionKind) throws(APIStatus) -> JSONValue {

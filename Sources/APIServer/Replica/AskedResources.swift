@@ -23,32 +23,32 @@ struct AskedResources: VirtualResources {
     case "serviceaccounts":
       let kind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
       var request = try await posted(call, kind)
-      try await endpoint.admit(&request, endpoint.scope(call.info, subresource: "token"), call)
-      return try reply(
-        try await issuer.answer(
-          request, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now()), call)
-    default: return try await review(call, endpoint.served.kind)
+      try await endpoint.admit(&request.object, endpoint.scope(call.info, subresource: "token"), call)
+      let token = try await issuer.answer(
+        request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
+      return try reply(token, call, request.warnings)
+    default:
+      let request = try await posted(call, endpoint.served.kind)
+      return try reply(try await review(request.object, by: call.user), call, request.warnings)
     }
   }
 
-  private func review(_ call: APICall, _ kind: GroupVersionKind) async throws(APIStatus) -> WebResponse {
-    let review = try await posted(call, kind)
-    switch kind.kind {
-    case "TokenReview": return try reply(try await authenticator.review(review, now: SystemClock.now()), call)
-    case "SelfSubjectReview":
-      return try reply(AccessReviews.identity(review, of: call.user, now: SystemClock.now()), call)
-    case "SelfSubjectRulesReview": return try reply(try reviews.rules(review, of: call.user), call)
+  private func review(_ review: JSONValue, by user: UserInfo) async throws(APIStatus) -> JSONValue {
+    switch review.kind {
+    case "TokenReview": try await authenticator.review(review, now: SystemClock.now())
+    case "SelfSubjectReview": AccessReviews.identity(review, of: user, now: SystemClock.now())
+    case "SelfSubjectRulesReview": try reviews.rules(review, of: user)
     case "SubjectAccessReview", "LocalSubjectAccessReview", "SelfSubjectAccessReview":
-      return try reply(reviews.access(review, by: call.user), call)
+      reviews.access(review, by: user)
     default: throw .methodNotAllowed
     }
   }
 
   /// The object that was sent, checked by the rules of its kind.
-  private func posted(_ call: APICall, _ kind: GroupVersionKind) async throws(APIStatus) -> JSONValue {
+  private func posted(_ call: APICall, _ kind: GroupVersionKind) async throws(APIStatus) -> RequestBody {
     guard call.info.verb == "create" else { throw .methodNotAllowed }
-    var object =
-      try ReadBody.other(try await call.body(), contentType: call.contentType, kind: kind) ?? [:]
+    let body = try await call.body(as: kind, try WriteOptions(call.query, for: .create))
+    var object = body?.object ?? [:]
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
     if object["metadata"] == nil { object["metadata"] = [:] }
@@ -63,12 +63,14 @@ struct AskedResources: VirtualResources {
     let errors = Validation.create(
       object, isNamespaced: isLocal, RuleContext(now: SystemClock.now(), kind: kind))
     guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
-    return object
+    return RequestBody(object: object, warnings: body?.warnings ?? [])
   }
 
-  private func reply(_ object: JSONValue, _ call: APICall) throws(APIStatus) -> WebResponse {
+  private func reply(
+    _ object: JSONValue, _ call: APICall, _ warnings: [String]
+  ) throws(APIStatus) -> WebResponse {
     let form = try call.form(Offer(.objectAlone))
-    return try ResourceEndpoint.answer(201, object, form)
+    return try ResourceEndpoint.answer(201, object, form, warnings: warnings)
   }
 
   /// Deprecated upstream, and still what some ask: the parts that a replica knows of.

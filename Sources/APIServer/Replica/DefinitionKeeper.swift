@@ -6,19 +6,29 @@ internal import KubeRules
 internal import KubeSchema
 internal import Logging
 internal import Synchronization
-internal import WatchCache
 
 /// Serves custom resources as their definitions say, from the moment that a definition is seen. Each replica
 /// settles names and conditions by itself: all come to the same, and who is late has nothing to write.
-struct DefinitionKeeper: Sendable {
-  let parts: ReplicaParts
-  let logger: Logger
+final class DefinitionKeeper: Sendable {
+  private let parts: ReplicaParts
+  private let logger: Logger
+  /// Invariant: objects and definitions are of one state, and a group that changed is unsettled.
+  private let known = Mutex(Known())
+
+  init(parts: ReplicaParts, logger: Logger) {
+    self.parts = parts
+    self.logger = logger
+  }
 
   private struct Known {
     /// By name, as stored.
     var objects: [String: JSONValue] = [:]
     /// Read once for each state.
     var definitions: [String: CustomDefinition] = [:]
+    /// Whole groups: a name that one definition gives up may be what another waits for.
+    var unsettled: Set<String> = []
+    /// UIDs of those whose end is under way.
+    var ending: Set<String> = []
     var isInStep = false
   }
 
@@ -29,124 +39,98 @@ struct DefinitionKeeper: Sendable {
     guard let endpoint = parts.endpoints.current.endpoint(Self.resource) else {
       return parts.start.learntDefinitions()
     }
-    /// Changes come one after the other; the lock is for the compiler.
-    let known = Mutex(Known())
     let isInStep = ReadyFlag(parts.health, "crd-informer-synced")
-    let cleaning = Names()
+    let (changes, changed) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    async let settling: Void = settle(at: changes, endpoint)
     await Follower(endpoint: endpoint).run { _, name, object in
-      let isReady = known.withLock { known in
+      let definition = object.flatMap { try? CustomDefinition($0) }
+      let isReady = self.known.withLock { known in
+        if let any = object ?? known.objects[name] { known.unsettled.insert(Self.group(of: any)) }
         known.objects[name] = object
-        known.definitions[name] = object.flatMap { try? CustomDefinition($0) }
+        known.definitions[name] = definition
         return known.isInStep
       }
       guard isReady else { return }
-      serve(known.withLock { Array($0.definitions.values) })
-      let objects = known.withLock { $0.objects }
-      // Ending a definition takes as long as its objects want.
-      Task { await settle(name, objects, endpoint, cleaning) }
+      serve()
+      changed.yield()
     } isInStep: {
-      serve(
-        known.withLock { known in
-          known.isInStep = true
-          return Array(known.definitions.values)
-        })
+      known.withLock { $0.isInStep = true }
+      serve()
       parts.start.learntDefinitions()
       isInStep.set()
-      let objects = known.withLock { $0.objects }
-      Task { for name in objects.keys { await settle(name, objects, endpoint, cleaning) } }
+      changed.yield()
     }
+    await settling
   }
 
-  /// Definitions whose end is under way.
-  private final class Names: Sendable {
-    private let names = Mutex<Set<String>>([])
-
-    func insert(_ name: String) -> Bool { names.withLock { $0.insert(name).inserted } }
-    func remove(_ name: String) { names.withLock { _ = $0.remove(name) } }
+  private static func group(of definition: JSONValue) -> String {
+    definition.at("spec", "group")?.string ?? ""
   }
 
-  private func serve(_ definitions: [CustomDefinition]) {
-    let sorted = definitions.sorted { ($0.group, $0.plural) < ($1.group, $1.plural) }
+  private func serve() {
+    let sorted = known.withLock { $0.definitions.values }.sorted {
+      ($0.group, $0.plural) < ($1.group, $1.plural)
+    }
     let served = sorted.flatMap { definition in definition.served.map { ServedResource(definition, $0) } }
     parts.endpoints.replace(parts.builder.state(custom: served))
   }
 
-  /// Brings a definition's names and conditions up to date, and ends one that is deleted.
-  private func settle(
-    _ name: String, _ objects: [String: JSONValue], _ endpoint: ResourceEndpoint, _ cleaning: Names
-  ) async {
-    guard let object = objects[name] else { return }
-    let group = object.at("spec", "group")?.string ?? ""
-    let others = objects.filter { $0.key != name && $0.value.at("spec", "group")?.string == group }.map(
-      \.value)
-    let scope = ObjectScope(endpoint.served, subresource: "status", name: name)
-    let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
-    do throws(APIStatus) {
-      if DefinitionStatus.settled(object, others: others, now: SystemClock.now()) != object {
-        _ = try await endpoint.registry.update(call) { (current) async throws(APIStatus) -> JSONValue in
-          guard let current else { throw scope.notFound() }
-          return DefinitionStatus.settled(current, others: others, now: SystemClock.now())
+  /// One group after the other, each until it has worked. Ending a definition takes as long as its objects
+  /// want, and so goes on beside.
+  private func settle(at changes: AsyncStream<Void>, _ endpoint: ResourceEndpoint) async {
+    await withDiscardingTaskGroup { cleaners in
+      for await _ in changes {
+        while !Task.isCancelled, case let groups = known.withLock({ exchange(&$0.unsettled, with: []) }),
+          !groups.isEmpty
+        {
+          var failed: [String] = []
+          for group in groups {
+            let members = known.withLock { $0.objects.values }.filter { Self.group(of: $0) == group }
+            for member in members.filter(DefinitionCleaner.isWanted)
+            where known.withLock({ $0.ending.insert(member.uid).inserted }) {
+              cleaners.addTask { await self.end(member, endpoint) }
+            }
+            if await !settle(members, endpoint) { failed.append(group) }
+          }
+          known.withLock { $0.unsettled.formUnion(failed) }
+          if !failed.isEmpty { try? await Task.sleep(for: .seconds(1)) }
         }
       }
-      let finalizers = (object.at("metadata", "finalizers")?.array ?? []).compactMap(\.string)
-      if object.at("metadata", "deletionTimestamp")?.string != nil,
-        finalizers.contains(DefinitionStatus.cleanupFinalizer),
-        cleaning.insert(name)
-      {
-        try await clean(object, endpoint)
-        cleaning.remove(name)
-      }
-    } catch {
-      cleaning.remove(name)
-      guard error.reason != "NotFound" else { return }
-      logger.warning(
-        "a custom resource's definition is not settled",
-        metadata: ["name": "\(name)", "error": "\(error.message)"])
     }
   }
 
-  /// Deletes the objects of a definition that goes, waits for their finalizers, and lets it go.
-  private func clean(_ definition: JSONValue, _ endpoint: ResourceEndpoint) async throws(APIStatus) {
-    let resource = GroupResource(
-      group: definition.at("spec", "group")?.string ?? "",
-      resource: definition.at("spec", "names", "plural")?.string ?? "")
-    while let custom = parts.endpoints.current.endpoint(resource), !Task.isCancelled {
-      let left: [CachedObject]
-      do throws(CacheFailure) {
-        let prefix = Array(ObjectScope(custom.served).keyPrefix.utf8)
-        left = try await custom.cache.list(
-          ListRequest(scope: CacheScope(prefix: prefix), version: .consistent)
-        ).items
+  private func end(_ definition: JSONValue, _ endpoint: ResourceEndpoint) async {
+    await DefinitionCleaner(parts: parts, endpoint: endpoint, definition: definition, logger: logger).run()
+    known.withLock { _ = $0.ending.remove(definition.uid) }
+  }
+
+  /// Brings names and conditions of a group's definitions up to date; false where that failed for some. In the
+  /// order in which they were stored, so that all replicas give a disputed name to the same one.
+  private func settle(_ group: [JSONValue], _ endpoint: ResourceEndpoint) async -> Bool {
+    var members = group.sorted { Int64($0.resourceVersion) ?? 0 < Int64($1.resourceVersion) ?? 0 }
+    var isDone = true
+    for (at, member) in members.enumerated() {
+      let others = Array(members[..<at] + members[(at + 1)...])
+      let wanted = DefinitionStatus.settled(member, others: others, now: SystemClock.now())
+      guard wanted["status"] != member["status"] else { continue }
+      let scope = ObjectScope(endpoint.served, subresource: "status", name: member.name)
+      let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
+      do throws(APIStatus) {
+        members[at] = try await endpoint.registry.update(call) { (current) throws(APIStatus) in
+          guard let current else { throw scope.notFound() }
+          return DefinitionStatus.settled(current, others: others, now: SystemClock.now())
+        }.object
       } catch {
-        throw error.status
+        guard error.reason != "NotFound" else { continue }
+        // It may have been written.
+        members[at] = wanted
+        isDone = false
+        logger.warning(
+          "a custom resource's definition is not settled yet",
+          metadata: ["name": "\(member.name)", "error": "\(error.message)"])
       }
-      if left.isEmpty { break }
-      for object in left {
-        let parts = String(decoding: object.key, as: UTF8.self).dropFirst(
-          custom.served.storagePrefix.utf8.count
-        )
-        .split(separator: "/").map(String.init)
-        let scope = ObjectScope(
-          custom.served, namespace: custom.served.isNamespaced ? parts.first ?? "" : "",
-          name: parts.last ?? "")
-        do throws(APIStatus) {
-          _ = try await custom.registry.delete(scope, DeleteOptions(), user: .server)
-        } catch  where error.reason == "NotFound" {
-          continue
-        }
-      }
-      try? await Task.sleep(for: .milliseconds(100))
     }
-    let scope = ObjectScope(endpoint.served, name: definition.name)
-    let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
-    _ = try await endpoint.registry.update(call) { (current) async throws(APIStatus) -> JSONValue in
-      guard var current else { throw scope.notFound() }
-      let kept = (current.at("metadata", "finalizers")?.array ?? []).filter {
-        $0.string != DefinitionStatus.cleanupFinalizer
-      }
-      current.set("metadata", "finalizers", to: .array(kept))
-      return current
-    }
+    return isDone
   }
 }
 

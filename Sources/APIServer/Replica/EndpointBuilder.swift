@@ -16,6 +16,7 @@ final class EndpointBuilder: Sendable {
   private let environment: RegistryEnvironment
   private let allocator: any ServiceAllocator
   private let makeCache: MakeCache
+  private let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
   private struct Known {
     var cache: any ResourceCache
     /// Names of the fields that it selects by.
@@ -37,13 +38,27 @@ final class EndpointBuilder: Sendable {
   }
 
   func state(custom: [ServedResource]) -> EndpointTable.State {
-    let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
+    let custom = custom.filter { !isBuiltIn($0) }
     let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
     drop(except: Set(all.map(\.storagePrefix)))
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
     return EndpointTable.State(
       catalog: catalog, endpoints: all.map { endpoint($0, stored[$0.storagePrefix] ?? []) })
+  }
+
+  /// For the server's own writes to a custom resource that need not be served; nil for one that never is.
+  func uncached(custom: ServedResource) -> (served: ServedResource, registry: Registry)? {
+    guard !isBuiltIn(custom) else { return nil }
+    let served = relocated(custom)
+    return (
+      served, Registry(served, keeper: StoreKeeper(store: store, cache: NoCache()), environment: environment)
+    )
+  }
+
+  /// A definition that has a built-in resource's name gets no hold of it, in whichever version.
+  private func isBuiltIn(_ custom: ServedResource) -> Bool {
+    builtIn.contains { $0.groupResource == custom.groupResource }
   }
 
   /// What any version of one resource can be selected by.

@@ -26,8 +26,10 @@ struct EndpointKeeper: Sendable {
 
   /// Until the task is cancelled; the replica's own mark goes then.
   func run() async {
+    // It goes into a label, which takes no colons.
+    let host = options.advertisedAddress.split(separator: ":").joined(separator: "-")
     let identity = IdentityLease(
-      identity: "\(options.advertisedAddress):\(options.port)", host: options.advertisedAddress,
+      identity: "\(options.advertisedAddress):\(options.port)", host: host,
       run: SecureRandom.uuid())
     if !isReachable {
       logger.notice(

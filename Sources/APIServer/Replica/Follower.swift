@@ -50,11 +50,9 @@ struct Follower: Sendable {
   }
 
   private func tell(_ key: [UInt8], _ kept: KeptObject?, _ change: Change) async {
-    let parts = String(decoding: key.dropFirst(endpoint.served.storagePrefix.utf8.count), as: UTF8.self)
-      .split(separator: "/").map(String.init)
-    let namespace = endpoint.served.isNamespaced ? parts.first ?? "" : ""
+    let scope = ObjectScope(endpoint.served, key: key)
     // An object that can't be read counts for nothing, as one that isn't there.
     let object = kept.flatMap { try? endpoint.registry.codec.decode($0) }
-    await change(namespace, parts.last ?? "", object)
+    await change(scope.namespace, scope.name, object)
   }
 }

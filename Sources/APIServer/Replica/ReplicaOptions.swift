@@ -1,4 +1,5 @@
 package import EtcdClient
+package import KubeAccess
 internal import KubeObject
 internal import ServiceAllocation
 
@@ -26,8 +27,8 @@ package struct ReplicaOptions: Sendable {
   package var audiences: [String] = []
   package var tokenFile = ""
   package var allowsAnonymous = true
-  /// Everybody may do everything: for trials without certificates.
-  package var allowsEverything = false
+  /// A request is allowed when one of them allows it.
+  package var authorizationModes: [ClusterAuthorizer.Mode] = [.node, .rbac]
 
   package var serviceRanges = ["10.96.0.0/12"]
   package var nodePorts = 30000...32767

@@ -35,12 +35,13 @@ final class ReplicaParts: Sendable {
     let endpoints = EndpointTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), endpoints: []))
     self.endpoints = endpoints
     let reader = ReplicaReader(endpoints)
-    let authorizer = ClusterAuthorizer()
+    let authorizer = ClusterAuthorizer(modes: options.authorizationModes)
     self.authorizer = authorizer
     let environment = RegistryEnvironment.system(
       AdmissionChain(reader: reader, authorizer: authorizer, random: { Int.random(in: 0..<$0) }))
     allocator = StoredServiceAllocator(
-      store, ranges: options.serviceRanges.compactMap { AddressRange($0) }, nodePorts: options.nodePorts,
+      store, prefix: options.storePrefix, ranges: options.serviceRanges.compactMap { AddressRange($0) },
+      nodePorts: options.nodePorts,
       environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))
     let memory = DerivedMemory()
     builder = EndpointBuilder(
@@ -61,8 +62,7 @@ final class ReplicaParts: Sendable {
       clientAuthorities: files.clientAuthorities, staticTokens: try StaticTokens(csv: tokens),
       issuers: issuers,
       audiences: audiences, keys: keys, reader: reader, allowsAnonymous: options.allowsAnonymous)
-    let decider: any Authorizer = options.allowsEverything ? EverybodyMay() : authorizer
-    let identity = RequestIdentity(authenticator: authenticator, authorizer: decider)
+    let identity = RequestIdentity(authenticator: authenticator, authorizer: authorizer)
 
     let serverAddress = "\(options.advertisedAddress):\(options.port)"
     let documents = ServerDocuments(
@@ -80,7 +80,7 @@ final class ReplicaParts: Sendable {
     forwarding.kubeletIdentity = files.kubeletIdentity.map { TLSIdentity(chain: $0.chain, key: $0.key) }
     let connections = ForwardedConnections(forwarder: try Forwarder(forwarding, group: group), reader: reader)
     pipeline = RequestPipeline(
-      authenticate: identity.user, authorizer: decider,
+      authenticate: identity.user, authorizer: authorizer,
       router: Router(
         endpoints: endpoints, documents: documents, reviews: asked, connections: connections,
         budgets: StoredBudgets(endpoints: endpoints), watches: watches, start: start,
@@ -91,9 +91,4 @@ final class ReplicaParts: Sendable {
   }
 
   func stopCaches() { builder.stop() }
-}
-
-/// For trials without certificates.
-private struct EverybodyMay: Authorizer {
-  func authorize(_ attributes: RequestAttributes) async throws(APIStatus) -> Decision { .allow("") }
 }

@@ -37,12 +37,15 @@ package final class Router: Sendable {
   func answer(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {
     let info = call.info
     guard info.isResource else { return try await documents.answer(call) }
-    guard let endpoint = endpoints.current[info.resourceName] else {
-      try start.checkKnowsPaths()
-      throw .noSuchPath
-    }
+    let endpoint = try await endpoint(info.resourceName)
     let response = try await answer(call, endpoint, allows)
     return endpoint.served.deprecationWarning.map { Answer.warned(response, $0) } ?? response
+  }
+
+  private func endpoint(_ name: GroupVersionResource) async throws(APIStatus) -> ResourceEndpoint {
+    if let endpoint = endpoints.current[name] { return endpoint }
+    try start.checkKnowsPaths()
+    return try await endpoints.awaitDefinition(of: name)
   }
 
   private func answer(

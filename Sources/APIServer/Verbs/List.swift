@@ -114,7 +114,7 @@ extension ResourceEndpoint {
     {
       result = CacheScope(prefix: Array(scope.key(of: name).utf8), isSingleKey: true)
     }
-    if let node = fields.required("spec.nodeName"), served.storedAs.kind == "Pod" {
+    if let node = fields.required("spec.nodeName"), served.custom == nil, served.kind.kind == "Pod" {
       result.indexedField = ("spec.nodeName", node)
     }
     let labels = options.labels

@@ -40,7 +40,7 @@ extension ResourceEndpoint {
     guard !options.ignoresUnreadable else {
       throw .badRequest("ignoreStoreReadErrorWithClusterBreakingPotential: only for one object at a time")
     }
-    var scope = scope(call.info)
+    let scope = scope(call.info)
     let request = ListRequest(
       scope: try cacheScope(scope, selection), version: .consistent, limit: selection.limit)
     let page: ListPage
@@ -53,10 +53,7 @@ extension ResourceEndpoint {
     var list = ListWriter(writer, ListMetadata(revision: page.revision))
     var body: [UInt8] = []
     for item in page.items {
-      let parts = String(decoding: item.key, as: UTF8.self).dropFirst(served.storagePrefix.utf8.count)
-        .split(separator: "/")
-      scope.name = parts.last.map(String.init) ?? ""
-      if served.isNamespaced { scope.namespace = parts.first.map(String.init) ?? "" }
+      let scope = ObjectScope(served, key: item.key)
       do throws(APIStatus) {
         let deleted = try await registry.delete(scope, options, user: call.user)
         if let object = deleted.object {
@@ -72,8 +69,8 @@ extension ResourceEndpoint {
 
   func deleteOptions(_ call: APICall) async throws(APIStatus) -> DeleteOptions {
     let kind = GroupVersionKind(group: "", version: "v1", kind: "DeleteOptions")
-    let body = try ReadBody.other(try await call.body(), contentType: call.contentType, kind: kind)
-    return try DeleteOptions(body: body, query: call.query)
+    let body = try await call.body(as: kind, WriteOptions())
+    return try DeleteOptions(body: body?.object, query: call.query)
   }
 
   /// Kinds whose last state is the answer to their deletion.

@@ -29,34 +29,45 @@ extension ResourceEndpoint {
   // MARK: Scale
 
   private func scale(_ call: APICall) async throws(APIStatus) -> WebResponse {
-    let form = try call.form(Offer(.objectAlone))
+    let form = try call.form(Offer(.one))
+    let writer = try writer(form, call.query)
     let scope = scope(call.info, subresource: "scale")
-    if call.info.verb == "get" {
-      let object = try registry.codec.decode(try await registry.read(scope), key: scope.key)
-      return try Self.answer(200, try registry.scale(object, scope), form)
+    let (object, warnings) =
+      switch call.info.verb {
+      case "get": (try registry.codec.decode(try await registry.read(scope), key: scope.key), [String]())
+      case "patch": try await patchScale(call, scope)
+      default: try await replaceScale(call)
+      }
+    let body = try writer.body(scale: try registry.scale(object, scope))
+    return Answer.body(200, contentType: form.contentType(stream: false), body, warnings: warnings)
+  }
+
+  /// The workload as it was written, and the warnings.
+  private func replaceScale(_ call: APICall) async throws(APIStatus) -> (JSONValue, [String]) {
+    let options = try WriteOptions(call.query, for: .update)
+    guard let body = try await call.body(as: ScaleConversion.kind, options) else {
+      throw .badRequest("a Scale was expected")
     }
-    let isPatch = call.info.verb == "patch"
-    let bytes = try await call.body()
-    let patch = isPatch ? try PatchBody(bytes, contentType: call.contentType, isBuiltIn: true) : nil
-    let options = try WriteOptions(
-      call.query, for: isPatch ? .patch : .update, isApply: patch?.form == .apply)
-    var whole: JSONValue?
-    if !isPatch {
-      whole = try ReadBody.other(bytes, contentType: call.contentType, kind: ScaleConversion.kind)
-      if whole == nil { throw .badRequest("a Scale was expected") }
-    }
-    let sent = whole
-    let isApply = patch?.form == .apply && patch?.value.at("spec", "replicas") != nil
+    let written = try await registry.updateScale(writeCall(call, options, "scale")) { _ in body.object }
+    return (written.object, body.warnings)
+  }
+
+  private func patchScale(
+    _ call: APICall, _ scope: ObjectScope
+  ) async throws(APIStatus) -> (JSONValue, [String]) {
+    let patch = try PatchBody(try await call.body(), contentType: call.contentType, isBuiltIn: true)
+    let options = try WriteOptions(call.query, for: .patch, isApply: patch.form == .apply)
+    let isApply = patch.form == .apply && patch.value.at("spec", "replicas") != nil
+    let findings = PatchFindings()
     let written = try await registry.updateScale(writeCall(call, options, "scale"), isApply: isApply) {
       (current) throws(APIStatus) in
-      if let sent { return sent }
-      guard let patch else { return current }
       var patched = try Self.patched(current, patch, scope)
-      // What is no number must not be taken for zero.
-      _ = try SchemaCheck.read(&patched, as: ScaleConversion.kind)
+      try findings.note(of: patch) { () throws(APIStatus) in
+        try BodyCheck.read(&patched, as: ScaleConversion.kind, options, duplicates: patch.duplicates)
+      }
       return patched
     }
-    return try Self.answer(200, try registry.scale(written.object, scope), form)
+    return (written.object, findings.messages)
   }
 
   private static func patched(
@@ -81,10 +92,10 @@ extension ResourceEndpoint {
     let form = try call.form(Offer(.objectAlone))
     let options = try WriteOptions(call.query, for: .create)
     let kind = GroupVersionKind(group: "", version: "v1", kind: "Binding")
-    guard var binding = try ReadBody.other(try await call.body(), contentType: call.contentType, kind: kind)
-    else {
+    guard let body = try await call.body(as: kind, options) else {
       throw .badRequest("a Binding was expected")
     }
+    var binding = body.object
     var write = writeCall(call, options, "binding")
     write.scope.name = name.isEmpty ? binding.name : name
     if !binding.name.isEmpty, binding.name != write.scope.name {
@@ -92,26 +103,25 @@ extension ResourceEndpoint {
     }
     try await admit(&binding, write.scope, call, isDryRun: options.isDryRun)
     _ = try await registry.bind(binding, write)
-    return try Self.answer(201, Self.success, form)
+    return try Self.answer(201, Self.success, form, warnings: body.warnings)
   }
 
   private func evict(_ call: APICall, _ budgets: any DisruptionBudgets) async throws(APIStatus) -> WebResponse
   {
     let form = try call.form(Offer(.objectAlone))
     let kind = GroupVersionKind(group: "policy", version: "v1", kind: "Eviction")
-    var eviction =
-      try ReadBody.other(try await call.body(), contentType: call.contentType, kind: kind)
-      ?? ["metadata": ["name": .string(call.info.name)]]
+    let creation = try WriteOptions(call.query, for: .create)
+    let body = try await call.body(as: kind, creation)
+    var eviction = body?.object ?? ["metadata": ["name": .string(call.info.name)]]
     if !eviction.name.isEmpty, eviction.name != call.info.name {
       throw .badRequest("name in URL does not match name in Eviction object")
     }
     var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
-    let dryRun = try WriteOptions(call.query, for: .create)
-    options.isDryRun = options.isDryRun || dryRun.isDryRun
+    options.isDryRun = options.isDryRun || creation.isDryRun
     try await admit(
       &eviction, scope(call.info, subresource: "eviction"), call, isDryRun: options.isDryRun)
     try await registry.evict(scope(call.info), options, user: call.user, budgets: budgets)
-    return try Self.answer(201, Self.success, form)
+    return try Self.answer(201, Self.success, form, warnings: body?.warnings ?? [])
   }
 
   /// What is created below an object, and never stored itself, is admitted as it is.
@@ -128,7 +138,10 @@ extension ResourceEndpoint {
     "kind": "Status", "apiVersion": "v1", "metadata": [:], "status": "Success", "code": 201,
   ]
 
-  static func answer(_ code: Int, _ object: JSONValue, _ form: AnswerForm) throws(APIStatus) -> WebResponse {
-    Answer.body(code, contentType: form.contentType(stream: false), try AnswerEncoding.encode(object, form))
+  static func answer(
+    _ code: Int, _ object: JSONValue, _ form: AnswerForm, warnings: [String] = []
+  ) throws(APIStatus) -> WebResponse {
+    let body = try AnswerEncoding.encode(object, form)
+    return Answer.body(code, contentType: form.contentType(stream: false), body, warnings: warnings)
   }
 }

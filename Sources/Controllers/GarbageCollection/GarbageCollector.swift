@@ -16,13 +16,15 @@ final class GarbageCollector: Sendable {
   private static let discoveryPeriod = Duration.seconds(30)
   /// After this it begins also without the resources that can't be followed.
   private static let patience = Duration.seconds(30)
+  private static let events = ["", "events.k8s.io"].map { GroupResource(group: $0, resource: "events") }
   private static let rememberedAbsent = 10_000
 
   private let client: KubeClient
   private let graph = Mutex(OwnerGraph())
   private let discovery = Mutex(Discovery([]))
   private let monitors = Mutex<[GroupResource: Monitor]>([:])
-  /// uids that no owner has any more: they never come back.
+  /// Objects whose deletion a watch told of: they never come back. Not those that were asked for in vain, since a
+  /// reference may have a living uid and a wrong name.
   private let absent = Mutex<Set<ObjectID>>([])
   private let queue = WorkQueue<OwnerGraph.Work>()
   private let discoveries = WorkQueue<Bool>()
@@ -57,7 +59,7 @@ final class GarbageCollector: Sendable {
     discovery.withLock { $0 = found }
     let served = Set(found.all.map(\.resource))
     let wanted = found.preferred.filter {
-      $0.verbs.isSuperset(of: ["list", "watch", "delete"]) && $0.resource.resource != "events"
+      $0.verbs.isSuperset(of: ["list", "watch", "delete"]) && !Self.events.contains($0.resource.groupResource)
     }
     let names = Set(wanted.map(\.resource.groupResource))
     let gone = monitors.withLock { monitors -> [Monitor] in
@@ -102,6 +104,12 @@ final class GarbageCollector: Sendable {
   }
 
   private func apply(_ change: Reflection.Change, _ resource: GroupVersionResource) {
+    if case .remove(let object) = change {
+      absent.withLock { absent in
+        if absent.count >= Self.rememberedAbsent { absent = [] }
+        absent.insert(ObjectID(object.uid))
+      }
+    }
     add(graph.withLock { $0.apply(change, of: resource) })
     if case .replace = change { monitors.withLock { $0[resource.groupResource]?.isInStep = true } }
     // It takes the servers a moment to serve what a new definition says.
@@ -215,10 +223,6 @@ final class GarbageCollector: Sendable {
     if let object = try await current(place) {
       return OwnerGraph.ending(object) == .foreground ? .ending : .there
     }
-    absent.withLock { absent in
-      if absent.count >= Self.rememberedAbsent { absent = [] }
-      absent.insert(owner.id)
-    }
     return .gone
   }
 
@@ -232,6 +236,10 @@ final class GarbageCollector: Sendable {
       return exactly(object.uid, place.uid) ? object : nil
     } catch {
       guard error.isNotFound else { throw error }
+      // A version that is no longer served says nothing of its objects.
+      guard error.details?.name.isEmpty == false else {
+        throw .internalError("\(place.resource.groupResource) is not served in \(place.resource.version)")
+      }
       return nil
     }
   }

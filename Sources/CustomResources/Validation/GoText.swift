@@ -40,7 +40,7 @@ enum GoText {
 
   /// A value as JSON.
   static func json(_ value: JSONValue) -> String {
-    String(decoding: CustomText.encoded(value), as: UTF8.self)
+    String(decoding: value.encodedSorted(), as: UTF8.self)
   }
 
   /// A number as Go's decoder holds it: what is written with a fraction or an exponent, or is too large for

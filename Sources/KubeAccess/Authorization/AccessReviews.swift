@@ -71,9 +71,14 @@ package struct AccessReviews: Sendable {
   package func rules(_ review: JSONValue, of user: UserInfo) throws(APIStatus) -> JSONValue {
     let namespace = review.text("spec", "namespace")
     guard !namespace.isEmpty else { throw .badRequest("no namespace on request") }
-    let (rules, missing) = authorizer.roles.rules(of: user, in: namespace)
+    let (rules, missing) =
+      authorizer.modes.contains(.rbac) ? authorizer.roles.rules(of: user, in: namespace) : ([], [])
     var resources: [JSONValue] = []
     var paths: [JSONValue] = []
+    if authorizer.modes.contains(.alwaysAllow) {
+      resources.append(["verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]])
+      paths.append(["nonResourceURLs": ["*"], "verbs": ["*"]])
+    }
     for rule in rules {
       if !rule.resources.isEmpty {
         var part = rule
@@ -86,7 +91,7 @@ package struct AccessReviews: Sendable {
         ])
       }
     }
-    let isNode = user.nodeName != nil
+    let isNode = user.nodeName != nil && authorizer.modes.contains(.node)
     var faults = isNode ? ["node authorizer does not support user rule resolution"] : []
     if !missing.isEmpty { faults.append(aggregated(missing)) }
     var status: JSONValue = [

@@ -42,3 +42,13 @@ package struct ObjectScope: Sendable {
   package static let isStale =
     "the object has been modified; please apply your changes to the latest version and try again"
 }
+
+extension ObjectScope {
+  /// Of the object that the store has at this key.
+  package init(_ served: ServedResource, key: some Collection<UInt8>) {
+    let parts = key.dropFirst(served.storagePrefix.utf8.count).split(separator: UInt8(ascii: "/"))
+      .map { String(decoding: $0, as: UTF8.self) }
+    self.init(
+      served, namespace: served.isNamespaced ? parts.dropLast().first ?? "" : "", name: parts.last ?? "")
+  }
+}

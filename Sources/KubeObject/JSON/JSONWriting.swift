@@ -11,6 +11,15 @@ extension JSONValue {
     return bytes
   }
 
+  /// With members in the order of their names, as Go writes maps: equal values have equal bytes.
+  package func encodedSorted() -> [UInt8] {
+    var text = TextBuffer()
+    write(into: &text, isSorted: true)
+    var bytes: [UInt8] = []
+    text.copy(to: &bytes)
+    return bytes
+  }
+
   package var text: String { String(decoding: encoded(), as: UTF8.self) }
 
   package func write(into bytes: inout [UInt8]) {
@@ -19,7 +28,7 @@ extension JSONValue {
     text.copy(to: &bytes)
   }
 
-  func write(into bytes: inout TextBuffer) {
+  func write(into bytes: inout TextBuffer, isSorted: Bool = false) {
     switch self {
     case .null: bytes.append(utf8: "null")
     case .bool(let value): bytes.append(utf8: value ? "true" : "false")
@@ -31,21 +40,27 @@ extension JSONValue {
       for item in items {
         if !isFirst { bytes.append(UInt8(ascii: ",")) }
         isFirst = false
-        item.write(into: &bytes)
+        item.write(into: &bytes, isSorted: isSorted)
       }
       bytes.append(UInt8(ascii: "]"))
-    case .object(let object):
-      bytes.append(UInt8(ascii: "{"))
-      var isFirst = true
-      for (key, value) in object {
-        if !isFirst { bytes.append(UInt8(ascii: ",")) }
-        isFirst = false
-        JSONWriting.string(key, into: &bytes)
-        bytes.append(UInt8(ascii: ":"))
-        value.write(into: &bytes)
-      }
-      bytes.append(UInt8(ascii: "}"))
+    case .object(let object) where isSorted: Self.write(object.sorted(), into: &bytes, isSorted: true)
+    case .object(let object): Self.write(object, into: &bytes, isSorted: false)
     }
+  }
+
+  private static func write(
+    _ members: some Sequence<(key: String, value: JSONValue)>, into bytes: inout TextBuffer, isSorted: Bool
+  ) {
+    bytes.append(UInt8(ascii: "{"))
+    var isFirst = true
+    for (key, value) in members {
+      if !isFirst { bytes.append(UInt8(ascii: ",")) }
+      isFirst = false
+      JSONWriting.string(key, into: &bytes)
+      bytes.append(UInt8(ascii: ":"))
+      value.write(into: &bytes, isSorted: isSorted)
+    }
+    bytes.append(UInt8(ascii: "}"))
   }
 
   /// Over several lines, two spaces a level: what `?pretty=true` asks for.

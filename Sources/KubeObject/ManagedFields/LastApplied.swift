@@ -3,8 +3,6 @@
 /// Strategy").
 enum LastApplied {
   private static let key = "kubectl.kubernetes.io/last-applied-configuration"
-  /// Of all annotations together.
-  private static let maxBytes = 256 * 1024
 
   /// Those that kubectl applied and that nobody has changed since.
   static func fields(of live: JSONValue, for manager: FieldManager, _ schema: any MergeSchema) -> FieldSet {
@@ -21,18 +19,10 @@ enum LastApplied {
     else { return }
     var intent = intent
     intent.remove("metadata", "annotations", key)
-    let text = String(decoding: sorted(intent).encoded(), as: UTF8.self) + "\n"
+    // As kubectl writes it, which compares the texts.
+    let text = String(decoding: intent.encodedSorted(), as: UTF8.self) + "\n"
     object.set("metadata", "annotations", key, to: .string(text))
     let size = object.annotations.reduce(0) { $0 + $1.key.utf8.count + ($1.value.string?.utf8.count ?? 0) }
-    if size > maxBytes { object.remove("metadata", "annotations", key) }
-  }
-
-  /// As kubectl writes it, which compares the texts.
-  private static func sorted(_ value: JSONValue) -> JSONValue {
-    if let items = value.array { return .array(items.map(sorted)) }
-    guard let members = value.object else { return value }
-    var result = JSONObject()
-    for (name, member) in members.sorted() { result[name] = sorted(member) }
-    return .object(result)
+    if size > JSONValue.annotationsLimit { object.remove("metadata", "annotations", key) }
   }
 }

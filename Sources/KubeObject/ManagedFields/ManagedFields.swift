@@ -147,7 +147,7 @@ package enum ManagedFields {
     result = FieldMerge.pruned(result, schema, gone: last.difference(kept), kept: kept)
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))
-    let inherited = LastApplied.fields(of: before, for: manager, schema)
+    let inherited = changed.isEmpty ? FieldSet() : LastApplied.fields(of: before, for: manager, schema)
     var conflicts: [(manager: String, path: String)] = []
     for at in others {
       let both = entries[at].fields.intersection(changed)

@@ -171,4 +171,6 @@ extension JSONValue {
   package var resourceVersion: String { at("metadata", "resourceVersion")?.string ?? "" }
   package var labels: JSONObject { at("metadata", "labels")?.object ?? JSONObject() }
   package var annotations: JSONObject { at("metadata", "annotations")?.object ?? JSONObject() }
+  /// Of all annotations' keys and values together, in bytes.
+  package static let annotationsLimit = 256 * 1024
 }

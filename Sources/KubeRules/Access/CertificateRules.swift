@@ -17,6 +17,7 @@ enum CertificateRules {
     // Kubelets name theirs in base64.
     rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = true
+    rules.resetFields = { fields, _ in fields.without(["spec"]) }
     rules.prepareForCreate = { object, context in
       object.inside("spec") { spec in
         for member in ["username", "uid", "groups", "extra"] { spec.remove(member) }

@@ -18,6 +18,8 @@ package struct KindRules: Sendable {
   package var validateUpdate:
     @Sendable (_ new: JSONValue, _ old: JSONValue, inout FieldErrors, RuleContext) -> Void = { _, _, _, _ in }
   package var warnings: @Sendable (_ new: JSONValue, _ old: JSONValue?) -> [String] = { _, _ in [] }
+  /// Takes away the fields that a write doesn't come to own, beyond what separates spec and status in all kinds.
+  package var resetFields: @Sendable (FieldSet, _ subresource: String) -> FieldSet = { fields, _ in fields }
   package var nameRule = NameRule.dnsSubdomain
   package var hasGeneration = false
   package var allowsCreateOnUpdate = false

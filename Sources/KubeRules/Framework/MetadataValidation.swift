@@ -2,9 +2,6 @@ package import KubeObject
 
 /// The checks of metadata, the same for every kind, custom ones included.
 package enum MetadataValidation {
-  /// All annotations' keys and values together, in bytes.
-  static let annotationsLimit = 256 * 1024
-
   package static func check(
     _ metadata: JSONValue, _ rule: NameRule, isNamespaced: Bool, at path: FieldPath = FieldPath("metadata"),
     _ errors: inout FieldErrors
@@ -91,7 +88,7 @@ package enum MetadataValidation {
       for message in NameRules.qualifiedName(key.lowercased()) { errors.invalid(path, .string(key), message) }
       size += key.utf8.count + value.utf8.count
     }
-    if size > annotationsLimit { errors.tooLong(path, "", annotationsLimit) }
+    if size > JSONValue.annotationsLimit { errors.tooLong(path, "", JSONValue.annotationsLimit) }
   }
 
   private static func checkOwners(_ owners: [JSONValue], _ path: FieldPath, _ errors: inout FieldErrors) {

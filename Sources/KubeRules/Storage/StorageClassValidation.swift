@@ -85,6 +85,8 @@ enum StorageClassValidation {
       errors.forbidden(source, "must specify exactly one of inlineVolumeSpec and persistentVolumeName")
     } else if volume == "" {
       errors.required(source.child("persistentVolumeName"), "must specify non empty persistentVolumeName")
+    } else if let volume {
+      Checks.subdomain(volume, source.child("persistentVolumeName"), &errors)
     }
     Checks.subdomain(object.word("spec", "nodeName"), path.child("nodeName"), &errors)
   }

@@ -100,6 +100,7 @@ enum VolumeRules {
   }
 
   private static let volumeAttachment = KindRules.made { rules in
+    rules.resetFields = { $1 == "status" ? $0.without(["metadata"]) : $0 }
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus(generation: false, statusKeepsMetadata: true)
     rules.validate = { object, errors, _ in StorageClassValidation.checkAttachment(object, &errors) }

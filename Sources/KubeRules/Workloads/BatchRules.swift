@@ -28,12 +28,7 @@ enum BatchRules {
       }
     }
     rules.validateUpdate = { new, old, errors, context in
-      guard context.subresource != "status" else {
-        TemplateChecks.notNegative(
-          new.part("status"), ["active", "succeeded", "failed", "ready", "terminating"], FieldPath("status"),
-          &errors)
-        return
-      }
+      if context.subresource == "status" { return JobStatusValidation.check(new, old, &errors) }
       checkJob(new.part("spec"), spec, hasSelector: true, &errors)
       checkChange(new.part("spec"), old.part("spec"), &errors)
     }
@@ -124,15 +119,18 @@ enum BatchRules {
     }
   }
 
+  /// Whether a job of this spec may be scaled (KEP-3715).
+  static func isElastic(_ spec: JSONValue) -> Bool {
+    spec.word("completionMode") == "Indexed" && Checks.same(spec["completions"], spec["parallelism"])
+  }
+
   private static func checkChange(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
     for member in [
       "selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy",
     ] {
       Checks.unchanged(new[member], old[member], spec.child(member), &errors)
     }
-    let isElastic =
-      new.word("completionMode") == "Indexed" && Checks.same(new["completions"], new["parallelism"])
-    if !isElastic {
+    if !isElastic(new) {
       Checks.unchanged(new["completions"], old["completions"], spec.child("completions"), &errors)
     }
     var template = new.part("template")

@@ -4,6 +4,7 @@ enum DeploymentRules {
   private static let spec = FieldPath("spec")
 
   static let rules = KindRules.made { rules in
+    rules.resetFields = { $1 == "status" ? $0.without("labels", in: "metadata") : $0 }
     rules.hasGeneration = true
     rules.defaults = { object in object.inside("spec", fill) }
     rules.prepareForCreate = { object, _ in Separation.create(&object, generation: true) }

@@ -4,6 +4,7 @@ import Configuration
 import Controllers
 import EtcdClient
 import Glibc
+import KubeAccess
 import KubeClient
 import Logging
 import NIOPosix
@@ -76,10 +77,10 @@ struct APIServerCommand: AsyncParsableCommand {
   )
   var tokenAuthFile: String?
 
-  @Option(help: "Whether who shows nothing is let in as system:anonymous.")
+  @Option(help: "Whether who shows nothing is let in as system:anonymous; never with AlwaysAllow.")
   var anonymousAuth = true
 
-  @Option(help: ArgumentHelp("Who decides: Node,RBAC or AlwaysAllow.", valueName: "modes"))
+  @Option(help: ArgumentHelp("Who decides, with commas: Node, RBAC, AlwaysAllow.", valueName: "modes"))
   var authorizationMode = "Node,RBAC"
 
   @Option(
@@ -206,12 +207,14 @@ struct APIServerCommand: AsyncParsableCommand {
     options.accountKeyFiles = serviceAccountKeyFile
     options.accountIssuer = serviceAccountIssuer
     options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
-    options.allowsAnonymous = anonymousAuth
-    guard ["Node,RBAC", "RBAC,Node", "AlwaysAllow"].contains(authorizationMode) else {
+    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
+    options.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
+    guard options.authorizationModes.count == modes.count else {
       throw ValidationError(
-        "--authorization-mode: \(authorizationMode) isn't supported; give Node,RBAC or AlwaysAllow")
+        "--authorization-mode: \(authorizationMode) isn't supported; give some of Node, RBAC and AlwaysAllow")
     }
-    options.allowsEverything = authorizationMode == "AlwaysAllow"
+    // As upstream: else the cluster would be anybody's who reaches the port.
+    options.allowsAnonymous = anonymousAuth && !options.authorizationModes.contains(.alwaysAllow)
     options.serviceRanges = serviceClusterIPRange.split(separator: ",").map(String.init)
     options.shutdownDelay = shutdownDelayDuration
     options.compactionInterval = max(0, etcdCompactionInterval)

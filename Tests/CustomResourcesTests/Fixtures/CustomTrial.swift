@@ -46,6 +46,6 @@ struct CustomTrial {
     var object = Self.object(spec: try Self.value(spec))
     let warnings = try version.prune(&object)
     version.applyDefaults(&object)
-    return (object["spec"].map { String(decoding: CustomText.encoded($0), as: UTF8.self) } ?? "", warnings)
+    return (object["spec"].map { String(decoding: $0.encodedSorted(), as: UTF8.self) } ?? "", warnings)
   }
 }

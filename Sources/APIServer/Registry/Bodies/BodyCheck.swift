@@ -13,21 +13,32 @@ package enum BodyCheck {
     _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions, duplicates: [String] = [],
     isWhole: Bool = true
   ) throws(APIStatus) -> [String] {
-    let findings: [String]
-    switch served.shape {
-    case .builtIn:
-      findings = try SchemaCheck.read(&object, as: served.kind, duplicates: duplicates, isWhole: isWhole)
-        .messages
-    case .custom(let version):
-      findings = duplicates.map { "duplicate field \"\($0)\"" } + (try version.prune(&object))
+    guard let version = served.custom else {
+      return try read(&object, as: served.kind, options, duplicates: duplicates, isWhole: isWhole)
     }
+    let findings = duplicates.map { "duplicate field \"\($0)\"" } + (try version.prune(&object))
+    return try warnings(findings, served.kind, options)
+  }
+
+  /// The same for a built-in kind, which need not be a resource's.
+  static func read(
+    _ object: inout JSONValue, as kind: GroupVersionKind, _ options: WriteOptions, duplicates: [String],
+    isWhole: Bool = true
+  ) throws(APIStatus) -> [String] {
+    let findings = try SchemaCheck.read(&object, as: kind, duplicates: duplicates, isWhole: isWhole)
+    return try warnings(findings.messages, kind, options)
+  }
+
+  private static func warnings(
+    _ findings: [String], _ kind: GroupVersionKind, _ options: WriteOptions
+  ) throws(APIStatus) -> [String] {
     guard !findings.isEmpty else { return [] }
     switch options.fieldValidation {
     case .ignore: return []
     case .warn: return findings
     case .strict:
       throw .badRequest(
-        "\(served.kind.kind) in version \"\(served.kind.version)\" cannot be handled as a \(served.kind.kind): "
+        "\(kind.kind) in version \"\(kind.version)\" cannot be handled as a \(kind.kind): "
           + "strict decoding error: " + findings.joined(separator: ", "))
     }
   }

@@ -1,7 +1,7 @@
 package import KubeDiscovery
 package import KubeObject
 internal import KubeRules
-package import KubeSchema
+internal import KubeSchema
 
 /// What a request's body holds, and what reading it had to say.
 package struct RequestBody: Sendable {
@@ -46,18 +46,6 @@ package enum ReadBody {
     let warnings = try BodyCheck.read(&object, served: served, options, duplicates: duplicates)
     try BodyCheck.complete(&object, served: served)
     return RequestBody(object: object, warnings: warnings)
-  }
-
-  /// An object of another kind than the resource's: options, scales, bindings. nil for an empty body.
-  package static func other(
-    _ bytes: [UInt8], contentType: String?, kind: GroupVersionKind
-  ) throws(APIStatus) -> JSONValue? {
-    if bytes.isEmpty { return nil }
-    let media = try media(contentType: contentType, hasProtobuf: true)
-    var (object, duplicates) = try parse(bytes, media, expected: kind)
-    if media != .protobuf { _ = try SchemaCheck.read(&object, as: kind, duplicates: duplicates) }
-    Defaulting.apply(&object, as: kind)
-    return object
   }
 
   /// The value, with its kind, and the paths of members that stood twice.
@@ -113,5 +101,19 @@ package enum ReadBody {
     case .array: "array"
     case .object: "object"
     }
+  }
+}
+
+extension APICall {
+  /// An object of another kind than the resource's: options, scales, bindings. nil for an empty body.
+  func body(as kind: GroupVersionKind, _ options: WriteOptions) async throws(APIStatus) -> RequestBody? {
+    let bytes = try await body()
+    if bytes.isEmpty { return nil }
+    let media = try ReadBody.media(contentType: contentType, hasProtobuf: true)
+    var (object, duplicates) = try ReadBody.parse(bytes, media, expected: kind)
+    let warnings =
+      media == .protobuf ? [] : try BodyCheck.read(&object, as: kind, options, duplicates: duplicates)
+    Defaulting.apply(&object, as: kind)
+    return RequestBody(object: object, warnings: warnings)
   }
 }

@@ -96,7 +96,7 @@ package final class ObjectCodec: Sendable {
   /// is such a thing: storage is migrated by updates that change nothing.
   func isAsGood(_ stored: [UInt8], as new: [UInt8]) -> Bool {
     guard isText else { return (try? Protobuf.open(stored))?.kind == storedAs }
-    return (try? JSONValue.parse(stored, limits: .stored)).map(CustomText.encoded) == new
+    return (try? JSONValue.parse(stored, limits: .stored))?.encodedSorted() == new
   }
 
   /// What is stored: nothing in it tells its revision, which only the store knows.
@@ -104,7 +104,7 @@ package final class ObjectCodec: Sendable {
     var object = object
     object.remove("metadata", "resourceVersion")
     object.remove("metadata", "selfLink")
-    if isText { return CustomText.encoded(object) }
+    if isText { return object.encodedSorted() }
     guard let type = Schema.shared.type(of: storedAs) else {
       throw .internalError("no type for \(storedAs.kind) of \(storedAs.apiVersion)")
     }

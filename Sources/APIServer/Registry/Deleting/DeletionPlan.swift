@@ -24,7 +24,7 @@ package enum DeletionPlan: Sendable {
     try check(object, options)
     if kind.group.isEmpty, kind.kind == "Namespace" { return namespace(object, options, now) }
     var object = object
-    if kind.kind == "CustomResourceDefinition", object.at("metadata", "deletionTimestamp")?.string == nil {
+    if kind.isDefinition, object.at("metadata", "deletionTimestamp")?.string == nil {
       object = DefinitionStatus.terminating(object, now: now)
     }
     let finalizers = self.finalizers(object, options, kind)
@@ -152,7 +152,7 @@ package enum DeletionPlan: Sendable {
     let present = (object.at("metadata", "finalizers")?.array ?? []).compactMap(\.string)
     var kept = present.filter { $0 != orphanFinalizer && $0 != foregroundFinalizer }
     // Events can't be waited for: the collector doesn't look at them.
-    if kind.kind == "Event" { return kept }
+    if kind.isEvent { return kept }
     switch options.propagation {
     case .orphan: kept.append(orphanFinalizer)
     case .foreground: kept.append(foregroundFinalizer)

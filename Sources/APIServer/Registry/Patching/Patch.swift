@@ -43,13 +43,8 @@ extension Registry {
       }
       let live = try versioned(current, as: call.scope.served.kind)
       var patched = try Self.patched(live, patch, call)
-      do throws(APIStatus) {
-        findings.set(
-          try BodyCheck.read(&patched, served: call.scope.served, call.options, duplicates: patch.duplicates))
-      } catch {
-        throw .invalid(
-          kind: GroupKind(group: "", kind: ""), name: "",
-          errors: [.invalid(FieldPath("patch"), patch.value, error.message)])
+      try findings.note(of: patch) { () throws(APIStatus) in
+        try BodyCheck.read(&patched, served: call.scope.served, call.options, duplicates: patch.duplicates)
       }
       if patched.name.isEmpty { throw .badRequest("name must be provided") }
       try Self.checkName(patched, call.scope)
@@ -157,10 +152,19 @@ extension Registry {
 }
 
 /// What reading a patched object had to say. Only the request's own task writes it, one try after the other.
-private final class PatchFindings: @unchecked Sendable {
+final class PatchFindings: @unchecked Sendable {
   private(set) var messages: [String] = []
 
-  func set(_ messages: [String]) { self.messages = messages }
+  /// What can't be read is the patch's fault: 422.
+  func note(of patch: PatchBody, _ read: () throws(APIStatus) -> [String]) throws(APIStatus) {
+    do {
+      messages = try read()
+    } catch {
+      throw .invalid(
+        kind: GroupKind(group: "", kind: ""), name: "",
+        errors: [.invalid(FieldPath("patch"), patch.value, error.message)])
+    }
+  }
 }
 
 /// As `PatchFindings`, of one task alone.

@@ -46,20 +46,8 @@ extension Registry {
       subresource: call.scope.subresource)
   }
 
-  /// A resource's own verbs leave its status alone, and those of its status all else.
   private func reset(_ call: WriteCall) -> (FieldSet) -> FieldSet {
-    let hasStatus = call.scope.served.subresource("status") != nil
-    let kind = call.scope.served.custom == nil ? codec.storedAs.kind : ""
-    return { set in
-      switch call.scope.subresource {
-      case "" where kind == "CertificateSigningRequest": set.without(["spec", "status"])
-      case "" where hasStatus: set.without(["status"])
-      case "status" where kind == "VolumeAttachment": set.without(["spec", "metadata"])
-      case "status" where kind == "Deployment": set.without(["spec"]).without("labels", in: "metadata")
-      case "status", "approval": set.without(["spec"])
-      default: set
-      }
-    }
+    { [rules] in rules.owned($0, subresource: call.scope.subresource) }
   }
 }
 

@@ -64,8 +64,9 @@ extension Registry {
         }
         isGuess = false
       } catch {
-        // Refused because of what was only a guess: the newest decides.
-        guard isGuess else { throw error }
+        // Refused because of what was only a guess: the newest decides. But a write that may have been done
+        // must not be done again on top of itself.
+        guard isGuess, !error.isUnknownOutcome else { throw error }
         let newest = try await keeper.current(key)
         if newest?.revision == kept?.revision { throw error }
         kept = newest

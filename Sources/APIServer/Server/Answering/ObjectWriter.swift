@@ -20,6 +20,8 @@ package struct ObjectWriter: Sendable {
   package let included: IncludedObject
   /// Ages in tables are counted up to this.
   package let now: Timestamp
+  /// Whose columns tables have.
+  private var printed: (kind: GroupVersionKind, custom: CustomVersion?)
 
   package init(
     served: ServedResource, codec: ObjectCodec, form: AnswerForm, included: IncludedObject = .metadata,
@@ -30,6 +32,7 @@ package struct ObjectWriter: Sendable {
     self.form = form
     self.included = included
     self.now = now
+    printed = (served.kind, served.custom)
   }
 
   /// One object that is stored, whole: an answer's body.
@@ -45,6 +48,13 @@ package struct ObjectWriter: Sendable {
     case .metadata(let version): try encode(metadata(object, kind: "PartialObjectMetadata", version: version))
     case .table(let version): try encode(table([object], version: version, metadata: [:]))
     }
+  }
+
+  /// The scale of one, which has columns of its own.
+  func body(scale: JSONValue) throws(APIStatus) -> [UInt8] {
+    var writer = self
+    writer.printed = (ScaleConversion.kind, nil)
+    return try writer.body(scale)
   }
 
   /// In the served version.
@@ -118,17 +128,15 @@ package struct ObjectWriter: Sendable {
 
   /// What is shown of an object that can't be read: that it is there, where, and why there is no more of it.
   func placeholder(_ key: String, revision: Int64, why: String) -> JSONValue {
-    let parts = key.dropFirst(served.storagePrefix.utf8.count).split(separator: "/")
+    let scope = ObjectScope(served, key: key.utf8)
     var object: JSONValue = [
       "kind": .string(served.kind.kind), "apiVersion": .string(served.kind.apiVersion),
       "metadata": [
-        "name": .string(parts.last.map(String.init) ?? ""), "resourceVersion": .string(String(revision)),
+        "name": .string(scope.name), "resourceVersion": .string(String(revision)),
         "annotations": ["tern.dev/unreadable": .string(why)],
       ],
     ]
-    if served.isNamespaced, parts.count > 1 {
-      object.set("metadata", "namespace", to: .string(String(parts[0])))
-    }
+    if !scope.namespace.isEmpty { object.set("metadata", "namespace", to: .string(scope.namespace)) }
     return object
   }
 
@@ -164,7 +172,7 @@ package struct ObjectWriter: Sendable {
   }
 
   var columns: [JSONValue] {
-    (served.custom?.columns ?? Printing.columns(of: served.kind)).map { column in
+    (printed.custom?.columns ?? Printing.columns(of: printed.kind)).map { column in
       [
         "name": .string(column.name), "type": .string(column.type), "format": .string(column.format),
         "description": .string(column.description), "priority": .number(JSONNumber(column.priority)),
@@ -174,7 +182,7 @@ package struct ObjectWriter: Sendable {
 
   func row(_ object: JSONValue, version: String) -> JSONValue {
     let cells =
-      served.custom?.cells(of: object, now: now) ?? Printing.cells(of: object, kind: served.kind, now: now)
+      printed.custom?.cells(of: object, now: now) ?? Printing.cells(of: object, kind: printed.kind, now: now)
     var row: JSONValue = ["cells": .array(cells)]
     let conditions = Printing.rowConditions(of: object, kind: served.kind)
     if !conditions.isEmpty { row["conditions"] = .array(conditions) }
