@@ -18,6 +18,7 @@ DEFINITIONS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 JSON, YAML, PROTOBUF = "application/json", "application/yaml", "application/vnd.kubernetes.protobuf"
 OPERATIONS, MERGE = "application/json-patch+json", "application/merge-patch+json"
 STRATEGIC, APPLY = "application/strategic-merge-patch+json", "application/apply-patch+yaml"
+QUERY = "no body, but the query of a list"
 HEAD = "metadata: {name: new}\n"
 # Each unknown member is told of in a header.
 http.client._MAXHEADERS = 1000
@@ -95,6 +96,12 @@ CASES = [
     ("strategic patch: a long name behind many", PODS, STRATEGIC, lambda n: {"spec": {"containers": [
         {"name": "c", "env": before + [{"name": "k" * n * 20}]} for before in (named(n), [])]}}),
     ("apply: elements", PODS, APPLY, lambda n: pod("old", env=named(n))),
+    ("JSON: tiny quantities", PODS, JSON, lambda n: pod("new", resources={
+        "limits": {key: f"1e-{n * 10}" for key in keys(n)}})),
+    ("label selector: commas", MAPS, QUERY, lambda n: "labelSelector=" + "," * n * 5),
+    ("label selector: values", MAPS, QUERY, lambda n: f"labelSelector=a+in+({','.join(keys(n))})"),
+    ("label selector: keys", MAPS, QUERY, lambda n: "labelSelector=" + ",".join(keys(n))),
+    ("field selector: terms", MAPS, QUERY, lambda n: "fieldSelector=" + lines(n // 4, "metadata.name!=#,")),
 ]
 
 
@@ -104,6 +111,8 @@ def send(replica, path, media, body, query="?dryRun=All&fieldManager=growth"):
     connection.connect()
     method, path = ("PATCH", path + "/old") if "patch" in media else ("POST", path)
     data = body if isinstance(body, (str, bytes)) else json.dumps(body)
+    if media == QUERY:
+        method, query, data = "GET", "?" + body, None
     began = time.monotonic()
     connection.request(method, path + query, data, {"Content-Type": media})
     answer = connection.getresponse()

@@ -12,6 +12,13 @@ struct RequestInfoTests {
   }
 
   @Test(
+    "A proxied path is what follows the subresource, whatever the names before it are",
+    arguments: ["", "/", "/a//b/"])
+  func proxied(rest: String) {
+    #expect(info("GET", "/api/v1/namespaces/proxy-system/services/proxy/proxy" + rest).rest == rest)
+  }
+
+  @Test(
     "Resources are told apart from their namespaces and subresources",
     arguments: [
       ("GET", "/api/v1/namespaces/a/pods/b", "get a pods b "),
@@ -46,7 +53,7 @@ struct RequestInfoTests {
   func proxied() {
     let info = info("GET", "/api/v1/namespaces/a/services/s/proxy/x%2Fy/z/")
     #expect(info.subresource == "proxy")
-    #expect(info.rest == "x%2Fy/z/")
+    #expect(info.rest == "/x%2Fy/z/")
   }
 
   @Test(

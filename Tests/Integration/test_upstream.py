@@ -377,9 +377,33 @@ def access_and_admission(api):
     api("DELETE", "/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical?dryRun=All")
 
 
+def ways_around_access(api):
+    def code(method, url, *arguments, **options):
+        api.note(f"{method} {url}", api.send(method, url, *arguments, **options)["code"])
+
+    roles = "/apis/rbac.authorization.k8s.io/v1/namespaces/test/roles"
+    for name in ["\u0600/full", "a/\u0301", "\u0301a"]:
+        code("POST", roles, named(name))
+    api("GET", roles + "?fieldSelector=metadata.namespace=test,metadata.name=%CC%81a")
+    code("POST", "/api/v1/persistentvolumes?dryRun=All", named("up", {"spec": {
+        "capacity": {"storage": 1}, "accessModes": ["ReadWriteOnce"], "hostPath": {"path": "/a\u0600/.."}}}))
+    nameless = {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role", "metadata": {"generateName": "other-"}}
+    api.send("PATCH", f"{roles}/allowed?fieldManager=a", nameless, APPLY)
+    api.note("only the path's name is made", "other-" in str([r["metadata"]["name"] for r in api.read(roles)["items"]]))
+    pod = sample("pods", "ending")
+    api.send("POST", PODS, pod | {"spec": pod["spec"] | {"nodeName": "none"}})
+    for subresource in ["log", "exec", "attach", "portforward"]:
+        code("DELETE", f"{PODS}/ending/{subresource}")
+    for seconds in [30, -1]:
+        api("DELETE", f"{PODS}/ending", {"gracePeriodSeconds": seconds})
+    node = {"Impersonate-User": "system:node:a", "Impersonate-Group": "system:nodes"}
+    for name in "ab":
+        code("GET", f"/apis/resource.k8s.io/v1/resourceslices?fieldSelector=spec.nodeName={name}", headers=node)
+
+
 SCENARIOS = [
     every_kind, mutated_fields, writes, patches, server_side_apply, subresources, faulty_subresources, finished_jobs,
-    deletions, lists_and_watches, reviews, access_and_admission]
+    deletions, lists_and_watches, reviews, access_and_admission, ways_around_access]
 
 
 def play(scenario, servers):

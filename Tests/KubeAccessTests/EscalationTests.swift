@@ -92,5 +92,7 @@ struct EscalationTests {
     let held = PolicyRule(["verbs": many, "apiGroups": ["*"], "resources": ["*"], "resourceNames": names])
     #expect(RuleCoverage(held: [held], wanted: [wanted]).isCut)
     #expect(RuleCoverage(held: [wanted], wanted: [wanted]).missing.isEmpty)
+    let verbless = PolicyRule(["apiGroups": names, "resources": names, "resourceNames": names])
+    #expect(RuleCoverage(held: [], wanted: [verbless]).missing.isEmpty)
   }
 }

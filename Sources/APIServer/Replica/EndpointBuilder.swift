@@ -87,8 +87,7 @@ final class EndpointBuilder: Sendable {
 
   private func endpoint(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceEndpoint {
     let selectable = SelectableFields.of(served)
-    let attributes = StoredAttributes(
-      storagePrefix: served.storagePrefix, isNamespaced: served.isNamespaced, fields: fields)
+    let attributes = StoredAttributes(served: served, fields: fields)
     let names = fields.map(\.name).sorted()
     let (cache, outdated) = caches.withLock { (caches) -> (any ResourceCache, (any ResourceCache)?) in
       guard served.isStored else { return (NoCache(), nil) }

@@ -45,11 +45,7 @@ struct ForwardedConnections: NodeConnections {
       let name = try ProxyName(info.name, kind: "node")
       backend = try Backend.node(name, try await object("nodes", "", name.name), forwarder.options)
     }
-    // What follows the subresource, as it came; a slash alone counts.
-    let marker = "/proxy"
-    let path = call.request.path
-    let rest = path.range(of: marker, after: "/" + info.name).map { String(path[$0...]) } ?? ""
-    return try await forwarder.proxy(call.request, to: backend, path: rest)
+    return try await forwarder.proxy(call.request, to: backend, path: info.rest)
   }
 
   private func object(_ resource: String, _ namespace: String, _ name: String) async throws(APIStatus)
@@ -61,13 +57,5 @@ struct ForwardedConnections: NodeConnections {
       throw .notFound(resource, name)
     }
     return found
-  }
-}
-
-extension String {
-  /// Where the first `marker` ends that follows `start`.
-  fileprivate func range(of marker: String, after start: String) -> String.Index? {
-    guard let begin = firstRange(of: start) else { return firstRange(of: marker)?.upperBound }
-    return self[begin.upperBound...].firstRange(of: marker)?.upperBound
   }
 }

@@ -6,8 +6,7 @@ internal import WatchCache
 
 /// Reads what objects are selected by from the bytes in the store, without making objects of them.
 struct StoredAttributes: Sendable {
-  let storagePrefix: String
-  let isNamespaced: Bool
+  let served: ServedResource
   let fields: [SelectableFields.Field]
 
   /// By which most watchers of pods, the kubelets, choose theirs.
@@ -17,11 +16,9 @@ struct StoredAttributes: Sendable {
 
   /// nil for what can't be read.
   func read(_ stored: StoredObject) -> ObjectAttributes? {
-    let parts = String(decoding: stored.key.dropFirst(storagePrefix.utf8.count), as: UTF8.self).split(
-      separator: "/")
-    guard let name = parts.last else { return nil }
-    var attributes = ObjectAttributes(
-      namespace: isNamespaced && parts.count > 1 ? String(parts[0]) : "", name: String(name))
+    let scope = ObjectScope(served, key: stored.key)
+    guard !scope.name.isEmpty else { return nil }
+    var attributes = ObjectAttributes(namespace: scope.namespace, name: scope.name)
     return (stored.value.first == UInt8(ascii: "{") ? readJSON : readProtobuf)(stored.value, &attributes)
       ? attributes : nil
   }

@@ -19,8 +19,7 @@ package struct RequestInfo: Sendable, Equatable {
   package var resource = ""
   package var subresource = ""
   package var name = ""
-  /// What follows the subresource, percent-encoded as it came, without a slash at its beginning; of a proxied
-  /// path.
+  /// What follows the subresource, percent-encoded as it came, with all its slashes; of a proxied path.
   package var rest = ""
   /// By the older form of the path.
   package var isWatchPath = false
@@ -46,9 +45,10 @@ package struct RequestInfo: Sendable, Equatable {
     takeNamespace(&parts)
     resource = decoded(parts[0])
     if parts.count > 1 { name = decoded(parts[1]) }
-    if parts.count > 2 { subresource = decoded(parts[2]) }
-    if parts.count > 3 { rest = parts[3...].joined(separator: "/") }
-    if !rest.isEmpty, path.hasSuffix("/") { rest += "/" }
+    if parts.count > 2 {
+      subresource = decoded(parts[2])
+      rest = String(decoding: path.utf8[parts[2].endIndex...], as: UTF8.self)
+    }
     if name.isEmpty { takeCollection(query) }
   }
 
@@ -100,17 +100,13 @@ package struct RequestInfo: Sendable, Equatable {
     else { return }
     // One that can't be read is refused when the request is answered.
     fieldSelector = (try? FieldSelector.parse(selector)) ?? .everything
-    for term in selector.split(separator: ",") {
-      for sign in ["metadata.name==", "metadata.name="] where term.hasPrefix(sign) {
-        let value = String(term.dropFirst(sign.utf8.count))
-        if !value.isEmpty, !value.utf8.contains(UInt8(ascii: "/")) { selectedName = value }
-        break
-      }
-    }
   }
 
   /// The one object that a collection's field selector names; empty where there is none.
-  package private(set) var selectedName = ""
+  package var selectedName: String {
+    let name = fieldSelector.required("metadata.name") ?? ""
+    return name.utf8.contains(UInt8(ascii: "/")) ? "" : name
+  }
   /// Kubelets may ask for what is on their node alone.
   private var fieldSelector = FieldSelector.everything
 

@@ -101,15 +101,17 @@ package final class Router: Sendable {
       throw .noSuchPath
     }
     guard !endpoint.served.isNamespaced || !info.namespace.isEmpty else { throw .noSuchPath }
+    // A proxy passes on methods that are no verb, too.
+    guard subresource.verbs.contains(info.verb) || subresource.name == "proxy" else {
+      throw .methodNotAllowed
+    }
     switch subresource.name {
     case "log", "exec", "attach", "portforward", "proxy":
       return try await connections.answer(call, endpoint)
     case "token" where endpoint.served.name.resource == "serviceaccounts":
       return try await reviews.answer(call, endpoint)
-    default: break
+    default: return try await endpoint.subresource(subresource, call, budgets: budgets)
     }
-    guard subresource.verbs.contains(info.verb) else { throw .methodNotAllowed }
-    return try await endpoint.subresource(subresource, call, budgets: budgets)
   }
 }
 

@@ -79,7 +79,8 @@ package final class Authenticator: Sendable {
   private func identity(
     of token: String, for requested: [String], _ now: Timestamp
   ) async throws(CredentialError) -> TokenIdentity {
-    let digest = Digest(of: Array(([token] + requested).joined(separator: "\0").utf8))
+    // Parted by a byte that no text has.
+    let digest = Digest(of: Array(([token] + requested).map(\.utf8).joined(separator: [0xFF])))
     if let identity = known.withLock({ $0.value(digest, now: now.seconds) }) { return identity }
     let identity: TokenIdentity
     var until = now.adding(seconds: Self.tokenSeconds).seconds

@@ -62,7 +62,7 @@ extension NodeAuthorizer {
     case "create": return nil
     case "get", "update", "patch", "delete": return relation(request, node, .slice)
     case "watch", "list", "deletecollection":
-      return selects(request, "nodeName", node)
+      return selects(request, "spec.nodeName", node)
         ? nil : "can only list/watch/deletecollection resourceslices with nodeName field selector"
     default:
       return "only the following verbs are allowed for a ResourceSlice: get, watch, list, create, update, "

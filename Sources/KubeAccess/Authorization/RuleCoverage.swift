@@ -28,6 +28,8 @@ struct RuleCoverage {
   }
 
   private mutating func lookAt(_ rule: PolicyRule) {
+    // The work is counted by verbs, and is endless without them too.
+    guard !rule.verbs.isEmpty else { return }
     let names: [RuleWord?] = rule.names.isEmpty ? [nil] : rule.names.map { $0 }
     for group in rule.groups {
       for resource in rule.resources {

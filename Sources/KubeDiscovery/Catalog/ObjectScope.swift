@@ -46,8 +46,10 @@ package struct ObjectScope: Sendable {
 extension ObjectScope {
   /// Of the object that the store has at this key.
   package init(_ served: ServedResource, key: some Collection<UInt8>) {
-    let parts = key.dropFirst(served.storagePrefix.utf8.count).split(separator: UInt8(ascii: "/"))
-      .map { String(decoding: $0, as: UTF8.self) }
+    let parts = key.dropFirst(served.storagePrefix.utf8.count + 1).split(
+      separator: UInt8(ascii: "/"), maxSplits: served.isNamespaced ? 1 : 0
+    )
+    .map { String(decoding: $0, as: UTF8.self) }
     self.init(
       served, namespace: served.isNamespaced ? parts.dropLast().first ?? "" : "", name: parts.last ?? "")
   }

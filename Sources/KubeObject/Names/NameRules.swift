@@ -160,7 +160,8 @@ package enum NameRules {
   /// What can stand between two slashes of a path.
   package static func pathSegment(_ text: String) -> [String] {
     if text == "." || text == ".." { return ["may not be '\(text)'"] }
-    return ["/", "%"].filter { text.contains($0) }.map { "may not contain '\($0)'" }
+    // By scalars: beside some others a slash is part of a character, and still parts keys.
+    return Array("/%".unicodeScalars).filter(text.unicodeScalars.contains).map { "may not contain '\($0)'" }
   }
 
   package static func httpHeaderName(_ text: String) -> [String] {

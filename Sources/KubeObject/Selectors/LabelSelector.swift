@@ -147,13 +147,15 @@ private struct LabelSelectorParser {
     while at < bytes.count {
       let next = at + 1 < bytes.count ? bytes[at + 1] : 0
       switch bytes[at] {
-      case 0x20, 0x09, 0x0A, 0x0D: at += 1
-      case UInt8(ascii: "("): (tokens, at) = (tokens + [.open], at + 1)
-      case UInt8(ascii: ")"): (tokens, at) = (tokens + [.close], at + 1)
-      case UInt8(ascii: ","): (tokens, at) = (tokens + [.comma], at + 1)
+      case 0x20, 0x09, 0x0A, 0x0D: break
+      case UInt8(ascii: "("): tokens.append(.open)
+      case UInt8(ascii: ")"): tokens.append(.close)
+      case UInt8(ascii: ","): tokens.append(.comma)
       default:
         at = symbolOrWord(bytes, at, next)
+        continue
       }
+      at += 1
     }
   }
 

@@ -104,7 +104,7 @@ package struct Quantity: Sendable {
     let (product, overflows) = value.multipliedReportingOverflow(by: factor)
     if overflows { return most }
     value = product
-    while below > 0 {
+    while below > 0, value != 0 {
       if value % 10 != 0 { rest = true }
       value /= 10
       below -= 1

@@ -127,7 +127,7 @@ enum PersistentVolumeValidation {
     case "hostPath", "local":
       require("path")
       let directory = volume.word("path")
-      if directory.split(separator: "/").contains("..") {
+      if MountValidation.hasBacksteps(directory) {
         errors.invalid(path.child("path"), .string(directory), "must not contain '..'")
       }
       if source == "local", !values.has("nodeAffinity") {

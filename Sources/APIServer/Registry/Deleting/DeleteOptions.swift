@@ -41,6 +41,8 @@ package struct DeleteOptions: Sendable {
       ignoresUnreadable =
         try ListOptions.boolean(query, "ignoreStoreReadErrorWithClusterBreakingPotential") ?? false
     }
+    // As upstream: only zero forces.
+    gracePeriodSeconds = gracePeriodSeconds.map { $0 < 0 ? 1 : $0 }
     isDryRun = !dryRun.isEmpty
     var errors: [FieldError] = []
     if let text = propagation, !text.isEmpty {

@@ -82,6 +82,8 @@ extension Registry {
       throw .badRequest("failed to create typed patch object: \(ambiguity)")
     }
     try Self.checkName(intent, scope)
+    // What is created is what was allowed, whatever `generateName` says.
+    intent.set("metadata", "name", to: .string(scope.name))
     let applied = intent
     let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
       var result = try merge(applied, into: current, call)
@@ -101,8 +103,7 @@ extension Registry {
             "uid mismatch: the provided object specified uid of an object that is not there")
         }
         try await call.mayCreate?()
-        var new = try versioned(try await change(nil), as: scope.served.kind)
-        new.set("metadata", "name", to: .string(scope.name))
+        let new = try versioned(try await change(nil), as: scope.served.kind)
         do {
           return try await create(new, call, isTracked: true)
         } catch  where error.reason == "AlreadyExists" {
