@@ -179,7 +179,8 @@ extension WriteAheadLog {
         try active.file.write(batch, at: last.lowerBound)
       }
     }
-    if recovery.end < active.header.segmentBytes {
+    // No batch begins in the last block, which holds the proof.
+    if recovery.end < active.header.endOfBatches {
       let zeros = [UInt8](repeating: 0, count: active.header.blockBytes)
       try zeros.withRawBytes { (zeros) throws(LogError) in
         try active.file.write(zeros, at: recovery.end)

@@ -202,6 +202,25 @@ import WriteAheadLog
     }
   }
 
+  @Test func `keeps its proof through an opening, though the mark has filled the segment`() throws {
+    let disk = CrashDisk()
+    let (log, _) = try WriteAheadLog.open(storage: disk, options: .tiny())
+    for index in LogIndex(1)...13 {
+      try log.append(hardState: nil, entries: [entry(index)], commit: 0)
+      try log.sync()
+    }
+    try log.mark()
+    let opened = disk.afterKill()
+    _ = try WriteAheadLog.open(storage: opened, options: .tiny(seed: 2))
+    opened.edit(opened.segments[0]) { bytes in
+      for offset in 13 * 512..<15 * 512 { bytes[offset] = 0 }
+    }
+    let error = #expect(throws: LogError.self) {
+      try WriteAheadLog.open(storage: opened, options: .tiny(seed: 3))
+    }
+    #expect(error?.description.contains("batch 13 is damaged") == true)
+  }
+
   @Test func `is noticed by a reader`() throws {
     let disk = CrashDisk()
     let (log, _) = try WriteAheadLog.open(storage: disk, options: .tiny())

@@ -87,13 +87,14 @@ package struct LeaseClock: Sendable {
     }
   }
 
+  /// `now` is rounded up: one that equals the deadline may lie before it.
   package mutating func renewed(_ id: LeaseID, at now: LeaseInstant) -> LeaseRenewal {
     guard isLeading else { return .notLeading }
     let timing = timing
     var result = LeaseRenewal.notFound
     lead { leading in
       guard var lease = leading.leases[id] else { return }
-      guard lease.retryAt == nil, now < lease.deadline else {
+      guard lease.retryAt == nil, now <= lease.deadline else {
         result = .expired
         return
       }

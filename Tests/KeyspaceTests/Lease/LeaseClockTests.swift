@@ -28,7 +28,9 @@ struct LeaseClockTests {
     #expect(clock.renewed(7, at: 9_000) == .renewed(ttl: 10, clearsCheckpoint: false))
     #expect(clock.expired(at: 18_999, limit: 10) == [])
     #expect(clock.remaining(7, at: 12_500)?.remaining == 6)
-    #expect(clock.renewed(7, at: 19_000) == .expired)
+    var inLastMillisecond = clock
+    #expect(inLastMillisecond.renewed(7, at: 19_000) == .renewed(ttl: 10, clearsCheckpoint: false))
+    #expect(clock.renewed(7, at: 19_001) == .expired)
     #expect(clock.renewed(8, at: 19_000) == .notFound)
     clock.revoked(7)
     #expect(clock.renewed(7, at: 19_000) == .notFound)
