@@ -64,10 +64,11 @@ final class Promises {
         "\(member.name) comes back in term \(term) with a log up to \(held), after acknowledging "
           + "\(promised.durable.index) in term \(promised.durable.term)")
     }
-    // A leader of that term may have shortened it since.
+    // A leader of that term may have shortened it since. So may one of a term before, where the campaign's term
+    // was not durable yet: a log that ends in a later term is more up to date, however short (§5.4.1).
     let leader = world.invariants.leader(of: promised.asked.term)
     if log.hardState.term <= promised.asked.term, leader == nil || leader == started.identity.memberID,
-      held < promised.asked.position.index
+      log.last.term <= promised.asked.position.term, held < promised.asked.position.index
     {
       world.violated(
         "AcknowledgedIsDurable",
