@@ -11,6 +11,7 @@ import subprocess
 import threading
 import time
 
+from cluster import eventually
 from kube import administrator
 
 
@@ -92,6 +93,8 @@ class KubeLoad:
         # Writes that were then read at another replica.
         self.read_back = 0
         kube.kubectl("create", "namespace", space)
+        # A controller writes it; from then on all changes are the writers'.
+        eventually(lambda: "kube-root-ca.crt" in kube.kubectl("get", "--raw", self.path))
         listed = json.loads(kube.kubectl("get", "--raw", self.path))
         self.start = int(listed["metadata"]["resourceVersion"])
         self.writers = [
