@@ -12,7 +12,7 @@ import time
 
 import pytest
 
-from cluster import SYSTEM, Cluster, free_ports
+from cluster import SYSTEM, Cluster, eventually, free_ports
 from etcdctl import Etcdctl
 from kube import KUBECTL
 
@@ -147,7 +147,7 @@ class Screen:
 def test_a_data_directory_has_one_master(here):
     first = here.members[0]
     first.start()
-    wait_until(lambda: "a" in processes(here))
+    eventually(lambda: "a" in processes(here), timeout=20)
     second = tern(here, "master", "--config", "cluster.conf", "--name", "a")
     assert second.returncode == 75
     assert f"in use by process {first.process.pid}" in second.stderr
@@ -158,7 +158,7 @@ def test_a_second_signal_ends_a_master_at_once(here):
     """Alone it has no quorum to hand anything over to; whatever it waits for, the second signal ends it."""
     member = here.members[0]
     member.start()
-    wait_until(lambda: "a" in processes(here))
+    eventually(lambda: "a" in processes(here), timeout=20)
     member.signal(signal.SIGTERM)
     member.signal(signal.SIGTERM)
     assert member.process.wait(10) in (0, 143)
@@ -170,7 +170,7 @@ def test_logs_in_json(here):
     with open(log, "wb") as file:
         process = subprocess.Popen(
             here.command(member) + ["--log-format", "json"], cwd=here.directory, stderr=file)
-    wait_until(lambda: log.read_text().count("\n") > 0)
+    eventually(lambda: log.read_text().count("\n") > 0, timeout=20)
     process.terminate()
     assert process.wait(20) == 0
     for line in log.read_text().splitlines():
@@ -206,13 +206,6 @@ def test_a_port_in_use_is_told_with_the_log(here):
     assert done.returncode == 1
     assert "b " in done.stderr and str(here.members[1].client) in done.stderr, done.stderr
     assert processes(here) == {}
-
-
-def wait_until(is_true, timeout=20):
-    deadline = time.monotonic() + timeout
-    while not is_true():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 def test_check_data(here):
@@ -266,7 +259,7 @@ def test_a_suspicion_is_looked_into(here):
     Etcdctl(here.endpoints)("put", "a", "1")
     victim = processes(here)["b"]
     os.kill(victim, signal.SIGSEGV)
-    wait_until(lambda: "b" not in processes(here))
+    eventually(lambda: "b" not in processes(here), timeout=20)
     directory = here.directory / "data" / "b"
     assert "signal 11" in (directory / "suspect").read_text()
     assert "has fallen" in (directory / "tern.log").read_text()

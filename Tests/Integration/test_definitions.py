@@ -1,12 +1,11 @@
 """Definitions of custom resources that are odd, at odds, or changed under their objects. None costs anybody data."""
 
-import json
-import subprocess
 import time
 
 import pytest
 
 from cluster import Cluster, eventually
+from etcdctl import Etcdctl
 from kube import Kube
 from upstream import Client
 
@@ -72,8 +71,7 @@ def end(api, name):
 
 
 def stored(kube, prefix):
-    command = ["etcdctl", f"--endpoints={kube.masters.endpoints}", "get", prefix, "--prefix", "-w", "json"]
-    return json.loads(subprocess.check_output(command)).get("kvs", [])
+    return Etcdctl(kube.masters.endpoints).json("get", prefix, "--prefix").get("kvs", [])
 
 
 @pytest.mark.parametrize("version", ["v1", "v2"])

@@ -6,11 +6,11 @@ import ipaddress
 import json
 import signal
 import ssl
-import subprocess
 
 import pytest
 
 from cluster import Cluster, eventually
+from etcdctl import Etcdctl
 from kube import Kube
 from upstream import Client
 
@@ -60,9 +60,8 @@ def test_services_are_of_the_ranges_and_all_keys_under_the_prefix(kube, api):
         assert ipaddress.ip_address(address) in ipaddress.ip_network(network)
         assert api.read(f"/apis/networking.k8s.io/v1/ipaddresses/{address}")["spec"]["parentRef"]["name"] == "a"
     assert 20000 <= spec["ports"][0]["nodePort"] <= 20009
-    keys = subprocess.check_output(
-        ["etcdctl", f"--endpoints={kube.masters.endpoints}", "get", "/", "--prefix", "--keys-only"], text=True)
-    assert {key.split("/")[1] for key in keys.split()} == {"other"}
+    keys = Etcdctl(kube.masters.endpoints)("get", "/", "--prefix", "--keys-only")
+    assert {key.split("/")[1] for key in keys if key} == {"other"}
 
 
 def test_the_kubernetes_service_leads_to_the_advertised_address(api):
@@ -88,8 +87,7 @@ def test_static_tokens_are_taken_and_nobody_is_anonymous(kube):
 
 
 def test_the_store_is_compacted(kube):
-    command = ["etcdctl", f"--endpoints={kube.masters.endpoints}", "get", "a", "--rev=2"]
-    eventually(lambda: "compacted" in subprocess.run(command, capture_output=True, text=True).stderr)
+    eventually(lambda: "compacted" in Etcdctl(kube.masters.endpoints).run("get", "a", "--rev=2").err)
 
 
 def test_the_log_is_json(kube):
