@@ -5,13 +5,12 @@ import json
 import pathlib
 import re
 import subprocess
-import time
 
 import pytest
 
 from cluster import eventually
 from kube import KUBECTL, Kube
-from upstream import Client
+from upstream import APPLY, Client
 
 pytestmark = pytest.mark.tern
 
@@ -92,7 +91,8 @@ def test_it_is_served_at_once_at_both_replicas(kube, n):
     first, second = clients = [Client(replica) for replica in kube.replicas]
     path = "/apis/second.example.com/v1/brokers"
     assert [client.send("GET", path)["code"] for client in clients] == [404, 404]
-    first.send("POST", DEFINITIONS, moved("second.example.com").encode(), "application/yaml")
+    url = f"{DEFINITIONS}/brokers.second.example.com?fieldManager=a"
+    assert first.send("PATCH", url, moved("second.example.com").encode(), APPLY)["code"] == 201
     assert [client.read(path)["kind"] for client in (second, first)] == ["BrokerList"] * 2
     assert second.send("GET", path.replace("v1", "v9"))["code"] == 404
     kube.kubectl("create", "-f", "-", *n, input=BROKER.replace("mq.example", "second.example"), replica=1)
@@ -292,9 +292,7 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
         "create not allowed while custom resource definition is terminating\n")
     late = broker.replace("name: orders", "name: late")
     assert kube.refused("create", "-f", "-", *n, input=late) == refused
-    deadline = time.monotonic() + 10
-    while "orders" in kube.kubectl("get", f"brokers.{group}", *n):
-        assert time.monotonic() < deadline
+    eventually(lambda: "orders" not in kube.kubectl("get", f"brokers.{group}", *n), timeout=10)
     # The last one goes when its owner lets it, and with it the definition.
     assert kube.get(f"brokers.{group}", "held", *n)["metadata"]["deletionTimestamp"]
     kube.kubectl("patch", f"brokers.{group}", "held", "--type=merge", "-p", '{"metadata":{"finalizers":null}}', *n)

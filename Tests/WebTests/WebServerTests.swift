@@ -203,7 +203,7 @@ import Web
     let trust = try Trust()
     let server = try await serve(trust)
     let client = try client(trust, http2: http2)
-    var slow = request(server, "/never")
+    var slow = request(server, "/slow")
     slow.timeout = .milliseconds(50)
     await #expect(throws: WebError.timeout) { try await client.send(slow) }
     let task = Task { try await client.send(self.request(server, "/never")) }
