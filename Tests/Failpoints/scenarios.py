@@ -1,5 +1,6 @@
 """How a member is brought to each failpoint."""
 
+import contextlib
 import shutil
 import signal
 import time
@@ -22,7 +23,7 @@ def rest(stage):
 @dataclass(frozen=True)
 class Scenario:
     """`turn`: the how-manieth time counts. `before` is done while the member still runs, `prepare` while it is down,
-    `drive` over and over from when it is up again until it has died."""
+    `drive` over and over from when it is up again until it has come to its point."""
 
     drive: Callable = rest
     turn: int = 1
@@ -34,6 +35,25 @@ class Scenario:
     renews: bool = False
     # In a cluster that is just being founded, in which all start at once.
     founding: bool = False
+
+
+def soon_after(prepare, before=nothing, **others):
+    """A point that is reached soon after a start so prepared, or never, as the member may rightly take another way:
+    catch up from the log and not by a snapshot, or the reverse; recycle a segment before it needs a spare. It is
+    prepared anew then."""
+
+    def drive(stage):
+        stage.wait(3, lambda: stage.has_fired)
+        if stage.has_fired or stage.has_died:
+            return
+        before(stage)
+        if stage.has_fired or stage.has_died:
+            return
+        stage.member.kill()
+        prepare(stage)
+        stage.member.start()
+
+    return Scenario(drive, before=before, prepare=prepare, **others)
 
 
 # What brings it there: elections.
@@ -79,15 +99,6 @@ def lag(stage):
     stage.wait_for_writes(s.LAG)
 
 
-def lag_again(stage):
-    """It has lagged already; once more if that was not enough."""
-    stage.wait(4)
-    if not stage.has_died:
-        stage.member.kill()
-        lag(stage)
-        stage.member.start()
-
-
 def let_another_lag(stage):
     if not stage.lead():
         return
@@ -100,14 +111,14 @@ def let_another_lag(stage):
 
 def diverge(stage):
     """It leads, and gets entries that nobody else has."""
-    while not stage.lead():
-        pass
+    while not stage.has_died:
+        with contextlib.suppress(s.grpc.RpcError):
+            if stage.lead():
+                break
     for member in stage.others:
         member.kill()
-    try:
+    with contextlib.suppress(s.grpc.RpcError):
         s.put(stage.member, f"alone/{stage.load.tag}", "nobody else has it", timeout=0.1)
-    except s.grpc.RpcError:
-        pass
 
 
 def go_on_without(stage):
@@ -185,10 +196,9 @@ def maintain(method, request, answer):
 
 
 def compact_past(stage):
-    if not stage.member.is_healthy():
+    if not stage.member.is_healthy() or any(watcher.next <= stage.past for watcher in stage.load.watchers):
         return stage.wait(0.02)
     s.compact(stage.member, stage.past)
-    # The watchers are far beyond it.
     stage.past += 1
     stage.wait(1)
 
@@ -219,28 +229,28 @@ def stop(stage):
 
 
 LOADED = Scenario()
-LAGGING = Scenario(prepare=lag, drive=lag_again)
+LAGGING = soon_after(lag)
 SENDING = Scenario(drive=let_another_lag)
 NEW_DATA = Scenario(prepare=lose_data, renews=True)
 DAMAGED = Scenario(prepare=lose_log, renews=True)
 TAKING_IN = Scenario(drive=let_another_lose_data)
 STOPPING = Scenario(drive=stop)
 # It has no spare, and making one is held up.
-WITHOUT_SPARE = Scenario(prepare=remove_spares, also=",log-before-spare=pause:8000")
+WITHOUT_SPARE = soon_after(remove_spares, also=",log-before-spare=pause:8000")
 
 SCENARIOS = {
     "log-before-write": Scenario(turn=40),
     "log-before-sync": Scenario(turn=45),
     "log-after-sync": Scenario(turn=50),
     "log-hard-state-buffered": Scenario(elect_another),
-    "log-suffix-replaced": Scenario(before=diverge, prepare=go_on_without),
+    "log-suffix-replaced": soon_after(go_on_without, before=diverge),
     "log-before-mark": LOADED,
     "log-proof-written": LOADED,
     "log-marked": LOADED,
-    "log-before-spare": Scenario(prepare=remove_spares),
+    "log-before-spare": soon_after(remove_spares),
     "log-without-spare": WITHOUT_SPARE,
-    "log-spare-written": Scenario(prepare=remove_spares),
-    "log-spare-renamed": Scenario(prepare=remove_spares),
+    "log-spare-written": soon_after(remove_spares),
+    "log-spare-renamed": soon_after(remove_spares),
     "log-segment-header-written": LOADED,
     "log-segment-before-rename": LOADED,
     "log-segment-renamed": LOADED,
@@ -273,7 +283,7 @@ SCENARIOS = {
     "snapshot-delivered": SENDING,
     "snapshot-file-created": LAGGING,
     "snapshot-before-write": LAGGING,
-    "snapshot-chunk-written": Scenario(lag_again, prepare=lag, turn=4),
+    "snapshot-chunk-written": soon_after(lag, turn=4),
     "snapshot-before-sync": LAGGING,
     "snapshot-synced": LAGGING,
     "snapshot-inspected": LAGGING,

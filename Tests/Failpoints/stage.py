@@ -32,6 +32,7 @@ class Stage:
         self.member = member
         # Where the member writes down what it reached.
         self.record = record
+        self.point = None
         self.identity = member_id(member)
         # Things that were done once.
         self.done = set()
@@ -40,13 +41,31 @@ class Stage:
 
     # What befalls the member that is to die.
 
-    def arm(self, order, gate=None):
+    def arm(self, point, order, gate=None):
         """The order is in force once `gate` is there, or from the start."""
-        self.member.environment = {"TERN_FAILPOINTS": order, "TERN_FAILPOINTS_REACHED": str(self.record)}
+        self.point = point
+        self.member.environment = {"TERN_FAILPOINTS": f"{point}={order}", "TERN_FAILPOINTS_REACHED": str(self.record)}
         if gate:
             self.member.environment["TERN_FAILPOINTS_GATE"] = str(gate)
         self.member.start()
-        self.started = time.monotonic()
+
+    def bring_to(self, point, action, scenario):
+        """Starts the member anew, and drives it until the action is carried out at the point."""
+        scenario.before(self)
+        self.member.kill()
+        scenario.prepare(self)
+        self.arm(point, f"{action}@{scenario.turn}{scenario.also}")
+        deadline = time.monotonic() + PATIENCE
+        met = []
+        while not self.has_fired and not self.has_died and time.monotonic() < deadline:
+            try:
+                scenario.drive(self)
+            except (grpc.RpcError, AssertionError, OSError) as error:
+                # It may have died on the way, or the others have no leader yet.
+                met.append(error.details() if isinstance(error, grpc.RpcError) else str(error))
+                self.wait(0.05)
+        assert self.has_fired, f"never came to {point}; met {met}:\n{self.member.log_tail()}"
+        self.disarm()
 
     def disarm(self):
         self.member.environment = {}
@@ -56,17 +75,9 @@ class Stage:
         return not self.member.is_running
 
     @property
-    def reached(self):
-        return [line for line in self._lines if not line.endswith("!")]
-
-    @property
-    def fired(self):
-        """Points whose orders were carried out."""
-        return [line[:-1] for line in self._lines if line.endswith("!")]
-
-    @property
-    def _lines(self):
-        return self.record.read_text().split() if self.record.exists() else []
+    def has_fired(self):
+        """Whether the order at its point was carried out."""
+        return self.record.exists() and f"{self.point}!" in self.record.read_text().split()
 
     def once(self, name):
         """True the first time."""

@@ -38,12 +38,7 @@ def test_every_failing_point_has_a_case():
 def test_error(point, code, scenario, goes_on, shared, record):
     with play(shared, record) as scene:
         member = scene.member
-        member.kill()
-        scenario.prepare(scene)
-        scene.arm(f"{point}=fail:{code}@{scenario.turn}{scenario.also}")
-        scene.wait(stage.PATIENCE, lambda: point in scene.fired and goes_on)
-        assert point in scene.fired, f"never failed at {point}:\n{member.log_tail()}"
-        scene.disarm()
+        scene.bring_to(point, f"fail:{code}", scenario)
         if goes_on:
             scene.wait(2)
             assert member.is_running, f"ended by itself:\n{member.log_tail()}"
@@ -65,17 +60,17 @@ def test_pause(point, milliseconds, shared, record):
         member = scene.member
         member.kill()
         gate = record.with_name("gate")
-        scene.arm(f"{point}=pause:{milliseconds}", gate)
+        scene.arm(point, f"pause:{milliseconds}", gate)
         deadline = time.monotonic() + stage.PATIENCE
         if point == "leader-committed":
             # Reached but once as a leader begins.
             gate.touch()
-        while point not in scene.fired and time.monotonic() < deadline:
+        while not scene.has_fired and time.monotonic() < deadline:
             with contextlib.suppress(grpc.RpcError, AssertionError):
                 if scene.lead():
                     gate.touch()
-                scene.wait(0.5, lambda: point in scene.fired)
-        assert point in scene.fired, f"never held up at {point}:\n{member.log_tail()}"
+                scene.wait(0.5, lambda: scene.has_fired)
+        assert scene.has_fired, f"never held up at {point}:\n{member.log_tail()}"
         scene.wait(milliseconds / 1000 + 0.5)
         assert member.is_running, f"ended by itself:\n{member.log_tail()}"
         scene.disarm()
