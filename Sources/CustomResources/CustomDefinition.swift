@@ -48,8 +48,8 @@ package struct CustomDefinition: Sendable {
     categories = texts("categories")
     isNamespaced = spec["scope"]?.string == "Namespaced"
     let hasNames = ![plural, singular, kind, listKind].contains("")
-    isEstablished = hasNames && DefinitionStatus.holds("Established", of: object)
-    isTerminating = DefinitionStatus.holds("Terminating", of: object)
+    isEstablished = hasNames && object.holds("Established")
+    isTerminating = object.holds("Terminating")
     let parts = spec["versions"]?.array ?? []
     let storage = Self.storage(of: parts, spec)
     storageVersion = storage.version

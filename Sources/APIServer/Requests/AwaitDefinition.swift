@@ -13,7 +13,7 @@ extension EndpointTable {
     guard name.group.contains("."), let definitions = current.endpoint(DefinitionKeeper.resource) else {
       throw .noSuchPath
     }
-    let other = current.endpoint(GroupResource(group: name.group, resource: name.resource))
+    let other = current.endpoint(name.groupResource)
     if let other, other.served.custom == nil { throw .noSuchPath }
     let key = ObjectScope(definitions.served, name: "\(name.resource).\(name.group)").key
     for attempt in 0..<12 where !Task.isCancelled {

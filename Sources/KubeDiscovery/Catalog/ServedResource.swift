@@ -42,7 +42,7 @@ package final class ServedResource: Sendable {
   package let storedAs: GroupVersionKind
   package let shape: Shape
 
-  package var groupResource: GroupResource { GroupResource(group: name.group, resource: name.resource) }
+  package var groupResource: GroupResource { name.groupResource }
 
   /// Whether objects of it are kept: reviews and the like are answered and forgotten.
   package var isStored: Bool { !storagePrefix.isEmpty }

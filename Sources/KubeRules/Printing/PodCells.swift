@@ -43,7 +43,7 @@ struct PodCells {
       reason = "SchedulingGated"
     }
     let initializing = readInitContainers()
-    if !initializing || isTrue("Initialized") { readContainers() }
+    if !initializing || pod.holds("Initialized") { readContainers() }
     guard pod.has("metadata", "deletionTimestamp") else { return }
     let phase = pod.word("status", "phase")
     if pod.word("status", "reason") == "NodeLost" {
@@ -95,11 +95,7 @@ struct PodCells {
         ready += 1
       }
     }
-    if reason == "Completed" && running { reason = isTrue("Ready") ? "Running" : "NotReady" }
-  }
-
-  private func isTrue(_ condition: String) -> Bool {
-    pod.condition(condition, in: "status", "conditions")?.word("status") == "True"
+    if reason == "Completed" && running { reason = pod.holds("Ready") ? "Running" : "NotReady" }
   }
 
   private static func reason(of terminated: JSONValue) -> String {
@@ -112,7 +108,7 @@ struct PodCells {
   private var readinessGates: String {
     let gates = pod.items("spec", "readinessGates")
     if gates.isEmpty { return "<none>" }
-    return "\(gates.count { isTrue($0.word("conditionType")) })/\(gates.count)"
+    return "\(gates.count { pod.holds($0.word("conditionType")) })/\(gates.count)"
   }
 
   /// How often containers were started anew, and when one last ended before that.

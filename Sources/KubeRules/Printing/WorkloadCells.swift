@@ -56,13 +56,10 @@ enum WorkloadCells {
   }
 
   private static func jobStatus(_ job: JSONValue) -> String {
-    func holds(_ type: String) -> Bool {
-      job.condition(type, in: "status", "conditions")?.word("status") == "True"
-    }
-    if holds("Complete") { return "Complete" }
-    if holds("Failed") { return "Failed" }
+    if job.holds("Complete") { return "Complete" }
+    if job.holds("Failed") { return "Failed" }
     if job.has("metadata", "deletionTimestamp") { return "Terminating" }
-    for type in ["Suspended", "FailureTarget", "SuccessCriteriaMet"] where holds(type) { return type }
+    for type in ["Suspended", "FailureTarget", "SuccessCriteriaMet"] where job.holds(type) { return type }
     return "Running"
   }
 

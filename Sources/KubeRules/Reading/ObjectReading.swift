@@ -1,4 +1,4 @@
-internal import KubeObject
+package import KubeObject
 
 /// Reads of an object by a path of names, forgiving as a Go struct is: what is missing, null or of another
 /// type is the zero value. Bodies reach the rules decoded by their types, so another type is not expected
@@ -47,6 +47,11 @@ extension JSONValue {
   /// The first element whose `type` member is this; conditions are looked up so.
   func condition(_ type: String, in path: String...) -> JSONValue? {
     (walk(path)?.array ?? []).first { $0["type"]?.string == type }
+  }
+
+  /// Whether this object's status has the condition, and it is true.
+  package func holds(_ type: String) -> Bool {
+    items("status", "conditions").contains { $0.word("type") == type && $0.word("status") == "True" }
   }
 
   /// Sets the member where it is missing or null.

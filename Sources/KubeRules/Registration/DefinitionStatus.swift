@@ -120,11 +120,6 @@ package enum DefinitionStatus {
     return result
   }
 
-  /// Whether a condition of the definition is true.
-  package static func holds(_ type: String, of definition: JSONValue) -> Bool {
-    definition.condition(type, in: "status", "conditions")?.word("status") == "True"
-  }
-
   /// Sets a condition, with a new transition time only when its status changes.
   package static func set(
     _ type: String, _ isTrue: Bool, _ reason: String, _ message: String, in conditions: inout [JSONValue],

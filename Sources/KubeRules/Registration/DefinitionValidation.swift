@@ -184,7 +184,7 @@ enum DefinitionValidation {
       let path = names.reduce(spec) { $0.child($1) }
       Checks.unchanged(values.walk(names), old.walk(["spec"] + names), path, &errors)
     }
-    if DefinitionStatus.holds("Established", of: old) {
+    if old.holds("Established") {
       unchanged("scope")
       unchanged("names", "kind")
     }

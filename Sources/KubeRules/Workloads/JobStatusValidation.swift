@@ -21,7 +21,7 @@ enum JobStatusValidation {
         path.child(counter), .integer(new.integer(counter)), "cannot decrease the \(counter) counter")
     }
     for type in ["Complete", "Failed", "FailureTarget", "SuccessCriteriaMet"]
-    where holds(type, in: old) && !holds(type, in: new) {
+    where before.holds(type) && !job.holds(type) {
       errors.invalid(
         path.child("conditions"), new.part("conditions"), "cannot disable the terminal \(type)=True condition"
       )
@@ -31,13 +31,9 @@ enum JobStatusValidation {
     }
     // A job that is resumed starts anew.
     if old.has("startTime"), new["startTime"] != old["startTime"], !spec.flag("suspend"),
-      !holds("Suspended", in: old)
+      !before.holds("Suspended")
     {
       errors.required(path.child("startTime"), "startTime cannot be removed for unsuspended job")
     }
-  }
-
-  private static func holds(_ type: String, in status: JSONValue) -> Bool {
-    status.items("conditions").contains { $0.word("type") == type && $0.word("status") == "True" }
   }
 }

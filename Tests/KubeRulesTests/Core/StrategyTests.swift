@@ -113,12 +113,12 @@ struct StrategyTests {
     #expect(object.at("status", "storedVersions") == ["v1"])
     let free = DefinitionStatus.settled(object, others: [], now: now)
     #expect(free.at("status", "acceptedNames") == object.at("spec", "names"))
-    #expect(DefinitionStatus.holds("Established", of: free))
+    #expect(free.holds("Established"))
     let taken = DefinitionStatus.settled(
       object,
       others: [["status": ["acceptedNames": ["plural": "bars", "shortNames": ["f"], "kind": "Bar"]]]],
       now: now)
-    #expect(!DefinitionStatus.holds("Established", of: taken))
+    #expect(!taken.holds("Established"))
     let condition = taken.at("status", "conditions")?[0]
     #expect(condition?["reason"] == "ShortNamesConflict")
     #expect(condition?["message"] == #""f" is already in use"#)
