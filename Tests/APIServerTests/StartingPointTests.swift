@@ -9,11 +9,11 @@ struct StartingPointTests {
   func rules() throws {
     let start = StartingPoint(rules: 2)
     start.learntRules()
-    let error = try #require(throws: APIStatus.self) { try start.checkMayForbid() }
+    let error = try #require(start.insteadOfDenial)
     #expect(error.code == 503)
     #expect(error.details?.retryAfterSeconds == 1)
     start.learntRules()
-    try start.checkMayForbid()
+    #expect(start.insteadOfDenial == nil)
   }
 
   @Test("It says of no path that it isn't there before it knows the definitions")

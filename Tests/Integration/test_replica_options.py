@@ -110,3 +110,30 @@ def test_during_the_shutdown_delay_it_is_not_ready_and_serves():
         kube.replicas[0].signal(signal.SIGTERM)
         eventually(lambda: probe() == 500)
         assert kube.kubectl("create", "configmap", "late") == "configmap/late created\n"
+
+
+def test_a_replica_that_starts_without_its_store_asks_everybody_to_come_again(kube):
+    """Roles and definitions are unknown to it: "no" would be a guess, in whichever form."""
+    def answers():
+        connection = without_certificate(kube)
+        connection.request("GET", "/version", headers={"Authorization": "Bearer secret", "Impersonate-User": "joe"})
+        admin = Client(replica)
+        review = {"spec": {"user": "jane", "nonResourceAttributes": {"verb": "get", "path": "/version"}}}
+        return {
+            "impersonation": connection.getresponse().status,
+            "review": admin.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", review)["code"],
+            "groups": admin.send("GET", "/apis")["code"],
+            "a custom group": admin.send("GET", "/apis/example.com/v1")["code"]}
+
+    (replica,), (master,) = kube.replicas, kube.masters.members
+    master.kill()
+    replica.kill()
+    replica.log.unlink()
+    replica.start()
+    eventually(lambda: "serving" in replica.log.read_text())
+    assert not replica.is_ready()
+    early = answers()
+    master.start()
+    kube.wait_ready(replica)
+    assert early == dict.fromkeys(early, 503)
+    assert answers() == {"impersonation": 403, "review": 201, "groups": 200, "a custom group": 404}

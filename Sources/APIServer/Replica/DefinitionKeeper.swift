@@ -12,12 +12,14 @@ internal import Synchronization
 final class DefinitionKeeper: Sendable {
   private let parts: ReplicaParts
   private let logger: Logger
+  private let isInStep: ReadyFlag
   /// Invariant: objects and definitions are of one state, and a group that changed is unsettled.
   private let known = Mutex(Known())
 
   init(parts: ReplicaParts, logger: Logger) {
     self.parts = parts
     self.logger = logger
+    isInStep = ReadyFlag(parts.health, "crd-informer-synced")
   }
 
   private struct Known {
@@ -37,11 +39,11 @@ final class DefinitionKeeper: Sendable {
   /// Until the task is cancelled.
   func run() async {
     guard let endpoint = parts.endpoints.current.endpoint(Self.resource) else {
-      return parts.start.learntDefinitions()
+      parts.start.learntDefinitions()
+      return isInStep.set()
     }
-    let isInStep = ReadyFlag(parts.health, "crd-informer-synced")
     let (changes, changed) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
-    async let settling: Void = settle(at: changes, endpoint)
+    async let settling: Void = settle(at: changes, again: changed, endpoint)
     await Follower(endpoint: endpoint).run { _, name, object in
       let definition = object.flatMap { try? CustomDefinition($0) }
       let isReady = self.known.withLock { known in
@@ -77,25 +79,29 @@ final class DefinitionKeeper: Sendable {
 
   /// One group after the other, each until it has worked. Ending a definition takes as long as its objects
   /// want, and so goes on beside.
-  private func settle(at changes: AsyncStream<Void>, _ endpoint: ResourceEndpoint) async {
+  private func settle(
+    at changes: AsyncStream<Void>, again: AsyncStream<Void>.Continuation, _ endpoint: ResourceEndpoint
+  ) async {
     await withDiscardingTaskGroup { cleaners in
       for await _ in changes {
-        while !Task.isCancelled, case let groups = known.withLock({ exchange(&$0.unsettled, with: []) }),
-          !groups.isEmpty
-        {
-          var failed: [String] = []
-          for group in groups {
-            let members = known.withLock { $0.objects.values }.filter { Self.group(of: $0) == group }
-            for member in members.filter(DefinitionCleaner.isWanted)
-            where known.withLock({ $0.ending.insert(member.uid).inserted }) {
-              cleaners.addTask { await self.end(member, endpoint) }
-            }
-            if await !settle(members, endpoint) { failed.append(group) }
-          }
-          known.withLock { $0.unsettled.formUnion(failed) }
-          if !failed.isEmpty { try? await Task.sleep(for: .seconds(1)) }
+        var failed: [String] = []
+        for group in known.withLock({ exchange(&$0.unsettled, with: []) }) {
+          let members = known.withLock { $0.objects.values }.filter { Self.group(of: $0) == group }
+          for member in newlyEnding(members) { cleaners.addTask { await self.end(member, endpoint) } }
+          if await !settle(members, endpoint) { failed.append(group) }
         }
+        guard !failed.isEmpty else { continue }
+        known.withLock { $0.unsettled.formUnion(failed) }
+        do { try await Task.sleep(for: .seconds(1)) } catch { return }
+        again.yield()
       }
+    }
+  }
+
+  /// Each is given out once.
+  private func newlyEnding(_ definitions: [JSONValue]) -> [JSONValue] {
+    known.withLock { known in
+      definitions.filter { DefinitionCleaner.isWanted(by: $0) && known.ending.insert($0.uid).inserted }
     }
   }
 

@@ -35,6 +35,7 @@ package enum Replica {
     let parts = try ReplicaParts(options, files, store: store, group: group)
     let tls = try TLSServerContext(
       chain: files.chain, key: files.key, clientAuthorities: files.clientAuthorities)
+    let duties = ReplicaDuties(parts: parts, options: options, files: files, logger: logger)
     let pipeline = parts.pipeline
     let server = try await WebServer.start(host: options.host, port: options.port, group: group, tls: tls) {
       await pipeline.answer($0)
@@ -45,7 +46,6 @@ package enum Replica {
     let loopback = Loopback(
       host: isLocal ? "127.0.0.1" : options.host, port: server.port, token: parts.loopbackToken,
       authorities: files.clientAuthorityText)
-    let duties = ReplicaDuties(parts: parts, options: options, files: files, logger: logger)
     let work = Task {
       await duties.run { await companion(loopback) }
     }

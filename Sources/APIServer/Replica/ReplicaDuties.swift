@@ -10,25 +10,37 @@ internal import Synchronization
 /// What a replica does besides answering, from its start to its end: it follows the objects that decide who
 /// may do what, sees that the cluster has what every cluster has, and says that it is there.
 struct ReplicaDuties: Sendable {
-  let parts: ReplicaParts
-  let options: ReplicaOptions
-  let files: ReplicaFiles
-  let logger: Logger
+  private let parts: ReplicaParts
+  private let options: ReplicaOptions
+  private let files: ReplicaFiles
+  private let logger: Logger
+  private let isPrepared: ReadyFlag
+  private let hasRoles: ReadyFlag
+  private let reachesStore: ReadyFlag
+  private let followed: [(resource: GroupResource, isInStep: ReadyFlag)]
+  private let definitions: DefinitionKeeper
+
+  /// Before the server listens: without the checks that this adds, `/readyz` says yes.
+  init(parts: ReplicaParts, options: ReplicaOptions, files: ReplicaFiles, logger: Logger) {
+    self.parts = parts
+    self.options = options
+    self.files = files
+    self.logger = logger
+    isPrepared = ReadyFlag(parts.health, "poststarthook/bootstrap-controller")
+    hasRoles = ReadyFlag(parts.health, "poststarthook/rbac/bootstrap-roles")
+    reachesStore = ReadyFlag(parts.health, "etcd")
+    followed = ClusterAuthorizer.resources.map { ($0, ReadyFlag(parts.health, "informer-sync/\($0)")) }
+    definitions = DefinitionKeeper(parts: parts, logger: logger)
+  }
 
   private var writer: SystemWriter { SystemWriter(endpoints: parts.endpoints) }
 
   /// Until the task is cancelled. `companion` runs from when the cluster is complete.
   func run(_ companion: @escaping @Sendable () async -> Void) async {
-    let isPrepared = ReadyFlag(parts.health, "poststarthook/bootstrap-controller")
-    let hasRoles = ReadyFlag(parts.health, "poststarthook/rbac/bootstrap-roles")
-    let reachesStore = ReadyFlag(parts.health, "etcd")
     await withTaskGroup { group in
-      group.addTask { await watchStore(reachesStore) }
-      for resource in ClusterAuthorizer.resources {
-        let isInStep = ReadyFlag(parts.health, "informer-sync/\(resource)")
-        group.addTask { await follow(resource, isInStep) }
-      }
-      group.addTask { await DefinitionKeeper(parts: parts, logger: logger).run() }
+      group.addTask { await watchStore() }
+      for (resource, isInStep) in followed { group.addTask { await follow(resource, isInStep) } }
+      group.addTask { await definitions.run() }
       group.addTask {
         await untilDone("the cluster's own objects") { () async throws(APIStatus) in
           try await writeSystemObjects()
@@ -68,7 +80,7 @@ struct ReplicaDuties: Sendable {
     }
   }
 
-  private func watchStore(_ reachesStore: ReadyFlag) async {
+  private func watchStore() async {
     while !Task.isCancelled {
       do throws(StoreFailure) {
         _ = try await parts.store.currentRevision()

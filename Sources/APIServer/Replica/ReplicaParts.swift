@@ -67,7 +67,7 @@ final class ReplicaParts: Sendable {
     let serverAddress = "\(options.advertisedAddress):\(options.port)"
     let documents = ServerDocuments(
       discovery: DiscoveryHandler(serverAddress: serverAddress, serverVersion: ServerVersion.git),
-      endpoints: endpoints, health: health,
+      endpoints: endpoints, start: start, health: health,
       metrics: ReplicaMetrics(requests: metrics, endpoints: endpoints).page,
       tokenKeys: keys, issuer: options.accountIssuer, serverAddress: serverAddress)
     let asked = AskedResources(

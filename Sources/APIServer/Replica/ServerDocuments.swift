@@ -7,6 +7,7 @@ internal import Web
 struct ServerDocuments: DocumentAnswers {
   let discovery: DiscoveryHandler
   let endpoints: EndpointTable
+  let start: StartingPoint
   let health: HealthChecks
   let metrics: @Sendable () -> [UInt8]
   let tokenKeys: TokenKeys
@@ -48,6 +49,8 @@ struct ServerDocuments: DocumentAnswers {
   }
 
   private func discovered(_ call: APICall) throws(APIStatus) -> WebResponse {
+    // A namespace controller would leave behind the objects of groups that are missing here.
+    try start.checkKnowsPaths()
     let target = call.request.path + (call.request.query.map { "?" + $0 } ?? "")
     guard
       let answer = try discovery.answer(

@@ -34,11 +34,12 @@ final class RequestPipeline: Sendable {
     let began = NIODeadline.now()
     let query = QueryItems(request.query)
     let info = RequestInfo(method: request.method, path: request.path, query: query)
+    let insteadOfDenial = router.start.insteadOfDenial
     let response: WebResponse
     do throws(APIStatus) {
       response = try await answer(request, info, query)
     } catch {
-      response = Answer.failure(error, request)
+      response = Answer.failure(error.code == 403 ? insteadOfDenial ?? error : error, request)
     }
     return metrics.observed(response, isServed(info) ? info : Self.unknown(request), since: began)
   }
@@ -93,13 +94,10 @@ final class RequestPipeline: Sendable {
 
   /// Throws 403.
   private func authorize(_ attributes: RequestAttributes) async throws(APIStatus) {
-    let why: String
     switch try await authorizer.authorize(attributes) {
     case .allow: return
-    case .deny(let reason), .noOpinion(let reason): why = reason
+    case .deny(let reason), .noOpinion(let reason): throw .forbidden(attributes, reason: reason)
     }
-    try router.start.checkMayForbid()
-    throw .forbidden(attributes, reason: why)
   }
 }
 

@@ -13,16 +13,17 @@ package final class StartingPoint: Sendable {
   package func learntRules() { unknownRules.subtract(1, ordering: .releasing) }
   package func learntDefinitions() { knowsDefinitions.store(true, ordering: .releasing) }
 
-  func checkMayForbid() throws(APIStatus) {
-    guard unknownRules.load(ordering: .acquiring) > 0 else { return }
-    throw .serviceUnavailable("the server doesn't know all roles yet, please try again", retryAfter: 1)
+  /// 503 while some rules are unknown. To be read before deciding: the last of them may come meanwhile.
+  var insteadOfDenial: APIStatus? {
+    guard unknownRules.load(ordering: .acquiring) > 0 else { return nil }
+    return .serviceUnavailable("the server doesn't know all roles yet, please try again", retryAfter: 1)
   }
 
-  /// Throws what upstream says then.
+  /// Throws what upstream says then, with one second to wait in place of five: a start takes less.
   func checkKnowsPaths() throws(APIStatus) {
     guard !knowsDefinitions.load(ordering: .acquiring) else { return }
     throw .serviceUnavailable(
       "the request has been made before all known HTTP paths have been installed, please try again",
-      retryAfter: 5)
+      retryAfter: 1)
   }
 }
