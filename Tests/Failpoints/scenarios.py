@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Callable
 
 import stage as s
+from cluster import eventually
 from load import rpc_pb2, wait_for_progress
 
 
@@ -43,13 +44,17 @@ def soon_after(prepare, before=nothing, **others):
     prepared anew then."""
 
     def drive(stage):
+        # The load's writes bring it there, and take longer than seconds on a slow machine.
+        enough = stage.load.writes + s.LAG
         stage.wait(3, lambda: stage.has_fired)
+        stage.wait(5, lambda: stage.has_fired or stage.load.writes >= enough)
         if stage.has_fired or stage.has_died:
             return
         before(stage)
         if stage.has_fired or stage.has_died:
             return
         stage.member.kill()
+        stage.record.unlink(missing_ok=True)
         prepare(stage)
         stage.member.start()
 
@@ -111,10 +116,12 @@ def let_another_lag(stage):
 
 def diverge(stage):
     """It leads, and gets entries that nobody else has."""
-    while not stage.has_died:
+
+    def leads():
         with contextlib.suppress(s.grpc.RpcError):
-            if stage.lead():
-                break
+            return stage.has_died or stage.lead()
+
+    eventually(leads, s.PATIENCE)
     for member in stage.others:
         member.kill()
     with contextlib.suppress(s.grpc.RpcError):

@@ -1,5 +1,6 @@
 """Replicas of the API server over a cluster of masters, and a real kubectl to talk to them."""
 
+import contextlib
 import copy
 import json
 import os
@@ -128,6 +129,20 @@ class Kube:
         done = self.run(*arguments, input=input)
         assert done.returncode == code, f"{done.returncode}, not {code}:\n{done.stdout}{done.stderr}"
         return done.stderr
+
+    @contextlib.contextmanager
+    def watching(self, resource, name, field, *arguments):
+        """Lines of `kubectl get --watch`: an event's type and that field. By a selector, since with a plain name
+        kubectl drops what changes between its GET and its watch."""
+        with subprocess.Popen(
+                [self.client, f"--server={self.replicas[0].url}", f"--kubeconfig={self.kubeconfig}", "get", resource,
+                 f"--field-selector=metadata.name={name}", "--watch", "--output-watch-events",
+                 "-o", f'jsonpath={{.type}} {{.object.{field}}}{{"\\n"}}', *arguments],
+                stdout=subprocess.PIPE, text=True) as watch:
+            try:
+                yield watch.stdout
+            finally:
+                watch.kill()
 
     def get(self, *arguments):
         return json.loads(self.kubectl("get", *arguments, "-o", "json"))

@@ -25,6 +25,8 @@ grpc = pytest.importorskip("grpc", reason="needs `pip install -r requirements.tx
 pytest.importorskip("etcd3")
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc  # noqa: E402
 
+# Fewer prove nothing. A test waits for half of them before its fault, and for half after.
+ENOUGH_WRITES = 50
 OPTIONS = [
     ("grpc.initial_reconnect_backoff_ms", 50), ("grpc.min_reconnect_backoff_ms", 50),
     ("grpc.max_reconnect_backoff_ms", 200), ("grpc.max_receive_message_length", 64 << 20)]
@@ -269,7 +271,7 @@ class Load:
     def check(self, members=None):
         """All that is promised above, of these members (all); after `stop`."""
         self.save()
-        assert self.writes >= 50, f"hardly anything was written: {self.writes}"
+        assert self.writes >= ENOUGH_WRITES, f"hardly anything was written: {self.writes}"
         events = check_watchers(self.watchers)
         for member in members or self.cluster.members:
             found = everything(member, f"own/{self.tag}/")
@@ -465,7 +467,7 @@ def key_values(member, start=b"\0", end=b"\0", serializable=False, at=0):
             start = page.kvs[-1].key + b"\0"
 
 
-def wait_for_progress(load, timeout=15, writes=20):
+def wait_for_progress(load, timeout=15, writes=ENOUGH_WRITES // 2):
     """Until writes are acknowledged again; how many seconds that took."""
     before, start = load.writes, time.monotonic()
     while load.writes < before + writes:

@@ -132,7 +132,7 @@ def test_a_replica_that_is_late_leaves_a_successor_s_objects_alone(api):
     assert not is_gone(api, f"{path}/new")
 
 
-def test_dependents_outlive_the_version_that_their_owner_is_named_in(api):
+def test_dependents_outlive_the_version_that_their_owner_is_named_in(kube, api):
     path = define(api, "things.moving.io", "Thing")
     owner = make(api, path, "Thing")
     # Given that the collector knows the resource,
@@ -140,7 +140,7 @@ def test_dependents_outlive_the_version_that_their_owner_is_named_in(api):
     eventually(lambda: is_gone(api, f"{MAPS}/of-nobody"))
     # when an owner that it has not heard of can't be asked for in the version that it knows,
     api.send("PATCH", f"{DEFINITIONS}/things.moving.io", {"spec": {"versions": versions(v1=False)}})
-    eventually(lambda: is_gone(api, path))
+    eventually(lambda: all(is_gone(Client(replica), path) for replica in kube.replicas))
     make_dependent(api, "of-somebody", owner | {"metadata": {"name": "unheard", "uid": "unheard"}})
     time.sleep(2)
     assert not is_gone(api, f"{MAPS}/of-somebody")

@@ -4,6 +4,7 @@ import time
 
 import pytest
 
+from cluster import eventually
 from etcdctl import Etcdctl, text
 
 
@@ -261,7 +262,7 @@ def test_txn_refusals(ctl, prefix):
 
 def test_watch(ctl, prefix):
     with ctl.background("watch", prefix + "a") as watch:
-        await_watch(ctl, watch, prefix + "a")
+        await_watches(ctl, prefix + "a", watch)
         ctl("put", prefix + "a", "1")
         ctl("put", prefix + "ab", "not watched")
         watch.expect("PUT", prefix + "a", "1")
@@ -269,24 +270,19 @@ def test_watch(ctl, prefix):
         watch.expect("DELETE", prefix + "a", "")
 
 
-def await_watch(ctl, watch, key):
-    """Writes to the key until the watch tells of it: etcdctl doesn't say when it has begun."""
-    deadline = time.monotonic() + 10
-    while not watch.lines:
-        assert time.monotonic() < deadline, "the watch never told of anything"
-        ctl("put", key, "ready?")
-        time.sleep(0.05)
-    time.sleep(0.2)
-    watch.lines.clear()
+def await_watches(ctl, key, *watches):
+    """Writes to the key until each watch tells of it: etcdctl doesn't say when it has begun."""
+    eventually(lambda: ctl("put", key, "ready?") and all(watch.lines for watch in watches), timeout=10)
+    ctl("put", key, "ready")
+    for watch in watches:
+        eventually(lambda: watch.lines[-1] == "ready", timeout=10)
+        watch.lines.clear()
 
 
 def test_watch_prefix_and_range(ctl, prefix):
     with ctl.background("watch", prefix, "--prefix") as all, \
             ctl.background("watch", prefix + "b", prefix + "d") as some:
-        await_watch(ctl, all, prefix + "c")
-        await_watch(ctl, some, prefix + "c")
-        time.sleep(0.2)
-        all.lines.clear()
+        await_watches(ctl, prefix + "c", all, some)
         for key in "abcd":
             ctl("put", prefix + key, key)
         all.expect(*(line for key in "abcd" for line in ("PUT", prefix + key, key)))
@@ -394,13 +390,13 @@ def test_lease_revoke_deletes_its_keys(ctl, prefix):
 
 
 def test_lease_expires(ctl, prefix):
+    began = time.monotonic()
     lease = ctl("lease", "grant", "2")[0].split()[1]
     ctl("put", prefix + "a", "v", f"--lease={lease}")
-    began = time.monotonic()
     while ctl("get", prefix + "a"):
         assert time.monotonic() - began < 15, "it never expired"
         time.sleep(0.1)
-    assert time.monotonic() - began > 1.5, "it expired too early"
+    assert time.monotonic() - began > 2, "it expired too early"
 
 
 def test_lease_keep_alive(ctl, prefix):
@@ -411,6 +407,8 @@ def test_lease_keep_alive(ctl, prefix):
         time.sleep(5)
         assert ctl("get", prefix + "a", "--print-value-only") == ["v"]
         assert f"lease {lease} keepalived with TTL(2)" in alive.lines
+    # Its expiry would be a write in the middle of another test.
+    ctl("lease", "revoke", lease)
     assert "requested lease not found" in ctl.fails("lease", "keep-alive", "--once", "1234")
 
 
@@ -444,21 +442,23 @@ def test_endpoint_health(cluster, ctl):
     assert sum("is healthy: successfully committed proposal" in line for line in said) == 3
 
 
-def test_endpoint_hashkv_is_the_same_everywhere(ctl, prefix):
+def hashkv(cluster, field, *arguments):
+    """What the members say. Each hashes what it has applied, so a linearizable read brings it up to date first."""
+    for member in cluster.members:
+        Etcdctl(member.endpoint).revision()
+    return {h["HashKV"][field] for h in Etcdctl(cluster.endpoints).json("endpoint", "hashkv", *arguments)}
+
+
+def test_endpoint_hashkv_is_the_same_everywhere(cluster, ctl, prefix):
     for i in range(20):
         ctl("put", f"{prefix}{i % 7}", str(i))
     ctl("del", prefix + "3")
     revision = ctl.revision()
-    deadline = time.monotonic() + 10
-    while True:
-        hashes = [h["HashKV"] for h in ctl.json("endpoint", "hashkv", f"--rev={revision}")]
-        if len({h["hash"] for h in hashes}) == 1 and hashes[0]["hash"] != 0:
-            break
-        assert time.monotonic() < deadline, hashes
-    before = hashes[0]["hash"]
+    (before,) = hashkv(cluster, "hash", f"--rev={revision}")
+    assert before != 0
     ctl("put", prefix + "new", "v")
-    assert {h["HashKV"]["hash"] for h in ctl.json("endpoint", "hashkv", f"--rev={revision}")} == {before}
-    assert {h["HashKV"]["hash"] for h in ctl.json("endpoint", "hashkv")} != {before}
+    assert hashkv(cluster, "hash", f"--rev={revision}") == {before}
+    assert before not in hashkv(cluster, "hash")
 
 
 def test_move_leader(cluster, ctl):
@@ -539,13 +539,13 @@ def test_compaction(ctl, prefix):
     assert kv["version"] == 2
 
 
-def test_physical_compaction(ctl, prefix):
+def test_physical_compaction(cluster, ctl, prefix):
     for i in range(50):
         ctl("put", prefix + "a", str(i))
     now = ctl.revision()
     assert ctl("compaction", "--physical", str(now), timeout=60) == [f"compacted revision {now}"]
-    assert {h["HashKV"]["compact_revision"] for h in ctl.json("endpoint", "hashkv")} == {now}
-    assert len({h["HashKV"]["hash"] for h in ctl.json("endpoint", "hashkv")}) == 1
+    assert hashkv(cluster, "compact_revision") == {now}
+    assert len(hashkv(cluster, "hash")) == 1
 
 
 # --- check

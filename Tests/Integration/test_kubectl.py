@@ -206,18 +206,12 @@ def test_selectors_sorting_and_output_forms(kube, namespace):
 def test_watching_sees_each_change(kube, namespace):
     n = ["-n", namespace]
     kube.kubectl("create", "cm", "w", "--from-literal=v=1", *n)
-    watch = subprocess.Popen(
-        [kube.client, f"--server={kube.replicas[0].url}", f"--kubeconfig={kube.kubeconfig}", "get", "cm", "w",
-         "--watch", "--output-watch-events", "-o", "jsonpath={.type} {.object.data.v}{\"\\n\"}", *n],
-        stdout=subprocess.PIPE, text=True)
-    try:
-        assert watch.stdout.readline() == "ADDED 1\n"
+    with kube.watching("cm", "w", "data.v", *n) as watch:
+        assert watch.readline() == "ADDED 1\n"
         for value in (2, 3):
             kube.kubectl("patch", "cm", "w", "-p", json.dumps({"data": {"v": str(value)}}), *n)
         kube.kubectl("delete", "cm", "w", *n)
-        assert [watch.stdout.readline() for _ in range(3)] == ["MODIFIED 2\n", "MODIFIED 3\n", "DELETED 3\n"]
-    finally:
-        watch.kill()
+        assert [watch.readline() for _ in range(3)] == ["MODIFIED 2\n", "MODIFIED 3\n", "DELETED 3\n"]
 
 
 def test_describe(kube, namespace):
@@ -302,7 +296,7 @@ def test_scale_rollout_set_expose_autoscale(kube, namespace):
     assert kube.kubectl("rollout", "pause", "deploy/web", *n) == "deployment.apps/web paused\n"
     assert kube.kubectl("rollout", "resume", "deploy/web", *n) == "deployment.apps/web resumed\n"
     assert "deployment.apps/web" in kube.kubectl("rollout", "history", "deploy/web", *n)
-    late = kube.run("rollout", "status", "deploy/web", "--timeout=1s", *n)
+    late = kube.run("rollout", "status", "deploy/web", "--timeout=3s", *n)
     assert late.returncode == 1 and "Waiting for deployment" in late.stdout
     assert kube.kubectl("expose", "deploy", "web", "--port=80", "--type=NodePort", *n) == "service/web exposed\n"
     port = kube.get("svc", "web", *n)["spec"]["ports"][0]["nodePort"]
@@ -388,7 +382,6 @@ def test_can_i_whoami_and_tokens(kube, namespace):
 
 def test_certificates(kube, tmp_path):
     import base64
-    import subprocess
 
     subprocess.run(
         ["openssl", "req", "-new", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=jane", "-keyout", tmp_path / "k",

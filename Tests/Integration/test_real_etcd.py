@@ -9,7 +9,7 @@ import sys
 import pytest
 
 from cluster import Cluster
-from kube import KUBECTL, Kube
+from kube import Kube
 from manifests import CONFIG_MAP, DEPLOYMENT
 from test_custom_resources import BROKER, DEFINITION
 
@@ -41,17 +41,11 @@ def test_objects_come_and_go(kube):
     first = CONFIG_MAP.replace("NAME", "first")
     assert kube.apply(first) == "configmap/first created\n"
     assert kube.apply(first) == "configmap/first unchanged\n"
-    watch = subprocess.Popen(
-        [KUBECTL, f"--server={kube.replicas[0].url}", f"--kubeconfig={kube.kubeconfig}", "get", "cm", "first",
-         "--watch", "--output-watch-events", "-o", "jsonpath={.type} {.object.data.key}{\"\\n\"}"],
-        stdout=subprocess.PIPE, text=True)
-    try:
-        assert watch.stdout.readline() == "ADDED value\n"
+    with kube.watching("cm", "first", "data.key") as watch:
+        assert watch.readline() == "ADDED value\n"
         assert kube.apply(first.replace("value", "other")) == "configmap/first configured\n"
         assert kube.kubectl("delete", "cm", "first").startswith('configmap "first" deleted')
-        assert [watch.stdout.readline() for _ in range(2)] == ["MODIFIED other\n", "DELETED other\n"]
-    finally:
-        watch.kill()
+        assert [watch.readline() for _ in range(2)] == ["MODIFIED other\n", "DELETED other\n"]
     assert kube.apply(DEPLOYMENT, "--server-side") == "deployment.apps/web serverside-applied\n"
     assert "web" in kube.kubectl("get", "deployments")
     kube.kubectl("delete", "deployment", "web")

@@ -5,6 +5,7 @@ import time
 import pytest
 
 import disk
+from cluster import eventually
 from load import Load, wait_for_progress
 from world import World, need
 
@@ -108,6 +109,7 @@ def test_slow_disk(world, tell, who):
             before = syncs(member)
             wait_for_progress(load, 10, 1)
             slow = rate(load)
+            eventually(lambda: syncs(member)[0] >= before[0] + 3)
             count, seconds = (b - a for a, b in zip(before, syncs(member)))
         bring_back(world, [member])
         load.stop()

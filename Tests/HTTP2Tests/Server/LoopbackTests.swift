@@ -72,7 +72,7 @@ struct Loopback {
   }
 }
 
-@Suite(.serialized)
+@Suite(.serialized, .timeLimit(.minutes(1)))
 struct LoopbackTests {
   @Test("a unary call is answered, again and again on one connection")
   func unary() async throws {
@@ -138,9 +138,9 @@ struct LoopbackTests {
     let loopback = try await Loopback()
     let outcome = await loopback.call("Silent", [ByteBuffer()], timeout: .milliseconds(50))
     #expect(outcome.status.code == .deadlineExceeded)
-    try await Task.sleep(for: .milliseconds(100))
-    #expect(loopback.router.cancelled.value == 1)
+    while loopback.router.cancelled.value == 0 { try await Task.sleep(for: .milliseconds(1)) }
     try await loopback.end()
+    #expect(loopback.router.cancelled.value == 1)
   }
 
   @Test("a cancelled call tells its handler")
@@ -148,9 +148,9 @@ struct LoopbackTests {
     let loopback = try await Loopback()
     let outcome = await loopback.call("Silent", [ByteBuffer()], cancelAfter: .milliseconds(20))
     #expect(outcome.status.code == .cancelled)
-    try await Task.sleep(for: .milliseconds(100))
-    #expect(loopback.router.cancelled.value == 1)
+    while loopback.router.cancelled.value == 0 { try await Task.sleep(for: .milliseconds(1)) }
     try await loopback.end()
+    #expect(loopback.router.cancelled.value == 1)
   }
 
   @Test("errors carry their code and any text")
@@ -167,10 +167,17 @@ struct LoopbackTests {
   @Test("a shutdown lets open calls end, and ends at its deadline what does not")
   func shutdown() async throws {
     let loopback = try await Loopback()
-    async let silent = loopback.call("Silent", [ByteBuffer()])
+    let client = loopback.client
+    let silent = client.eventLoop.makePromise(of: Outcome.self)
+    // Not by `async let`, which the next call could overtake.
+    client.eventLoop.execute {
+      let receiver = Gathering { silent.succeed($0) }
+      client.start(path: "/test.Echo/Silent", metadata: Headers(), timeout: nil, receiver: receiver)
+        .sendLast(ByteBuffer())
+    }
     _ = await loopback.call("Unary", [ByteBuffer(string: "there")])
     try await loopback.server.shutdown(within: .milliseconds(100)).get()
-    #expect(await silent.status == GRPCStatus(.unavailable, "the server stops"))
+    #expect(try await silent.futureResult.get().status == GRPCStatus(.unavailable, "the server stops"))
     let late = await loopback.call("Unary", [ByteBuffer()])
     #expect(late.status.code == .unavailable && late.status.isUnprocessed)
   }
