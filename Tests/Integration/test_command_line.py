@@ -1,5 +1,6 @@
 """`tern master`, `tern up` and `tern down` as a user meets them."""
 
+import fcntl
 import json
 import os
 import pty
@@ -237,12 +238,15 @@ def test_a_check_that_works_for_another_closes_only_what_is_its_own(here, tmp_pa
     """By the time it knows for whom it works its runtime may have opened files, and falls without them."""
     os.mkfifo(tmp_path / "snapshot")
     mine, given = os.pipe()
+    # It refuses such a snapshot at once, but can't end before it has said so into a pipe that is full.
+    unread, full = os.pipe()
+    os.write(full, bytes(fcntl.fcntl(full, fcntl.F_GETPIPE_SZ)))
     check = subprocess.Popen(
         [here.binary, "check", "data", "--for-process", str(os.getpid()), "--snapshot", tmp_path / "snapshot"],
-        pass_fds=[given], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+        pass_fds=[given], stdout=full, stderr=full)
     os.close(given)
     try:
-        # Until it waits for the snapshot's first byte.
+        # Until it opens the snapshot.
         with open(tmp_path / "snapshot", "wb"):
             is_closed, _, _ = select.select([mine], [], [], 0)
             assert check.poll() is None
@@ -250,7 +254,8 @@ def test_a_check_that_works_for_another_closes_only_what_is_its_own(here, tmp_pa
     finally:
         check.kill()
         check.wait()
-        os.close(mine)
+        for end in (mine, unread, full):
+            os.close(end)
 
 
 def test_a_suspicion_is_looked_into(here):
