@@ -54,15 +54,24 @@ struct Loopback {
     cancelAfter: TimeAmount? = nil
   ) async -> Outcome {
     await withCheckedContinuation { continuation in
-      client.eventLoop.execute {
-        let receiver = Gathering { continuation.resume(returning: $0) }
-        let call = client.start(
-          path: "/test.Echo/\(method)", metadata: metadata, timeout: timeout, receiver: receiver)
-        for message in messages.dropLast() { call.send(message) }
-        if let last = messages.last { call.sendLast(last) } else { call.halfClose() }
-        if let cancelAfter {
-          client.eventLoop.assumeIsolated().scheduleTask(in: cancelAfter) { call.cancel() }
-        }
+      start(method, messages, timeout: timeout, metadata: metadata, cancelAfter: cancelAfter) {
+        continuation.resume(returning: $0)
+      }
+    }
+  }
+
+  /// The same without waiting. No later call overtakes it, as one may an `async let`.
+  func start(
+    _ method: String, _ messages: [ByteBuffer], timeout: TimeAmount? = nil, metadata: Headers = Headers(),
+    cancelAfter: TimeAmount? = nil, done: @escaping @Sendable (Outcome) -> Void
+  ) {
+    client.eventLoop.execute {
+      let call = client.start(
+        path: "/test.Echo/\(method)", metadata: metadata, timeout: timeout, receiver: Gathering(done))
+      for message in messages.dropLast() { call.send(message) }
+      if let last = messages.last { call.sendLast(last) } else { call.halfClose() }
+      if let cancelAfter {
+        client.eventLoop.assumeIsolated().scheduleTask(in: cancelAfter) { call.cancel() }
       }
     }
   }
@@ -167,14 +176,8 @@ struct LoopbackTests {
   @Test("a shutdown lets open calls end, and ends at its deadline what does not")
   func shutdown() async throws {
     let loopback = try await Loopback()
-    let client = loopback.client
-    let silent = client.eventLoop.makePromise(of: Outcome.self)
-    // Not by `async let`, which the next call could overtake.
-    client.eventLoop.execute {
-      let receiver = Gathering { silent.succeed($0) }
-      client.start(path: "/test.Echo/Silent", metadata: Headers(), timeout: nil, receiver: receiver)
-        .sendLast(ByteBuffer())
-    }
+    let silent = loopback.client.eventLoop.makePromise(of: Outcome.self)
+    loopback.start("Silent", [ByteBuffer()]) { silent.succeed($0) }
     _ = await loopback.call("Unary", [ByteBuffer(string: "there")])
     try await loopback.server.shutdown(within: .milliseconds(100)).get()
     #expect(try await silent.futureResult.get().status == GRPCStatus(.unavailable, "the server stops"))
