@@ -296,7 +296,7 @@ def test_scale_rollout_set_expose_autoscale(kube, namespace):
     assert kube.kubectl("rollout", "pause", "deploy/web", *n) == "deployment.apps/web paused\n"
     assert kube.kubectl("rollout", "resume", "deploy/web", *n) == "deployment.apps/web resumed\n"
     assert "deployment.apps/web" in kube.kubectl("rollout", "history", "deploy/web", *n)
-    late = kube.run("rollout", "status", "deploy/web", "--timeout=3s", *n)
+    late = kube.run("rollout", "status", "deploy/web", "--timeout=1s", *n)
     assert late.returncode == 1 and "Waiting for deployment" in late.stdout
     assert kube.kubectl("expose", "deploy", "web", "--port=80", "--type=NodePort", *n) == "service/web exposed\n"
     port = kube.get("svc", "web", *n)["spec"]["ports"][0]["nodePort"]

@@ -114,9 +114,6 @@ def normal(value, key=None):
         return {" ".join(e.get(k, "") for k in ("manager", "operation", "subresource")): normal(e) for e in value}
     if key == "causes":
         return {f"{cause.get('field')} {cause.get('reason')}": {"message": cause.get("message")} for cause in value}
-    if key == "cells":
-        # An age of whole minutes; elsewhere that would be a quantity.
-        value = [re.sub(r"^\dm$", "*", cell) if isinstance(cell, str) else cell for cell in value]
     if isinstance(value, list):
         return [normal(item) for item in value]
     if key in ("resourceVersion", "nodePort", "healthCheckNodePort") and value:
