@@ -86,7 +86,7 @@ class Replica(Member):
 
         def is_ready():
             self.check()
-            return (self.certificates / "admin.key").exists() and self.page("/readyz") == "ok"
+            return (self.certificates / "admin.conf").exists() and self.page("/readyz") == "ok"
 
         clusters.wait_until(is_ready, 60, "the API server is not ready", every=0.1)
 
