@@ -3,15 +3,19 @@ package struct GroupVersionKind: Hashable, Sendable, CustomStringConvertible {
   package let group: String
   package let version: String
   package let kind: String
+  /// As objects name it: `v1`, `apps/v1`. Kept, for each request asks several times.
+  package let apiVersion: String
 
   package init(group: String, version: String, kind: String) {
     self.group = group
     self.version = version
     self.kind = kind
+    apiVersion = group.isEmpty ? version : group + "/" + version
   }
 
-  /// As objects name it: `v1`, `apps/v1`.
-  package var apiVersion: String { group.isEmpty ? version : group + "/" + version }
+  /// Few groups have a kind of the same name.
+  package func hash(into hasher: inout Hasher) { hasher.combine(kind) }
+
   package var groupKind: GroupKind { GroupKind(group: group, kind: kind) }
   package var description: String { "\(apiVersion), Kind=\(kind)" }
 }
@@ -40,6 +44,8 @@ package struct GroupKind: Hashable, Sendable, CustomStringConvertible {
     self.group = group
     self.kind = kind
   }
+
+  package func hash(into hasher: inout Hasher) { hasher.combine(kind) }
 
   package var description: String { group.isEmpty ? kind : kind + "." + group }
 }

@@ -4,7 +4,7 @@ internal import NIOCore
 /// One request of a client and its answer.
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`.
-final class ClientExchange: @unchecked Sendable {
+final class ClientExchange: DeadlineHolder, @unchecked Sendable {
   let loop: any EventLoop
   let request: WebClientRequest
   /// Of HTTP/2.
@@ -15,7 +15,9 @@ final class ClientExchange: @unchecked Sendable {
   private var waitingBody: WebBody?
   /// Once the head is told of, the reader alone keeps the body: one that lets go of it ends the exchange.
   private weak var readBody: WebBody?
-  private var timer: Scheduled<Void>?
+  private var deadlines: Deadlines?
+  private(set) var deadline = NIODeadline.distantFuture
+  var deadlineIndex = -1
   private(set) var isOver = false
   /// Ends it on the connection.
   var onCancel: (() -> Void)?
@@ -33,14 +35,18 @@ final class ClientExchange: @unchecked Sendable {
   var body: WebBody? { waitingBody ?? readBody }
   var hasHead: Bool { waiter == nil }
 
-  func startTimer() {
-    guard let timeout = request.timeout else { return }
-    timer = loop.scheduleTask(in: timeout) { self.cancel(WebError.timeout) }
+  func startTimer(in deadlines: Deadlines) {
+    guard let timeout = request.timeout, !isOver else { return }
+    deadline = .now() + timeout
+    self.deadlines = deadlines
+    deadlines.add(self)
   }
+
+  func deadlinePassed() { cancel(WebError.timeout) }
 
   func receive(status: Int, _ headers: WebHeaders, tunnel: WebTunnel? = nil) {
     guard let waiting = waiter.take(), let body = waitingBody else { return }
-    timer?.cancel()
+    deadlines?.remove(self)
     body.onAbandon = { self.cancel(WebError.disconnected) }
     waitingBody = nil
     readBody = body
@@ -49,7 +55,7 @@ final class ClientExchange: @unchecked Sendable {
 
   func finish() {
     isOver = true
-    timer?.cancel()
+    deadlines?.remove(self)
     body?.finish()
     onCancel = nil
   }
@@ -59,7 +65,7 @@ final class ClientExchange: @unchecked Sendable {
     guard !isOver else { return }
     isOver = true
     self.isUnprocessed = isUnprocessed
-    timer?.cancel()
+    deadlines?.remove(self)
     onCancel = nil
     body?.fail(error as? WebError ?? .disconnected)
     waiter.take()?.resume(throwing: error)

@@ -1,3 +1,4 @@
+internal import HTTP2
 internal import NIOCore
 
 /// A client's connection in HTTP/1.1.
@@ -8,6 +9,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   typealias OutboundOut = ByteBuffer
 
   let loop: any EventLoop
+  private let deadlines: Deadlines
   let isHTTP2 = false
   /// Hears that another request may come.
   private let onIdle: @Sendable (HTTP1ClientHandler) -> Void
@@ -23,6 +25,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
 
   init(loop: any EventLoop, onIdle: @escaping @Sendable (HTTP1ClientHandler) -> Void) {
     self.loop = loop
+    deadlines = Deadlines(loop)
     self.onIdle = onIdle
   }
 
@@ -45,7 +48,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
     guard isUsable, let context else { return exchange.fail(WebError.disconnected, isUnprocessed: true) }
     current = exchange
     exchange.onCancel = { [weak self] in self?.close() }
-    exchange.startTimer()
+    exchange.startTimer(in: deadlines)
     let request = exchange.request
     var buffer = context.channel.allocator.buffer(capacity: 512 + request.body.count)
     buffer.writeString("\(request.method) \(request.path) HTTP/1.1\r\n")

@@ -3,6 +3,7 @@ internal import NIOCore
 
 /// What a server knows of a connection beside its bytes.
 struct ServerConnectionInfo {
+  let deadlines: Deadlines
   let executor: LoopTaskExecutor
   let handler: WebServer.Handler
   let limits: WebServer.Limits
@@ -250,7 +251,8 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     let tunnelled = upgrades || head.method == "CONNECT" ? WebBody(loop: context.eventLoop) : content
     let exchange = ServerExchange(
       loop: context.eventLoop, sink: self, body: tunnelled, method: head.method, headers: head.headers,
-      stream: nil)
+      stream: nil,
+      deadlines: info.deadlines)
     current = exchange
     hasSentHead = false
     phase = framing == .none ? .answering : .body
@@ -399,9 +401,14 @@ enum WebTarget {
   static func split(
     _ target: String, method: String
   ) throws(HTTP1Head.Malformed) -> (path: String, query: String?, authority: String?) {
+    if method == "CONNECT" { return ("", nil, target) }
+    func endsPath(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "?") || byte == UInt8(ascii: "#") }
+    var path = target
+    if path.withUTF8({ $0.first == UInt8(ascii: "/") && !$0.contains(where: endsPath) }) {
+      return (path, nil, nil)
+    }
     var rest = Substring(target)
     var authority: String?
-    if method == "CONNECT" { return ("", nil, target) }
     if target.utf8.first != UInt8(ascii: "/"), target != "*" {
       guard let scheme = target.range(of: "://") else {
         throw HTTP1Head.Malformed(reason: "malformed target")
@@ -413,7 +420,7 @@ enum WebTarget {
       if rest.utf8.first != UInt8(ascii: "/") { rest = "/" + rest }
     }
     let bytes = rest.utf8
-    guard let end = bytes.firstIndex(where: { $0 == UInt8(ascii: "?") || $0 == UInt8(ascii: "#") }) else {
+    guard let end = bytes.firstIndex(where: endsPath) else {
       return (String(rest), nil, authority)
     }
     let query = bytes[end] == UInt8(ascii: "?") ? String(bytes[end...].dropFirst()) : nil

@@ -10,6 +10,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   typealias OutboundOut = ByteBuffer
 
   let loop: any EventLoop
+  private let deadlines: Deadlines
   let isHTTP2 = true
   private var session: HTTP2Session
   private var context: ChannelHandlerContext?
@@ -25,6 +26,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
 
   init(loop: any EventLoop) {
     self.loop = loop
+    deadlines = Deadlines(loop)
     session = HTTP2Session(isServer: false, limits: HTTP2Session.Limits(), now: .now())
   }
 
@@ -51,7 +53,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
 
   func start(_ exchange: ClientExchange) {
     guard isUsable else { return exchange.fail(WebError.refused, isUnprocessed: true) }
-    exchange.startTimer()
+    exchange.startTimer(in: deadlines)
     exchange.onCancel = { [weak self, weak exchange] in
       guard let self, let exchange else { return }
       waiting.removeAll { $0 === exchange }

@@ -141,7 +141,8 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     let body = endStream ? WebBody() : WebBody(loop: context.eventLoop)
     let headers = WebHeaders(lowercased: head.headers.fields)
     let exchange = ServerExchange(
-      loop: context.eventLoop, sink: self, body: body, method: head.method, headers: headers, stream: owner)
+      loop: context.eventLoop, sink: self, body: body, method: head.method, headers: headers, stream: owner,
+      deadlines: info.deadlines)
     owner.user = exchange
     body.onDemand = { [weak self, weak owner] wanted in
       guard let self, let owner else { return }

@@ -23,7 +23,7 @@ protocol ExchangeSink: AnyObject {
 /// A request and its answer.
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`.
-final class ServerExchange: WebWriter, @unchecked Sendable {
+final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
   let loop: any EventLoop
   let body: WebBody
   let isHead: Bool
@@ -34,11 +34,17 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
   private var sink: (any ExchangeSink)?
   private var task: Task<Void, Never>?
   private var waiters: [CheckedContinuation<Void, any Error>] = []
+  private let deadlines: Deadlines
+  private(set) var deadline = NIODeadline.distantFuture
+  var deadlineIndex = -1
+  /// The answer for when the deadline has passed.
+  private var late: (() -> WebResponse)?
 
   init(
     loop: any EventLoop, sink: any ExchangeSink, body: WebBody, method: String, headers: WebHeaders,
-    stream: HTTP2StreamOwner?
+    stream: HTTP2StreamOwner?, deadlines: Deadlines
   ) {
+    self.deadlines = deadlines
     self.loop = loop
     self.sink = sink
     self.body = body
@@ -66,8 +72,22 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
     task?.cancel()
   }
 
+  func expire(at deadline: NIODeadline, with late: @escaping () -> WebResponse) {
+    clearDeadline()
+    guard !isOver else { return }
+    self.deadline = deadline
+    self.late = late
+    deadlines.add(self)
+  }
+
+  private func clearDeadline() {
+    deadlines.remove(self)
+    late = nil
+  }
+
   /// The handler took too long: whatever it answers now goes nowhere.
-  func expire(with response: WebResponse) {
+  func deadlinePassed() {
+    guard let response = late?() else { return }
     guard case .full(let status, let headers, let bytes) = response else {
       preconditionFailure("an answer in a handler's place must be whole")
     }
@@ -84,6 +104,7 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
 
   private func over(_ error: WebError) {
     sink = nil
+    clearDeadline()
     stream?.user = nil
     body.fail(error)
     let waiting = waiters
@@ -98,7 +119,7 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
     case .full(let status, let headers, let bytes):
       loop.run { self.sendFull(status, headers, bytes) }
     case .stream(let status, let headers, let produce):
-      loop.run { self.sink?.sendHead(self, status: status, headers, self.isHead ? .none : .stream) }
+      loop.run { self.begin(status, headers, self.isHead ? .none : .stream) }
       guard !isHead else { return loop.run { self.finish() } }
       do {
         try await produce(self)
@@ -107,11 +128,16 @@ final class ServerExchange: WebWriter, @unchecked Sendable {
         loop.run { self.breakOff() }
       }
     case .tunnel(let status, let headers, let carry):
-      loop.run { self.sink?.sendHead(self, status: status, headers, .tunnel) }
+      loop.run { self.begin(status, headers, .tunnel) }
       let tunnel = WebTunnel(reader: body, writer: self) { self.loop.run { self.finish() } }
       try? await carry(tunnel)
       loop.run { self.finish() }
     }
+  }
+
+  private func begin(_ status: Int, _ headers: WebHeaders, _ framing: ResponseFraming) {
+    clearDeadline()
+    sink?.sendHead(self, status: status, headers, framing)
   }
 
   private func sendFull(_ status: Int, _ headers: WebHeaders, _ bytes: [UInt8]) {

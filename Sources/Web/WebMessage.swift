@@ -38,12 +38,11 @@ package struct WebRequest: Sendable {
     self.authority = authority
   }
 
-  /// After `time` the client gets `late`, a full answer, and the handler's task is cancelled. The handler
-  /// cancels the timer before it answers. nil for a request that came by no connection.
-  package func expire(
-    after time: TimeAmount, with late: @escaping @Sendable () -> WebResponse
-  ) -> Scheduled<Void>? {
-    exchange.map { exchange in exchange.loop.scheduleTask(in: time) { exchange.expire(with: late()) } }
+  /// Unless the handler has returned after `time`, the client gets `late`, a full answer, and the handler's
+  /// task is cancelled.
+  package func expire(after time: TimeAmount, with late: @escaping @Sendable () -> WebResponse) {
+    guard let exchange else { return }
+    exchange.loop.run { exchange.expire(at: .now() + time, with: late) }
   }
 }
 

@@ -1,3 +1,4 @@
+internal import HTTP2
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
@@ -212,7 +213,8 @@ private final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHand
     timer?.cancel()
     let remote = context.channel.remoteAddress
     let info = ServerConnectionInfo(
-      executor: executor, handler: handler, limits: limits, secure: secure, clientCertificates: certificates,
+      deadlines: Deadlines(context.eventLoop), executor: executor, handler: handler, limits: limits,
+      secure: secure, clientCertificates: certificates,
       remoteAddress: remote.map { "\(Self.host($0)):\($0.port ?? 0)" } ?? "")
     let next: any ChannelHandler = isHTTP2 ? HTTP2ServerHandler(info) : HTTP1ServerHandler(info)
     do {

@@ -7,6 +7,7 @@ internal import Web
 
 /// Reviews, tokens, and others that are answered and forgotten.
 struct AskedResources: VirtualResources {
+  let start: StartingPoint
   let endpoints: EndpointTable
   let authenticator: Authenticator
   let reviews: AccessReviews
@@ -28,6 +29,9 @@ struct AskedResources: VirtualResources {
         request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
       return try reply(token, call, request.warnings)
     default:
+      if endpoint.served.name.group == "authorization.k8s.io", let status = start.insteadOfDenial {
+        throw status
+      }
       let request = try await posted(call, endpoint.served.kind)
       return try reply(try await review(request.object, by: call.user), call, request.warnings)
     }

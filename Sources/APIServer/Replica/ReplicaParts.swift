@@ -71,7 +71,8 @@ final class ReplicaParts: Sendable {
       metrics: ReplicaMetrics(requests: metrics, endpoints: endpoints).page,
       tokenKeys: keys, issuer: options.accountIssuer, serverAddress: serverAddress)
     let asked = AskedResources(
-      endpoints: endpoints, authenticator: authenticator, reviews: AccessReviews(authorizer: authorizer),
+      start: start, endpoints: endpoints, authenticator: authenticator,
+      reviews: AccessReviews(authorizer: authorizer),
       issuer: TokenIssuer(
         issuer: options.accountIssuer, audiences: audiences, key: files.signingKey, reader: reader),
       health: health)

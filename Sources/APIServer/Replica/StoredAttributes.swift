@@ -24,7 +24,9 @@ struct StoredAttributes: Sendable {
   }
 
   private func readProtobuf(_ bytes: [UInt8], _ attributes: inout ObjectAttributes) -> Bool {
-    guard let envelope = try? Protobuf.open(bytes), let type = Schema.shared.type(of: envelope.kind) else {
+    guard let envelope = try? Protobuf.open(bytes, likely: served.storedAs),
+      let type = Schema.shared.type(of: envelope.kind)
+    else {
       return false
     }
     let object = ProtobufView(bytes[envelope.raw], type)

@@ -30,49 +30,32 @@ package struct RequestInfo: Sendable, Equatable {
 
   /// - path: percent-encoded, without its query.
   package init(method: String, path: String, query: QueryItems) {
-    self.path = QueryItems.decoded(path.utf8, plusIsSpace: false)
-    verb = method.lowercased()
-    let raw = path.utf8.split(separator: UInt8(ascii: "/")).map { Substring($0) }
-    guard var parts = Self.resourceParts(raw, &self) else { return }
-    guard !parts.isEmpty else { return }
+    var path = path
+    self = path.withUTF8 { RequestInfo(method: method, path: $0) }
+    if isResource, name.isEmpty { takeCollection(query) }
+  }
+
+  private init(method: String, path bytes: UnsafeBufferPointer<UInt8>) {
+    path = QueryItems.decoded(bytes, plusIsSpace: false)
+    var segments = PathSegments(rest: bytes)
+    guard let groupVersion = segments.takeGroupVersion() else {
+      verb = method.lowercased()
+      return
+    }
+    (group, version) = groupVersion
     isResource = true
-    verb = Self.verb(method)
-    if parts[0] == "watch", parts.count > 1 {
-      isWatchPath = true
-      verb = "watch"
-      parts.removeFirst()
+    isWatchPath = segments.take(unlessLast: "watch")
+    verb = isWatchPath ? "watch" : Self.verb(method)
+    var inside = segments
+    if inside.take(unlessLast: "namespaces") {
+      namespace = inside.takeDecoded()
+      // Else it is about the namespace itself.
+      if !inside.isAtEnd, !inside.begins("status"), !inside.begins("finalize") { segments = inside }
     }
-    takeNamespace(&parts)
-    resource = decoded(parts[0])
-    if parts.count > 1 { name = decoded(parts[1]) }
-    if parts.count > 2 {
-      subresource = decoded(parts[2])
-      rest = String(decoding: path.utf8[parts[2].endIndex...], as: UTF8.self)
-    }
-    if name.isEmpty { takeCollection(query) }
-  }
-
-  private func decoded(_ part: Substring) -> String { QueryItems.decoded(part.utf8, plusIsSpace: false) }
-
-  /// What follows group and version; nil for other paths.
-  private static func resourceParts(_ parts: [Substring], _ info: inout RequestInfo) -> [Substring]? {
-    switch parts.first {
-    case "api"? where parts.count >= 3:
-      info.version = String(parts[1])
-      return Array(parts[2...])
-    case "apis"? where parts.count >= 4:
-      info.group = String(parts[1])
-      info.version = String(parts[2])
-      return Array(parts[3...])
-    default: return nil
-    }
-  }
-
-  /// Of `namespaces/NAME/…`, where what follows is a resource and no subresource of the namespace itself.
-  private mutating func takeNamespace(_ parts: inout [Substring]) {
-    guard parts[0] == "namespaces", parts.count > 1 else { return }
-    namespace = decoded(parts[1])
-    if parts.count > 2, parts[2] != "status", parts[2] != "finalize" { parts.removeFirst(2) }
+    resource = segments.takeDecoded()
+    name = segments.takeDecoded()
+    subresource = segments.takeDecoded()
+    if !subresource.isEmpty { rest = String(decoding: segments.rest, as: UTF8.self) }
   }
 
   private static func verb(_ method: String) -> String {
@@ -115,5 +98,46 @@ package struct RequestInfo: Sendable, Equatable {
       user: user, verb: verb, isResource: isResource, path: path, group: group, version: version,
       resource: resource, subresource: subresource, namespace: namespace,
       name: name.isEmpty ? selectedName : name, fieldSelector: fieldSelector)
+  }
+}
+
+/// What stands between the slashes of a path, from its start on. Several slashes count as one.
+private struct PathSegments {
+  var rest: UnsafeBufferPointer<UInt8>
+
+  var isAtEnd: Bool { rest.allSatisfy { $0 == UInt8(ascii: "/") } }
+
+  /// Empty at the end.
+  private mutating func take() -> UnsafeBufferPointer<UInt8> {
+    var start = 0
+    while start < rest.count, rest[start] == UInt8(ascii: "/") { start += 1 }
+    var end = start
+    while end < rest.count, rest[end] != UInt8(ascii: "/") { end += 1 }
+    defer { rest = rest.extracting(end...) }
+    return rest.extracting(start..<end)
+  }
+
+  mutating func takeDecoded() -> String { QueryItems.decoded(take(), plusIsSpace: false) }
+
+  func begins(_ word: StaticString) -> Bool {
+    var ahead = self
+    return word.withUTF8Buffer { ahead.take().elementsEqual($0) }
+  }
+
+  mutating func take(unlessLast word: StaticString) -> Bool {
+    guard begins(word) else { return false }
+    var ahead = self
+    _ = ahead.take()
+    if !ahead.isAtEnd { self = ahead }
+    return !ahead.isAtEnd
+  }
+
+  /// nil for a path that leads to no resource.
+  mutating func takeGroupVersion() -> (String, String)? {
+    let hasGroup = take(unlessLast: "apis")
+    guard hasGroup || take(unlessLast: "api") else { return nil }
+    let group = hasGroup ? String(decoding: take(), as: UTF8.self) : ""
+    let version = String(decoding: take(), as: UTF8.self)
+    return isAtEnd ? nil : (group, version)
   }
 }

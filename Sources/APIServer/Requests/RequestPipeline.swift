@@ -69,10 +69,9 @@ final class RequestPipeline: Sendable {
     }
     let call = APICall(request: request, info: info, query: query, user: user)
     if info.isLongRunning || info.isProbe { return try await router.answer(call, allows: authorize) }
-    let timer = request.expire(after: try Self.timeout(query)) {
+    request.expire(after: try Self.timeout(query)) {
       Answer.failure(.timeout("request did not complete within the allotted timeout"), call.request)
     }
-    defer { timer?.cancel() }
     let kind: RequestMetrics.Kind = info.isReadOnly ? .readOnly : .mutating
     guard load.enter(kind) else {
       throw .tooManyRequests("Too many requests, please try again later.", retryAfter: 1)

@@ -60,10 +60,7 @@ package final class Router: Sendable {
       return try await subresource(call, endpoint, allows)
     }
     guard served.verbs.contains(info.verb) || served.custom != nil else { throw .methodNotAllowed }
-    if !served.isStored {
-      if served.name.group == "authorization.k8s.io", let status = start.insteadOfDenial { throw status }
-      return try await reviews.answer(call, endpoint)
-    }
+    if !served.isStored { return try await reviews.answer(call, endpoint) }
     if served.isNamespaced, info.namespace.isEmpty, !["list", "watch"].contains(info.verb) {
       throw info.name.isEmpty ? .methodNotAllowed : .noSuchPath
     }

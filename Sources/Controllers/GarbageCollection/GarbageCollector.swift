@@ -92,15 +92,9 @@ final class GarbageCollector: Sendable {
     return Monitor(resource: resource, task: Task { await reflector.run() })
   }
 
-  /// Leaves what the graph needs.
+  /// A list is held until it is whole, and the graph needs nothing of what can be large in it.
   private static let trim: @Sendable (inout JSONValue) -> Void = { object in
-    var metadata = JSONObject()
-    for name in [
-      "name", "namespace", "uid", "resourceVersion", "deletionTimestamp", "finalizers", "ownerReferences",
-    ] {
-      if let value = object.at("metadata", name) { metadata[name] = value }
-    }
-    object = ["metadata": .object(metadata)]
+    for name in ["labels", "annotations"] { object.remove("metadata", name) }
   }
 
   private func apply(_ change: Reflection.Change, _ resource: GroupVersionResource) {

@@ -49,6 +49,7 @@ struct EncodedBlocks {
     }
     let before = encoder.generation
     var block: [UInt8] = []
+    block.reserveCapacity(128)
     encoder.beginBlock(into: &block)
     for item in template.fields { encoder.encode(item.field, item.indexing, into: &block) }
     if template.isReused, !sayingSize, encoder.generation == before {

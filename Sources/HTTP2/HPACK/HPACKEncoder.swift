@@ -84,14 +84,16 @@ struct HPACKEncoder {
 
   /// Huffman where that is shorter.
   static func string(_ text: String, into output: inout [UInt8]) {
-    let plain = text.utf8.count
-    let coded = Huffman.encodedLength(of: text.utf8)
-    if coded < plain {
-      integer(coded, prefix: 7, flags: 0x80, into: &output)
-      Huffman.encode(text.utf8, into: &output)
-    } else {
-      integer(plain, prefix: 7, flags: 0, into: &output)
-      output.append(contentsOf: text.utf8)
+    var text = text
+    text.withUTF8 { plain in
+      let coded = Huffman.encodedLength(of: plain)
+      if coded < plain.count {
+        integer(coded, prefix: 7, flags: 0x80, into: &output)
+        Huffman.encode(plain, into: &output)
+      } else {
+        integer(plain.count, prefix: 7, flags: 0, into: &output)
+        output.append(contentsOf: plain)
+      }
     }
   }
 }

@@ -189,7 +189,9 @@ package struct HTTP2Session {
           case ":path", "content-length", "audit-id", "date", "content-location", "etag": .none
           default: .insert
           }
-        return .init(field: HeaderField(name: field.name, value: field.value), indexing: indexing)
+        // Only who receives a field asks what its name means.
+        return .init(
+          field: HeaderField(name: field.name, value: field.value, token: .other), indexing: indexing)
       }, isReused: false)
   }
 }

@@ -16,7 +16,7 @@ package actor Informer {
     /// Tells handlers of all objects again and again; nil: never.
     package var resyncPeriod: Duration?
     /// Must leave namespace, name, uid and resource version in metadata.
-    package var transform = Reflector.dropManagedFields
+    package var transform: @Sendable (inout JSONValue) -> Void = { _ in }
 
     package init(
       namespace: String = "", labelSelector: String = "", fieldSelector: String = "",

@@ -1,7 +1,8 @@
 package import KubeObject
 package import KubeSchema
 
-/// Keeps a store in step with the objects of a resource: does what `Reflection` decides.
+/// Keeps a store in step with the objects of a resource: does what `Reflection` decides. They come
+/// without managedFields, which only servers need.
 package struct Reflector: Sendable {
   private let client: KubeClient
   private let resource: GroupVersionResource
@@ -15,7 +16,7 @@ package struct Reflector: Sendable {
   package init(
     _ client: KubeClient, _ resource: GroupVersionResource, in namespace: String = "",
     _ selection: ListOptions = ListOptions(),
-    transform: @escaping @Sendable (inout JSONValue) -> Void = Reflector.dropManagedFields,
+    transform: @escaping @Sendable (inout JSONValue) -> Void = { _ in },
     store: @escaping @Sendable (Reflection.Change) async -> Void
   ) {
     self.client = client
@@ -24,11 +25,6 @@ package struct Reflector: Sendable {
     self.selection = selection
     self.transform = transform
     self.store = store
-  }
-
-  /// managedFields are often half of an object, and only servers need them.
-  package static let dropManagedFields: @Sendable (inout JSONValue) -> Void = {
-    $0.remove("metadata", "managedFields")
   }
 
   /// Until the task is cancelled.
@@ -43,11 +39,15 @@ package struct Reflector: Sendable {
         case .list(let options):
           watch = nil
           var page = try await client.list(resource, in: namespace, options)
-          for index in page.items.indices { transform(&page.items[index]) }
+          for index in page.items.indices {
+            page.items[index].remove("metadata", "managedFields")
+            transform(&page.items[index])
+          }
           step = core.listed(page)
         case .watch(let options):
           watch = nil
           watch = try await client.watch(resource, in: namespace, options)
+          watch?.skipsManagedFields = true
           step = core.opened(.now)
         case .read:
           if var event = try await watch?.next() {

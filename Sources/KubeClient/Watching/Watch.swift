@@ -29,6 +29,9 @@ package struct Watch: Sendable {
   private let body: WebBody
   private var lines = WatchLines(limit: JSONLimits.stored.maxBytes)
 
+  /// They are often half of an object.
+  var skipsManagedFields = false
+
   init(_ body: WebBody) { self.body = body }
 
   /// nil after the end that the server made; throws when the connection broke, and the Status that the server
@@ -41,7 +44,7 @@ package struct Watch: Sendable {
       } catch {
         throw APIStatus(code: 500, reason: "InternalError", message: "an event of the watch is too long")
       }
-      if let line { return try Self.event(line) }
+      if let line { return try event(line) }
       let chunk: [UInt8]?
       do {
         chunk = try await body.next()
@@ -53,15 +56,17 @@ package struct Watch: Sendable {
     }
   }
 
-  private static func event(_ line: [UInt8]) throws(APIStatus) -> WatchEvent {
-    let json: JSONValue
+  private func event(_ line: [UInt8]) throws(APIStatus) -> WatchEvent {
+    let json: JSONNode
     do throws(JSONError) {
-      json = try JSONValue.parse(line, limits: .stored)
+      json = try JSONTape(line, limits: .stored).root
     } catch {
       throw APIStatus(
         code: 500, reason: "InternalError", message: "an event of the watch is no JSON: \(error)")
     }
-    let object = json["object"] ?? .null
+    let node = json["object"]
+    let skipped = skipsManagedFields ? node?["metadata"]?["managedFields"] : nil
+    let object = node?.tree(without: skipped).value ?? .null
     let type = json["type"]?.string ?? ""
     if type == "ERROR" {
       throw APIStatus(json: object)

@@ -50,23 +50,24 @@ package struct JSONNode: Sendable {
   /// The member of that name; the last, where several have it.
   package subscript(_ key: String) -> JSONNode? {
     guard entry.form == .object else { return nil }
-    var found: JSONNode?
-    var at = index + 1
-    let end = Int(entry.next)
-    while at < end {
-      let name = JSONNode(tape: tape, index: at)
-      if name.isText(key) { found = JSONNode(tape: tape, index: at + 1) }
-      at = Int(tape.entries[at + 1].next)
+    var found: Int?
+    tape.bytes.withUnsafeBufferPointer { text in
+      var at = index + 1
+      while at < Int(entry.next) {
+        if Self.isText(key, tape.entries[at], text) { found = at + 1 }
+        at = Int(tape.entries[at + 1].next)
+      }
     }
-    return found
+    return found.map { JSONNode(tape: tape, index: $0) }
   }
 
-  private func isText(_ text: String) -> Bool {
+  private static func isText(_ key: String, _ entry: JSONTape.Entry, _ text: UnsafeBufferPointer<UInt8>)
+    -> Bool
+  {
+    let raw = text[Int(entry.start)..<Int(entry.end)]
     // Escapes, and bytes that are no UTF-8, stand for others.
-    if entry.form == .plainString, rawBytes.withUnsafeBufferPointer({ $0.isASCII }) {
-      return rawBytes.count == text.utf8.count && rawBytes.elementsEqual(text.utf8)
-    }
-    return string.map { exactly($0, text) } ?? false
+    if entry.form == .plainString, UnsafeBufferPointer(rebasing: raw).isASCII { return exactly(key, raw) }
+    return exactly(key, JSONTreeBuilder.string(text, entry))
   }
 
   package var elements: [JSONNode] {
@@ -97,8 +98,9 @@ package struct JSONNode: Sendable {
 
   /// The value as a tree, and the paths of members that stand twice in their object, as
   /// `spec.containers[0].name`; the last one counts.
-  package func tree() -> (value: JSONValue, duplicates: [String]) {
-    var builder = JSONTreeBuilder()
+  /// - skipped: the value of a member somewhere in it, which is left out.
+  package func tree(without skipped: JSONNode? = nil) -> (value: JSONValue, duplicates: [String]) {
+    var builder = JSONTreeBuilder(skipped: skipped?.index)
     let value = tape.bytes.withUnsafeBufferPointer { text in
       tape.entries.withUnsafeBufferPointer { entries in builder.build(text, entries, index) }
     }
@@ -111,6 +113,7 @@ private struct JSONTreeBuilder {
   private static let maxDuplicates = 100
   private static let maxPathBytes = 1024
 
+  let skipped: Int?
   var duplicates: [String] = []
 
   mutating func build(
@@ -140,6 +143,8 @@ private struct JSONTreeBuilder {
       var object = JSONObject(minimumCapacity: Int(entry.count))
       var at = index + 1
       while at < Int(entry.next) {
+        defer { at = Int(entries[at + 1].next) }
+        if at + 1 == skipped { continue }
         let key = Self.string(text, entries[at])
         let known = duplicates.count
         let value = build(text, entries, at + 1)
@@ -147,13 +152,12 @@ private struct JSONTreeBuilder {
         if object.insert(key, value), duplicates.count < Self.maxDuplicates {
           duplicates.append(shortened(key))
         }
-        at = Int(entries[at + 1].next)
       }
       return .object(object)
     }
   }
 
-  private static func string(_ text: UnsafeBufferPointer<UInt8>, _ entry: JSONTape.Entry) -> String {
+  static func string(_ text: UnsafeBufferPointer<UInt8>, _ entry: JSONTape.Entry) -> String {
     let raw = UnsafeBufferPointer(rebasing: text[Int(entry.start)..<Int(entry.end)])
     return entry.form == .escapedString ? JSONText.unescaped(raw) : JSONText.plain(raw)
   }

@@ -15,9 +15,7 @@ extension JSONValue {
   package func encodedSorted() -> [UInt8] {
     var text = TextBuffer()
     write(into: &text, isSorted: true)
-    var bytes: [UInt8] = []
-    text.copy(to: &bytes)
-    return bytes
+    return text.array
   }
 
   package var text: String { String(decoding: encoded(), as: UTF8.self) }
@@ -67,9 +65,7 @@ extension JSONValue {
   package func pretty() -> [UInt8] {
     var text = TextBuffer()
     writePretty(into: &text, level: 0)
-    var bytes: [UInt8] = []
-    text.copy(to: &bytes)
-    return bytes
+    return text.array
   }
 
   private func writePretty(into bytes: inout TextBuffer, level: Int) {
@@ -110,9 +106,7 @@ extension JSONTape {
   package func encoded() -> [UInt8] {
     var text = TextBuffer(capacity: bytes.count)
     write(into: &text)
-    var result: [UInt8] = []
-    text.copy(to: &result)
-    return result
+    return text.array
   }
 
   /// What programs wrote has that form already, and is copied.

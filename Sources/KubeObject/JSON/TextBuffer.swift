@@ -51,6 +51,30 @@ struct TextBuffer: ~Copyable {
     count = length
   }
 
+  /// Lets `body` write up to `most` bytes, and say how many it did.
+  @inline(__always)
+  mutating func append(atMost most: Int, _ body: (UnsafeMutableBufferPointer<UInt8>) -> Int) {
+    if most > capacity &- count { grow(by: most) }
+    let written = body(UnsafeMutableBufferPointer(start: start + count, count: most))
+    precondition(written >= 0 && written <= most)
+    count &+= written
+  }
+
+  /// Puts the last `length` bytes in the place of the one at `index`.
+  mutating func replace(at index: Int, withLast length: Int) {
+    precondition(index >= 0 && length > 0 && index + length < count)
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: length) { last in
+      for offset in 0..<length { last[offset] = start[count - length + offset] }
+      count -= 1
+      if length > 1 {
+        (start + index + length).update(from: start + index + 1, count: count - index - length)
+      }
+      for offset in 0..<length { start[index + offset] = last[offset] }
+    }
+  }
+
+  var array: [UInt8] { Array(UnsafeBufferPointer(start: start, count: count)) }
+
   func copy(to bytes: inout [UInt8]) {
     bytes.append(contentsOf: UnsafeBufferPointer(start: start, count: count))
   }

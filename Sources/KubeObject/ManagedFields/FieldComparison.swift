@@ -6,6 +6,7 @@ struct FieldComparison {
 
   init(_ old: JSONValue, _ new: JSONValue, _ schema: any MergeSchema) {
     var path: [PathElement] = []
+    path.reserveCapacity(8)
     compare(old, new, schema, &path)
   }
 
@@ -45,19 +46,25 @@ extension FieldComparison {
   private mutating func compareMembers(
     _ before: JSONObject, _ after: JSONObject, _ schema: any MergeSchema, _ path: inout [PathElement]
   ) {
+    var common = 0
     for (name, child) in after {
-      let old = before[name]
-      if old != child { compare(old, child, schema, .member(name), &path) }
+      guard let old = before[name] else {
+        compare(nil, child, schema, member: name, &path)
+        continue
+      }
+      common += 1
+      if old != child { compare(old, child, schema, member: name, &path) }
     }
-    for (name, child) in before where after[name] == nil { compare(child, nil, schema, .member(name), &path) }
+    guard common < before.count else { return }
+    for (name, child) in before where after[name] == nil { compare(child, nil, schema, member: name, &path) }
   }
 
   private mutating func compare(
-    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, _ step: PathElement,
+    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, member name: String,
     _ path: inout [PathElement]
   ) {
-    path.append(step)
-    compare(old, new, FieldWalk.schema(of: step, schema), &path)
+    path.append(.member(name))
+    compare(old, new, schema.member(name) ?? FreeSchema(), &path)
     path.removeLast()
   }
 }

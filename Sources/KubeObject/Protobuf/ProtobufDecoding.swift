@@ -5,17 +5,9 @@ extension Protobuf {
   /// The object that a message without an envelope stands for, its members in Go's order. Fields of unknown numbers are
   /// passed over, and so are zeros of fields that have no pointers, for they stand for nothing.
   package static func decode(_ bytes: ArraySlice<UInt8>, as type: TypeID) throws(CodecError) -> JSONValue {
-    var failure: CodecError?
-    let value = bytes.withUnsafeBufferPointer { buffer -> JSONValue in
-      do throws(CodecError) {
-        return .object(try ProtobufDecoder(bytes: buffer).message(0..<buffer.count, type, depth: 0))
-      } catch {
-        failure = error
-        return .null
-      }
+    try bytes.withUnsafeBufferPointer { (buffer) throws(CodecError) in
+      .object(try ProtobufDecoder(bytes: buffer).message(buffer.indices, type, depth: 0))
     }
-    if let failure { throw failure }
-    return value
   }
 }
 
@@ -27,18 +19,28 @@ struct ProtobufDecoder {
 
   func message(_ range: Range<Int>, _ type: TypeID, depth: Int) throws(CodecError) -> JSONObject {
     let info = schema[type]
-    var slots = [JSONValue?](repeating: nil, count: info.fields.count)
-    try fill(&slots, from: 0, range, info, depth)
-    var object = JSONObject(minimumCapacity: slots.count { $0 != nil } + 2)
-    for index in slots.indices where slots[index] != nil || info.alwaysWritten[index] {
-      let field = info.fields[index]
-      if let value = slots[index] {
-        object.append(field.name, value)
-      } else if field.isAlwaysWritten {
-        object.append(field.name, try empty(field.type, depth))
+    // An array would look at each slot again when it goes, and most are empty.
+    let slots = UnsafeMutableBufferPointer<JSONValue?>.allocate(capacity: info.fields.count)
+    slots.initialize(repeating: nil)
+    defer { slots.deallocate() }
+    do {
+      try fill(slots, range, info, depth)
+      var count = 0
+      for index in slots.indices { if case .some = slots[index] { count += 1 } }
+      // With room for what the server adds: a kind and its version, or a resource version.
+      var object = JSONObject(minimumCapacity: count + 2)
+      for index in slots.indices {
+        if let value = slots[index].take() {
+          object.append(info.fields[index].name, value)
+        } else if info.alwaysWritten[index] {
+          object.append(info.fields[index].name, try empty(info.fields[index].type, depth))
+        }
       }
+      return object
+    } catch {
+      slots.deinitialize()
+      throw error
     }
-    return object
   }
 
   static func zero(_ type: ValueType) -> JSONValue {
@@ -51,9 +53,10 @@ struct ProtobufDecoder {
   }
 
   private func fill(
-    _ slots: inout [JSONValue?], from base: Int, _ range: Range<Int>, _ info: TypeInfo, _ depth: Int
+    _ slots: UnsafeMutableBufferPointer<JSONValue?>, _ range: Range<Int>, _ info: TypeInfo, _ depth: Int
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth else { throw .tooDeep }
+    precondition(slots.count >= info.fields.count)
     var reader = WireReader(bytes, range)
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
@@ -64,9 +67,9 @@ struct ProtobufDecoder {
       switch info.wire[place].content {
       case .inlined(let inner, let at):
         guard wire == 2 else { throw wrongWire(wire, number) }
-        try fill(&slots, from: base + at, try reader.block(), schema[inner], depth + 1)
+        try fill(slots.extracting(at...), try reader.block(), schema[inner], depth + 1)
       case .field(let index):
-        try self.field(&reader, wire, info.fields[index], &slots[base + index], depth)
+        try self.field(&reader, wire, info.fields[index], &slots[index], depth)
       }
     }
   }
@@ -186,14 +189,12 @@ struct ProtobufDecoder {
     case .time, .microTime:
       // Go's zero time is an empty message.
       if range.isEmpty { return .null }
-      let nanoseconds = Int(min(parts.second, 999_999_999))
-      let time = Timestamp(seconds: Int64(bitPattern: parts.first), nanoseconds: nanoseconds)
-      return .string(type == .time ? time.text : time.microText)
+      return .string(type == .time ? parts.time.text : parts.time.microText)
     case .duration: return .string(GoDuration.text(Int64(bitPattern: parts.first)))
     case .rawExtension, .any, .fieldsV1:
       guard let text = parts.firstBlock, !text.isEmpty else { return .null }
       do {
-        return try JSONValue.parse(Array(bytes[text]), limits: .stored)
+        return try JSONValue.parse(Array(UnsafeBufferPointer(rebasing: bytes[text])), limits: .stored)
       } catch {
         throw CodecError("a JSON text in the message: \(error.message)")
       }
@@ -255,6 +256,10 @@ struct SpecialParts {
       case (_, let wire): try reader.skip(wire)
       }
     }
+  }
+
+  var time: Timestamp {
+    Timestamp(seconds: Int64(bitPattern: first), nanoseconds: Int(min(second, 999_999_999)))
   }
 
   var firstText: String { firstBlock.map { WireReader(bytes, $0).text($0) } ?? "" }

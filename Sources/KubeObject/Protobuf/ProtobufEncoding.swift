@@ -9,14 +9,13 @@ package enum Protobuf {
   /// A message without an envelope. Members that the type doesn't know are left out. Throws for a value that is not
   /// of its field's type.
   package static func encode(_ object: JSONValue, as type: TypeID) throws(CodecError) -> [UInt8] {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(512)
+    var bytes = TextBuffer()
     try encode(object, as: type, into: &bytes)
-    return bytes
+    return bytes.array
   }
 
-  package static func encode(
-    _ object: JSONValue, as type: TypeID, into bytes: inout [UInt8]
+  static func encode(
+    _ object: JSONValue, as type: TypeID, into bytes: inout TextBuffer
   ) throws(CodecError) {
     guard case .object(let members) = object else { throw CodecError("an object was expected") }
     try ProtobufEncoder(schema: .shared).message(members, type, &bytes, depth: 0)
@@ -27,7 +26,7 @@ private struct ProtobufEncoder {
   let schema: Schema
 
   func message(
-    _ object: JSONObject, _ type: TypeID, _ bytes: inout [UInt8], depth: Int
+    _ object: JSONObject, _ type: TypeID, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth else { throw .tooDeep }
     let info = schema[type]
@@ -62,20 +61,18 @@ private struct ProtobufEncoder {
   }
 
   private func value(
-    _ value: JSONValue, _ type: ValueType, _ number: Int, _ bytes: inout [UInt8], depth: Int
+    _ value: JSONValue, _ type: ValueType, _ number: Int, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
     switch type {
     case .string: bytes.appendText(number, try text(value))
     case .boolean:
       guard let flag = value.bool else { throw mismatch("a boolean") }
-      bytes.append(tag: number, wire: 0)
-      bytes.append(flag ? 1 : 0)
+      bytes.appendNumber(number, flag ? 1 : 0)
     case .int32, .int64:
       guard let integer = value.int64, type == .int64 || Int32(exactly: integer) != nil else {
         throw mismatch("an integer")
       }
-      bytes.append(tag: number, wire: 0)
-      bytes.append(varint: UInt64(bitPattern: integer))
+      bytes.appendNumber(number, integer)
     case .double:
       guard let number64 = value.double else { throw mismatch("a number") }
       bytes.append(tag: number, wire: 1)
@@ -105,9 +102,7 @@ private struct ProtobufEncoder {
       }
     case .bytes:
       guard let decoded = Base64.decode(try text(value).utf8) else { throw mismatch("base64") }
-      bytes.append(tag: number, wire: 2)
-      bytes.append(varint: UInt64(decoded.count))
-      bytes += decoded
+      decoded.withUnsafeBufferPointer { bytes.appendField(number, $0) }
     default:
       try bytes.appendBlock(number) { (bytes) throws(CodecError) in
         try special(value, type, &bytes, depth: depth)
@@ -117,7 +112,7 @@ private struct ProtobufEncoder {
 
   /// The inside of a message that stands for a type of its own form.
   private func special(
-    _ value: JSONValue, _ type: ValueType, _ bytes: inout [UInt8], depth: Int
+    _ value: JSONValue, _ type: ValueType, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
     switch type {
     case .quantity:
@@ -129,41 +124,32 @@ private struct ProtobufEncoder {
     case .intOrString:
       let isText = value.string != nil
       guard isText || value.int64 != nil else { throw mismatch("an integer or a text") }
-      bytes.append(tag: 1, wire: 0)
-      bytes.append(isText ? 1 : 0)
-      bytes.append(tag: 2, wire: 0)
-      bytes.append(varint: UInt64(bitPattern: value.int64 ?? 0))
+      bytes.appendNumber(1, isText ? 1 : 0)
+      bytes.appendNumber(2, value.int64 ?? 0)
       bytes.appendText(3, value.string ?? "")
     case .time where value.isNull, .microTime where value.isNull: break
     case .time, .microTime:
       guard let time = Timestamp(rfc3339: try text(value)) else { throw mismatch("a time") }
-      bytes.append(tag: 1, wire: 0)
-      bytes.append(varint: UInt64(bitPattern: time.seconds))
-      bytes.append(tag: 2, wire: 0)
-      bytes.append(varint: type == .time ? 0 : UInt64(time.nanoseconds / 1000 * 1000))
+      bytes.appendNumber(1, time.seconds)
+      bytes.appendNumber(2, type == .time ? 0 : Int64(time.nanoseconds / 1000 * 1000))
     case .duration:
       guard let duration = GoDuration.parse(try text(value)) else { throw mismatch("a duration") }
-      bytes.append(tag: 1, wire: 0)
-      bytes.append(varint: UInt64(bitPattern: duration))
-    case .rawExtension, .any, .fieldsV1:
-      let text = value.encoded()
-      bytes.append(tag: 1, wire: 2)
-      bytes.append(varint: UInt64(text.count))
-      bytes += text
+      bytes.appendNumber(1, duration)
+    case .rawExtension, .any, .fieldsV1: bytes.appendBlock(1) { value.write(into: &$0) }
     case .wrappedArray(let element): try self.value(value, .array(element), 1, &bytes, depth: depth)
     default: try schemaForm(value, type, &bytes, depth: depth)
     }
   }
 
   private func schemaForm(
-    _ value: JSONValue, _ type: ValueType, _ bytes: inout [UInt8], depth: Int
+    _ value: JSONValue, _ type: ValueType, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth, let schemaType = ProtobufTypes.jsonSchema else { throw .tooDeep }
     switch value {
     case .object:
-      if type == .schemaOrBool { bytes += [1 << 3, 1] }
+      if type == .schemaOrBool { bytes.appendNumber(1, 1) }
       try self.value(value, .object(schemaType), type == .schemaOrBool ? 2 : 1, &bytes, depth: depth + 1)
-    case .bool(let flag) where type == .schemaOrBool: bytes += [1 << 3, flag ? 1 : 0]
+    case .bool(let flag) where type == .schemaOrBool: bytes.appendNumber(1, flag ? 1 : 0)
     case .array(let items) where type != .schemaOrBool:
       let element: ValueType = type == .schemaOrArray ? .object(schemaType) : .string
       for item in items { try self.value(item, element, 2, &bytes, depth: depth + 1) }

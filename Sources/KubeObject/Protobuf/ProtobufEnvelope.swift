@@ -12,28 +12,21 @@ extension Protobuf {
     package let contentType: String
   }
 
-  package static func open(_ bytes: [UInt8]) throws(CodecError) -> Envelope {
-    guard bytes.count >= 4, bytes[..<4].elementsEqual(magic) else {
+  /// - likely: spares making the kind's names anew where it is that one.
+  package static func open(_ bytes: [UInt8], likely: GroupVersionKind? = nil) throws(CodecError) -> Envelope {
+    guard bytes.starts(with: magic) else {
       throw CodecError(
         "provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]")
     }
-    var failure: CodecError?
-    let envelope = bytes.withUnsafeBufferPointer { buffer -> Envelope? in
-      do throws(CodecError) {
-        return try read(buffer)
-      } catch {
-        failure = error
-        return nil
-      }
-    }
-    guard let envelope else { throw failure ?? .truncated }
-    return envelope
+    return try bytes.withUnsafeBufferPointer { (buffer) throws(CodecError) in try read(buffer, likely) }
   }
 
-  private static func read(_ bytes: UnsafeBufferPointer<UInt8>) throws(CodecError) -> Envelope {
+  private static func read(
+    _ bytes: UnsafeBufferPointer<UInt8>, _ likely: GroupVersionKind?
+  ) throws(CodecError) -> Envelope {
     var reader = WireReader(bytes, 4..<bytes.count)
-    var apiVersion = ""
-    var kind = ""
+    var apiVersion = 0..<0
+    var kind = 0..<0
     var raw = bytes.count..<bytes.count
     var contentType = ""
     while !reader.isAtEnd {
@@ -42,8 +35,8 @@ extension Protobuf {
         var inner = WireReader(bytes, try reader.block())
         while !inner.isAtEnd {
           switch try inner.tag() {
-          case (1, 2): apiVersion = inner.text(try inner.block())
-          case (2, 2): kind = inner.text(try inner.block())
+          case (1, 2): apiVersion = try inner.block()
+          case (2, 2): kind = try inner.block()
           case (_, let wire): try inner.skip(wire)
           }
         }
@@ -52,64 +45,61 @@ extension Protobuf {
       case (_, let wire): try reader.skip(wire)
       }
     }
+    if let likely, exactly(likely.kind, bytes[kind]), exactly(likely.apiVersion, bytes[apiVersion]) {
+      return Envelope(kind: likely, raw: raw, contentType: contentType)
+    }
     return Envelope(
-      kind: GroupVersionKind(apiVersion: apiVersion, kind: kind), raw: raw, contentType: contentType)
+      kind: GroupVersionKind(apiVersion: reader.text(apiVersion), kind: reader.text(kind)), raw: raw,
+      contentType: contentType)
   }
 
   package static func envelope(
     _ object: JSONValue, kind: GroupVersionKind, type: TypeID
   ) throws(CodecError) -> [UInt8] {
-    guard case .object = object else { throw CodecError("an object was expected") }
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(960)
-    try begin(kind, &bytes)
+    var bytes = TextBuffer()
+    begin(kind, &bytes)
     try bytes.appendBlock(2) { (bytes) throws(CodecError) in try encode(object, as: type, into: &bytes) }
     end(&bytes)
-    return bytes
+    return bytes.array
   }
 
   /// What stands before and after a message of so many bytes, for those who write it piece by piece.
   package static func envelope(around length: Int, kind: GroupVersionKind) -> (head: [UInt8], end: [UInt8]) {
-    var (head, tail): ([UInt8], [UInt8]) = ([], [])
-    try? begin(kind, &head)
+    var head = TextBuffer()
+    begin(kind, &head)
     head.append(tag: 2, wire: 2)
     head.append(varint: UInt64(length))
+    var tail = TextBuffer()
     end(&tail)
-    return (head, tail)
+    return (head.array, tail.array)
   }
 
   /// A message that has one field, a text or a message. Messages are joined by appending them.
   package static func field(_ number: Int, _ content: ArraySlice<UInt8>) -> [UInt8] {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(content.count + 8)
-    bytes.append(tag: number, wire: 2)
-    bytes.append(varint: UInt64(content.count))
-    bytes += content
-    return bytes
+    var bytes = TextBuffer(capacity: content.count + 8)
+    content.withUnsafeBufferPointer { bytes.appendField(number, $0) }
+    return bytes.array
   }
 
   /// Of a message that is there already.
   package static func envelope(raw: [UInt8], kind: GroupVersionKind) -> [UInt8] {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(raw.count + 64)
-    try? begin(kind, &bytes)
-    bytes.append(tag: 2, wire: 2)
-    bytes.append(varint: UInt64(raw.count))
-    bytes += raw
+    var bytes = TextBuffer(capacity: raw.count + 128)
+    begin(kind, &bytes)
+    raw.withUnsafeBufferPointer { bytes.appendField(2, $0) }
     end(&bytes)
-    return bytes
+    return bytes.array
   }
 
-  private static func begin(_ kind: GroupVersionKind, _ bytes: inout [UInt8]) throws(CodecError) {
-    bytes += magic
-    try bytes.appendBlock(1) { (bytes) throws(CodecError) in
+  private static func begin(_ kind: GroupVersionKind, _ bytes: inout TextBuffer) {
+    for byte in magic { bytes.append(byte) }
+    bytes.appendBlock(1) { bytes in
       bytes.appendText(1, kind.apiVersion)
       bytes.appendText(2, kind.kind)
     }
   }
 
   /// Go writes the two texts that follow even when they are empty.
-  private static func end(_ bytes: inout [UInt8]) {
+  private static func end(_ bytes: inout TextBuffer) {
     bytes.appendText(3, "")
     bytes.appendText(4, "")
   }
@@ -118,28 +108,20 @@ extension Protobuf {
   package static func raw(
     _ raw: ArraySlice<UInt8>, resourceVersion: String
   ) throws(CodecError) -> [UInt8] {
-    var failure: CodecError?
-    let result = raw.withUnsafeBufferPointer { buffer -> [UInt8] in
-      do throws(CodecError) {
-        return try replaced(buffer, 0..<buffer.count, 1) { (metadata, bytes) throws(CodecError) in
-          bytes += try replaced(buffer, metadata, 6) { (_, bytes) in bytes += Array(resourceVersion.utf8) }
-        }
-      } catch {
-        failure = error
-        return []
+    try raw.withUnsafeBufferPointer { (buffer) throws(CodecError) in
+      var result = TextBuffer(capacity: buffer.count + 32)
+      try copy(buffer, buffer.indices, to: &result, replacing: 1) { (metadata, result) throws(CodecError) in
+        try copy(buffer, metadata, to: &result, replacing: 6) { $1.append(text: resourceVersion) }
       }
+      return result.array
     }
-    if let failure { throw failure }
-    return result
   }
 
   /// A message, with one of its blocks made anew; put in by its number where it isn't there.
-  private static func replaced(
-    _ bytes: UnsafeBufferPointer<UInt8>, _ range: Range<Int>, _ wanted: Int,
-    _ make: (_ old: Range<Int>, inout [UInt8]) throws(CodecError) -> Void
-  ) throws(CodecError) -> [UInt8] {
-    var result: [UInt8] = []
-    result.reserveCapacity(range.count + 32)
+  private static func copy(
+    _ bytes: UnsafeBufferPointer<UInt8>, _ range: Range<Int>, to result: inout TextBuffer,
+    replacing wanted: Int, _ make: (_ old: Range<Int>, inout TextBuffer) throws(CodecError) -> Void
+  ) throws(CodecError) {
     var reader = WireReader(bytes, range)
     var isDone = false
     func put(_ old: Range<Int>) throws(CodecError) {
@@ -156,10 +138,9 @@ extension Protobuf {
       }
       if number > wanted, !isDone { try put(start..<start) }
       try reader.skip(wire)
-      result += bytes[start..<reader.at]
+      result.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<reader.at]))
     }
     if !isDone { try put(range.upperBound..<range.upperBound) }
-    return result
   }
 }
 

@@ -41,7 +41,7 @@ private struct ProtobufJSONWriter: ~Copyable {
 
   init(bytes: UnsafeBufferPointer<UInt8>) {
     self.bytes = bytes
-    text = TextBuffer(capacity: bytes.count * 2 + 128)
+    text = TextBuffer(capacity: max(bytes.count * 2, 1000))
     decoder = ProtobufDecoder(bytes: bytes)
     found.reserveCapacity(30)
   }
@@ -117,7 +117,7 @@ private struct ProtobufJSONWriter: ~Copyable {
           key(field.name, &isFirst)
           JSONWriting.string(resourceVersion, into: &text)
         } else if first < at {
-          let inner = depth == 0 && field.name == "metadata" ? resourceVersion : nil
+          let inner = depth == 0 && exactly(field.name, "metadata") ? resourceVersion : nil
           try self.field(field, first..<at, &isFirst, depth, metadataVersion: inner)
         } else if field.isAlwaysWritten {
           key(field.name, &isFirst)
@@ -238,6 +238,12 @@ private struct ProtobufJSONWriter: ~Copyable {
       var isFirst = true
       try members(range, schema[inner], &isFirst, depth: depth + 1)
       text.append(UInt8(ascii: "}"))
+    case .time, .microTime:
+      let range = try block(found)
+      guard !range.isEmpty else { return text.append(utf8: "null") }
+      text.append(UInt8(ascii: "\""))
+      try SpecialParts(bytes, range).time.write(withFraction: type == .microTime, into: &text)
+      text.append(UInt8(ascii: "\""))
     case .fieldsV1:
       // A third of most objects, and JSON already.
       guard let json = try SpecialParts(bytes, try block(found)).firstBlock,

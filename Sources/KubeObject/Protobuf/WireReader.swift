@@ -13,7 +13,16 @@ struct WireReader {
 
   var isAtEnd: Bool { at >= end }
 
+  @inline(__always)
   mutating func varint() throws(CodecError) -> UInt64 {
+    // Most tags and lengths are one byte.
+    guard at < end, bytes[at] < 0x80 else { return try longVarint() }
+    at &+= 1
+    return UInt64(bytes[at &- 1])
+  }
+
+  @inline(never)
+  private mutating func longVarint() throws(CodecError) -> UInt64 {
     var value: UInt64 = 0
     var shift: UInt64 = 0
     while at < end, shift < 64 {
@@ -66,7 +75,7 @@ struct WireReader {
   }
 }
 
-extension [UInt8] {
+extension TextBuffer {
   mutating func append(varint value: UInt64) {
     var value = value
     while value >= 0x80 {
@@ -79,27 +88,32 @@ extension [UInt8] {
   mutating func append(tag number: Int, wire: Int) { append(varint: UInt64(number << 3 | wire)) }
 
   /// What `body` appends, with its length before it.
-  mutating func appendBlock(
-    _ number: Int, _ body: (inout [UInt8]) throws(CodecError) -> Void
-  ) throws(CodecError) {
+  @inline(__always)
+  mutating func appendBlock<Failure>(
+    _ number: Int, _ body: (inout TextBuffer) throws(Failure) -> Void
+  ) throws(Failure) {
     append(tag: number, wire: 2)
     let start = count
     append(0)
     try body(&self)
-    let length = count - start - 1
-    if length < 0x80 {
-      self[start] = UInt8(truncatingIfNeeded: length)
-    } else {
-      var prefix: [UInt8] = []
-      prefix.append(varint: UInt64(length))
-      replaceSubrange(start..<(start + 1), with: prefix)
-    }
+    let end = count
+    append(varint: UInt64(end - start - 1))
+    replace(at: start, withLast: count - end)
+  }
+
+  mutating func appendField(_ number: Int, _ content: UnsafeBufferPointer<UInt8>) {
+    append(tag: number, wire: 2)
+    append(varint: UInt64(content.count))
+    append(contentsOf: content)
   }
 
   mutating func appendText(_ number: Int, _ text: String) {
-    append(tag: number, wire: 2)
-    append(varint: UInt64(text.utf8.count))
     var text = text
-    text.withUTF8 { append(contentsOf: $0) }
+    text.withUTF8 { appendField(number, $0) }
+  }
+
+  mutating func appendNumber(_ number: Int, _ value: Int64) {
+    append(tag: number, wire: 0)
+    append(varint: UInt64(bitPattern: value))
   }
 }

@@ -13,17 +13,22 @@ package func exactly(_ one: String, _ other: String) -> Bool {
   let isCopy = withUnsafeBytes(of: one) { left in
     withUnsafeBytes(of: other) { $0.load(as: (Int, Int).self) == left.load(as: (Int, Int).self) }
   }
-  return isCopy || haveSameBytes(one, other, count: one.utf8.count)
+  return isCopy || haveSameBytes(one, other)
 }
 
-private func haveSameBytes(_ one: String, _ other: String, count: Int) -> Bool {
-  let isSame = one.utf8.withContiguousStorageIfAvailable { left in
-    other.utf8.withContiguousStorageIfAvailable { right in
-      guard count > 0, let left = left.baseAddress, let right = right.baseAddress else { return true }
-      return memcmp(left, right, count) == 0
-    }
+@inline(never)
+private func haveSameBytes(_ one: String, _ other: String) -> Bool {
+  var other = other
+  return other.withUTF8 { exactly(one, $0[...]) }
+}
+
+func exactly(_ text: String, _ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {
+  guard text.utf8.count == bytes.count else { return false }
+  var text = text
+  return text.withUTF8 { own in
+    guard let left = own.baseAddress, let right = bytes.base.baseAddress else { return true }
+    return memcmp(left, right + bytes.startIndex, own.count) == 0
   }
-  return (isSame ?? nil) ?? one.utf8.elementsEqual(other.utf8)
 }
 
 /// A text that is equal to another only when its bytes are: what keys of sets and dictionaries are made of.

@@ -6,6 +6,13 @@ package struct JSONObject: Sendable {
     let key: String
     /// nil: a gap.
     var value: JSONValue?
+    /// Of the key: it tells most of them apart, and lies where else there would be padding.
+    let length: UInt32
+
+    var isGap: Bool { if case .none = value { true } else { false } }
+
+    @inline(__always)
+    static func length(of key: String) -> UInt32 { UInt32(truncatingIfNeeded: key.utf8.count) }
   }
 
   /// Few members are found by looking at each.
@@ -13,7 +20,7 @@ package struct JSONObject: Sendable {
 
   private var members: [Member] = []
   private var gaps = 0
-  /// Where each key is; built only where there are many.
+  /// Where each key is; there whenever `members` are more than `indexedAbove`.
   private var index: [ExactText: Int]?
 
   package init() {}
@@ -27,13 +34,24 @@ package struct JSONObject: Sendable {
   package var isEmpty: Bool { count == 0 }
   package var keys: [String] { map(\.key) }
 
+  @inline(__always)
   private func position(_ key: String) -> Int? {
-    if let index { return index[ExactText(key)] }
-    let length = key.utf8.count
-    for at in members.indices where members[at].key.utf8.count == length {
-      if exactly(members[at].key, key), gaps == 0 || members[at].value != nil { return at }
+    if members.count > Self.indexedAbove { return indexedPosition(key) }
+    let length = Member.length(of: key)
+    var at = 0
+    while at < members.count {
+      if members[at].length == length, isMember(at, key) { return at }
+      at &+= 1
     }
     return nil
+  }
+
+  @inline(never)
+  private func indexedPosition(_ key: String) -> Int? { index?[ExactText(key)] }
+
+  @inline(never)
+  private func isMember(_ at: Int, _ key: String) -> Bool {
+    exactly(members[at].key, key) && (gaps == 0 || !members[at].isGap)
   }
 
   package subscript(_ key: String) -> JSONValue? {
@@ -55,7 +73,7 @@ package struct JSONObject: Sendable {
       defer {
         if let at {
           swap(&value, &members[at].value)
-          if members[at].value == nil { remove(at: at) }
+          if members[at].isGap { remove(at: at) }
         } else if let value {
           append(key, value)
         }
@@ -73,7 +91,7 @@ package struct JSONObject: Sendable {
   }
 
   /// Sets a member; true when there was one of that name already. For parsers, which tell of such.
-  mutating func insert(_ key: String, _ value: JSONValue) -> Bool {
+  mutating func insert(_ key: String, _ value: consuming JSONValue) -> Bool {
     if let at = position(key) {
       members[at].value = value
       return true
@@ -106,13 +124,11 @@ package struct JSONObject: Sendable {
   }
 
   /// Adds a member of a name that isn't there yet.
-  mutating func append(_ key: String, _ value: JSONValue) {
-    members.append(Member(key: key, value: value))
-    if index != nil {
-      index?[ExactText(key)] = members.count - 1
-    } else if members.count > Self.indexedAbove {
-      buildIndex()
-    }
+  mutating func append(_ key: consuming String, _ value: consuming JSONValue) {
+    index?[ExactText(copy key)] = members.count
+    let length = Member.length(of: key)
+    members.append(Member(key: key, value: value, length: length))
+    if members.count > Self.indexedAbove, index == nil { buildIndex() }
   }
 
   private mutating func remove(at position: Int) {
@@ -128,7 +144,7 @@ package struct JSONObject: Sendable {
 
   private mutating func closeGaps() {
     guard gaps > count else { return }
-    members.removeAll { $0.value == nil }
+    members.removeAll(where: \.isGap)
     gaps = 0
     index = nil
     if members.count > Self.indexedAbove { buildIndex() }
@@ -137,7 +153,7 @@ package struct JSONObject: Sendable {
   private mutating func buildIndex() {
     var built: [ExactText: Int] = [:]
     built.reserveCapacity(members.count * 2)
-    for (at, member) in members.enumerated() where member.value != nil { built[ExactText(member.key)] = at }
+    for (at, member) in members.enumerated() where !member.isGap { built[ExactText(member.key)] = at }
     index = built
   }
 
@@ -175,10 +191,11 @@ extension JSONObject: Equatable {
       other.members.withUnsafeBufferPointer { $0.baseAddress == left.baseAddress }
     }
     if isShared { return true }
-    for (key, value) in one {
-      guard let there = other[key], there == value else { return false }
+    return one.members.indices.allSatisfy { at in
+      if one.members[at].isGap { return true }
+      guard let there = other.position(one.members[at].key) else { return false }
+      return one.members[at].value == other.members[there].value
     }
-    return true
   }
 }
 

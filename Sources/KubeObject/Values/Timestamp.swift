@@ -12,7 +12,13 @@ package struct Timestamp: Sendable, Hashable, Comparable {
 
   /// RFC 3339, with any offset and any fraction, of which nine digits count. nil for any other text.
   package init?(rfc3339 text: String) {
-    var reader = Reader(Array(text.utf8))
+    var text = text
+    guard let time = text.withUTF8({ Timestamp(rfc3339: $0) }) else { return nil }
+    self = time
+  }
+
+  private init?(rfc3339 bytes: UnsafeBufferPointer<UInt8>) {
+    var reader = Reader(bytes: bytes)
     guard let year = reader.digits(4), reader.take("-"), let month = reader.digits(2), reader.take("-"),
       let day = reader.digits(2), reader.take("T") || reader.take("t"), let hour = reader.digits(2),
       reader.take(":"), let minute = reader.digits(2), reader.take(":"), let second = reader.digits(2),
@@ -44,32 +50,41 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     (one.seconds, one.nanoseconds) < (other.seconds, other.nanoseconds)
   }
 
+  private static let longestText = 27
+
   private func text(withFraction: Bool) -> String {
+    String(unsafeUninitializedCapacity: Self.longestText) { write(withFraction, $0) }
+  }
+
+  func write(withFraction: Bool, into text: inout TextBuffer) {
+    text.append(atMost: Self.longestText) { write(withFraction, $0) }
+  }
+
+  /// Returns how many bytes it took.
+  private func write(_ withFraction: Bool, _ bytes: UnsafeMutableBufferPointer<UInt8>) -> Int {
     // Years 0 to 9999 are what the form can say.
     let seconds = min(max(seconds, -62_167_219_200), 253_402_300_799)
     let day = seconds >= 0 ? seconds / 86_400 : (seconds - 86_399) / 86_400
     let clock = Int(seconds - day * 86_400)
     let (year, month, dayOfMonth) = Self.civil(day)
-    return String(unsafeUninitializedCapacity: 27) { bytes in
-      var count = 0
-      func put(_ value: Int, _ width: Int, then mark: Unicode.Scalar) {
-        var rest = value.magnitude
-        for place in (count..<count + width).reversed() {
-          bytes[place] = UInt8(48 + rest % 10)
-          rest /= 10
-        }
-        bytes[count + width] = UInt8(ascii: mark)
-        count += width + 1
+    var count = 0
+    func put(_ value: Int, _ width: Int, then mark: Unicode.Scalar) {
+      var rest = value.magnitude
+      for place in (count..<count + width).reversed() {
+        bytes[place] = UInt8(48 + rest % 10)
+        rest /= 10
       }
-      put(year, 4, then: "-")
-      put(month, 2, then: "-")
-      put(dayOfMonth, 2, then: "T")
-      put(clock / 3600, 2, then: ":")
-      put(clock / 60 % 60, 2, then: ":")
-      put(clock % 60, 2, then: withFraction ? "." : "Z")
-      if withFraction { put(nanoseconds / 1000, 6, then: "Z") }
-      return count
+      bytes[count + width] = UInt8(ascii: mark)
+      count += width + 1
     }
+    put(year, 4, then: "-")
+    put(month, 2, then: "-")
+    put(dayOfMonth, 2, then: "T")
+    put(clock / 3600, 2, then: ":")
+    put(clock / 60 % 60, 2, then: ":")
+    put(clock % 60, 2, then: withFraction ? "." : "Z")
+    if withFraction { put(nanoseconds / 1000, 6, then: "Z") }
+    return count
   }
 
   /// Days since 1970-01-01, of the proleptic Gregorian calendar. Years begin in March here, so that a leap day is a
@@ -103,10 +118,8 @@ package struct Timestamp: Sendable, Hashable, Comparable {
   }
 
   private struct Reader {
-    let bytes: [UInt8]
+    let bytes: UnsafeBufferPointer<UInt8>
     var at = 0
-
-    init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     var isAtEnd: Bool { at == bytes.count }
 

@@ -25,11 +25,7 @@ package enum MetadataValidation {
       Checks.dnsLabel(namespace, path.child("namespace"), &errors)
     }
     Checks.notNegative(metadata.integer("generation"), path.child("generation"), &errors)
-    Checks.labels(metadata.pairs("labels"), path.child("labels"), &errors)
-    checkAnnotations(metadata.pairs("annotations"), path.child("annotations"), &errors)
-    checkOwners(metadata.items("ownerReferences"), path.child("ownerReferences"), &errors)
-    checkFinalizers(metadata.words("finalizers"), path.child("finalizers"), &errors)
-    checkManagers(metadata.items("managedFields"), path.child("managedFields"), &errors)
+    checkCollections(metadata, path, &errors)
   }
 
   package static func checkUpdate(
@@ -59,11 +55,22 @@ package enum MetadataValidation {
       "name", "namespace", "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds",
     ]
     for name in fixed { Checks.unchanged(new[name], old[name], path.child(name), &errors) }
-    Checks.labels(new.pairs("labels"), path.child("labels"), &errors)
-    checkAnnotations(new.pairs("annotations"), path.child("annotations"), &errors)
-    checkOwners(new.items("ownerReferences"), path.child("ownerReferences"), &errors)
-    checkFinalizers(new.words("finalizers"), path.child("finalizers"), &errors)
-    checkManagers(new.items("managedFields"), path.child("managedFields"), &errors)
+    checkCollections(new, path, &errors)
+  }
+
+  private static func checkCollections(_ metadata: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors)
+  {
+    if let labels = metadata["labels"] { Checks.labels(labels.pairs(), path.child("labels"), &errors) }
+    if let annotations = metadata["annotations"] {
+      checkAnnotations(annotations.pairs(), path.child("annotations"), &errors)
+    }
+    if let owners = metadata["ownerReferences"] {
+      checkOwners(owners.items(), path.child("ownerReferences"), &errors)
+    }
+    if let names = metadata["finalizers"] {
+      checkFinalizers(names.words(), path.child("finalizers"), &errors)
+    }
+    checkManagers(metadata.items("managedFields"), path.child("managedFields"), &errors)
   }
 
   /// Finalizers of built-in kinds have a domain, but for the three that the server itself knows.

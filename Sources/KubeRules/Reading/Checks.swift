@@ -63,10 +63,10 @@ enum Checks {
 
   /// A part of an object that an update may not change.
   static func unchanged(
-    _ new: JSONValue?, _ old: JSONValue?, _ path: FieldPath, _ errors: inout FieldErrors,
+    _ new: JSONValue?, _ old: JSONValue?, _ path: @autoclosure () -> FieldPath, _ errors: inout FieldErrors,
     _ why: String = immutable
   ) {
-    if !same(new, old) { errors.invalid(path, new ?? .null, why) }
+    if !same(new, old) { errors.invalid(path(), new ?? .null, why) }
   }
 
   /// Whether two parts are alike; what is missing, null, or an empty list or map counts as one and the same.

@@ -6,11 +6,8 @@ package import KubeObject
 extension JSONValue {
   /// What the path leads to; nil where something on it is missing or null.
   func walk(_ path: [String]) -> JSONValue? {
-    var value = self
-    for name in path {
-      guard let next = value[name] else { return nil }
-      value = next
-    }
+    var value = path.isEmpty ? self : self[path[0]]
+    for at in path.indices.dropFirst() { value = value?[path[at]] }
     if case .null = value { return nil }
     return value
   }

@@ -71,10 +71,7 @@ struct ProtobufTests {
     var raw: [UInt8] = []
     for _ in 0..<5000 {
       // not (28)
-      var outer: [UInt8] = []
-      outer.append(tag: 28, wire: 2)
-      outer.append(varint: UInt64(raw.count))
-      raw = outer + raw
+      raw = Protobuf.field(28, raw[...])
     }
     #expect(throws: CodecError.self) { try Protobuf.decode(raw[...], as: schema) }
   }

@@ -59,7 +59,7 @@ package enum ReadBody {
         return (try objectOnly(tree.value, expected), tree.duplicates)
       case .yaml: return (try objectOnly(try YAML.parse(bytes), expected), [])
       case .protobuf:
-        let envelope = try Protobuf.open(bytes)
+        let envelope = try Protobuf.open(bytes, likely: expected)
         let kind = envelope.kind.kind.isEmpty ? expected : envelope.kind
         guard let type = Schema.shared.type(of: kind) else {
           throw APIStatus.badRequest(

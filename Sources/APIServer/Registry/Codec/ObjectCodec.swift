@@ -49,7 +49,7 @@ package final class ObjectCodec: Sendable {
   private func decode(_ bytes: [UInt8], key: String) throws(APIStatus) -> JSONValue {
     if bytes.first == UInt8(ascii: "{") { return try decodeJSON(bytes, key: key) }
     do {
-      let envelope = try Protobuf.open(bytes)
+      let envelope = try Protobuf.open(bytes, likely: storedAs)
       guard let type = Schema.shared.type(of: envelope.kind) else { throw unreadable(key, "unknown kind") }
       var object = try Protobuf.decode(bytes[envelope.raw], as: type)
       object["apiVersion"] = .string(envelope.kind.apiVersion)

@@ -1,6 +1,7 @@
 package import KubeAccess
 package import KubeDiscovery
 package import KubeObject
+internal import KubeRules
 internal import KubeSchema
 
 /// The budgets that stand over pods, which an eviction asks and takes from.
@@ -88,9 +89,7 @@ extension Registry {
 
   /// KEP-3017: a pod that isn't ready may go without asking, always or while the budget is met without it.
   private static func isUnhealthyAndFree(_ pod: JSONValue, _ budget: JSONValue) -> Bool {
-    let conditions = pod.at("status", "conditions")?.array ?? []
-    let isReady = conditions.contains { $0["type"]?.string == "Ready" && $0["status"]?.string == "True" }
-    if isReady { return false }
+    if pod.holds("Ready") { return false }
     if budget.at("spec", "unhealthyPodEvictionPolicy")?.string == "AlwaysAllow" { return true }
     let desired = budget.at("status", "desiredHealthy")?.int64 ?? 0
     return desired > 0 && (budget.at("status", "currentHealthy")?.int64 ?? 0) >= desired

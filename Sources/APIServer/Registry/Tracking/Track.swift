@@ -16,6 +16,7 @@ extension Registry {
     ManagedFields.update(
       live: before, new: &after, manager: manager(call, .update), schema: served.mergeSchema,
       empty: served.emptyObject, now: environment.now(), isReset: reset(call))
+    if served.custom == nil, served.kind == codec.storedAs { return after }
     var result = new
     if let fields = after.at("metadata", "managedFields") {
       result.set("metadata", "managedFields", to: fields)

@@ -53,7 +53,7 @@ extension Registry {
     }
     while true {
       do throws(APIStatus) {
-        switch try await updateOnce(kept, call, change) {
+        switch try await updateOnce(kept, at: key, call, change) {
         case .written(let written):
           // A change that changes nothing is never written, so no transaction has checked the guess.
           guard isGuess, written.kept?.revision == kept?.revision else { return written }
@@ -81,14 +81,14 @@ extension Registry {
   }
 
   private func updateOnce(
-    _ kept: KeptObject?, _ call: WriteCall, _ change: ObjectChange
+    _ kept: KeptObject?, at key: String, _ call: WriteCall, _ change: ObjectChange
   ) async throws(APIStatus) -> UpdateOutcome {
     guard let kept else {
       guard rules.allowsCreateOnUpdate, call.scope.subresource.isEmpty else { throw call.scope.notFound() }
       return try await createByUpdate(call, change)
     }
     let scope = call.scope
-    let old = try codec.decode(kept, key: scope.key)
+    let old = try codec.decode(kept, key: key)
     var new = try await change(old)
     let request = AdmissionRequest(
       operation: .update, scope: scope, user: call.user, isDryRun: call.options.isDryRun, old: old)
@@ -102,11 +102,11 @@ extension Registry {
       claim = try await allocator.claim(&new, old: old, isDryRun: call.options.isDryRun)
     }
     do throws(APIStatus) {
-      let outcome = try await check(
-        new, old, request, context,
-        then: { (warnings) async throws(APIStatus) in
-          try await write(new, over: kept, old, call, warnings)
-        })
+      let errors = try rules.errors(of: new, old: old, context)
+      if !errors.isEmpty { throw invalid(errors, scope.name) }
+      let warnings = scope.subresource.isEmpty ? rules.warnings(new, old) : []
+      try await environment.admission.validate(new, request)
+      let outcome = try await write(consume new, over: kept, at: key, old, call, warnings)
       if let claim {
         if case .written = outcome { await allocator?.keep(claim) } else { await allocator?.release(claim) }
       }
@@ -115,17 +115,6 @@ extension Registry {
       if let claim, !error.isUnknownOutcome { await allocator?.release(claim) }
       throw error
     }
-  }
-
-  private func check(
-    _ new: JSONValue, _ old: JSONValue, _ request: AdmissionRequest, _ context: RuleContext,
-    then write: ([String]) async throws(APIStatus) -> UpdateOutcome
-  ) async throws(APIStatus) -> UpdateOutcome {
-    let errors = try rules.errors(of: new, old: old, context)
-    if !errors.isEmpty { throw invalid(errors, request.scope.name) }
-    let warnings = request.scope.subresource.isEmpty ? rules.warnings(new, old) : []
-    try await environment.admission.validate(new, request)
-    return try await write(warnings)
   }
 
   /// The revision that the client read must be the one that is there; a client that names none takes what is
@@ -158,10 +147,10 @@ extension Registry {
 
   /// Writes what was checked; what is as it was is left alone, and keeps its revision.
   private func write(
-    _ new: JSONValue, over kept: KeptObject, _ old: JSONValue, _ call: WriteCall, _ warnings: [String]
+    _ new: consuming JSONValue, over kept: KeptObject, at key: String, _ old: JSONValue, _ call: WriteCall,
+    _ warnings: [String]
   ) async throws(APIStatus) -> UpdateOutcome {
     var new = new
-    let key = call.scope.key
     let isEmptied = DeletionPlan.isEmptied(new, kind: codec.storedAs)
     if call.options.isDryRun {
       return .written(WrittenObject(object: try codec.rehearsed(new), kept: nil, warnings: warnings))

@@ -103,7 +103,7 @@ package struct ObjectWriter: Sendable {
   private func storedMessage(_ kept: KeptObject) -> ArraySlice<UInt8>? {
     guard served.kind == codec.storedAs, served.kind.kind != "StatefulSet",
       served.kind.kind != "PersistentVolumeClaim",
-      let envelope = try? Protobuf.open(kept.bytes), envelope.kind == served.kind
+      let envelope = try? Protobuf.open(kept.bytes, likely: served.kind), envelope.kind == served.kind
     else { return nil }
     return kept.bytes[envelope.raw]
   }

@@ -26,6 +26,7 @@ package struct WriteOptions: Sendable {
 
   /// `isApply` for a server-side apply. Throws 422 for what isn't allowed.
   package init(_ query: QueryItems, for verb: Verb, isApply: Bool = false) throws(APIStatus) {
+    if query.items.isEmpty, !isApply { return }
     var errors: [FieldError] = []
     let dryRun = query.all("dryRun").filter { !$0.isEmpty }
     isDryRun = !dryRun.isEmpty
@@ -63,8 +64,10 @@ package struct WriteOptions: Sendable {
   /// names its program.
   package func manager(userAgent: String?) -> String {
     if !fieldManager.isEmpty { return fieldManager }
-    let program = (userAgent ?? "").prefix { $0 != "/" }
-    let printable = program.filter { $0.isASCII && $0 >= " " && $0 != "\u{7F}" }
-    return printable.isEmpty ? "unknown" : String(printable.prefix(128))
+    var agent = userAgent ?? ""
+    let program = agent.withUTF8 {
+      $0.prefix { $0 != UInt8(ascii: "/") }.filter { (0x20..<0x7F).contains($0) }
+    }
+    return program.isEmpty ? "unknown" : String(decoding: program.prefix(128), as: UTF8.self)
   }
 }

@@ -1,15 +1,15 @@
-import NIOCore
+package import NIOCore
 
-protocol DeadlineHolder: AnyObject {
+package protocol DeadlineHolder: AnyObject {
   var deadline: NIODeadline { get }
   /// Where `Deadlines` keeps it; −1 when it doesn't.
   var deadlineIndex: Int { get set }
   func deadlinePassed()
 }
 
-/// The deadlines of the calls under way on one loop. A sweep now and then instead of a timer each: nearly all
+/// The deadlines of the calls under way, on one loop. A sweep now and then instead of a timer each: nearly all
 /// calls end long before theirs, and adding and removing must cost next to nothing.
-final class Deadlines {
+package final class Deadlines {
   /// How late a deadline may be noticed.
   static let period: TimeAmount = .milliseconds(20)
 
@@ -18,18 +18,18 @@ final class Deadlines {
   private var sweep: Scheduled<Void>?
   private var isStopped = false
 
-  init(_ eventLoop: any EventLoop) {
+  package init(_ eventLoop: any EventLoop) {
     self.eventLoop = eventLoop
   }
 
-  func add(_ holder: some DeadlineHolder) {
+  package func add(_ holder: any DeadlineHolder) {
     guard holder.deadline < .distantFuture, !isStopped else { return }
     holder.deadlineIndex = holders.count
     holders.append(holder)
     if sweep == nil { schedule() }
   }
 
-  func remove(_ holder: some DeadlineHolder) {
+  package func remove(_ holder: any DeadlineHolder) {
     let index = holder.deadlineIndex
     guard index >= 0 else { return }
     holder.deadlineIndex = -1
@@ -40,7 +40,7 @@ final class Deadlines {
     }
   }
 
-  func stop() {
+  package func stop() {
     isStopped = true
     sweep?.cancel()
   }
