@@ -85,6 +85,8 @@ let package = Package(
   ],
   targets: [
     .systemLibrary(name: "CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
+    // Debug builds keep the system's allocator, which the sanitizers need.
+    .target(name: "CAllocator", linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]),
     .target(name: "CChecksum"),
     .target(name: "CCrash"),
     .target(name: "CScheduling"),
@@ -147,7 +149,8 @@ let package = Package(
     .executableTarget(
       name: "tern",
       dependencies: [
-        "Bytes", "CCrash", "Configuration", "Member", "EtcdServer", "EtcdClient", "HTTP2", "EtcdAPI",
+        "Bytes", "CAllocator", "CCrash", "Configuration", "Member", "EtcdServer", "EtcdClient", "HTTP2",
+        "EtcdAPI",
         "Keyspace", "Raft", "Simulator", "PlantedBugs", "Failpoints", arguments, histogram, logging, nio,
         nioPosix,
       ]

@@ -13,8 +13,10 @@ package struct GroupVersionKind: Hashable, Sendable, CustomStringConvertible {
     apiVersion = group.isEmpty ? version : group + "/" + version
   }
 
-  /// Few groups have a kind of the same name.
-  package func hash(into hasher: inout Hasher) { hasher.combine(kind) }
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(apiVersion)
+    hasher.combine(kind)
+  }
 
   package var groupKind: GroupKind { GroupKind(group: group, kind: kind) }
   package var description: String { "\(apiVersion), Kind=\(kind)" }
@@ -44,8 +46,6 @@ package struct GroupKind: Hashable, Sendable, CustomStringConvertible {
     self.group = group
     self.kind = kind
   }
-
-  package func hash(into hasher: inout Hasher) { hasher.combine(kind) }
 
   package var description: String { group.isEmpty ? kind : kind + "." + group }
 }

@@ -34,6 +34,11 @@ struct RequestInfoTests {
       ("DELETE", "/apis/apps/v1/namespaces/a/deployments", "deletecollection a deployments  "),
       ("PATCH", "/apis/apps/v1/namespaces/a/deployments/d/scale", "patch a deployments d scale"),
       ("DELETE", "/api/v1/nodes/n", "delete  nodes n "),
+      ("GET", "//api//v1//pods/", "list  pods  "),
+      ("GET", "/api/v1/watch/", "list  watch  "),
+      ("GET", "/api/v1/namespaces/", "list  namespaces  "),
+      ("GET", "/api/v1/namespaces/a/", "get a namespaces a "),
+      ("GET", "/api/v1/namespaces/%61/pods/%62", "get a pods b "),
     ])
   func resources(method: String, target: String, expected: String) {
     let info = info(method, target)

@@ -38,6 +38,21 @@ def test_a_pod_is_bound_once(api):
     assert (pod["status"]["conditions"][0]["status"], pod["metadata"]["annotations"]["k"]) == ("True", "v")
 
 
+def test_a_binding_by_the_older_path_names_its_pod(api):
+    api("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})
+    api("POST", f"{CORE}/pods", {"metadata": {"name": "q"}, "spec": {"containers": containers(workload(""))}})
+    assert api("POST", f"{CORE}/bindings", {"metadata": {"name": "q"}, "target": {"name": "a"}})["code"] == 201
+    assert api.read(f"{CORE}/pods/q")["spec"]["nodeName"] == "a"
+
+
+def test_an_update_that_is_refused_keeps_no_node_port(api):
+    for name in ["refused", "taker"]:
+        api("POST", f"{CORE}/services", {"metadata": {"name": name}, "spec": {"ports": [{"port": 80}]}})
+    spec = {"type": "NodePort", "ports": [{"port": 80, "nodePort": 30007}]}
+    assert api("PATCH", f"{CORE}/services/refused", {"spec": spec | {"sessionAffinity": "odd"}})["code"] == 422
+    assert api("PATCH", f"{CORE}/services/taker", {"spec": spec})["spec"]["ports"][0]["nodePort"] == 30007
+
+
 def test_zeros_and_empty_lists_are_no_change(api):
     created = api("POST", f"{APPS}/statefulsets", workload("zeros"))
     assert api("PUT", f"{APPS}/statefulsets/zeros", workload("zeros", tty=False, env=[])) == created

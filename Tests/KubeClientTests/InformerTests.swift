@@ -23,6 +23,9 @@ final class History: Sendable {
       let key = change.object.key
       let known = state.objects[key]
       let version = Int(change.object.resourceVersion) ?? 0
+      if change.object.at("metadata", "managedFields") != nil {
+        state.faults.append("\(key) has managedFields")
+      }
       switch change {
       case .added(let object):
         if known != nil { state.faults.append("\(key) was added twice") }

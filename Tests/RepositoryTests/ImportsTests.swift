@@ -85,7 +85,7 @@ struct ImportsTests {
   }
 
   private static let cTargets: Set<String> = [
-    "CChecksum", "CCrash", "CLMDB", "COpenSSL", "CScheduling", "CZlib",
+    "CAllocator", "CChecksum", "CCrash", "CLMDB", "COpenSSL", "CScheduling", "CZlib",
   ]
 
   @Test("Every module is in the table, and the table has no other")

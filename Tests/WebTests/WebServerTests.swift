@@ -44,6 +44,28 @@ import Web
   }
 
   @Test(
+    "given a deadline, when it passes, then a handler is cut off and an answer that has begun is not",
+    arguments: [true, false])
+  func deadlines(http2: Bool) async throws {
+    let trust = try Trust()
+    let server = try await WebServer.start(
+      host: "127.0.0.1", port: 0, group: group, tls: try trust.serverContext(http2: http2)
+    ) { request in
+      request.expire(after: .milliseconds(50)) { .full(status: 504, headers: [:], body: []) }
+      if request.path == "/stuck" { try? await Task.sleep(for: .seconds(60)) }
+      return .stream(status: 200, headers: [:]) { out in
+        try await Task.sleep(for: .milliseconds(200))
+        try await out.write([1])
+      }
+    }
+    let client = try client(trust, http2: http2)
+    #expect(try await client.send(request(server, "/stuck")).status == 504)
+    #expect(try await client.send(request(server, "/begun")).body.collect(upTo: 10) == [1])
+    client.close()
+    await server.drain(deadline: .now() + .seconds(2))
+  }
+
+  @Test(
     "given a big body, when echoed, then it comes back whole; one beyond the limit is refused",
     arguments: [true, false])
   func bodies(http2: Bool) async throws {

@@ -6,15 +6,15 @@ package import KubeObject
 /// Throws 403.
 package typealias PermissionCheck = @Sendable () async throws(APIStatus) -> Void
 
-/// A request that writes: what, how, and on whose behalf.
-package struct WriteCall: Sendable {
-  package var scope: ObjectScope
-  package var options: WriteOptions
-  package var user: UserInfo
+/// A request that writes: what, how, and on whose behalf. A class, for each step that waits would hold a copy.
+package final class WriteCall: Sendable {
+  package let scope: ObjectScope
+  package let options: WriteOptions
+  package let user: UserInfo
   /// Whom the fields belong to that it writes.
-  package var manager: String
+  package let manager: String
   /// Asked before an update or an apply creates what isn't there; nil: it may.
-  package var mayCreate: PermissionCheck?
+  package let mayCreate: PermissionCheck?
 
   package init(
     _ scope: ObjectScope, options: WriteOptions, user: UserInfo, manager: String,
@@ -26,14 +26,33 @@ package struct WriteCall: Sendable {
     self.manager = manager
     self.mayCreate = mayCreate
   }
+
+  func with(_ scope: ObjectScope) -> WriteCall {
+    WriteCall(scope, options: options, user: user, manager: manager, mayCreate: mayCreate)
+  }
 }
 
 /// An object as a verb leaves it.
 package struct WrittenObject: Sendable {
-  /// In the storage version, with its resource version.
-  package var object: JSONValue
-  /// What the store has; nil where nothing was stored, as in a dry run.
-  package var kept: KeptObject?
+  package enum Content: Sendable {
+    case stored(KeptObject)
+    /// Of a dry run, or of an update that let it go. In the storage version.
+    case notStored(JSONValue)
+  }
+
+  package var content: Content
   package var isNew = false
   package var warnings: [String] = []
+
+  // Inlined into `Registry.update`, it crashes the optimizer of Swift 6.3.1.
+  @inline(never)
+  var revision: Int64? { if case .stored(let kept) = content { kept.revision } else { nil } }
+
+  /// In the storage version.
+  func object(_ codec: ObjectCodec) throws(APIStatus) -> JSONValue {
+    switch content {
+    case .stored(let kept): try codec.decode(kept)
+    case .notStored(let object): object
+    }
+  }
 }

@@ -125,7 +125,7 @@ final class DefinitionKeeper: Sendable {
         members[at] = try await endpoint.registry.update(call) { (current) throws(APIStatus) in
           guard let current else { throw scope.notFound() }
           return DefinitionStatus.settled(current, others: others, now: SystemClock.now())
-        }.object
+        }.object(endpoint.registry.codec)
       } catch {
         guard error.reason != "NotFound" else { continue }
         // It may have been written.

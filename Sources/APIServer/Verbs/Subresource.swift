@@ -49,7 +49,7 @@ extension ResourceEndpoint {
       throw .badRequest("a Scale was expected")
     }
     let written = try await registry.updateScale(writeCall(call, options, "scale")) { _ in body.object }
-    return (written.object, body.warnings)
+    return (try written.object(registry.codec), body.warnings)
   }
 
   private func patchScale(
@@ -67,7 +67,7 @@ extension ResourceEndpoint {
       }
       return patched
     }
-    return (written.object, findings.messages)
+    return (try written.object(registry.codec), findings.messages)
   }
 
   private static func patched(
@@ -96,13 +96,14 @@ extension ResourceEndpoint {
       throw .badRequest("a Binding was expected")
     }
     var binding = body.object
-    var write = writeCall(call, options, "binding")
-    write.scope.name = name.isEmpty ? binding.name : name
-    if !binding.name.isEmpty, binding.name != write.scope.name {
+    let write = writeCall(call, options, "binding")
+    var scope = write.scope
+    scope.name = name.isEmpty ? binding.name : name
+    if !binding.name.isEmpty, binding.name != scope.name {
       throw .badRequest("name in URL does not match name in Binding object")
     }
-    try await admit(&binding, write.scope, call, isDryRun: options.isDryRun)
-    _ = try await registry.bind(binding, write)
+    try await admit(&binding, scope, call, isDryRun: options.isDryRun)
+    _ = try await registry.bind(binding, write.with(scope))
     return try Self.answer(201, Self.success, form, warnings: body.warnings)
   }
 

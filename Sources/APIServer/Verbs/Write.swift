@@ -48,12 +48,11 @@ extension ResourceEndpoint {
     _ written: WrittenObject, _ code: Int, _ form: AnswerForm, _ call: APICall, _ warnings: [String]
   ) throws(APIStatus) -> WebResponse {
     let writer = try writer(form, call.query)
-    let body: [UInt8]
-    if let kept = written.kept {
-      body = try writer.body(kept, key: "")
-    } else {
-      body = try writer.body(try registry.versioned(written.object, as: served.kind))
-    }
+    let body =
+      switch written.content {
+      case .stored(let kept): try writer.body(kept, key: "")
+      case .notStored(let object): try writer.body(try registry.versioned(object, as: served.kind))
+      }
     return Answer.body(
       code, contentType: form.contentType(stream: false), body, warnings: warnings + written.warnings)
   }

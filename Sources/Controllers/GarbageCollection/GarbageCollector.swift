@@ -94,7 +94,8 @@ final class GarbageCollector: Sendable {
 
   /// A list is held until it is whole, and the graph needs nothing of what can be large in it.
   private static let trim: @Sendable (inout JSONValue) -> Void = { object in
-    for name in ["labels", "annotations"] { object.remove("metadata", name) }
+    object.remove("metadata", "labels")
+    object.remove("metadata", "annotations")
   }
 
   private func apply(_ change: Reflection.Change, _ resource: GroupVersionResource) {

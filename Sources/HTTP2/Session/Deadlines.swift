@@ -1,6 +1,7 @@
 package import NIOCore
 
 package protocol DeadlineHolder: AnyObject {
+  /// Must not change while `Deadlines` keeps it.
   var deadline: NIODeadline { get }
   /// Where `Deadlines` keeps it; −1 when it doesn't.
   var deadlineIndex: Int { get set }
@@ -12,10 +13,14 @@ package protocol DeadlineHolder: AnyObject {
 package final class Deadlines {
   /// How late a deadline may be noticed.
   static let period: TimeAmount = .milliseconds(20)
+  /// A sweep stays on the loop's list when its connection is gone, so none is far ahead.
+  private static let longestPause: TimeAmount = .seconds(1)
 
   private let eventLoop: any EventLoop
   private var holders: [any DeadlineHolder] = []
-  private var sweep: Scheduled<Void>?
+  /// No holder's deadline is before this.
+  private var earliest = NIODeadline.distantFuture
+  private var sweep: (time: NIODeadline, task: Scheduled<Void>)?
   private var isStopped = false
 
   package init(_ eventLoop: any EventLoop) {
@@ -26,7 +31,9 @@ package final class Deadlines {
     guard holder.deadline < .distantFuture, !isStopped else { return }
     holder.deadlineIndex = holders.count
     holders.append(holder)
-    if sweep == nil { schedule() }
+    earliest = min(earliest, holder.deadline)
+    if let sweep, sweep.time - Self.period <= holder.deadline { return }
+    schedule()
   }
 
   package func remove(_ holder: any DeadlineHolder) {
@@ -42,17 +49,23 @@ package final class Deadlines {
 
   package func stop() {
     isStopped = true
-    sweep?.cancel()
+    sweep?.task.cancel()
   }
 
   private func schedule() {
-    sweep = eventLoop.assumeIsolated().scheduleTask(in: Self.period) { [weak self] in self?.swept() }
+    sweep?.task.cancel()
+    let now = NIODeadline.now()
+    let pause = min(max(earliest - now, Self.period), Self.longestPause)
+    sweep = (now + pause, eventLoop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.swept() })
   }
 
   private func swept() {
     sweep = nil
     let now = NIODeadline.now()
-    for holder in holders.filter({ $0.deadline <= now }) { holder.deadlinePassed() }
-    if !holders.isEmpty, !isStopped { schedule() }
+    if earliest <= now {
+      for holder in holders.filter({ $0.deadline <= now }) { holder.deadlinePassed() }
+      earliest = holders.lazy.map(\.deadline).min() ?? .distantFuture
+    }
+    if !holders.isEmpty, !isStopped, sweep == nil { schedule() }
   }
 }

@@ -19,6 +19,27 @@ struct ProtobufTests {
     #expect(object.at("spec", "paused") == nil && object.at("spec", "minReadySeconds") == nil)
   }
 
+  @Test(
+    "an envelope tells its own kind, whichever was thought likely",
+    arguments: [
+      ("apps/v1", "Deployment"), ("apps/v2", "Deployment"), ("apps/v1", "ReplicaSet"),
+    ])
+  func likely(apiVersion: String, kind: String) throws {
+    let bytes = Protobuf.envelope(raw: [], kind: deployment)
+    #expect(try Protobuf.open(bytes, likely: .init(apiVersion: apiVersion, kind: kind)).kind == deployment)
+  }
+
+  @Test(
+    "a block is whole however many bytes its length takes",
+    arguments: [0, 1, 127, 128, 998, 16_383, 16_384, 1 << 21])
+  func blocks(length: Int) {
+    let content = (0..<length).map { UInt8($0 % 251) }
+    var buffer = TextBuffer()
+    buffer.appendBlock(1) { for byte in content { $0.append(byte) } }
+    let isSame = buffer.array == Protobuf.field(1, content[...])
+    #expect(isSame)
+  }
+
   @Test("an object is given another resource version without being read")
   func resourceVersion() throws {
     let object: JSONValue = [

@@ -36,9 +36,7 @@ extension Registry {
       } else {
         scope.name = name
       }
-      var call = call
-      call.scope = scope
-      if let written = try await createOnce(attempt, call) { return written }
+      if let written = try await createOnce(attempt, call.with(scope)) { return written }
       guard !prefix.isEmpty, tries < Self.maxNames else {
         if prefix.isEmpty { throw .alreadyExists(scope.resource, scope.name) }
         throw .generateNameConflict(scope.resource, scope.name, retryAfter: 1)
@@ -73,15 +71,15 @@ extension Registry {
           if let claim { await allocator?.release(claim) }
           return nil
         }
-        return WrittenObject(object: try codec.rehearsed(object), kept: nil, isNew: true, warnings: warnings)
+        return WrittenObject(
+          content: .notStored(try codec.rehearsed(object)), isNew: true, warnings: warnings)
       }
       let bytes = try codec.encode(object)
       switch try await keeper.create(key, bytes, ttl: ttl) {
       case .done(let revision):
         if let claim { await allocator?.keep(claim) }
-        object.set("metadata", "resourceVersion", to: .string(String(revision)))
         return WrittenObject(
-          object: object, kept: KeptObject(bytes: bytes, revision: revision), isNew: true, warnings: warnings)
+          content: .stored(KeptObject(bytes: bytes, revision: revision)), isNew: true, warnings: warnings)
       case .raced:
         if let claim { await allocator?.release(claim) }
         return nil

@@ -5,8 +5,6 @@ internal import KubeSchema
 extension Registry {
   /// Puts a pod on a node, as a scheduler decided. The pod must not have one yet.
   package func bind(_ binding: JSONValue, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
-    var call = call
-    call.scope.subresource = "binding"
     let target = binding["target"] ?? .null
     let kind = target["kind"]?.string ?? ""
     var errors: [FieldError] = []

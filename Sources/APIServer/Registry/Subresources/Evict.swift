@@ -76,7 +76,7 @@ extension Registry {
       return pod
     }
     // The client's version was right; the mark has made a new one.
-    if asked.resourceVersion != nil { options.resourceVersion = written.object.resourceVersion }
+    if asked.resourceVersion != nil { options.resourceVersion = try written.object(codec).resourceVersion }
   }
 
   /// Pods that do no work any more, or go already.

@@ -56,7 +56,7 @@ extension Registry {
         switch try await updateOnce(kept, at: key, call, change) {
         case .written(let written):
           // A change that changes nothing is never written, so no transaction has checked the guess.
-          guard isGuess, written.kept?.revision == kept?.revision else { return written }
+          guard isGuess, written.revision == kept?.revision else { return written }
           let newest = try await keeper.current(key)
           if newest?.revision == kept?.revision { return written }
           kept = newest
@@ -75,6 +75,15 @@ extension Registry {
     }
   }
 
+  /// What an update that was checked asks of the store. Thousands may wait for it at once, so they hold bytes
+  /// meanwhile and not the trees that these were made of.
+  private enum UpdatePlan {
+    case replace([UInt8])
+    /// Its last finalizer is gone.
+    case remove(JSONValue)
+    case nothing(WrittenObject.Content)
+  }
+
   private enum UpdateOutcome {
     case written(WrittenObject)
     case raced(KeptObject?)
@@ -87,6 +96,24 @@ extension Registry {
       guard rules.allowsCreateOnUpdate, call.scope.subresource.isEmpty else { throw call.scope.notFound() }
       return try await createByUpdate(call, change)
     }
+    var claim: ServiceClaim?
+    do throws(APIStatus) {
+      let (plan, warnings) = try await plan(kept, at: key, call, change, &claim)
+      let outcome = try await write(plan, over: kept, at: key, warnings)
+      if let claim {
+        if case .written = outcome { await allocator?.keep(claim) } else { await allocator?.release(claim) }
+      }
+      return outcome
+    } catch {
+      if let claim, !error.isUnknownOutcome { await allocator?.release(claim) }
+      throw error
+    }
+  }
+
+  private func plan(
+    _ kept: KeptObject, at key: String, _ call: WriteCall, _ change: ObjectChange,
+    _ claim: inout ServiceClaim?
+  ) async throws(APIStatus) -> (UpdatePlan, warnings: [String]) {
     let scope = call.scope
     let old = try codec.decode(kept, key: key)
     var new = try await change(old)
@@ -97,24 +124,22 @@ extension Registry {
     let context = context(call)
     rules.prepareForUpdate(&new, old, context)
     ManagedFields.keepTimes(of: old, in: &new)
-    var claim: ServiceClaim?
     if let allocator, scope.subresource.isEmpty {
       claim = try await allocator.claim(&new, old: old, isDryRun: call.options.isDryRun)
     }
-    do throws(APIStatus) {
-      let errors = try rules.errors(of: new, old: old, context)
-      if !errors.isEmpty { throw invalid(errors, scope.name) }
-      let warnings = scope.subresource.isEmpty ? rules.warnings(new, old) : []
-      try await environment.admission.validate(new, request)
-      let outcome = try await write(consume new, over: kept, at: key, old, call, warnings)
-      if let claim {
-        if case .written = outcome { await allocator?.keep(claim) } else { await allocator?.release(claim) }
-      }
-      return outcome
-    } catch {
-      if let claim, !error.isUnknownOutcome { await allocator?.release(claim) }
-      throw error
-    }
+    let errors = try rules.errors(of: new, old: old, context)
+    if !errors.isEmpty { throw invalid(errors, scope.name) }
+    let warnings = scope.subresource.isEmpty ? rules.warnings(new, old) : []
+    try await environment.admission.validate(new, request)
+    if call.options.isDryRun { return (.nothing(.notStored(try codec.rehearsed(new))), warnings) }
+    if DeletionPlan.isEmptied(new, kind: codec.storedAs) { return (.remove(new), warnings) }
+    let bytes = try codec.encode(new)
+    // What is as it was keeps its revision. kube-apiserver writes zeros that we leave out, so the same object
+    // may have other bytes.
+    let isSame =
+      bytes == kept.bytes
+      || (bytes.count != kept.bytes.count && new == old && codec.isAsGood(kept.bytes, as: bytes))
+    return (isSame ? .nothing(.stored(kept)) : .replace(bytes), warnings)
   }
 
   /// The revision that the client read must be the one that is there; a client that names none takes what is
@@ -145,40 +170,23 @@ extension Registry {
     }
   }
 
-  /// Writes what was checked; what is as it was is left alone, and keeps its revision.
   private func write(
-    _ new: consuming JSONValue, over kept: KeptObject, at key: String, _ old: JSONValue, _ call: WriteCall,
-    _ warnings: [String]
+    _ plan: UpdatePlan, over kept: KeptObject, at key: String, _ warnings: [String]
   ) async throws(APIStatus) -> UpdateOutcome {
-    var new = new
-    let isEmptied = DeletionPlan.isEmptied(new, kind: codec.storedAs)
-    if call.options.isDryRun {
-      return .written(WrittenObject(object: try codec.rehearsed(new), kept: nil, warnings: warnings))
-    }
-    if isEmptied {
-      switch try await keeper.remove(key, at: kept.revision) {
-      case .done:
-        await allocator?.release(of: new)
-        return .written(WrittenObject(object: new, kept: nil, warnings: warnings))
+    let content: WrittenObject.Content
+    switch plan {
+    case .nothing(let answer): content = answer
+    case .remove(let last):
+      if case .raced(let now) = try await keeper.remove(key, at: kept.revision) { return .raced(now) }
+      await allocator?.release(of: last)
+      content = .notStored(last)
+    case .replace(let bytes):
+      switch try await keeper.replace(key, bytes, over: kept.revision, ttl: ttl) {
+      case .done(let revision): content = .stored(KeptObject(bytes: bytes, revision: revision))
       case .raced(let now): return .raced(now)
       }
     }
-    let bytes = try codec.encode(new)
-    // kube-apiserver writes zeros that we leave out, so the same object may have other bytes.
-    if bytes == kept.bytes
-      || (bytes.count != kept.bytes.count && new == old && codec.isAsGood(kept.bytes, as: bytes))
-    {
-      new.set("metadata", "resourceVersion", to: .string(String(kept.revision)))
-      return .written(WrittenObject(object: new, kept: kept, warnings: warnings))
-    }
-    switch try await keeper.replace(key, bytes, over: kept.revision, ttl: ttl) {
-    case .done(let revision):
-      new.set("metadata", "resourceVersion", to: .string(String(revision)))
-      return .written(
-        WrittenObject(
-          object: new, kept: KeptObject(bytes: bytes, revision: revision), warnings: warnings))
-    case .raced(let now): return .raced(now)
-    }
+    return .written(WrittenObject(content: content, warnings: warnings))
   }
 
   /// An update of what isn't there, which its kind takes for a creation.
