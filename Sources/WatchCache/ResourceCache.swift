@@ -38,6 +38,8 @@ package struct CacheScope: Sendable {
   /// Selectors on labels and fields; nil: all. Objects that cannot be decoded have no attributes and match.
   /// Called with locks held, so it must not call the cache.
   package var matches: (@Sendable (ObjectAttributes) -> Bool)?
+  /// Whether a watch is not to be told of an update, by the stored bytes before and after. With locks held too.
+  package var hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
 
   package init(
     prefix: [UInt8], isSingleKey: Bool = false, indexedField: (path: String, value: String)? = nil,

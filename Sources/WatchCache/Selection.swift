@@ -6,16 +6,18 @@ package struct Selection: Sendable {
   /// field.
   let field: [UInt8]?
   private let matches: (@Sendable (ObjectAttributes) -> Bool)?
+  private let hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
 
   package init(_ scope: CacheScope, indexedPath: String? = nil) {
     prefix = scope.prefix
     isSingleKey = scope.isSingleKey
     matches = scope.matches
+    hidesUpdate = scope.hidesUpdate
     field = scope.indexedField.flatMap { $0.path == indexedPath ? Array($0.value.utf8) : nil }
   }
 
   /// Whether the key alone decides.
-  var isByKey: Bool { field == nil && matches == nil }
+  var isByKey: Bool { field == nil && matches == nil && hidesUpdate == nil }
 
   /// Whether it costs something to decide.
   var hasSelector: Bool { matches != nil }
@@ -45,6 +47,11 @@ package struct Selection: Sendable {
     if isByKey { return contains(change.key) ? change.event : nil }
     let isSeen = change.object.map { admits($0, isShared: true) } ?? false
     let wasSeen = change.previous.map { admits($0, isShared: true) } ?? false
+    if isSeen, wasSeen, let old = change.previous, let new = change.object,
+      hidesUpdate?(old.value, new.value) == true
+    {
+      return nil
+    }
     return Change(
       revision: change.revision, object: isSeen ? change.object : nil,
       previous: wasSeen ? change.previous : nil

@@ -20,6 +20,7 @@ extension ResourceEndpoint {
     var scope = scope(call.info)
     scope.name = ""
     var cacheScope = try cacheScope(scope, options)
+    if let filter = OwnershipFilter(served, call.query) { cacheScope.hidesUpdate = { filter.hides($0, $1) } }
     if !call.info.name.isEmpty {
       // The older form of the path names the object.
       cacheScope.prefix = Array(scope.key(of: call.info.name).utf8)

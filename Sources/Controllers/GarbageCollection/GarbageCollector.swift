@@ -86,6 +86,8 @@ final class GarbageCollector: Sendable {
   private func follow(_ resource: GroupVersionResource) -> Monitor {
     var selection = ListOptions()
     selection.onlyMetadata = true
+    // Any change of a definition may change what is served.
+    selection.onlyOwnership = resource != .customResourceDefinitions
     let reflector = Reflector(client, resource, selection, transform: Self.trim) { [weak self] change in
       self?.apply(change, resource)
     }

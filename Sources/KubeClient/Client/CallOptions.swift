@@ -17,6 +17,8 @@ package struct ListOptions: Sendable, Equatable {
   package var sendsInitialEvents = false
   /// Only `metadata` of each object, as PartialObjectMetadata.
   package var onlyMetadata = false
+  /// A watch may leave out updates that change neither owners, finalizers nor deletion. Only Tern's do.
+  package var onlyOwnership = false
 
   package init(labelSelector: String = "", fieldSelector: String = "", limit: Int = 0) {
     self.labelSelector = labelSelector
@@ -34,6 +36,7 @@ package struct ListOptions: Sendable, Equatable {
     if !continuation.isEmpty { query.append(("continue", continuation)) }
     if let timeoutSeconds { query.append(("timeoutSeconds", String(timeoutSeconds))) }
     if allowsBookmarks { query.append(("allowWatchBookmarks", "true")) }
+    if onlyOwnership { query.append(("tern.dev/onlyOwnership", "true")) }
     if sendsInitialEvents { query.append(("sendInitialEvents", "true")) }
     return query
   }

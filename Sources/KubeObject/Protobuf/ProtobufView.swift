@@ -69,12 +69,25 @@ package struct ProtobufView: Sendable {
     return blocks(field.number).map { ProtobufView(bytes: $0, type: element) }
   }
 
+  /// The fields of these numbers as they stand, with their tags; none where the bytes are damaged.
+  package func encoded(fields numbers: [Int]) -> [ArraySlice<UInt8>] {
+    var start = 0
+    return scan { reader, number, wire, found throws(CodecError) in
+      try reader.skip(wire)
+      if numbers.contains(number) { found.append(slice(start..<reader.at)) }
+      start = reader.at
+    }
+  }
+
+  private func slice(_ range: Range<Int>) -> ArraySlice<UInt8> {
+    bytes[(bytes.startIndex + range.lowerBound)..<(bytes.startIndex + range.upperBound)]
+  }
+
   private func blocks(_ wanted: Int) -> [ArraySlice<UInt8>] {
     scan { reader, number, wire, found throws(CodecError) in
       guard number == wanted, wire == 2 else { return try reader.skip(wire) }
-      found.append(try reader.block())
+      found.append(slice(try reader.block()))
     }
-    .map { bytes[(bytes.startIndex + $0.lowerBound)..<(bytes.startIndex + $0.upperBound)] }
   }
 
   private func varint(_ wanted: Int) -> Int64? {
@@ -87,10 +100,10 @@ package struct ProtobufView: Sendable {
   }
 
   private func scan(
-    _ visit: (inout WireReader, Int, Int, inout [Range<Int>]) throws(CodecError) -> Void
-  ) -> [Range<Int>] {
+    _ visit: (inout WireReader, Int, Int, inout [ArraySlice<UInt8>]) throws(CodecError) -> Void
+  ) -> [ArraySlice<UInt8>] {
     bytes.withUnsafeBufferPointer { buffer in
-      var found: [Range<Int>] = []
+      var found: [ArraySlice<UInt8>] = []
       var reader = WireReader(buffer, buffer.indices)
       do throws(CodecError) {
         while !reader.isAtEnd {
