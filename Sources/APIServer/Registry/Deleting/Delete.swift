@@ -21,11 +21,13 @@ extension Registry {
   ) async throws(APIStatus) -> DeletedObject {
     let key = scope.key
     guard var kept = try await keeper.current(key) else { throw scope.notFound() }
-    if options.ignoresUnreadable, (try? codec.decode(kept, key: key)) == nil {
-      return try await removeUnreadable(kept, scope, options)
-    }
     while true {
-      let object = try codec.decode(kept, key: key)
+      let object: JSONValue
+      do {
+        object = try codec.decode(kept, key: key)
+      } catch {
+        return try await removeUnreadable(kept, scope, options, why: error)
+      }
       let request = AdmissionRequest(
         operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object)
       try await environment.admission.validate(nil, request)
@@ -79,10 +81,24 @@ extension Registry {
     }
   }
 
-  /// What can't be read has no finalizers that could be honoured; who asks for this says that they know.
+  /// What can't be read has no finalizers that could be honoured; who asks for this says that they know
+  /// (KEP-3926). Others are told how to ask, for kubectl has no option for it.
   private func removeUnreadable(
-    _ kept: KeptObject, _ scope: ObjectScope, _ options: DeleteOptions
+    _ kept: KeptObject, _ scope: ObjectScope, _ options: DeleteOptions, why: APIStatus
   ) async throws(APIStatus) -> DeletedObject {
+    guard options.ignoresUnreadable else {
+      let kind = scope.served.kind
+      let path =
+        (kind.group.isEmpty ? "/api/" : "/apis/") + kind.apiVersion
+        + (scope.namespace.isEmpty ? "" : "/namespaces/\(scope.namespace)")
+        + "/\(scope.resource.resource)/\(scope.name)"
+      throw APIStatus(
+        code: why.code, reason: why.reason,
+        message: why.message + "; to delete it without regard to its finalizers, send the option "
+          + #"{"ignoreStoreReadErrorWithClusterBreakingPotential":true} to: kubectl delete -f - --raw "#
+          + path,
+        details: why.details)
+    }
     if options.isDryRun { return DeletedObject(object: nil, isGone: true) }
     switch try await keeper.remove(scope.key, at: kept.revision) {
     case .done: return DeletedObject(object: nil, isGone: true)
