@@ -94,7 +94,7 @@ package struct CustomDefinition: Sendable {
     return CustomVersion.Storage(
       version: versions.first { $0["storage"]?.bool ?? false }?["name"]?.string ?? "", schemas: schemas,
       needsWebhook: spec.at("conversion", "strategy")?.string == "Webhook",
-      keepsUnknown: spec["preserveUnknownFields"]?.bool ?? false)
+      keepsUnknown: spec["preserveUnknownFields"]?.bool ?? false, specHash: spec.encoded().hashValue)
   }
 
   /// Points to the best version that isn't deprecated itself.

@@ -14,6 +14,7 @@ package final class CustomVersion: Sendable {
     let needsWebhook: Bool
     /// Whether the definition is one of the old ones that keep all they don't know.
     let keepsUnknown: Bool
+    let specHash: Int
   }
 
   package let kind: GroupVersionKind
@@ -32,6 +33,9 @@ package final class CustomVersion: Sendable {
   let hasRules: Bool
   /// Whether the definition is being deleted, with all its objects; none can be created then.
   package let isTerminating: Bool
+
+  /// Changes with the definition's spec, and so with how stored bytes are read. Only for this process.
+  package var specHash: Int { storage.specHash }
 
   /// - version: an element of `spec.versions` of a v1 definition.
   init(
@@ -73,7 +77,8 @@ package final class CustomVersion: Sendable {
     selectableFields = []
     columnQueries = CustomColumn.all([])
     storage = Storage(
-      version: kind.version, schemas: [kind.version: schema], needsWebhook: false, keepsUnknown: false)
+      version: kind.version, schemas: [kind.version: schema], needsWebhook: false, keepsUnknown: false,
+      specHash: 0)
     hasRules = false
     isTerminating = false
   }

@@ -21,6 +21,9 @@ final class EndpointBuilder: Sendable {
     var cache: any ResourceCache
     /// Names of the fields that it selects by.
     var fields: [String]
+    /// Of a custom resource's definition. Open watches, and the events that are kept encoded, are pruned and
+    /// defaulted by the schema that they began with: they end with it, and clients go on where they were.
+    var specHash: Int?
   }
 
   /// By storage prefix.
@@ -89,12 +92,13 @@ final class EndpointBuilder: Sendable {
     let selectable = SelectableFields.of(served)
     let attributes = StoredAttributes(served: served, fields: fields)
     let names = fields.map(\.name).sorted()
+    let specHash: Int? = served.custom?.specHash
     let (cache, outdated) = caches.withLock { (caches) -> (any ResourceCache, (any ResourceCache)?) in
       guard served.isStored else { return (NoCache(), nil) }
       let known = caches[served.storagePrefix]
-      if let known, known.fields == names { return (known.cache, nil) }
+      if let known, known.fields == names, known.specHash == specHash { return (known.cache, nil) }
       let made = makeCache(served.storagePrefix + "/", attributes)
-      caches[served.storagePrefix] = Known(cache: made, fields: names)
+      caches[served.storagePrefix] = Known(cache: made, fields: names, specHash: specHash)
       return (made, known?.cache)
     }
     (outdated as? StoreCache)?.stop()

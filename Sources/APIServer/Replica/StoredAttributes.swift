@@ -1,3 +1,4 @@
+internal import CustomResources
 internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
@@ -55,12 +56,31 @@ struct StoredAttributes: Sendable {
       return false
     }
     for (key, value) in metadata["labels"]?.members ?? [] { attributes.labels[key] = value.string ?? "" }
+    var absent: [SelectableFields.Field] = []
     for field in fields {
       var node: JSONNode? = tape.root
       for step in field.path { node = node?[step] }
       attributes.fields[field.name] = node.map(Self.text) ?? field.absent
+      if case .none = node { absent.append(field) }
     }
+    if !absent.isEmpty { readDefaults(absent, bytes, &attributes) }
     return true
+  }
+
+  /// A definition may have got defaults after the object was written. Clients see them, and select by them.
+  private func readDefaults(
+    _ absent: [SelectableFields.Field], _ bytes: [UInt8], _ attributes: inout ObjectAttributes
+  ) {
+    guard let custom = served.custom, var object = try? JSONValue.parse(bytes, limits: .stored) else {
+      return
+    }
+    try? custom.restore(&object)
+    for field in absent {
+      var found: JSONValue? = object
+      for step in field.path { found = found?[step] }
+      guard let value = found else { continue }
+      attributes.fields[field.name] = value.string ?? String(decoding: value.encoded(), as: UTF8.self)
+    }
   }
 
   private static func text(_ node: JSONNode) -> String {

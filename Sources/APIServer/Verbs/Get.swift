@@ -55,7 +55,8 @@ extension CacheFailure {
         asked: UInt64(clamping: requested), current: UInt64(clamping: current), retryAfter: 1)
     case .tooSlow: .expired("the watcher did not keep up with the changes")
     case .store(let failure): failure.readStatus
-    case .stopped: .serviceUnavailable("the server is shutting down", retryAfter: 1)
+    case .stopped:
+      .serviceUnavailable("the server is shutting down, or reloading this resource", retryAfter: 1)
     }
   }
 }

@@ -14,20 +14,7 @@ extension ResourceEndpoint {
     let form = try call.form(offer(.many))
     let writer = try writer(form, call.query)
     let scope = scope(call.info)
-    var request = ListRequest(scope: try cacheScope(scope, options), version: .any, limit: options.limit)
-    var isInconsistent = false
-    if options.token.isEmpty {
-      request.version = try Self.version(options)
-      if case .any = request.version { request.limit = 0 }
-    } else {
-      let token = try ContinueToken(options.token)
-      guard options.resourceVersion.isEmpty || options.resourceVersion == "0" else {
-        throw .badRequest("specifying resource version is not allowed when using continue")
-      }
-      request.continueKey = Array((scope.keyPrefix + token.start).utf8)
-      isInconsistent = token.revision < 0
-      request.version = isInconsistent ? .consistent : .exact(token.revision)
-    }
+    let request = try listRequest(scope, options)
     let page: ListPage
     do throws(CacheFailure) {
       page = try await cache.list(request)
@@ -36,14 +23,37 @@ extension ResourceEndpoint {
     } catch {
       throw error.status
     }
+    return try answer(page.items, writer, Self.listMetadata(page, scope), call)
+  }
+
+  /// Which page of which state is asked for.
+  func listRequest(_ scope: ObjectScope, _ options: ListOptions) throws(APIStatus) -> ListRequest {
+    var request = ListRequest(scope: try cacheScope(scope, options), version: .any, limit: options.limit)
+    if options.token.isEmpty {
+      request.version = try Self.version(options)
+      if case .any = request.version { request.limit = 0 }
+    } else {
+      let token = try ContinueToken(options.token)
+      guard options.resourceVersion.isEmpty || options.resourceVersion == "0" else {
+        throw .badRequest("specifying resource version is not allowed when using continue")
+      }
+      // kube-apiserver's may begin with the slash that ends the prefix.
+      var start: [UInt8] = Array(token.start.utf8)
+      if start.first == UInt8(ascii: "/") { start.removeFirst() }
+      request.continueKey = Array(scope.keyPrefix.utf8) + start
+      request.version = token.revision < 0 ? .consistent : .exact(token.revision)
+    }
+    return request
+  }
+
+  static func listMetadata(_ page: ListPage, _ scope: ObjectScope) -> ListMetadata {
     let token = page.continueKey.map { key in
       ContinueToken(
         revision: page.revision,
         start: String(decoding: key.dropFirst(scope.keyPrefix.utf8.count), as: UTF8.self)
       ).text
     }
-    let metadata = ListMetadata(revision: page.revision, token: token ?? "", remaining: page.remaining)
-    return try answer(page.items, writer, metadata, call)
+    return ListMetadata(revision: page.revision, token: token ?? "", remaining: page.remaining)
   }
 
   /// What an unqualified list and each form of a version mean; a first page of a given version is of exactly

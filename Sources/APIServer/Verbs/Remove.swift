@@ -41,8 +41,13 @@ extension ResourceEndpoint {
       throw .badRequest("ignoreStoreReadErrorWithClusterBreakingPotential: only for one object at a time")
     }
     let scope = scope(call.info)
-    let request = ListRequest(
-      scope: try cacheScope(scope, selection), version: .consistent, limit: selection.limit)
+    var request = try listRequest(scope, selection)
+    request.limit = selection.limit
+    // Nothing is deleted by a state that merely happens to be at hand.
+    switch request.version {
+    case .any, .notOlderThan: request.version = .consistent
+    case .exact, .consistent: break
+    }
     let page: ListPage
     do throws(CacheFailure) {
       page = try await cache.list(request)
@@ -50,7 +55,7 @@ extension ResourceEndpoint {
       throw error.status
     }
     let writer = try writer(form, call.query)
-    var list = ListWriter(writer, ListMetadata(revision: page.revision))
+    var list = ListWriter(writer, Self.listMetadata(page, scope))
     var body: [UInt8] = []
     for item in page.items {
       let scope = ObjectScope(served, key: item.key)

@@ -88,7 +88,7 @@ extension ResourceEndpoint {
   private static func start(_ options: ListOptions) throws(APIStatus) -> WatchRequest.Start {
     let match = try VersionText.match(options.resourceVersion, nil)
     if let sends = options.sendsInitialEvents {
-      if sends { return .state(match, endBookmark: true) }
+      if sends { return .state(match, endBookmark: options.sendsBookmarks) }
       if case .notOlderThan(let revision) = match { return .after(revision) }
       return .after(0)
     }
