@@ -28,7 +28,15 @@ extension Registry {
     let scope = call.scope
     return try await update(call) { (current) async throws(APIStatus) -> JSONValue in
       guard let current else { throw scope.notFound() }
-      let scale = try change(try self.scale(current, scope, forUpdate: true))
+      var before = try self.scale(current, scope, forUpdate: true)
+      // A custom object may not say how many it wants; a patch that doesn't either must not make that none.
+      let unsaid = JSONValue.number(JSONNumber(Int(Int32.min)))
+      let isUnsaid = (try? self.scale(current, scope)) == nil
+      if isUnsaid { before.set("spec", "replicas", to: unsaid) }
+      let scale = try change(before)
+      if isUnsaid, scale.at("spec", "replicas")?.int == unsaid.int {
+        throw .badRequest("the spec replicas field cannot be empty")
+      }
       let said = scale.at("metadata", "name")?.string ?? ""
       guard said.isEmpty || said == scope.name else {
         throw .badRequest(
