@@ -117,7 +117,7 @@ let package = Package(
     .target(name: "COpenSSL", linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
     .target(name: "CZlib", linkerSettings: [.linkedLibrary("z")]),
     library("PKI", ["Bytes", "COpenSSL"]),
-    library("Web", ["PKI", "HTTP2", "COpenSSL", "CZlib", nio, nioPosix, collections]),
+    library("Web", ["Bytes", "PKI", "HTTP2", "COpenSSL", "CZlib", nio, nioPosix, collections]),
     library("KubeSchema"),
     library("KubeObject", ["Bytes", "KubeSchema", yaml]),
     library("KubeRules", ["Bytes", "KubeSchema", "KubeObject"]),

@@ -36,6 +36,10 @@ int tern_random(void *out, size_t length) {
   return 1;
 }
 
+void tern_sha1(const void *bytes, size_t length, unsigned char out[20]) {
+  if (EVP_Digest(bytes, length, out, NULL, EVP_sha1(), NULL) != 1) memset(out, 0, 20);
+}
+
 void tern_sha256(const void *bytes, size_t length, unsigned char out[32]) {
   unsigned size = 32;
   if (EVP_Digest(bytes, length, out, &size, EVP_sha256(), NULL) != 1) memset(out, 0, 32);

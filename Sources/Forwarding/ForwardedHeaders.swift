@@ -1,7 +1,7 @@
 internal import Web
 
 /// The header fields of messages that are passed on.
-enum ForwardedHeaders {
+package enum ForwardedHeaders {
   /// RFC 9110 §7.6.1: what holds for one connection only.
   private static let hopByHop: Set<String> = [
     "connection", "proxy-connection", "keep-alive", "proxy-authenticate", "proxy-authorization", "te",
@@ -15,7 +15,8 @@ enum ForwardedHeaders {
     name == "authorization" || name.hasPrefix("impersonate-") || name.hasPrefix("x-remote-")
   }
 
-  private static let bearerProtocol = "base64url.bearer.authorization.k8s.io."
+  /// With a token behind it, among the protocols that a WebSocket's client offers.
+  package static let bearerProtocol = "base64url.bearer.authorization.k8s.io."
 
   static func ofRequest(_ request: WebRequest, keepsUpgrade: Bool) -> WebHeaders {
     var result = WebHeaders()

@@ -17,9 +17,14 @@ enum KubeletStream {
       if self == .exec { items += query.all("command").map { ("command", $0) } }
     case .portForward:
       place = "/portForward/\(pod.namespace)/\(pod.name)"
-      let ports = query.all("ports")
-      for port in ports where Int32(port) == nil {
-        throw .badRequest("strconv.ParseInt: parsing \(goQuoted(port)): invalid syntax")
+      var ports: [String] = []
+      for list in query.all("ports") {
+        for port in list.split(separator: ",", omittingEmptySubsequences: false) {
+          guard let number = UInt16(port) else {
+            throw .badRequest("\(goQuoted(String(port))) is not the number of a port")
+          }
+          ports.append(String(number))
+        }
       }
       if !ports.isEmpty { items.append(("port", ports.joined(separator: ","))) }
     }

@@ -15,7 +15,13 @@ extension Backend {
     _ name: ProxyName, _ node: JSONValue, _ options: ForwardingOptions
   ) throws(APIStatus) -> Backend {
     let kubelet = try kubelet(of: node, options)
-    if name.port.isEmpty || name.port == String(kubelet.port) { return kubelet }
+    if name.port.isEmpty || name.port == String(kubelet.port) {
+      let host = kubelet.host.utf8
+      let isAddress =
+        host.contains(UInt8(ascii: ":")) || host.allSatisfy { "0123456789.".utf8.contains($0) }
+      guard !isAddress || isProxyable(kubelet.host) else { throw .badRequest("address not allowed") }
+      return kubelet
+    }
     // A name could lead anywhere by the time it is looked up, so only addresses are used here.
     let known = [kubelet.host] + addresses(of: node).filter { $0.type.hasSuffix("IP") }.map(\.address)
     guard let host = known.first(where: isProxyable) else { throw .badRequest("address not allowed") }

@@ -25,7 +25,7 @@ struct ImportsTests {
     "EtcdClient": ["Bytes", "HTTP2", "EtcdAPI"],
     "Checkers": [],
     "PKI": ["Bytes", "COpenSSL"],
-    "Web": ["PKI", "HTTP2", "COpenSSL", "CZlib"],
+    "Web": ["Bytes", "PKI", "HTTP2", "COpenSSL", "CZlib"],
     "KubeSchema": [],
     "KubeObject": ["Bytes", "KubeSchema"],
     "KubeRules": ["Bytes", "KubeSchema", "KubeObject"],

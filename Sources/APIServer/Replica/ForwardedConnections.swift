@@ -16,7 +16,7 @@ struct ForwardedConnections: NodeConnections {
     let query = call.query.items
     func node(_ name: String) async throws(APIStatus) -> JSONValue { try await object("nodes", "", name) }
     switch info.subresource {
-    case "log": return try await forwarder.log(pod, query: query, node: node)
+    case "log": return call.carried(log: try await forwarder.log(pod, query: query, node: node))
     case "exec": return try await forwarder.exec(call.request, pod, query: query, node: node)
     case "attach": return try await forwarder.attach(call.request, pod, query: query, node: node)
     case "portforward": return try await forwarder.portForward(call.request, pod, query: query, node: node)

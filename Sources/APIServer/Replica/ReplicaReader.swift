@@ -32,11 +32,18 @@ package struct ReplicaReader: ObjectReader {
   }
 
   package func objects(_ resource: GroupResource, namespace: String) async throws(APIStatus) -> [JSONValue] {
+    try await objects(resource, namespace: namespace, isNewest: false)
+  }
+
+  func objects(
+    _ resource: GroupResource, namespace: String, isNewest: Bool
+  ) async throws(APIStatus) -> [JSONValue] {
     guard let endpoint = endpoints.current.endpoint(resource) else { return [] }
     let scope = ObjectScope(endpoint.served, namespace: namespace)
     let codec = endpoint.registry.codec
     do throws(CacheFailure) {
-      let request = ListRequest(scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: .any)
+      let request = ListRequest(
+        scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
       return try await endpoint.cache.list(request).items.compactMap { try? codec.decode(KeptObject($0)) }
     } catch {
       throw error.status

@@ -9,7 +9,9 @@ struct StoredBudgets: DisruptionBudgets {
   private static let resource = GroupResource(group: "policy", resource: "poddisruptionbudgets")
 
   func covering(_ pod: JSONValue) async throws(APIStatus) -> [JSONValue] {
-    let budgets = try await ReplicaReader(endpoints).objects(Self.resource, namespace: pod.namespace)
+    // A budget that was made a moment ago, or at another replica, protects too.
+    let budgets = try await ReplicaReader(endpoints).objects(
+      Self.resource, namespace: pod.namespace, isNewest: true)
     let labels = pod.labels
     return budgets.filter { budget in
       // A budget without a selector stands over nothing; an empty one over all pods of the namespace.

@@ -41,7 +41,7 @@ final class RequestPipeline: Sendable {
     } catch {
       response = Answer.failure(error.code == 403 ? insteadOfDenial ?? error : error, request)
     }
-    return metrics.observed(response, isServed(info) ? info : Self.unknown(request), since: began)
+    return metrics.observed(response, isServed(info) ? info : Self.unknown(request), query, since: began)
   }
 
   /// Names that clients make up would stay in the metrics for ever.
@@ -59,15 +59,12 @@ final class RequestPipeline: Sendable {
     _ request: WebRequest, _ info: RequestInfo, _ query: QueryItems
   ) async throws(APIStatus) -> WebResponse {
     let user = try await authenticate(request, info)
-    let attributes = info.attributes(of: user)
-    try await authorize(attributes)
+    let call = APICall(request: request, info: info, query: query, user: user)
+    try await authorize(call, info.verb)
     if info.verb == "get", ["exec", "attach", "portforward"].contains(info.subresource) {
       // A WebSocket can only begin with GET, and does what else takes a POST.
-      var creation = attributes
-      creation.verb = "create"
-      try await authorize(creation)
+      try await authorize(call, "create")
     }
-    let call = APICall(request: request, info: info, query: query, user: user)
     if info.isLongRunning || info.isProbe { return try await router.answer(call, allows: authorize) }
     request.expire(after: try Self.timeout(query)) {
       Answer.failure(.timeout("request did not complete within the allotted timeout"), call.request)
@@ -92,7 +89,9 @@ final class RequestPipeline: Sendable {
   }
 
   /// Throws 403.
-  private func authorize(_ attributes: RequestAttributes) async throws(APIStatus) {
+  private func authorize(_ call: APICall, _ verb: String) async throws(APIStatus) {
+    var attributes = call.info.attributes(of: call.user)
+    attributes.verb = verb
     switch try await authorizer.authorize(attributes) {
     case .allow: return
     case .deny(let reason), .noOpinion(let reason): throw .forbidden(attributes, reason: reason)

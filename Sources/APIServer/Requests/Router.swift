@@ -1,4 +1,3 @@
-package import KubeAccess
 internal import KubeDiscovery
 package import KubeObject
 internal import KubeSchema
@@ -7,8 +6,8 @@ package import Web
 
 /// Finds who answers a request that was let in.
 package final class Router: Sendable {
-  /// Asks for more than the request itself needed. Throws 403.
-  package typealias Permission = @Sendable (RequestAttributes) async throws(APIStatus) -> Void
+  /// Asks for another verb on the same object. Throws 403.
+  typealias Permission = @Sendable (APICall, _ verb: String) async throws(APIStatus) -> Void
 
   let endpoints: EndpointTable
   let documents: any DocumentAnswers
@@ -57,7 +56,7 @@ package final class Router: Sendable {
     let isItself = served.name.resource == "namespaces" && info.name == info.namespace
     guard served.isNamespaced || info.namespace.isEmpty || isItself else { throw .noSuchPath }
     if !info.subresource.isEmpty {
-      return try await subresource(call, endpoint, allows)
+      return try await subresource(call, endpoint)
     }
     guard served.verbs.contains(info.verb) || served.custom != nil else { throw .methodNotAllowed }
     if !served.isStored { return try await reviews.answer(call, endpoint) }
@@ -68,7 +67,7 @@ package final class Router: Sendable {
     switch info.verb {
     case "get": return try await endpoint.get(call)
     case "list": return try await endpoint.list(call)
-    case "watch": return try await endpoint.watch(call, on: timers, watches)
+    case "watch": return call.carried(watch: try await endpoint.watch(call, on: timers, watches))
     case "create" where !info.name.isEmpty, "update" where info.name.isEmpty, "patch" where info.name.isEmpty:
       throw .methodNotAllowed
     case "create": return try await endpoint.create(call)
@@ -82,19 +81,12 @@ package final class Router: Sendable {
     }
   }
 
-  /// Asks for another verb on the same object.
-  private func check(
-    _ call: APICall, _ verb: String, _ allows: @escaping Permission
-  ) -> PermissionCheck {
-    { () async throws(APIStatus) in
-      var attributes = call.info.attributes(of: call.user)
-      attributes.verb = verb
-      try await allows(attributes)
-    }
+  private func check(_ call: APICall, _ verb: String, _ allows: @escaping Permission) -> PermissionCheck {
+    { () async throws(APIStatus) in try await allows(call, verb) }
   }
 
   private func subresource(
-    _ call: APICall, _ endpoint: ResourceEndpoint, _ allows: @escaping Permission
+    _ call: APICall, _ endpoint: ResourceEndpoint
   ) async throws(APIStatus) -> WebResponse {
     let info = call.info
     guard !info.isWatchPath, let subresource = endpoint.served.subresource(info.subresource) else {

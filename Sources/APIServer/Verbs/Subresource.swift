@@ -113,9 +113,13 @@ extension ResourceEndpoint {
     let kind = GroupVersionKind(group: "policy", version: "v1", kind: "Eviction")
     let creation = try WriteOptions(call.query, for: .create)
     let body = try await call.body(as: kind, creation)
-    var eviction = body?.object ?? ["metadata": ["name": .string(call.info.name)]]
-    if !eviction.name.isEmpty, eviction.name != call.info.name {
+    var eviction = body?.object ?? [:]
+    guard eviction.name == call.info.name else {
       throw .badRequest("name in URL does not match name in Eviction object")
+    }
+    guard eviction.namespace.isEmpty || eviction.namespace == call.info.namespace else {
+      throw .badRequest(
+        "the namespace of the provided object does not match the namespace sent on the request")
     }
     var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
     options.isDryRun = options.isDryRun || creation.isDryRun

@@ -19,6 +19,8 @@ void tern_bytes_free(tern_bytes bytes);
 
 /// Random, digests
 int tern_random(void *out, size_t length);
+/// For WebSocket's handshake, where nothing rests on its strength.
+void tern_sha1(const void *bytes, size_t length, unsigned char out[20]);
 void tern_sha256(const void *bytes, size_t length, unsigned char out[32]);
 int tern_hmac_sha256(
   const void *key, size_t key_length, const void *bytes, size_t length, unsigned char out[32]);

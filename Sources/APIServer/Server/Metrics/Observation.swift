@@ -3,8 +3,10 @@ internal import Web
 
 extension RequestMetrics {
   /// Writes down an answer: at once where it is whole, and for a stream or a tunnel when it ends.
-  func observed(_ response: WebResponse, _ info: RequestInfo, since began: NIODeadline) -> WebResponse {
-    let labels = Labels(info)
+  func observed(
+    _ response: WebResponse, _ info: RequestInfo, _ query: QueryItems, since began: NIODeadline
+  ) -> WebResponse {
+    let labels = Labels(info, query)
     switch response {
     case .full(let status, _, _):
       finished(labels, code: status, seconds: Self.seconds(since: began))
@@ -38,7 +40,7 @@ extension RequestMetrics {
 extension RequestMetrics.Labels {
   /// Names that clients make up are no labels, or anybody could fill the tables: paths that are no resource
   /// count as one, and so do resources that aren't served, which the router refuses.
-  fileprivate init(_ info: RequestInfo) {
+  fileprivate init(_ info: RequestInfo, _ query: QueryItems) {
     let verb =
       switch info.verb {
       case "get": "GET"
@@ -53,6 +55,6 @@ extension RequestMetrics.Labels {
       resource: info.resource, subresource: info.subresource,
       scope: !info.isResource
         ? "" : !info.name.isEmpty ? "resource" : info.namespace.isEmpty ? "cluster" : "namespace",
-      isDryRun: false)
+      isDryRun: query["dryRun"] == "All" && !info.isLongRunning)
   }
 }

@@ -33,6 +33,8 @@ package final class RequestMetrics: Sendable {
       scope="\(scope)",component="apiserver"
       """
     }
+
+    fileprivate var textWithDryRun: String { "\(text),dry_run=\"\(isDryRun ? "All" : "")\"" }
   }
 
   package enum Kind: Int, Sendable, CaseIterable {
@@ -88,16 +90,14 @@ package final class RequestMetrics: Sendable {
     let state = state.withLock { $0 }
     text.family("apiserver_request_total", .counter, "Requests by verb, resource and the answer's HTTP code.")
     for (labels, codes) in state.counts {
-      let dryRun = labels.isDryRun ? "All" : ""
       for (code, count) in codes {
-        text.sample(
-          "apiserver_request_total", "\(labels.text),dry_run=\"\(dryRun)\",code=\"\(code)\"", Double(count))
+        text.sample("apiserver_request_total", "\(labels.textWithDryRun),code=\"\(code)\"", Double(count))
       }
     }
     text.family(
       "apiserver_request_duration_seconds", .histogram, "Seconds from a request's head to its answer's end.")
     for (labels, histogram) in state.durations {
-      histogram.write("apiserver_request_duration_seconds", labels.text, into: &text)
+      histogram.write("apiserver_request_duration_seconds", labels.textWithDryRun, into: &text)
     }
     text.family("apiserver_current_inflight_requests", .gauge, "Requests that are being answered.")
     for (kind, name) in [(Kind.readOnly, "readOnly"), (.mutating, "mutating")] {
