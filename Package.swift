@@ -13,8 +13,17 @@ let fuzzed: [SwiftSetting] =
   fuzzing == nil
   ? [] : [.unsafeFlags(["-sanitize=fuzzer,address", "-assert-config", "Debug", "-enable-testing"])]
 
+/// Settings of our modules alone come by the environment: as arguments of `swift build` they would have all
+/// dependencies compiled anew.
+func settings(if variable: String, _ settings: SwiftSetting...) -> [SwiftSetting] {
+  Context.environment[variable] == nil ? [] : settings
+}
+
+let faulty = settings(if: "TERN_FAULTS", .define("PLANTED_BUGS"), .define("FAILPOINTS"))
+let spotless = settings(if: "TERN_WARNINGS_AS_ERRORS", .unsafeFlags(["-warnings-as-errors"]))
+
 let strict: [SwiftSetting] =
-  fuzzed + [
+  fuzzed + faulty + spotless + [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("InternalImportsByDefault"),
     .enableUpcomingFeature("MemberImportVisibility"),
