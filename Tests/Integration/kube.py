@@ -19,11 +19,17 @@ KUBECTL = os.environ.get("KUBECTL", str(pathlib.Path(sys.executable).parent / "k
 DEBIAN_KUBECTL = ROOT / ".build-tools/usr/bin/kubectl"
 
 
+def trusting(credentials, *certificate):
+    """A TLS context that trusts the authority of that directory; with a certificate and its key, if given."""
+    context = ssl.create_default_context(cafile=credentials / "ca.crt")
+    if certificate:
+        context.load_cert_chain(*certificate)
+    return context
+
+
 def administrator(credentials):
     """A TLS context with the administrator's certificate from that directory."""
-    context = ssl.create_default_context(cafile=credentials / "ca.crt")
-    context.load_cert_chain(credentials / "admin.crt", credentials / "admin.key")
-    return context
+    return trusting(credentials, credentials / "admin.crt", credentials / "admin.key")
 
 
 class Replica(Member):

@@ -1,15 +1,13 @@
 """Writes that must lose nothing, and writers that must be kept to what is theirs. The answers expected are
 those of a real kube-apiserver."""
 
-import http.client
-import ssl
 import subprocess
 
 import pytest
 
 from cluster import Cluster, eventually
-from kube import Kube
-from upstream import APPLY, JSON_PATCH, Client
+from kube import Kube, trusting
+from upstream import APPLY, JSON_PATCH, Client, named
 
 pytestmark = pytest.mark.tern
 
@@ -28,10 +26,6 @@ def kube():
 @pytest.fixture(scope="module")
 def api(kube):
     return Client(kube.replicas[0])
-
-
-def named(name, **metadata):
-    return {"metadata": {"name": name, **metadata}}
 
 
 def code(client, *request, **options):
@@ -140,11 +134,7 @@ def node(kube, api):
          "-subj", "/O=system:nodes/CN=system:node:here", "-CA", keys / "ca.crt", "-CAkey", keys / "ca.key",
          "-addext", "basicConstraints=CA:FALSE", "-addext", "extendedKeyUsage=clientAuth",
          "-keyout", own / "node.key", "-out", own / "node.crt"], check=True, capture_output=True)
-    context = ssl.create_default_context(cafile=keys / "ca.crt")
-    context.load_cert_chain(own / "node.crt", own / "node.key")
-    node = Client(kube.replicas[0])
-    node.connection = http.client.HTTPSConnection(
-        "127.0.0.1", kube.replicas[0].port, context=context, timeout=30)
+    node = Client(kube.replicas[0], trusting(keys, own / "node.crt", own / "node.key"))
     done(api, "POST", NODES, named("there"))
     done(node, "POST", NODES, named("here"))
     done(api, "POST", f"{CORE}/serviceaccounts", named("runner"))

@@ -4,7 +4,6 @@ import base64
 import contextlib
 import gzip
 import hashlib
-import http.client
 import http.server
 import json
 import socket
@@ -16,7 +15,7 @@ import pytest
 import websocket
 
 from cluster import Cluster, eventually
-from kube import Kube, administrator
+from kube import Kube, administrator, trusting
 from upstream import PROTOBUF, STRATEGIC, Client
 
 pytestmark = pytest.mark.tern
@@ -146,13 +145,7 @@ def bearer(token):
 
 def stranger(kube, *certificate):
     """A client without a certificate, or with that one."""
-    context = ssl.create_default_context(cafile=kube.credentials / "ca.crt")
-    if certificate:
-        context.load_cert_chain(*certificate)
-    client = Client(kube.replicas[0])
-    client.connection = http.client.HTTPSConnection(
-        "127.0.0.1", kube.replicas[0].port, context=context, timeout=30)
-    return client
+    return Client(kube.replicas[0], trusting(kube.credentials, *certificate))
 
 
 def begun(api, path, method="GET", headers={}):
@@ -284,7 +277,7 @@ def test_a_browser_shows_its_token_among_the_protocols_of_a_web_socket(kube, api
     create(api, f"{CORE}/serviceaccounts", "browser")
     grant(api, "system:serviceaccount:default:browser", ["get", "create"], "pods/exec")
     encoded = base64.urlsafe_b64encode(token(api, "browser").encode()).decode().strip("=")
-    context = ssl.create_default_context(cafile=kube.credentials / "ca.crt")
+    context = trusting(kube.credentials)
     with web_socket(kube, f"{PODS}/p/exec?command=a&stdout=1", "v4.channel.k8s.io",
                     f"base64url.bearer.authorization.k8s.io.{encoded}", context=context) as stream:
         assert stream.recv().startswith(b"\1/exec/")

@@ -1,17 +1,15 @@
 """A replica whose options all differ from their defaults: each has its effect."""
 
 import base64
-import http.client
 import ipaddress
 import json
 import signal
-import ssl
 
 import pytest
 
 from cluster import Cluster, eventually
 from etcdctl import Etcdctl
-from kube import Kube
+from kube import Kube, trusting
 from upstream import Client
 
 pytestmark = pytest.mark.tern
@@ -39,8 +37,7 @@ def api(kube):
 
 
 def without_certificate(kube):
-    context = ssl.create_default_context(cafile=kube.credentials / "ca.crt")
-    return http.client.HTTPSConnection("127.0.0.1", kube.replicas[0].port, context=context, timeout=30)
+    return Client(kube.replicas[0], trusting(kube.credentials)).connection
 
 
 def who_is(kube, token=None):

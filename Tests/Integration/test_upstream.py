@@ -14,7 +14,7 @@ from cluster import Cluster, eventually
 from kube import Kube
 from upstream import (
     APPLY, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
-    mutated, mutations, real_apiserver)
+    mutated, mutations, named, real_apiserver)
 
 pytestmark = pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
 
@@ -63,10 +63,6 @@ CORE, APPS = "/api/v1/namespaces/test", "/apis/apps/v1/namespaces/test"
 MAPS, PODS, DEPLOYMENTS = f"{CORE}/configmaps", f"{CORE}/pods", f"{APPS}/deployments"
 REQUESTS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
 THINGS = "/apis/a.io/v1/namespaces/test/things"
-
-
-def named(name, body={}, **metadata):
-    return {**body, "metadata": {**body.get("metadata", {}), "name": name, **metadata}}
 
 
 def sample(resource, name, **metadata):

@@ -28,6 +28,10 @@ def binary(name):
     return shutil.which(name, path=os.environ.get("KUBERNETES_BIN"))
 
 
+def named(name, body={}, **metadata):
+    return {**body, "metadata": {**body.get("metadata", {}), "name": name, **metadata}}
+
+
 class Component(Replica):
     """One of upstream's programs, in the directory of a Kube."""
 
@@ -62,10 +66,11 @@ def real_apiserver(kube, prefix, modes="Node,RBAC"):
 
 
 class Client:
-    """The administrator. `answers` has what the server said to each call, under a name made of the request."""
+    """The administrator, or whoever a TLS context stands for. `answers` has what the server said to each call,
+    under a name made of the request."""
 
-    def __init__(self, server):
-        context = administrator(server.cluster.credentials)
+    def __init__(self, server, context=None):
+        context = context or administrator(server.cluster.credentials)
         self.connection = http.client.HTTPSConnection("127.0.0.1", server.port, context=context, timeout=30)
         self.answers = {}
 
