@@ -23,6 +23,18 @@ import Testing
     }
   }
 
+  @Test(arguments: [[], [7], [7, 255, 0, 9]] as [[UInt8]])
+  func `a padded key has each zero escaped, and is decoded behind what was there`(head: [UInt8]) {
+    let key = head + [UInt8](repeating: 0, count: 256)
+
+    let bytes = encoded(key)
+    var decoded: [UInt8] = [0, 5]
+    let isKey = bytes.withUnsafeBytes { KeyEncoding.decode($0, into: &decoded) }
+
+    #expect(bytes == key.flatMap { $0 == 0 ? [0, 255] : [$0] } + [0, 1])
+    #expect(isKey && decoded == [0, 5] + key)
+  }
+
   @Test func `bytes that encode no key are refused`() {
     for bytes: [UInt8] in [[], [1], [0], [0, 0, 1], [5, 0, 2, 0, 1], [0, 255], [7, 0, 0]] {
       var decoded: [UInt8] = []

@@ -18,16 +18,28 @@ enum KeyEncoding {
   static let branchLimit = trunkLimit - branchPrefix
 
   /// Replaces `encoded` by the encoded form of `key`.
+  ///
+  /// Zeros are escaped in place, here and in `decode`: padded keys, as those of `etcdctl check perf`, consist
+  /// of little else, and an append for each took most of the time of their range deletes.
   static func encode(_ key: [UInt8], into encoded: inout [UInt8]) {
     encoded.removeAll(keepingCapacity: true)
-    key.withUnsafeBytes { bytes in
-      var rest = bytes[...]
-      while let zero = firstZero(rest) {
-        encoded.append(contentsOf: rest[rest.startIndex...zero])
-        encoded.append(0xFF)
-        rest = rest[(zero + 1)...]
+    encoded.append(contentsOf: key)
+    if let first = key.withUnsafeBytes(firstZero) {
+      // Read from a second copy: even if all are zeros, writing never overtakes reading.
+      encoded.append(contentsOf: key)
+      let count = key.count
+      var to = first
+      encoded.withUnsafeMutableBufferPointer { bytes in
+        var from = count + first
+        while from < 2 * count {
+          let byte = bytes[from]
+          from += 1
+          bytes[to] = byte
+          if byte == 0 { bytes[to + 1] = 0xFF }
+          to += byte == 0 ? 2 : 1
+        }
       }
-      encoded.append(contentsOf: rest)
+      encoded.removeLast(encoded.count - to)
     }
     encoded.append(0)
     encoded.append(1)
@@ -38,21 +50,30 @@ enum KeyEncoding {
     guard encoded.count >= 2, encoded[encoded.count - 1] == 1, encoded[encoded.count - 2] == 0 else {
       return false
     }
-    let end = encoded.count - 2
-    var rest = encoded[..<end]
-    while let zero = firstZero(rest) {
-      guard zero + 1 < end, encoded[zero + 1] == 0xFF else { return false }
-      key.append(contentsOf: rest[rest.startIndex...zero])
-      rest = rest[(zero + 2)...]
+    let escaped = UnsafeRawBufferPointer(rebasing: encoded[..<(encoded.count - 2)])
+    let start = key.count
+    key.append(contentsOf: escaped)
+    guard let first = firstZero(escaped) else { return true }
+    let end = key.count
+    var to = start + first
+    let isKey = key.withUnsafeMutableBufferPointer { bytes in
+      var from = to
+      while from < end {
+        let byte = bytes[from]
+        if byte == 0, from + 1 == end || bytes[from + 1] != 0xFF { return false }
+        bytes[to] = byte
+        to += 1
+        from += byte == 0 ? 2 : 1
+      }
+      return true
     }
-    key.append(contentsOf: rest)
-    return true
+    key.removeLast(end - to)
+    return isKey
   }
 
-  private static func firstZero(_ bytes: Slice<UnsafeRawBufferPointer>) -> Int? {
-    guard !bytes.isEmpty, let base = bytes.base.baseAddress else { return nil }
-    guard let found = memchr(base + bytes.startIndex, 0, bytes.count) else { return nil }
-    return found - UnsafeMutableRawPointer(mutating: base)
+  private static func firstZero(_ bytes: UnsafeRawBufferPointer) -> Int? {
+    guard let base = bytes.baseAddress, let found = memchr(base, 0, bytes.count) else { return nil }
+    return UnsafeRawPointer(found) - base
   }
 
   /// Where the versions of a key at or before `revision` begin.
