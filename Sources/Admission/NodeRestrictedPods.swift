@@ -38,7 +38,7 @@ struct NodeRestrictedPods {
   private func creationObstacle(_ pod: JSONValue) async throws(APIStatus) -> String? {
     guard pod.isMirrorPod else {
       return
-        "pod does not have \"kubernetes.io/config.mirror\" annotation, \(who) can only create mirror pods"
+        "pod does not have \"\(JSONValue.mirrorAnnotation)\" annotation, \(who) can only create mirror pods"
     }
     guard isHere(pod) else { return "\(who) can only create pods with spec.nodeName set to itself" }
     let owners = pod.items("metadata", "ownerReferences")

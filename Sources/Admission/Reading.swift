@@ -18,10 +18,6 @@ extension JSONValue {
     return value.isNull ? nil : value
   }
 
-  /// What the kubelet shows of a pod that it has from a file. Nobody but the kubelet decides about such a
-  /// pod.
-  var isMirrorPod: Bool { annotations["kubernetes.io/config.mirror"] != nil }
-
   /// Whether two parts mean the same: none, null and an empty list or object do.
   static func same(_ one: JSONValue?, _ other: JSONValue?) -> Bool {
     let (one, other) = (one.flatMap(\.unlessEmpty), other.flatMap(\.unlessEmpty))

@@ -96,9 +96,14 @@ extension CustomVersion {
     ]
   }
 
+  /// Whether the resource has a scale, and the object doesn't say how many replicas it wants.
+  package func lacksReplicas(_ object: JSONValue) -> Bool {
+    scale.map { CustomScale.value(at: $0.replicas, in: object) == nil } ?? false
+  }
+
   /// For those who read a scale: throws where the object doesn't say how many replicas it wants.
   package func readScale(of object: JSONValue) throws(APIStatus) -> JSONValue? {
-    if let scale, CustomScale.value(at: scale.replicas, in: object) == nil {
+    if let scale, lacksReplicas(object) {
       throw .internalError(
         "the spec replicas field \"." + scale.replicas.joined(separator: ".") + "\" does not exist")
     }

@@ -113,6 +113,19 @@ package final class CustomVersion: Sendable {
 
   package func applyDefaults(_ object: inout JSONValue) { SchemaDefaulting.fill(&object, by: schema.root) }
 
+  /// Whether `restore` may fill a field in: some version has a default for it, or for what holds it.
+  package func mayDefault(_ path: [String]) -> Bool {
+    storage.schemas.values.contains { schema in
+      var node = schema.root
+      for step in path {
+        guard let inner = node.properties[ExactText(step)] ?? node.additional else { return false }
+        if inner.defaultValue != nil { return true }
+        node = inner
+      }
+      return false
+    }
+  }
+
   /// Brings an object from the store to what it is by its definition now: in the version that objects are
   /// stored in, without what no longer is known, with the defaults there are. Throws where that takes a
   /// webhook.

@@ -18,7 +18,12 @@ package enum ForwardedHeaders {
   /// With a token behind it, among the protocols that a WebSocket's client offers.
   package static let bearerProtocol = "base64url.bearer.authorization.k8s.io."
 
-  static func ofRequest(_ request: WebRequest, keepsUpgrade: Bool) -> WebHeaders {
+  /// The header field that marks what is passed on with the certificate for kubelets. API servers refuse such
+  /// requests: kubeadm gives that certificate an administrator's rights, and a node may name an API
+  /// server's address as its own (CVE-2022-3294).
+  package static let kubeletMark = "x-tern-for-kubelet"
+
+  static func ofRequest(_ request: WebRequest, for backend: Backend, keepsUpgrade: Bool) -> WebHeaders {
     var result = WebHeaders()
     let named = namedByConnection(request.headers)
     for (name, value) in request.headers.fields {
@@ -37,6 +42,7 @@ package enum ForwardedHeaders {
       }
       result.add(name, value)
     }
+    if backend.trust != .anyone { result[kubeletMark] = "1" }
     // Backends see the host that the client asked for.
     if !request.authority.isEmpty { result["host"] = request.authority }
     let earlier = request.headers.all("x-forwarded-for")

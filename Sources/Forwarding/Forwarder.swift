@@ -9,11 +9,6 @@ package final class Forwarder: Sendable {
   /// Reads a node, or throws 404.
   package typealias NodeReader = (_ name: String) async throws(APIStatus) -> JSONValue
 
-  /// The header field that marks what is passed on with the certificate for kubelets. API servers refuse such
-  /// requests: kubeadm gives that certificate an administrator's rights, and a node may name an API
-  /// server's address as its own (CVE-2022-3294).
-  package static let kubeletMark = "x-tern-for-kubelet"
-
   package let options: ForwardingOptions
   private let kubelets: WebClient
   private let unverifiedKubelets: WebClient
@@ -125,7 +120,7 @@ package final class Forwarder: Sendable {
       return .full(status: 301, headers: ["location": request.path + "/" + query], body: [])
     }
     let prefix = String(request.path.dropLast(request.path.hasSuffix(path) ? path.count : 0))
-    var headers = Self.headers(of: request, for: backend, keepsUpgrade: false)
+    var headers = ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: false)
     headers["x-forwarded-uri"] = prefix + clean
     let body: [UInt8]
     do {
@@ -154,14 +149,6 @@ package final class Forwarder: Sendable {
 
   // MARK: Carrying
 
-  private static func headers(
-    of request: WebRequest, for backend: Backend, keepsUpgrade: Bool
-  ) -> WebHeaders {
-    var result = ForwardedHeaders.ofRequest(request, keepsUpgrade: keepsUpgrade)
-    if backend.trust != .anyone { result[kubeletMark] = "1" }
-    return result
-  }
-
   private static func isUpgrade(_ request: WebRequest) -> Bool {
     request.version == .http1 && request.headers["upgrade"] != nil
       && request.headers.has("connection", token: "upgrade")
@@ -178,7 +165,7 @@ package final class Forwarder: Sendable {
         WebClientRequest(
           method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
           path: target,
-          headers: Self.headers(of: request, for: backend, keepsUpgrade: true)))
+          headers: ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true)))
     } catch {
       throw .unspecified("error dialing backend: \(DialFailure.text(error, backend))")
     }

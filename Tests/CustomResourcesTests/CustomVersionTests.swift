@@ -35,6 +35,17 @@ struct CustomVersionTests {
         })
   }
 
+  @Test("a field may get a default from its own schema or from what holds it, and from no neighbour")
+  func fieldsWithDefaults() throws {
+    let trial = try CustomTrial(
+      spec: #"""
+        {"type":"object","properties":{"own":{"type":"string","default":"f"},"plain":{"type":"string"},
+         "holder":{"type":"object","default":{"g":1},"properties":{"g":{"type":"integer"}}}}}
+        """#)
+    let paths = [["own"], ["holder", "g"], ["plain"], ["unknown"]]
+    #expect(paths.map { trial.version.mayDefault(["spec"] + $0) } == [true, true, false, false])
+  }
+
   @Test("numbers are kept as Go holds them")
   func numbers() throws {
     let trial = try CustomTrial(spec: #"{"type":"object","x-kubernetes-preserve-unknown-fields":true}"#)

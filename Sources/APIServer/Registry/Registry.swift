@@ -59,15 +59,9 @@ package final class Registry: Sendable {
 
   /// Throws 400 when an object says that it is another's than the request's path says.
   func checkNamespace(_ object: inout JSONValue, _ scope: ObjectScope) throws(APIStatus) {
-    let said = object.at("metadata", "namespace")?.string ?? ""
     if scope.served.isNamespaced {
-      if said.isEmpty {
-        object.set("metadata", "namespace", to: .string(scope.namespace))
-      } else if said != scope.namespace {
-        throw .badRequest(
-          "the namespace of the provided object does not match the namespace sent on the request")
-      }
-    } else if !said.isEmpty {
+      try object.place(in: scope.namespace)
+    } else if !object.namespace.isEmpty {
       // Charts and kustomizations write a namespace into everything.
       object.remove("metadata", "namespace")
     }
@@ -76,5 +70,18 @@ package final class Registry: Sendable {
   func invalid(_ errors: [FieldError], _ name: String) -> APIStatus {
     .invalid(
       kind: GroupKind(group: codec.storedAs.group, kind: codec.storedAs.kind), name: name, errors: errors)
+  }
+}
+
+extension JSONValue {
+  /// Puts a request's body into the namespace of its path. Throws 400 when it names another.
+  mutating func place(in asked: String) throws(APIStatus) {
+    let said = namespace
+    if said.isEmpty {
+      set("metadata", "namespace", to: .string(asked))
+    } else if said != asked {
+      throw .badRequest(
+        "the namespace of the provided object does not match the namespace sent on the request")
+    }
   }
 }

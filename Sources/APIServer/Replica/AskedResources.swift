@@ -57,13 +57,7 @@ struct AskedResources: VirtualResources {
     object["kind"] = .string(kind.kind)
     if object["metadata"] == nil { object["metadata"] = [:] }
     let isLocal = kind.kind == "LocalSubjectAccessReview"
-    if isLocal, object.namespace.isEmpty {
-      object.set("metadata", "namespace", to: .string(call.info.namespace))
-    }
-    guard !isLocal || object.namespace == call.info.namespace else {
-      throw .badRequest(
-        "the namespace of the provided object does not match the namespace sent on the request")
-    }
+    if isLocal { try object.place(in: call.info.namespace) }
     let errors = Validation.create(
       object, isNamespaced: isLocal, RuleContext(now: SystemClock.now(), kind: kind))
     guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }

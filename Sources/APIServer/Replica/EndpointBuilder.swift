@@ -19,10 +19,9 @@ final class EndpointBuilder: Sendable {
   private let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
   private struct Known {
     var cache: any ResourceCache
-    /// Names of the fields that it selects by.
-    var fields: [String]
-    /// Of a custom resource's definition. Open watches, and the events that are kept encoded, are pruned and
-    /// defaulted by the schema that they began with: they end with it, and clients go on where they were.
+    /// Of a custom resource's definition. Open watches, and the events that are kept encoded, are pruned,
+    /// defaulted and selected by the schema that they began with: they end with it, and clients go on where
+    /// they were.
     var specHash: Int?
   }
 
@@ -91,14 +90,13 @@ final class EndpointBuilder: Sendable {
   private func endpoint(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceEndpoint {
     let selectable = SelectableFields.of(served)
     let attributes = StoredAttributes(served: served, fields: fields)
-    let names = fields.map(\.name).sorted()
     let specHash: Int? = served.custom?.specHash
     let (cache, outdated) = caches.withLock { (caches) -> (any ResourceCache, (any ResourceCache)?) in
       guard served.isStored else { return (NoCache(), nil) }
       let known = caches[served.storagePrefix]
-      if let known, known.fields == names, known.specHash == specHash { return (known.cache, nil) }
+      if let known, known.specHash == specHash { return (known.cache, nil) }
       let made = makeCache(served.storagePrefix + "/", attributes)
-      caches[served.storagePrefix] = Known(cache: made, fields: names, specHash: specHash)
+      caches[served.storagePrefix] = Known(cache: made, specHash: specHash)
       return (made, known?.cache)
     }
     (outdated as? StoreCache)?.stop()

@@ -10,7 +10,9 @@ struct RequestIdentity: Sendable {
   let authorizer: any Authorizer
 
   func user(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
-    guard request.headers[Forwarder.kubeletMark] == nil else { throw .badRequest("address not allowed") }
+    guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
+      throw .badRequest("address not allowed")
+    }
     let authorization = try Self.authorization(of: request)
     let user = try await authenticator.user(
       AuthenticationInput(

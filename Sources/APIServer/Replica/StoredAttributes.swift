@@ -63,7 +63,7 @@ struct StoredAttributes: Sendable {
       attributes.fields[field.name] = node.map(Self.text) ?? field.absent
       if case .none = node { absent.append(field) }
     }
-    if !absent.isEmpty { readDefaults(absent, bytes, &attributes) }
+    readDefaults(absent, bytes, &attributes)
     return true
   }
 
@@ -71,15 +71,15 @@ struct StoredAttributes: Sendable {
   private func readDefaults(
     _ absent: [SelectableFields.Field], _ bytes: [UInt8], _ attributes: inout ObjectAttributes
   ) {
-    guard let custom = served.custom, var object = try? JSONValue.parse(bytes, limits: .stored) else {
-      return
-    }
+    guard let custom = served.custom, absent.contains(where: { custom.mayDefault($0.path) }),
+      var object = try? JSONValue.parse(bytes, limits: .stored)
+    else { return }
     try? custom.restore(&object)
     for field in absent {
       var found: JSONValue? = object
       for step in field.path { found = found?[step] }
       guard let value = found else { continue }
-      attributes.fields[field.name] = value.string ?? String(decoding: value.encoded(), as: UTF8.self)
+      attributes.fields[field.name] = value.string ?? value.text
     }
   }
 

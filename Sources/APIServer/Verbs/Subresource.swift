@@ -117,10 +117,7 @@ extension ResourceEndpoint {
     guard eviction.name == call.info.name else {
       throw .badRequest("name in URL does not match name in Eviction object")
     }
-    guard eviction.namespace.isEmpty || eviction.namespace == call.info.namespace else {
-      throw .badRequest(
-        "the namespace of the provided object does not match the namespace sent on the request")
-    }
+    try eviction.place(in: call.info.namespace)
     var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
     options.isDryRun = options.isDryRun || creation.isDryRun
     try await admit(

@@ -6,7 +6,7 @@ enum NodeNeeds {
 
   static func needs(ofPod pod: JSONValue) -> [Mark] {
     // Nodes make mirror pods themselves: those must not give them anything.
-    guard pod.annotations["kubernetes.io/config.mirror"] == nil else { return [] }
+    guard !pod.isMirrorPod else { return [] }
     let namespace = pod.namespace
     var marks: Set<Mark> = []
     func add(_ kind: NodeGraph.Kind, _ name: String?) {

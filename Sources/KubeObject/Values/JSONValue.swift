@@ -173,4 +173,9 @@ extension JSONValue {
   package var annotations: JSONObject { at("metadata", "annotations")?.object ?? JSONObject() }
   /// Of all annotations' keys and values together, in bytes.
   package static let annotationsLimit = 256 * 1024
+
+  package static let mirrorAnnotation = "kubernetes.io/config.mirror"
+  /// What the kubelet shows of a pod that it has from a file. Nobody but the kubelet decides about such a
+  /// pod.
+  package var isMirrorPod: Bool { annotations[Self.mirrorAnnotation] != nil }
 }

@@ -6,13 +6,9 @@ internal import KubeSchema
 
 extension Registry {
   /// A workload's scale, of the object as it is stored.
-  /// - forUpdate: a custom object may still lack the field that the update writes.
-  package func scale(
-    _ object: JSONValue, _ scope: ObjectScope, forUpdate: Bool = false
-  ) throws(APIStatus) -> JSONValue {
+  package func scale(_ object: JSONValue, _ scope: ObjectScope) throws(APIStatus) -> JSONValue {
     if let version = scope.served.custom {
-      let scale = forUpdate ? version.scale(of: object) : try version.readScale(of: object)
-      guard let scale else { throw scope.notFound() }
+      guard let scale = try version.readScale(of: object) else { throw scope.notFound() }
       return scale
     }
     let kind = GroupKind(group: codec.storedAs.group, kind: codec.storedAs.kind)
@@ -28,15 +24,7 @@ extension Registry {
     let scope = call.scope
     return try await update(call) { (current) async throws(APIStatus) -> JSONValue in
       guard let current else { throw scope.notFound() }
-      var before = try self.scale(current, scope, forUpdate: true)
-      // A custom object may not say how many it wants; a patch that doesn't either must not make that none.
-      let unsaid = JSONValue.number(JSONNumber(Int(Int32.min)))
-      let isUnsaid = (try? self.scale(current, scope)) == nil
-      if isUnsaid { before.set("spec", "replicas", to: unsaid) }
-      let scale = try change(before)
-      if isUnsaid, scale.at("spec", "replicas")?.int == unsaid.int {
-        throw .badRequest("the spec replicas field cannot be empty")
-      }
+      let scale = try self.changedScale(of: current, scope, change)
       let said = scale.at("metadata", "name")?.string ?? ""
       guard said.isEmpty || said == scope.name else {
         throw .badRequest(
@@ -58,5 +46,21 @@ extension Registry {
       guard isApply else { return try track(new, live: current, call) }
       return try stored(try merge(new, into: current, call), from: scope.served.kind)
     }
+  }
+
+  /// A custom object may not say how many it wants; a patch that doesn't either must not make that none.
+  private func changedScale(
+    of object: JSONValue, _ scope: ObjectScope, _ change: (JSONValue) throws(APIStatus) -> JSONValue
+  ) throws(APIStatus) -> JSONValue {
+    guard let version = scope.served.custom, version.lacksReplicas(object),
+      var before = version.scale(of: object)
+    else { return try change(try scale(object, scope)) }
+    let unsaid = Int(Int32.min)
+    before.set("spec", "replicas", to: .number(JSONNumber(unsaid)))
+    let changed = try change(before)
+    guard changed.at("spec", "replicas")?.int != unsaid else {
+      throw .badRequest("the spec replicas field cannot be empty")
+    }
+    return changed
   }
 }
