@@ -32,12 +32,6 @@ def code(client, *request, **options):
     return client.send(*request, **options)["code"]
 
 
-def done(client, *request):
-    answer = client.send(*request)
-    assert answer["code"] in (200, 201), answer
-    return answer["body"]
-
-
 # Custom resources
 
 
@@ -66,7 +60,7 @@ def url(version, name):
 @pytest.fixture(scope="module")
 def apply(api):
     default = {"type": "string", "default": "d"}
-    done(api, "POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", named("wares.b.io") | {
+    api.done("POST", "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", named("wares.b.io") | {
         "spec": {
             "group": "b.io", "scope": "Namespaced", "names": {"plural": "wares", "kind": "Ware"},
             "versions": [version("v1", older=default), version("v2", newer=default)]}})
@@ -74,7 +68,7 @@ def apply(api):
 
     def apply(version, name, manager, spec, **metadata):
         body = {"apiVersion": f"b.io/{version}", "kind": "Ware", **named(name, **metadata), "spec": spec}
-        return done(api, "PATCH", f"{url(version, name)}?fieldManager={manager}", body, APPLY)
+        return api.done("PATCH", f"{url(version, name)}?fieldManager={manager}", body, APPLY)
     return apply
 
 
@@ -104,21 +98,21 @@ def test_a_patch_of_a_scale_that_names_no_replicas_does_not_scale_to_none(api, a
     apply("v1", "unscaled", "one", {})
     assert code(api, "PATCH", url("v1", "unscaled/scale"), {"metadata": {"labels": {"a": "b"}}}) == 400
     assert "replicas" not in api.read(url("v1", "unscaled"))["spec"]
-    done(api, "PATCH", url("v1", "unscaled/scale"), {"spec": {"replicas": 0}})
+    api.done("PATCH", url("v1", "unscaled/scale"), {"spec": {"replicas": 0}})
     assert api.read(url("v1", "unscaled"))["spec"]["replicas"] == 0
 
 
 def test_only_the_removal_of_its_finalizer_lets_an_object_go(api, apply):
     apply("v1", "held", "one", {"big": BIG}, finalizers=["b.io/hold"])
     held, freed = url("v2", "held"), {"metadata": {"finalizers": None}}
-    done(api, "DELETE", held)
+    api.done("DELETE", held)
     assert code(api, "PATCH", held, {"metadata": {"finalizers": ["b.io/hold", "b.io/more"]}}) == 422
-    done(api, "PATCH", held, {"metadata": {"deletionTimestamp": None}})
-    done(api, "PATCH", held + "/status", freed | {"spec": None, "status": {"replicas": 1}})
-    done(api, "PATCH", held + "?dryRun=All", freed)
+    api.done("PATCH", held, {"metadata": {"deletionTimestamp": None}})
+    api.done("PATCH", held + "/status", freed | {"spec": None, "status": {"replicas": 1}})
+    api.done("PATCH", held + "?dryRun=All", freed)
     there = api.read(held)
     assert there["metadata"]["deletionTimestamp"] and there["spec"]["big"] == BIG
-    done(api, "PATCH", held, freed)
+    api.done("PATCH", held, freed)
     assert code(api, "GET", held) == 404
 
 
@@ -135,13 +129,13 @@ def node(kube, api):
          "-addext", "basicConstraints=CA:FALSE", "-addext", "extendedKeyUsage=clientAuth",
          "-keyout", own / "node.key", "-out", own / "node.crt"], check=True, capture_output=True)
     node = Client(kube.replicas[0], trusting(keys, own / "node.crt", own / "node.key"))
-    done(api, "POST", NODES, named("there"))
-    done(node, "POST", NODES, named("here"))
-    done(api, "POST", f"{CORE}/serviceaccounts", named("runner"))
+    api.done("POST", NODES, named("there"))
+    node.done("POST", NODES, named("here"))
+    api.done("POST", f"{CORE}/serviceaccounts", named("runner"))
     for name in ["there", "here"]:
-        done(api, "POST", f"{CORE}/secrets", named(name))
+        api.done("POST", f"{CORE}/secrets", named(name))
         container = {"name": "c", "image": "i", "envFrom": [{"secretRef": {"name": name}}]}
-        done(api, "POST", f"{CORE}/pods", named(name) | {
+        api.done("POST", f"{CORE}/pods", named(name) | {
             "spec": {"nodeName": name, "serviceAccountName": "runner", "containers": [container]}})
     eventually(lambda: code(node, "GET", f"{CORE}/secrets/here") == 200)
     return node
@@ -207,9 +201,9 @@ def test_who_writes_roles_gains_nothing_by_any_verb_or_by_aggregation(api):
     # She has her rights by aggregation.
     gathering = {"aggregationRule": {"clusterRoleSelectors": [{"matchLabels": {"for": "eve"}}]}}
     one = rule("get", "secrets", resourceNames=["one"])
-    done(api, "POST", roles, named("eve") | gathering)
-    done(api, "POST", bindings, binding("eve", "eve"))
-    done(api, "POST", roles, named("part", labels={"for": "eve"}) | {
+    api.done("POST", roles, named("eve") | gathering)
+    api.done("POST", bindings, binding("eve", "eve"))
+    api.done("POST", roles, named("part", labels={"for": "eve"}) | {
         "rules": [one, rule("create update patch", "clusterroles clusterrolebindings", RBAC)]})
     eventually(lambda: code(api, "POST", roles, named("held") | {"rules": [one]}, headers=eve) == 201)
     more = {"apiVersion": f"{RBAC}/v1", "kind": "ClusterRole", **named("more")}
@@ -223,5 +217,5 @@ def test_who_writes_roles_gains_nothing_by_any_verb_or_by_aggregation(api):
             ("PUT", f"{bindings}/more", binding("more", "cluster-admin")),
             ("PATCH", f"{bindings}/cluster-admin", {"subjects": [{"kind": "User", "name": "eve"}]})]:
         assert code(api, *request, headers=eve) == 403, request
-    done(api, "DELETE", f"{roles}/part")
+    api.done("DELETE", f"{roles}/part")
     eventually(lambda: code(api, "GET", f"{CORE}/secrets/one", headers=eve) == 403)

@@ -76,7 +76,7 @@ class Kubelet(http.server.BaseHTTPRequestHandler):
 @pytest.fixture(scope="module")
 def kube():
     with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
-        create(Client(kube.replicas[0]), f"{CORE}/serviceaccounts", "default")
+        Client(kube.replicas[0]).create(f"{CORE}/serviceaccounts", "default")
         yield kube
 
 
@@ -102,30 +102,24 @@ def kubelet(kube):
         server.shutdown()
 
 
-def create(api, path, name, labels={}, **body):
-    answer = api.send("POST", path, {"metadata": {"name": name, "labels": labels}, **body})
-    assert answer["code"] == 201, answer
-    return answer["body"]
-
-
 def node(api, name, address, port, type="InternalIP"):
-    create(api, "/api/v1/nodes", name, status={
+    api.create("/api/v1/nodes", name, status={
         "addresses": [{"type": type, "address": address}],
         "daemonEndpoints": {"kubeletEndpoint": {"Port": port}}})
 
 
 def pod(api, name, node, **status):
     spec = {"nodeName": node, "containers": [{"name": "c", "image": "i"}]}
-    create(api, PODS, name, {"is": name}, spec=spec)
+    api.create(PODS, name, {"is": name}, spec=spec)
     status |= {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
     assert api.send("PATCH", f"{PODS}/{name}/status", {"status": status})["code"] == 200
 
 
 def grant(api, user, verbs, *resources):
     name = user.split(":")[-1]
-    create(api, f"{RBAC}/clusterroles", name, rules=[
+    api.create(f"{RBAC}/clusterroles", name, rules=[
         {"apiGroups": [""], "verbs": verbs, "resources": resources}])
-    create(api, f"{RBAC}/clusterrolebindings", name, roleRef={"kind": "ClusterRole", "name": name},
+    api.create(f"{RBAC}/clusterrolebindings", name, roleRef={"kind": "ClusterRole", "name": name},
            subjects=[{"kind": "User", "name": user}])
     resource, _, subresource = resources[0].partition("/")
     question = {"spec": {"user": user, "resourceAttributes": {
@@ -171,7 +165,7 @@ def own_address():
 
 
 def test_large_answers_are_compressed_for_those_who_ask(api):
-    create(api, f"{CORE}/configmaps", "large", data={"a": "b" * 200_000})
+    api.create(f"{CORE}/configmaps", "large", data={"a": "b" * 200_000})
     for path in [f"{CORE}/configmaps/large", f"{CORE}/configmaps"]:
         packed = begun(api, path, headers={"Accept-Encoding": "gzip"})
         assert packed.headers["Content-Encoding"] == "gzip"
@@ -201,7 +195,7 @@ def test_health_is_told_check_by_check(api):
 
 
 def test_dry_runs_are_counted_apart(api):
-    create(api, f"{CORE}/secrets?dryRun=All", "rehearsed")
+    api.create(f"{CORE}/secrets?dryRun=All", "rehearsed")
     counted = [line for line in api.read("/metrics").decode().splitlines() if 'dry_run="All",code="201"' in line]
     assert [line.split()[-1] for line in counted if 'resource="secrets"' in line] == ["1"]
 
@@ -209,7 +203,7 @@ def test_dry_runs_are_counted_apart(api):
 def test_a_watch_by_web_socket_has_a_message_for_each_event_and_answers_pings(kube, api):
     maps = f"{CORE}/configmaps"
     for name, size in [("small", 1), ("long", 100_000)]:
-        create(api, maps, name, {"by": "socket"}, data={"a": "b" * size})
+        api.create(maps, name, {"by": "socket"}, data={"a": "b" * size})
     path = f"{maps}?watch=1&labelSelector=by"
     with web_socket(kube, path) as watch:
         assert [json.loads(watch.recv())["object"]["metadata"]["name"] for _ in range(2)] == ["long", "small"]
@@ -264,7 +258,7 @@ def test_a_token_is_signed_by_a_published_key_and_ends_with_its_pod(kube, api):
 
 
 def test_who_may_act_as_users_may_not_join_groups(kube, api):
-    create(api, f"{CORE}/serviceaccounts", "actor")
+    api.create(f"{CORE}/serviceaccounts", "actor")
     grant(api, "system:serviceaccount:default:actor", ["impersonate"], "users")
     actor, jo = stranger(kube), bearer(token(api, "actor")) | {"Impersonate-User": "jo"}
     assert actor.send("POST", WHO, {}, headers=jo)["body"]["status"]["userInfo"]["username"] == "jo"
@@ -274,7 +268,7 @@ def test_who_may_act_as_users_may_not_join_groups(kube, api):
 
 
 def test_a_browser_shows_its_token_among_the_protocols_of_a_web_socket(kube, api, kubelet):
-    create(api, f"{CORE}/serviceaccounts", "browser")
+    api.create(f"{CORE}/serviceaccounts", "browser")
     grant(api, "system:serviceaccount:default:browser", ["get", "create"], "pods/exec")
     encoded = base64.urlsafe_b64encode(token(api, "browser").encode()).decode().strip("=")
     context = trusting(kube.credentials)
@@ -347,8 +341,8 @@ def test_proxies_lead_to_pods_services_and_nodes(api, kubelet):
     address, port = own_address(), kubelet.server_port
     node(api, "far", address, port)
     pod(api, "web", "far", podIP=address, podIPs=[{"ip": address}])
-    create(api, f"{CORE}/services", "web", spec={"ports": [{"port": 80}]})
-    create(api, "/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", "web",
+    api.create(f"{CORE}/services", "web", spec={"ports": [{"port": 80}]})
+    api.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", "web",
            {"kubernetes.io/service-name": "web"}, addressType="IPv4", ports=[{"port": port}], endpoints=[
                {"addresses": [address], "targetRef": {"kind": "Pod", "namespace": "default", "name": "web"}}])
     for way in [f"{PODS}/https:web:{port}", f"{CORE}/services/https:web:80", "/api/v1/nodes/far"]:
@@ -371,7 +365,7 @@ def test_an_eviction_takes_from_the_budget_or_waits(api):
     budgets = "/apis/policy/v1/namespaces/default/poddisruptionbudgets"
     for name in "ab":
         pod(api, name, "none")
-    create(api, budgets, "one", spec={"maxUnavailable": 1, "selector": {
+    api.create(budgets, "one", spec={"maxUnavailable": 1, "selector": {
         "matchExpressions": [{"key": "is", "operator": "In", "values": ["a", "b"]}]}})
 
     def evict(name, query="", **metadata):

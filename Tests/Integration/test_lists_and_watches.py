@@ -46,9 +46,7 @@ def secrets(one):
 
 
 def add(api, path, name, **rest):
-    answer = api.send("POST", path, {"metadata": {"name": name}, **rest})
-    assert answer["code"] == 201, answer
-    return version(answer["body"])
+    return version(api.create(path, name, **rest))
 
 
 def version(found):
