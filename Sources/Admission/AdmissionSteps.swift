@@ -17,6 +17,8 @@ package struct AdmissionRequest: Sendable {
   package var isDryRun: Bool
   /// nil for a creation.
   package var old: JSONValue?
+  /// False for a POST, whose body alone has the name: RBAC's `resourceNames` never allow one.
+  package var isNamedByPath = true
 
   package init(
     operation: Operation, scope: ObjectScope, user: UserInfo, isDryRun: Bool, old: JSONValue?

@@ -13,6 +13,8 @@ struct RoleEscalation: AdmissionPlugin {
   }
 
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
-    try await check.check(object, old: request.old, request.attributes)
+    var attributes = request.attributes
+    if !request.isNamedByPath { attributes.name = "" }
+    try await check.check(object, old: request.old, attributes)
   }
 }

@@ -1,5 +1,6 @@
 """Bytes in the store that are no object hide nothing else, are reported, and can be deleted."""
 
+import base64
 import json
 import re
 
@@ -48,6 +49,14 @@ def test_it_is_listed_and_watched_with_the_reason_and_deleted_as_the_refusal_say
     assert [event["type"] for event in events] == ["ADDED", "DELETED"]
     for event in events:
         assert "unable to decode" in event["object"]["metadata"]["annotations"]["tern.dev/unreadable"]
+
+
+def test_who_selects_another_by_name_learns_nothing_of_it(kube):
+    spoil(kube, "secrets/default/other")
+    token = base64.urlsafe_b64encode(b'{"v":"meta.k8s.io/v1","rv":-1,"start":"a"}').decode().rstrip("=")
+    mine = "/api/v1/namespaces/default/secrets?fieldSelector=metadata.name=mine"
+    for query in ["", f"&continue={token}"]:
+        assert Client(kube.replicas[0]).read(mine + query)["items"] == []
 
 
 def test_deleting_it_takes_more_than_the_right_to_delete(kube):

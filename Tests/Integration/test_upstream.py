@@ -165,6 +165,11 @@ def patches(api):
         for body in [b"{", b"[]", b'{"odd": 1}']:
             api("PATCH", url + "&fieldValidation=Strict", body, type)
     api("PATCH", f"{THINGS}/full", {}, STRATEGIC)
+    for body in [{"apiVersion": "a.io/v9"}, {"apiVersion": "apps/v9"}, {"kind": "Odd"}]:
+        for where, type in [(url, MERGE), (url, STRATEGIC), (f"{THINGS}/full?dryRun=All", MERGE)]:
+            api.note(f"{where} {type} {body}", api.send("PATCH", where, body, type)["code"])
+    api("PATCH", url, {"spec": {"template": {"spec": {"containers": [
+        {"name": "c", "image": "i", "resources": {"limits": {"cpu": None, "memory": "1Gi"}}}]}}}})
     api("PATCH", f"{CORE}/services/none", {})
     for type in ["ClusterIP", "NodePort", "ExternalName"]:
         api("PATCH", f"{CORE}/services/full?dryRun=All",
@@ -196,6 +201,7 @@ def server_side_apply(api):
     for query in ["", "&force=true"]:
         api("PATCH", f"{DEPLOYMENTS}/applied/scale?fieldManager=c{query}", scale, APPLY)
     api("PATCH", f"{DEPLOYMENTS}/applied/status?fieldManager=d", deployment("applied") | {"status": {"replicas": 1}}, APPLY)
+    api("PATCH", f"{DEPLOYMENTS}/applied/status?fieldManager=e", deployment("applied", replicas=9), APPLY)
     api("PATCH", f"{DEPLOYMENTS}/applied", {"metadata": {"managedFields": [{}]}})
     api("PATCH", f"{DEPLOYMENTS}/applied", {"spec": {"replicas": 5}})
     apply("a", replicas=6)
@@ -210,6 +216,7 @@ def server_side_apply(api):
     apply("kubectl", {"image": "k"}, "moved", replicas=3)
     for spec in [{"mode": "a", "tags": {"a": "b"}, "parts": [{"name": "a"}]}, {"mode": "a"}]:
         api("PATCH", f"{THINGS}/applied?fieldManager=a", sample("things", "applied") | {"spec": spec}, APPLY)
+    api("PATCH", f"{THINGS}/applied/status?fieldManager=e", sample("things", "applied") | {"spec": {"mode": "b"}}, APPLY)
 
 
 def subresources(api):
@@ -303,7 +310,9 @@ def lists_and_watches(api):
     api.send("PATCH", path + "/a", named("a", labels={"is": "d"}))
     api.send("DELETE", path + "/c")
     for query in [
-            "limit=2&continue=" + page["metadata"]["continue"], "continue=odd", "limit=odd", "limit=-1",
+            "limit=2&continue=" + page["metadata"]["continue"],
+            *(f"fieldSelector=metadata.name={name}&continue=" + page["metadata"]["continue"] for name in "ac"),
+            "continue=odd", "limit=odd", "limit=-1",
             "labelSelector=is+in+(a,b)", "labelSelector=!is", "labelSelector=((", "labelSelector=is&limit=1",
             "fieldSelector=metadata.name!=a", "fieldSelector=odd=1", "resourceVersion=0&limit=1", "resourceVersion=x",
             f"resourceVersion={start}&resourceVersionMatch=Exact", "resourceVersionMatch=Exact",
@@ -364,6 +373,15 @@ def access_and_admission(api):
     eventually(lambda: api.send("GET", f"{rbac}/roles", headers=admin)["code"] == 200)
     for resource in ["roles", "rolebindings"]:
         api("POST", f"{rbac}/{resource}", sample(resource, "more"), headers=admin)
+    # Names in a rule hold for the request's path, and a POST's has none.
+    api.create(f"{rbac}/roles", "raiser", rules=[{
+        "verbs": ["escalate"], "apiGroups": ["*"], "resources": ["roles"], "resourceNames": ["raised"]}])
+    api.create(f"{rbac}/rolebindings", "raiser", roleRef={"kind": "Role", "name": "raiser"},
+               subjects=[{"kind": "User", "name": "admin"}])
+    raised = sample("roles", "raised") | {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role"}
+    applied = f"{rbac}/roles/raised?dryRun=All&fieldManager=a"
+    eventually(lambda: api.send("PATCH", applied, raised, APPLY, headers=admin)["code"] == 201)
+    api("POST", f"{rbac}/roles", raised, headers=admin)
     for spec in [{"serviceAccountName": "none"}, {"serviceAccountName": "full"}, {"priorityClassName": "full"},
                  {"runtimeClassName": "full"}, {"resources": {"limits": {"cpu": 1}}}, {"priority": 1}]:
         pod = sample("pods", "admitted")

@@ -40,7 +40,13 @@ extension ResourceEndpoint {
       // kube-apiserver's may begin with the slash that ends the prefix.
       var start: [UInt8] = Array(token.start.utf8)
       if start.first == UInt8(ascii: "/") { start.removeFirst() }
-      request.continueKey = Array(scope.keyPrefix.utf8) + start
+      let position = Array(scope.keyPrefix.utf8) + start
+      // One key stays one key: the right to list may be for that name alone.
+      if !request.scope.isSingleKey {
+        request.continueKey = position
+      } else if request.scope.prefix.lexicographicallyPrecedes(position) {
+        request.scope.matches = { _ in false }
+      }
       request.version = token.revision < 0 ? .consistent : .exact(token.revision)
     }
     return request

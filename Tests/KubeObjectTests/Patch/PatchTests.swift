@@ -20,6 +20,12 @@ struct PatchTests {
     #expect(try MergePatch.apply(value(patch), to: value(target)) == value(result))
   }
 
+  @Test("objects in a merge patch's lists lose their nulls, as in Kubernetes; null elements stay")
+  func mergeIntoLists() throws {
+    let patch = try value(#"{"a":[{"b":null,"c":[{"d":null}]},null]}"#)
+    #expect(try MergePatch.apply(patch, to: value("{}")) == value(#"{"a":[{"c":[{}]},null]}"#))
+  }
+
   @Test("given copies of a value into itself, then the patch is refused before the document is too deep")
   func growingDepth() throws {
     let deep = String(repeating: #"{"a":"#, count: 200) + "{}" + String(repeating: "}", count: 200)

@@ -26,6 +26,7 @@ extension Registry {
     let prefix = name.isEmpty ? object.at("metadata", "generateName")?.string ?? "" : ""
     for name in ["deletionTimestamp", "deletionGracePeriodSeconds"] { object.remove("metadata", name) }
     if !isTracked { object = try track(object, live: nil, call) }
+    let isNamedByPath = !call.scope.name.isEmpty
     var tries = 0
     while true {
       tries += 1
@@ -36,7 +37,9 @@ extension Registry {
       } else {
         scope.name = name
       }
-      if let written = try await createOnce(attempt, call.with(scope)) { return written }
+      if let written = try await createOnce(attempt, call.with(scope), isNamedByPath: isNamedByPath) {
+        return written
+      }
       guard !prefix.isEmpty, tries < Self.maxNames else {
         if prefix.isEmpty { throw .alreadyExists(scope.resource, scope.name) }
         throw .generateNameConflict(scope.resource, scope.name, retryAfter: 1)
@@ -45,13 +48,16 @@ extension Registry {
   }
 
   /// nil when the name is taken.
-  private func createOnce(_ object: JSONValue, _ call: WriteCall) async throws(APIStatus) -> WrittenObject? {
+  private func createOnce(_ object: JSONValue, _ call: WriteCall, isNamedByPath: Bool) async throws(APIStatus)
+    -> WrittenObject?
+  {
     var object = object
     if call.scope.served.custom?.isTerminating ?? false {
       throw .forbidden(call.scope.resource, call.scope.name, CustomDefinition.isGoingAway)
     }
-    let request = AdmissionRequest(
+    var request = AdmissionRequest(
       operation: .create, scope: call.scope, user: call.user, isDryRun: call.options.isDryRun, old: nil)
+    request.isNamedByPath = isNamedByPath
     try await environment.admission.mutate(&object, request)
     var context = context(call)
     context.generateUID = environment.makeUID()

@@ -44,7 +44,10 @@ extension Registry {
       let live = try versioned(current, as: call.scope.served.kind)
       var patched = try Self.patched(live, patch, call)
       try findings.note(of: patch) { () throws(APIStatus) in
-        try BodyCheck.read(&patched, served: call.scope.served, call.options, duplicates: patch.duplicates)
+        // Upstream reads the result of a strategic merge into the type that it has, whatever it says.
+        if patch.form != .strategic { try BodyCheck.checkKind(patched, expected: call.scope.served.kind) }
+        return try BodyCheck.read(
+          &patched, served: call.scope.served, call.options, duplicates: patch.duplicates)
       }
       if patched.name.isEmpty { throw .badRequest("name must be provided") }
       try Self.checkName(patched, call.scope)
