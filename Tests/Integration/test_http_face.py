@@ -120,7 +120,7 @@ def grant(api, user, verbs, *resources):
     api.create(f"{RBAC}/clusterroles", name, rules=[
         {"apiGroups": [""], "verbs": verbs, "resources": resources}])
     api.create(f"{RBAC}/clusterrolebindings", name, roleRef={"kind": "ClusterRole", "name": name},
-           subjects=[{"kind": "User", "name": user}])
+               subjects=[{"kind": "User", "name": user}])
     resource, _, subresource = resources[0].partition("/")
     question = {"spec": {"user": user, "resourceAttributes": {
         "verb": verbs[0], "resource": resource, "subresource": subresource}}}
@@ -343,7 +343,7 @@ def test_proxies_lead_to_pods_services_and_nodes(api, kubelet):
     pod(api, "web", "far", podIP=address, podIPs=[{"ip": address}])
     api.create(f"{CORE}/services", "web", spec={"ports": [{"port": 80}]})
     api.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", "web",
-           {"kubernetes.io/service-name": "web"}, addressType="IPv4", ports=[{"port": port}], endpoints=[
+               {"kubernetes.io/service-name": "web"}, addressType="IPv4", ports=[{"port": port}], endpoints=[
                {"addresses": [address], "targetRef": {"kind": "Pod", "namespace": "default", "name": "web"}}])
     for way in [f"{PODS}/https:web:{port}", f"{CORE}/services/https:web:80", "/api/v1/nodes/far"]:
         eventually(lambda: api.send("PUT", f"{way}/proxy/a%20b/?c", b"d")["body"] == b"PUT /a%20b/?c d\n")

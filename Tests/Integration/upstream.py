@@ -92,14 +92,14 @@ class Client:
     def read(self, path, **options):
         return self.send("GET", path, **options)["body"]
 
-    def done(self, *request):
+    def done(self, *request, codes=(200, 201)):
         """The body of an answer that must be a success. Off the record."""
         answer = self.send(*request)
-        assert answer["code"] in (200, 201), answer
+        assert answer["code"] in codes, answer
         return answer["body"]
 
     def create(self, path, name, labels={}, **body):
-        return self.done("POST", path, {"metadata": {"name": name, "labels": labels}, **body})
+        return self.done("POST", path, {"metadata": {"name": name, "labels": labels}, **body}, codes=[201])
 
     def __call__(self, method, path, body=None, type=None, why=None, **options):
         answer = self.send(method, path, body, type, **options)
