@@ -20,12 +20,19 @@ enum Repository {
     var imports: Set<String>
   }
 
-  /// Those in the folder and below it, or the one file; none where it doesn't exist.
+  /// Thrown for a path without Swift files, so that a rule about a folder that has moved cannot pass unchecked.
+  struct NoSwiftFiles: Error, Equatable {
+    var path: String
+  }
+
+  /// Returns the files in the folder and below it, or the one file that the path names.
   static func swiftFiles(under path: String) throws -> [SwiftFile] {
     let start = root.appending(path: path)
     if path.hasSuffix(".swift") { return try [swiftFile(start)] }
     let found = FileManager.default.enumerator(at: start, includingPropertiesForKeys: nil)
-    return try (found?.compactMap { $0 as? URL } ?? []).filter { $0.pathExtension == "swift" }.map(swiftFile)
+    let files = (found?.compactMap { $0 as? URL } ?? []).filter { $0.pathExtension == "swift" }
+    guard !files.isEmpty else { throw NoSwiftFiles(path: path) }
+    return try files.map(swiftFile)
   }
 
   private static func swiftFile(_ url: URL) throws -> SwiftFile {
