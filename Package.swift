@@ -1,13 +1,9 @@
-// swift-tools-version: 6.1
+// swift-tools-version: 6.2
 import PackageDescription
 
 /// `scripts/fuzz` sets this to the path of libFuzzer's library: then our modules, and not what they depend on, are
 /// built to be fuzzed.
 let fuzzing = Context.environment["TERN_FUZZ_LIBRARY"]
-
-/// Set by scripts that only need members and the simulator: then `tern` comes without the API server and what goes
-/// with it, which saves a third of the build.
-let isForMasters = Context.environment["TERN_MASTERS_ONLY"] != nil
 
 let fuzzed: [SwiftSetting] =
   fuzzing == nil
@@ -31,17 +27,38 @@ let strict: [SwiftSetting] =
     .unsafeFlags(["-enforce-exclusivity=unchecked"], .when(configuration: .release)),
   ]
 
-/// A library of ours with its tests beside it; `Tests/<name>Tests` mirrors `Sources/<name>`.
-func library(_ name: String, _ dependencies: [Target.Dependency] = []) -> Target {
-  .target(name: name, dependencies: dependencies, swiftSettings: strict)
+/// A folder of `Sources` and of `Tests`. `Tests/RepositoryTests` states which group may import which.
+enum Group: String {
+  case base = "Base"
+  case network = "Network"
+  case store = "Store"
+  case kubernetes = "Kubernetes"
+  case apiServer = "APIServer"
+  case controllers = "Controllers"
+  case tools = "Tools"
+  case commands = "Commands"
 }
 
-func tests(_ name: String, _ dependencies: [Target.Dependency] = [], exclude: [String] = []) -> Target {
+func library(_ name: String, in group: Group, _ dependencies: [Target.Dependency] = []) -> Target {
+  .target(
+    name: name, dependencies: dependencies, path: "Sources/\(group.rawValue)/\(name)", swiftSettings: strict)
+}
+
+func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = []) -> Target {
+  .target(name: name, path: "Sources/\(group.rawValue)/\(name)", linkerSettings: links)
+}
+
+func executable(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+  .executableTarget(
+    name: name, dependencies: dependencies, path: "Sources/Commands/\(name)", swiftSettings: strict)
+}
+
+func tests(
+  _ name: String, in group: Group, _ dependencies: [Target.Dependency] = [], exclude: [String] = []
+) -> Target {
   .testTarget(
-    name: "\(name)Tests",
-    dependencies: [.target(name: name)] + dependencies,
-    exclude: exclude,
-    swiftSettings: strict)
+    name: "\(name)Tests", dependencies: [.target(name: name)] + dependencies,
+    path: "Tests/\(group.rawValue)/\(name)Tests", exclude: exclude, swiftSettings: strict)
 }
 
 let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
@@ -49,12 +66,168 @@ let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let protobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
-let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
+let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let toml: Target.Dependency = .product(name: "TOMLKit", package: "TOMLKit")
 let yaml: Target.Dependency = .product(name: "Yams", package: "Yams")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
+
+let cModules: [Target] = [
+  // Debug builds keep the system's allocator, which the sanitizers need.
+  cLibrary("CAllocator", in: .base, links: [.linkedLibrary("jemalloc", .when(configuration: .release))]),
+  cLibrary("CChecksum", in: .base),
+  cLibrary("CCrash", in: .base),
+  cLibrary("CScheduling", in: .base),
+  cLibrary("COpenSSL", in: .network, links: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
+  cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
+  .systemLibrary(
+    name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
+]
+
+let modules: [Target] = [
+  library("Bytes", in: .base, ["CChecksum"]),
+  library("Failpoints", in: .base),
+  library("PlantedBugs", in: .base),
+
+  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", deque, nio, nioPosix]),
+  library("HTTP2", in: .network, [deque, nio, nioPosix]),
+  library("LoadBalancer", in: .network, ["HTTP", nio, nioPosix]),
+  library("PKI", in: .network, ["Bytes", "COpenSSL"]),
+  library("TLS", in: .network, ["COpenSSL", "PKI", nio]),
+
+  library("Configuration", in: .store, [toml]),
+  library("EtcdAPI", in: .store, [protobuf]),
+  library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
+  library(
+    "EtcdServer", in: .store,
+    ["EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Raft", logging, nio, nioPosix, protobuf]),
+  library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque]),
+  library("LMDB", in: .store, ["CLMDB"]),
+  library(
+    "Member", in: .store,
+    [
+      "Bytes", "CScheduling", "Configuration", "Failpoints", "Keyspace", "PlantedBugs", "Raft",
+      "WriteAheadLog", deque, logging, nio, nioPosix,
+    ]),
+  library("Raft", in: .store, ["PlantedBugs", deque]),
+  library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
+
+  library("ControllerRuntime", in: .kubernetes, ["KubeObject", "KubeSchema", "PKI", deque]),
+  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "KubeObject", "KubeSchema", "PKI", nio]),
+  library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
+  library("KubePatch", in: .kubernetes, ["KubeSchema"]),
+  library("KubeSchema", in: .kubernetes),
+  library("Regex", in: .kubernetes),
+
+  library(
+    "APIServer", in: .apiServer,
+    [
+      "Admission", "Bytes", "CustomResources", "EtcdClient", "Forwarding", "HTTP", "KubeAccess",
+      "KubeDiscovery", "KubeObject", "KubeSchema", "KubeStorage", "PKI", "ServiceAllocation", "Strategies",
+      "WatchCache", logging, nio, nioPosix,
+    ]),
+  library(
+    "Admission", in: .apiServer, ["Bytes", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema", "PKI"]),
+  library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
+  library("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "Strategies"]),
+  library("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", nio]),
+  library("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
+  library("KubeDiscovery", in: .apiServer, ["Bytes", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
+  library("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
+  library("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
+  library(
+    "Registry", in: .apiServer,
+    [
+      "Admission", "CustomResources", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema",
+      "ServiceAllocation", "Strategies",
+    ]),
+  library(
+    "ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
+  library("Strategies", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema"]),
+  library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema"]),
+  library("WatchCache", in: .apiServer, ["KubeStorage"]),
+
+  library("CoreControllers", in: .controllers, ["KubeClient", "KubeObject", "KubeSchema", logging]),
+
+  library("Checkers", in: .tools),
+  library(
+    "Simulator", in: .tools,
+    [
+      "Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft",
+      "WriteAheadLog", heap, logging, nio,
+    ]),
+
+  executable(
+    "tern",
+    [
+      "APIServer", "Bytes", "CAllocator", "CCrash", "Configuration", "CoreControllers", "EtcdAPI",
+      "EtcdClient", "EtcdServer", "Failpoints", "HTTP", "HTTP2", "KubeAccess", "KubeClient", "KubeObject",
+      "KubeSchema", "LoadBalancer", "Member", "PKI", "PlantedBugs", "Raft", "Simulator", arguments, histogram,
+      logging, nio, nioPosix, protobuf,
+    ]),
+]
+
+let moduleTests: [Target] = [
+  tests("Bytes", in: .base),
+  tests("HTTP2", in: .network, [nio, nioEmbedded, nioPosix], exclude: ["interop"]),
+  tests("HTTP", in: .network, ["PKI", nio, nioPosix]),
+  tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
+  tests("PKI", in: .network),
+  tests("Configuration", in: .store),
+  tests("EtcdAPI", in: .store, [protobuf]),
+  tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
+  tests(
+    "EtcdServer", in: .store,
+    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Raft", logging, nio, nioPosix, protobuf]),
+  tests("Keyspace", in: .store, ["Bytes", "LMDB"]),
+  tests("LMDB", in: .store),
+  tests(
+    "Member", in: .store,
+    ["Configuration", "Keyspace", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
+  tests("Raft", in: .store, exclude: ["Scenarios"]),
+  tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
+  tests("KubeClient", in: .kubernetes, ["HTTP", "KubeObject", "KubeSchema", "PKI", nio, nioPosix]),
+  tests("KubeObject", in: .kubernetes, ["KubeSchema"]),
+  tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
+  tests("KubeSchema", in: .kubernetes),
+  tests("Regex", in: .kubernetes, ["CustomResources"]),
+  tests("APIServer", in: .apiServer, ["KubeAccess", "KubeObject", "KubeSchema", "Strategies"]),
+  tests(
+    "Admission", in: .apiServer, ["Bytes", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema", "PKI"]),
+  tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema"]),
+  tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", nio, nioPosix]),
+  tests("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
+  tests("KubeDiscovery", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
+  tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", nio, nioPosix]),
+  tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema", "Strategies"]),
+  tests(
+    "Registry", in: .apiServer,
+    ["APIServer", "Admission", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema"]),
+  tests("ServiceAllocation", in: .apiServer, ["EtcdClient", "KubeObject", "KubeStorage", nio, nioPosix]),
+  tests("Strategies", in: .apiServer, ["KubeObject", "KubeSchema"]),
+  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", nioPosix]),
+  tests(
+    "CoreControllers", in: .controllers,
+    ["HTTP", "KubeClient", "KubeObject", "KubeSchema", logging, nio, nioPosix]),
+  tests("Checkers", in: .tools),
+]
+
+/// Recovery from every state that a power loss can leave on disk: a test library and a program that runs it.
+let powerLoss: [Target] = [
+  .target(name: "CFileRecorder", path: "Tests/PowerLoss/CFileRecorder"),
+  .target(
+    name: "CrashImages", dependencies: ["CFileRecorder", "Keyspace", "Member", "Raft", "WriteAheadLog"],
+    path: "Tests/PowerLoss/CrashImages", exclude: ["found.md"],
+    // It models a disk sector by sector, which is ten times as fast when optimised.
+    swiftSettings: strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]),
+  .executableTarget(
+    name: "crash-images", dependencies: ["CrashImages"], path: "Tests/PowerLoss/crash-images",
+    swiftSettings: strict),
+  .testTarget(
+    name: "CrashImagesTests", dependencies: ["CrashImages"], path: "Tests/PowerLoss/CrashImagesTests",
+    swiftSettings: strict),
+]
 
 /// The fuzzer's targets: tests of what the fuzzer kept, or the fuzzer.
 let fuzz: Target = {
@@ -92,137 +265,9 @@ let package = Package(
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
   ],
-  targets: [
-    .systemLibrary(name: "CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
-    // Debug builds keep the system's allocator, which the sanitizers need.
-    .target(name: "CAllocator", linkerSettings: [.linkedLibrary("jemalloc", .when(configuration: .release))]),
-    .target(name: "CChecksum"),
-    .target(name: "CCrash"),
-    .target(name: "CScheduling"),
-    library("Bytes", ["CChecksum"]),
-    library("LMDB", ["CLMDB"]),
-    library("PlantedBugs"),
-    library("Failpoints"),
-    library("Raft", ["PlantedBugs", collections]),
-    library("WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
-    library("Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections]),
-    library("HTTP2", [nio, nioPosix, collections]),
-    library("EtcdAPI", [protobuf]),
-    library("Configuration", [toml]),
-    library(
-      "Member",
-      [
-        "Bytes", "CScheduling", "Failpoints", "PlantedBugs", "Raft", "WriteAheadLog", "Keyspace",
-        "Configuration", nio, nioPosix, logging, collections,
-      ]),
-    library(
-      "EtcdServer",
-      [
-        "Bytes", "Failpoints", "Raft", "Member", "Keyspace", "HTTP2", "EtcdAPI", nio, nioPosix, logging,
-        protobuf,
-      ]),
-    library("EtcdClient", ["Bytes", "HTTP2", "EtcdAPI", nio, nioPosix, protobuf]),
-    library("Checkers"),
-    .target(name: "COpenSSL", linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
-    .target(name: "CZlib", linkerSettings: [.linkedLibrary("z")]),
-    library("PKI", ["Bytes", "COpenSSL"]),
-    library("Web", ["Bytes", "PKI", "HTTP2", "COpenSSL", "CZlib", nio, nioPosix, collections]),
-    library("KubeSchema"),
-    library("KubeObject", ["Bytes", "KubeSchema", yaml]),
-    library("KubeRules", ["Bytes", "KubeSchema", "KubeObject"]),
-    library("KubeStorage", ["Bytes", "EtcdClient", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
-    library("WatchCache", ["KubeStorage"]),
-    library("ServiceAllocation", ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "KubeStorage"]),
-    library("KubeAccess", ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "PKI"]),
-    library("CustomResources", ["Bytes", "KubeSchema", "KubeObject", "KubeRules"]),
-    library("KubeDiscovery", ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "CustomResources", "PKI"]),
-    library(
-      "Admission", ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "KubeDiscovery", "KubeAccess", "PKI"]),
-    library("Forwarding", ["Bytes", "KubeSchema", "KubeObject", "PKI", "Web", nio, nioPosix]),
-    library(
-      "APIServer",
-      [
-        "Bytes", "PKI", "Web", "KubeSchema", "KubeObject", "KubeRules", "KubeStorage", "WatchCache",
-        "ServiceAllocation", "KubeAccess", "CustomResources", "KubeDiscovery", "Admission", "Forwarding",
-        "EtcdClient", nio, nioPosix, logging,
-      ]),
-    library("KubeClient", ["Bytes", "PKI", "Web", "KubeSchema", "KubeObject", nio, nioPosix, collections]),
-    library("LoadBalancer", ["Web", nio, nioPosix]),
-    library("Controllers", ["KubeClient", "KubeSchema", "KubeObject", logging]),
-    library(
-      "Simulator",
-      [
-        "Bytes", "Raft", "WriteAheadLog", "Keyspace", "Configuration", "Member", "EtcdServer", "EtcdClient",
-        "HTTP2", "Checkers", nio, logging, heap,
-      ]),
-    .executableTarget(
-      name: "tern",
-      dependencies: [
-        "Bytes", "CAllocator", "CCrash", "Configuration", "Member", "EtcdServer", "EtcdClient", "HTTP2",
-        "EtcdAPI",
-        "Keyspace", "Raft", "Simulator", "PlantedBugs", "Failpoints", arguments, histogram, logging, nio,
-        nioPosix,
-      ]
-        + (isForMasters
-          ? []
-          : [
-            "APIServer", "Controllers", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema",
-            "LoadBalancer", "PKI", "Web",
-          ]),
-      exclude: isForMasters
-        ? [
-          "APIServer", "Balance", "BenchAPI", "Status/ReplicaProbe.swift", "Status/StatusCommand.swift",
-          "Up/APIServers.swift", "Up/Screen.swift", "Up/UpCommand.swift", "Up/UpSession.swift",
-        ] : [],
-      swiftSettings: strict + (isForMasters ? [.define("MASTERS_ONLY")] : [])),
-    // Power cuts: what a member's files may hold after one, recovered. Part of the tests, with a program of its own.
-    .target(name: "CFileRecorder", path: "Tests/CFileRecorder"),
-    .target(
-      name: "CrashImages", dependencies: ["CFileRecorder", "Keyspace", "Member", "Raft", "WriteAheadLog"],
-      path: "Tests/CrashImages", exclude: ["found.md"],
-      // A disk sector by sector: ten times as fast in the debug build.
-      swiftSettings: strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]),
-    .executableTarget(
-      name: "crash-images", dependencies: ["CrashImages"], path: "Tests/crash-images", swiftSettings: strict),
-    tests("CrashImages"),
-    tests("Bytes"),
-    tests("LMDB"),
-    tests("Checkers"),
-    tests("Raft", exclude: ["Scenarios"]),
-    tests("WriteAheadLog", ["Bytes", "Raft"]),
-    tests("Keyspace", ["Bytes", "LMDB"]),
-    tests("HTTP2", [nio, nioPosix, nioEmbedded, collections], exclude: ["interop"]),
-    tests("EtcdAPI", [protobuf]),
-    tests("Configuration"),
-    tests(
-      "Member",
-      ["Bytes", "Raft", "Keyspace", "WriteAheadLog", "Configuration", nio, nioPosix, nioEmbedded, logging]),
-    tests(
-      "EtcdServer",
-      [
-        "Member", "Keyspace", "Raft", "HTTP2", "EtcdAPI", "Bytes", nio, nioPosix, nioEmbedded, logging,
-        protobuf,
-      ]),
-    tests("PKI", ["Bytes"]),
-    tests("Web", ["PKI", nio, nioPosix]),
-    tests("KubeSchema"),
-    tests("KubeObject", ["KubeSchema"]),
-    tests("KubeRules", ["KubeSchema", "KubeObject"]),
-    tests("KubeStorage", ["EtcdClient", "EtcdAPI", "HTTP2", nio, nioPosix]),
-    tests("WatchCache", ["KubeStorage"]),
-    tests("ServiceAllocation", ["KubeObject", "KubeSchema", "KubeStorage"]),
-    tests("KubeAccess", ["Bytes", "KubeSchema", "KubeObject", "PKI"]),
-    tests("CustomResources", ["KubeSchema", "KubeObject"]),
-    tests("KubeDiscovery", ["KubeSchema", "KubeObject", "CustomResources"]),
-    tests("Admission", ["KubeSchema", "KubeObject", "KubeDiscovery", "KubeAccess"]),
-    tests("Forwarding", ["KubeObject", "PKI", "Web", nio, nioPosix]),
-    tests(
-      "APIServer", ["KubeSchema", "KubeObject", "KubeRules", "KubeDiscovery", "KubeAccess", "Admission"]),
-    tests("KubeClient", ["PKI", "Web", "KubeSchema", "KubeObject", nio, nioPosix]),
-    tests("LoadBalancer", ["Web", "PKI", nio, nioPosix]),
-    tests("Controllers", ["KubeClient", "KubeSchema", "KubeObject", "Web", nio, nioPosix, logging]),
-    tests("EtcdClient", ["HTTP2", "EtcdAPI", nio, nioPosix, nioEmbedded, protobuf]),
-    .testTarget(name: "RepositoryTests", swiftSettings: strict),
+  targets: cModules + modules + moduleTests + powerLoss + [
+    .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: strict),
+    .testTarget(name: "RepositoryTests", dependencies: ["TestSupport"], swiftSettings: strict),
     fuzz,
   ],
   swiftLanguageModes: [.v6]

@@ -4,7 +4,7 @@ import re
 
 from cluster import ROOT
 
-SOURCE = (ROOT / "Sources/Failpoints/Failpoint.swift").read_text()
+SOURCE = (ROOT / "Sources/Base/Failpoints/Failpoint.swift").read_text()
 CASES = dict(re.findall(r'^  case (\w+) = "([\w-]+)"$', SOURCE, re.MULTILINE))
 POINTS = list(CASES.values())
 # Those at which a system call can fail.

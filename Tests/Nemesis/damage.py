@@ -1,5 +1,5 @@
 """Where things lie in a member's files, so that a byte of each kind can be turned. Formats: the log's as in
-Sources/WriteAheadLog/Format, LMDB's as in its source (mdb.c), little-endian."""
+Sources/Store/WriteAheadLog/Format, LMDB's as in its source (mdb.c), little-endian."""
 
 import struct
 

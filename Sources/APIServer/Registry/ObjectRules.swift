@@ -2,7 +2,7 @@ internal import Admission
 internal import CustomResources
 internal import KubeDiscovery
 internal import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 /// The server's hand on an object, and what makes it invalid: by the rules of a built-in kind, or by the

@@ -1,7 +1,7 @@
 internal import KubeAccess
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 package import KubeSchema
 package import ServiceAllocation
 

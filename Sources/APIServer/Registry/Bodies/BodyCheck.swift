@@ -1,7 +1,7 @@
 internal import CustomResources
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 package import KubeSchema
 
 /// Reads objects that clients send by their type: built-in kinds by the tables, custom ones by their schema.

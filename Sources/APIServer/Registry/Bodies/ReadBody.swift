@@ -1,6 +1,6 @@
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 /// What a request's body holds, and what reading it had to say.

@@ -1,7 +1,7 @@
 internal import CustomResources
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 package import KubeSchema
 
 /// A resource's objects between the store and the verbs. In the store most built-in kinds are protobuf in

@@ -2,7 +2,7 @@ internal import Admission
 internal import CustomResources
 internal import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 internal import ServiceAllocation
 

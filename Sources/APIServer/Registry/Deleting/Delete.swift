@@ -2,7 +2,7 @@ internal import Admission
 package import KubeAccess
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 internal import ServiceAllocation
 

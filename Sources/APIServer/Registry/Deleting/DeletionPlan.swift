@@ -1,5 +1,5 @@
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 package import KubeSchema
 
 /// What a deletion does to an object as it is now: a value, so that it can be told without a store. An object

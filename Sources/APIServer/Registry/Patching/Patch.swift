@@ -1,6 +1,6 @@
 internal import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 /// A change of parts of an object, as its media type says.

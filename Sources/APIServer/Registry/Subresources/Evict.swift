@@ -1,7 +1,7 @@
 package import KubeAccess
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 /// The budgets that stand over pods, which an eviction asks and takes from.

@@ -1,7 +1,7 @@
 internal import CustomResources
 package import KubeDiscovery
 package import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 extension Registry {

@@ -1,7 +1,7 @@
 internal import CustomResources
 internal import KubeDiscovery
 internal import KubeObject
-internal import KubeRules
+internal import Strategies
 internal import KubeSchema
 
 /// Who wrote which field (`metadata.managedFields`, KEP-555). Kept in the client's version of the object;

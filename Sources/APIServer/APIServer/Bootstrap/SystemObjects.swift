@@ -1,0 +1,132 @@
+package import KubeObject
+internal import Strategies
+package import KubeSchema
+
+/// What every cluster has after its start, in the order in which it is to be written: what is there already
+/// stays as it is. Roles and their bindings are with KubeAccess, and what changes while replicas come and go
+/// with `KubernetesEndpoints` and `IdentityLease`.
+package enum SystemObjects {
+  package struct Options: Sendable {
+    /// --service-cluster-ip-range: one, or one of each family; the first is the primary one.
+    package var serviceRanges: [String]
+    /// Where replicas listen.
+    package var securePort: Int
+    /// --client-ca-file, PEM; empty: none.
+    package var clientAuthorities = ""
+    /// --requestheader-client-ca-file, PEM; empty: no front proxy is trusted.
+    package var proxyAuthorities = ""
+    package var proxyNames = ["front-proxy-client"]
+
+    package init(serviceRanges: [String], securePort: Int) {
+      self.serviceRanges = serviceRanges
+      self.securePort = securePort
+    }
+  }
+
+  /// The registry keeps no status of a new object: that of the ServiceCIDR is to be written by its
+  /// subresource.
+  package static func all(
+    _ options: Options, now: Timestamp
+  ) -> [(resource: GroupVersionResource, object: JSONValue)] {
+    var all: [(resource: GroupVersionResource, object: JSONValue)] = []
+    func add(_ group: String, _ resource: String, _ objects: [JSONValue]) {
+      all += objects.map { (GroupVersionResource(group: group, version: "v1", resource: resource), $0) }
+    }
+    add("", "namespaces", ["kube-system", "kube-public", "kube-node-lease", "default"].map(namespace))
+    add("scheduling.k8s.io", "priorityclasses", priorityClasses)
+    add("flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations", SystemFlowControl.levels)
+    add("flowcontrol.apiserver.k8s.io", "flowschemas", SystemFlowControl.schemas)
+    add("networking.k8s.io", "servicecidrs", [serviceRange(options, now)])
+    add("", "services", service(options).map { [$0] } ?? [])
+    add("", "configmaps", [authentication(options)])
+    return all
+  }
+
+  private static func namespace(_ name: String) -> JSONValue {
+    ["apiVersion": "v1", "kind": "Namespace", "metadata": ["name": .string(name)]]
+  }
+
+  private static var priorityClasses: [JSONValue] {
+    [
+      (
+        "system-node-critical", 2_000_001_000,
+        "Used for system critical pods that must not be moved from their current node."
+      ),
+      (
+        "system-cluster-critical", 2_000_000_000,
+        "Used for system critical pods that must run in the cluster, but can be moved to another node if "
+          + "necessary."
+      ),
+    ].map { name, value, description in
+      [
+        "apiVersion": "scheduling.k8s.io/v1", "kind": "PriorityClass", "metadata": ["name": .string(name)],
+        "value": .number(JSONNumber(value)), "description": .string(description),
+      ]
+    }
+  }
+
+  private static func serviceRange(_ options: Options, _ now: Timestamp) -> JSONValue {
+    [
+      "apiVersion": "networking.k8s.io/v1", "kind": "ServiceCIDR", "metadata": ["name": "kubernetes"],
+      "spec": ["cidrs": .array(options.serviceRanges.map { .string($0) })],
+      "status": [
+        "conditions": [
+          [
+            "type": "Ready", "status": "True", "lastTransitionTime": .string(now.text), "reason": "",
+            "message": "Kubernetes default Service CIDR is ready",
+          ]
+        ]
+      ],
+    ]
+  }
+
+  /// The first address of the range is the API server's; nil where the range is none, which options are
+  /// checked for.
+  private static func service(_ options: Options) -> JSONValue? {
+    guard let range = options.serviceRanges.first.flatMap({ CIDRText($0) }) else { return nil }
+    var bytes = range.network.bytes
+    guard let last = bytes.indices.last, bytes[last] < 255 else { return nil }
+    bytes[last] += 1
+    let address = IPText(bytes: bytes)
+    return [
+      "apiVersion": "v1", "kind": "Service",
+      "metadata": [
+        "name": "kubernetes", "namespace": "default",
+        "labels": ["component": "apiserver", "provider": "kubernetes"],
+      ],
+      "spec": [
+        "type": "ClusterIP", "sessionAffinity": "None", "clusterIP": .string(address.text),
+        "clusterIPs": [.string(address.text)], "ipFamilyPolicy": "SingleStack",
+        "ipFamilies": [address.isIPv6 ? "IPv6" : "IPv4"],
+        "ports": [
+          [
+            "name": "https", "protocol": "TCP", "port": 443,
+            "targetPort": .number(JSONNumber(options.securePort)),
+          ]
+        ],
+      ],
+    ]
+  }
+
+  /// By this, API servers of extensions know whom they can believe.
+  private static func authentication(_ options: Options) -> JSONValue {
+    func list(_ names: [String]) -> JSONValue {
+      let encoded = JSONValue.array(names.map { .string($0) }).encoded()
+      return .string(String(decoding: encoded, as: UTF8.self))
+    }
+    var data: JSONValue = [:]
+    if !options.clientAuthorities.isEmpty { data["client-ca-file"] = .string(options.clientAuthorities) }
+    if !options.proxyAuthorities.isEmpty {
+      data["requestheader-client-ca-file"] = .string(options.proxyAuthorities)
+      data["requestheader-allowed-names"] = list(options.proxyNames)
+      data["requestheader-username-headers"] = list(["X-Remote-User"])
+      data["requestheader-uid-headers"] = list(["X-Remote-Uid"])
+      data["requestheader-group-headers"] = list(["X-Remote-Group"])
+      data["requestheader-extra-headers-prefix"] = list(["X-Remote-Extra-"])
+    }
+    return [
+      "apiVersion": "v1", "kind": "ConfigMap",
+      "metadata": ["name": "extension-apiserver-authentication", "namespace": "kube-system"], "data": data,
+    ]
+  }
+}

@@ -1,0 +1,60 @@
+internal import NIOCore
+internal import HTTP
+
+extension RequestMetrics {
+  /// Writes down an answer: at once where it is whole, and for a stream or a tunnel when it ends.
+  func observed(
+    _ response: WebResponse, _ info: RequestInfo, _ query: QueryItems, since began: NIODeadline
+  ) -> WebResponse {
+    let labels = Labels(info, query)
+    switch response {
+    case .full(let status, _, _):
+      finished(labels, code: status, seconds: Self.seconds(since: began))
+      return response
+    case .stream(let status, let headers, let produce):
+      return .stream(status: status, headers: headers) { writer in
+        if info.isLongRunning { self.beginsLongRunning(labels) }
+        defer {
+          if info.isLongRunning { self.endsLongRunning(labels) }
+          self.finished(labels, code: status, seconds: Self.seconds(since: began))
+        }
+        try await produce(writer)
+      }
+    case .tunnel(let status, let headers, let carry):
+      return .tunnel(status: status, headers: headers) { tunnel in
+        self.beginsLongRunning(labels)
+        defer {
+          self.endsLongRunning(labels)
+          self.finished(labels, code: status, seconds: Self.seconds(since: began))
+        }
+        try await carry(tunnel)
+      }
+    }
+  }
+
+  private static func seconds(since began: NIODeadline) -> Double {
+    Double((NIODeadline.now() - began).nanoseconds) / 1e9
+  }
+}
+
+extension RequestMetrics.Labels {
+  /// Names that clients make up are no labels, or anybody could fill the tables: paths that are no resource
+  /// count as one, and so do resources that aren't served, which the router refuses.
+  fileprivate init(_ info: RequestInfo, _ query: QueryItems) {
+    let verb =
+      switch info.verb {
+      case "get": "GET"
+      case "create": "POST"
+      case "update": "PUT"
+      case "patch": "PATCH"
+      case "delete": "DELETE"
+      default: info.isResource ? info.verb.uppercased() : "other"
+      }
+    self.init(
+      verb: verb, group: info.isResource ? info.group : "", version: info.isResource ? info.version : "",
+      resource: info.resource, subresource: info.subresource,
+      scope: !info.isResource
+        ? "" : !info.name.isEmpty ? "resource" : info.namespace.isEmpty ? "cluster" : "namespace",
+      isDryRun: query["dryRun"] == "All" && !info.isLongRunning)
+  }
+}

@@ -1,0 +1,104 @@
+package import KubeObject
+internal import Strategies
+internal import KubeSchema
+
+/// What the rules of a kind are for built-in ones: the server's hand on custom objects, and what makes them
+/// invalid. Objects come as they are stored; only their `apiVersion` may be another than this version's.
+extension CustomVersion {
+  /// The status isn't the creator's, where it is written apart.
+  package func prepareForCreate(_ object: inout JSONValue) {
+    if hasStatus { object["status"] = nil }
+    object.set("metadata", "generation", to: 1)
+  }
+
+  /// The generation counts the changes of all but metadata.
+  /// - subresource: empty for the resource itself.
+  package func prepareForUpdate(_ new: inout JSONValue, _ old: JSONValue, subresource: String) {
+    if subresource == "status" {
+      let status = new["status"]
+      let managedFields = new.at("metadata", "managedFields")
+      new = old
+      new["status"] = status
+      if let managedFields {
+        new.set("metadata", "managedFields", to: managedFields)
+      } else {
+        new.remove("metadata", "managedFields")
+      }
+      return
+    }
+    if hasStatus { new["status"] = old["status"] }
+    // What one version has and the other lacks, a default most often, is no change of the writer's.
+    if !exactly(kind.version, storage.version), let now = try? versioned(new),
+      let before = try? versioned(old), Self.content(now) == Self.content(before)
+    {
+      let metadata = new["metadata"]
+      new = old
+      new["metadata"] = metadata
+    }
+    let generation = old.at("metadata", "generation")?.int ?? 0
+    let grows = Self.content(new) != Self.content(old)
+    new.set("metadata", "generation", to: .number(JSONNumber(grows ? generation &+ 1 : generation)))
+  }
+
+  private static func content(_ object: JSONValue) -> JSONObject {
+    var content = object.object ?? JSONObject()
+    for name in SchemaNode.embeddedMembers { content[name] = nil }
+    return content
+  }
+
+  package func validateCreate(_ object: JSONValue) -> [FieldError] {
+    var errors = FieldErrors()
+    MetadataValidation.check(object["metadata"] ?? .null, .dnsSubdomain, isNamespaced: isNamespaced, &errors)
+    var all = errors.errors
+    all += SchemaValidation.errors(in: object, by: schema.root)
+    all += scale?.specErrors(in: object) ?? []
+    all += scale?.statusErrors(in: object) ?? []
+    all += EmbeddedResources.errors(in: object, by: schema.root)
+    all += ListKeys.errors(in: object, by: schema.root)
+    return all + ruleErrors(object, nil)
+  }
+
+  package func validateUpdate(_ new: JSONValue, _ old: JSONValue, subresource: String) -> [FieldError] {
+    var errors = FieldErrors()
+    MetadataValidation.checkUpdate(new["metadata"] ?? .null, old["metadata"] ?? .null, &errors)
+    var all = errors.errors
+    if subresource == "status" {
+      if let status = new["status"], let node = schema.root.properties[ExactText("status")] {
+        all += SchemaValidation.errors(in: status, old: old["status"], by: node, at: "status")
+      }
+    } else {
+      all += SchemaValidation.errors(in: new, old: old, by: schema.root)
+      all += scale?.specErrors(in: new) ?? []
+    }
+    all += scale?.statusErrors(in: new) ?? []
+    if subresource != "status" { all += EmbeddedResources.errors(in: new, by: schema.root) }
+    let repeated = ListKeys.errors(in: new, by: schema.root)
+    if !repeated.isEmpty, ListKeys.errors(in: old, by: schema.root).isEmpty { all += repeated }
+    return all + ruleErrors(new, old)
+  }
+
+  /// Definitions with rules in CEL are refused; those that another server let in are served, but what their
+  /// rules would have to look at can't be written.
+  private func ruleErrors(_ new: JSONValue, _ old: JSONValue?) -> [FieldError] {
+    guard hasRules, old.map({ Self.content($0) != Self.content(new) }) ?? true else { return [] }
+    return [
+      .forbidden(
+        FieldPath("<nil>"), "the definition has x-kubernetes-validations: " + DefinitionRules.noRules)
+    ]
+  }
+
+  package func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
+    func finalizers(_ object: JSONValue?) -> [String] {
+      (object?.at("metadata", "finalizers")?.array ?? []).compactMap(\.string)
+    }
+    let before = Set(finalizers(old).map(ExactText.init))
+    let added = Set(finalizers(new).map(ExactText.init)).subtracting(before).sorted()
+    return added.filter {
+      !$0.text.utf8.contains(UInt8(ascii: "/"))
+        && !["kubernetes", "orphan", "foregroundDeletion"].contains($0.text)
+    }.map {
+      "metadata.finalizers: \(goQuoted($0.text)): prefer a domain-qualified finalizer name including a path (/) "
+        + "to avoid accidental conflicts with other finalizer writers"
+    }
+  }
+}

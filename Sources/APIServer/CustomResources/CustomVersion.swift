@@ -1,0 +1,204 @@
+package import KubeObject
+internal import Strategies
+package import KubeSchema
+
+/// A version of a custom resource, as its definition describes it. Made once for each state of a definition,
+/// and shared by all requests.
+package final class CustomVersion: Sendable {
+  /// How objects lie in the store, whichever version they came in.
+  struct Storage: Sendable {
+    /// The version that they are written in.
+    let version: String
+    /// Of each version: what was written before may be in any.
+    let schemas: [String: StructuralSchema]
+    let needsWebhook: Bool
+    /// Whether the definition is one of the old ones that keep all they don't know.
+    let keepsUnknown: Bool
+    let specHash: Int
+  }
+
+  package let kind: GroupVersionKind
+  package let listKind: String
+  package let schema: StructuralSchema
+  package let isNamespaced: Bool
+  package let isServed: Bool
+  package let hasStatus: Bool
+  package let scale: CustomScale?
+  /// What clients are told that still use the version; nil unless it is deprecated.
+  package let deprecationWarning: String?
+  package let selectableFields: [SelectableField]
+  let columnQueries: [CustomColumn]
+  let storage: Storage
+  /// Whether the schema has rules in CEL, which this server can't follow yet.
+  let hasRules: Bool
+  /// Whether the definition is being deleted, with all its objects; none can be created then.
+  package let isTerminating: Bool
+
+  /// Changes with the definition's spec, and so with how stored bytes are read. Only for this process.
+  package var specHash: Int { storage.specHash }
+
+  /// - version: an element of `spec.versions` of a v1 definition.
+  init(
+    _ version: JSONValue, kind: GroupVersionKind, listKind: String, isNamespaced: Bool, storage: Storage,
+    deprecationWarning: String?, isTerminating: Bool
+  ) {
+    self.kind = kind
+    self.listKind = listKind
+    self.isNamespaced = isNamespaced
+    self.storage = storage
+    self.deprecationWarning = deprecationWarning
+    self.isTerminating = isTerminating
+    schema = storage.schemas[kind.version] ?? StructuralSchema([:])
+    isServed = version["served"]?.bool ?? false
+    hasStatus = version.at("subresources", "status").map { !$0.isNull } ?? false
+    scale = version.at("subresources", "scale").flatMap {
+      CustomScale(
+        replicas: $0["specReplicasPath"]?.string ?? "",
+        statusReplicas: $0["statusReplicasPath"]?.string ?? "",
+        selector: $0["labelSelectorPath"]?.string)
+    }
+    columnQueries = CustomColumn.all(version["additionalPrinterColumns"]?.array ?? [])
+    selectableFields = (version["selectableFields"]?.array ?? []).map {
+      SelectableField($0["jsonPath"]?.string ?? "")
+    }
+    hasRules = DefinitionRules.hasRules(version.at("schema", "openAPIV3Schema") ?? [:])
+  }
+
+  /// A version by itself, as tests have it: namespaced, stored as it is.
+  package init(kind: GroupVersionKind, schema: StructuralSchema, hasStatus: Bool, scale: CustomScale?) {
+    self.kind = kind
+    self.schema = schema
+    self.hasStatus = hasStatus
+    self.scale = scale
+    listKind = kind.kind + "List"
+    isNamespaced = true
+    isServed = true
+    deprecationWarning = nil
+    selectableFields = []
+    columnQueries = CustomColumn.all([])
+    storage = Storage(
+      version: kind.version, schemas: [kind.version: schema], needsWebhook: false, keepsUnknown: false,
+      specHash: 0)
+    hasRules = false
+    isTerminating = false
+  }
+
+  /// Reads an object that a client sent: what the schema and the type of metadata don't know falls away, and
+  /// is told of as strict decoding does, `unknown field "spec.foo"`. Throws 400 for metadata of another form.
+  package func prune(_ object: inout JSONValue) throws(APIStatus) -> [String] {
+    if let number = CustomNumbers.settleAll(&object) {
+      throw refusal("json: cannot unmarshal number \(number.text) into Go value of type float64")
+    }
+    var unknown: [String] = []
+    if var metadata = object["metadata"] {
+      do throws(CustomMetadata.Fault) {
+        unknown = try CustomMetadata.read(&metadata).map { "metadata." + $0 }
+      } catch {
+        throw refusal(error.message)
+      }
+      object["metadata"] = metadata
+    }
+    if !storage.keepsUnknown { unknown += SchemaPruning.prune(&object, by: schema.root) }
+    do throws(FieldError) {
+      unknown += try EmbeddedResources.read(&object, by: schema.root)
+    } catch {
+      throw refusal(error.message)
+    }
+    return unknown.map { "unknown field \"\($0)\"" }
+  }
+
+  private func refusal(_ why: String) -> APIStatus {
+    .badRequest("\(kind.kind) in version \"\(kind.version)\" cannot be handled as a \(kind.kind): \(why)")
+  }
+
+  package func applyDefaults(_ object: inout JSONValue) { SchemaDefaulting.fill(&object, by: schema.root) }
+
+  /// Whether `restore` may fill a field in: some version has a default for it, or for what holds it.
+  package func mayDefault(_ path: [String]) -> Bool {
+    storage.schemas.values.contains { schema in
+      var node = schema.root
+      for step in path {
+        guard let inner = node.properties[ExactText(step)] ?? node.additional else { return false }
+        if inner.defaultValue != nil { return true }
+        node = inner
+      }
+      return false
+    }
+  }
+
+  /// Brings an object from the store to what it is by its definition now: in the version that objects are
+  /// stored in, without what no longer is known, with the defaults there are. Throws where that takes a
+  /// webhook.
+  package func restore(_ object: inout JSONValue) throws(APIStatus) {
+    let version = Self.version(of: object)
+    let schema = storage.schemas[version] ?? schema
+    if var metadata = object["metadata"] {
+      CustomMetadata.mend(&metadata)
+      if metadata["generation"] == nil { metadata["generation"] = 1 }
+      object["metadata"] = metadata
+    }
+    if !storage.keepsUnknown { _ = SchemaPruning.prune(&object, by: schema.root) }
+    _ = try? EmbeddedResources.read(&object, by: schema.root, mends: true)
+    SchemaDefaulting.fill(&object, by: schema.root)
+    try convert(&object, from: version, to: storage.version)
+  }
+
+  /// An object of this version as it is stored.
+  package func stored(_ object: JSONValue) throws(APIStatus) -> JSONValue {
+    var result = object
+    try convert(&result, from: kind.version, to: storage.version, prunes: false)
+    return result
+  }
+
+  /// A stored object in this version.
+  package func versioned(_ object: JSONValue) throws(APIStatus) -> JSONValue {
+    var result = object
+    try convert(&result, from: Self.version(of: object), to: kind.version)
+    return result
+  }
+
+  /// Versions differ by their name alone, unless a webhook knows better.
+  /// - prunes: whether what either version doesn't know falls away. What is yet to be checked by the version
+  ///   that it came in keeps all.
+  private func convert(
+    _ object: inout JSONValue, from: String, to: String, prunes: Bool = true
+  ) throws(APIStatus) {
+    guard !exactly(from, to) else { return }
+    if storage.needsWebhook {
+      throw APIStatus(
+        code: 500, reason: "InternalError",
+        message: "conversion webhook for \(kind.group)/\(from), Kind=\(kind.kind) failed: "
+          + "conversion by webhook is not supported by this server yet; use version \(storage.version)")
+    }
+    if prunes, !storage.keepsUnknown {
+      for version in [from, to] {
+        guard let schema = storage.schemas[version] else { continue }
+        _ = SchemaPruning.prune(&object, by: schema.root)
+      }
+    }
+    object["apiVersion"] = .string("\(kind.group)/\(to)")
+  }
+
+  private static func version(of object: JSONValue) -> String {
+    String(object.apiVersion.split(separator: "/", omittingEmptySubsequences: false).last ?? "")
+  }
+}
+
+extension CustomVersion {
+  /// The columns of its Table.
+  package var columns: [ColumnInfo] { [CustomColumn.name] + columnQueries.map(\.info) }
+
+  /// A row's cells, one for each column.
+  package func cells(of object: JSONValue, now: Timestamp) -> [JSONValue] {
+    [.string(object.name)] + columnQueries.map { $0.cell(of: object, now: now) }
+  }
+
+  /// The value that field selectors compare; nil for a field that they may not name.
+  package func selectable(_ path: String, of object: JSONValue) -> String? {
+    switch path {
+    case "metadata.name": object.name
+    case "metadata.namespace" where isNamespaced: object.namespace
+    default: selectableFields.first { exactly($0.path, path) }?.value(in: object)
+    }
+  }
+}

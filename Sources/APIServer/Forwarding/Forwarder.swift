@@ -1,0 +1,199 @@
+package import KubeObject
+internal import KubeSchema
+package import NIOCore
+package import HTTP
+
+/// Passes on what an API server can't answer itself, but a node or a pod can: logs, streams into containers,
+/// and requests to what runs in the cluster.
+package final class Forwarder: Sendable {
+  /// Reads a node, or throws 404.
+  package typealias NodeReader = (_ name: String) async throws(APIStatus) -> JSONValue
+
+  package let options: ForwardingOptions
+  private let kubelets: WebClient
+  private let unverifiedKubelets: WebClient
+  private let others: WebClient
+
+  package init(_ options: ForwardingOptions, group: any EventLoopGroup) throws(WebError) {
+    self.options = options
+    func client(_ trust: TLSClientContext.Trust, _ identity: TLSIdentity?) throws(WebError) -> WebClient {
+      var made = WebClient.Options(
+        tls: try TLSClientContext(trust: trust, chain: identity?.chain ?? [], key: identity?.key))
+      made.connectTimeout = options.connectTimeout
+      return WebClient(group: group, options: made)
+    }
+    let identity = options.kubeletIdentity
+    kubelets = try client(options.kubeletAuthorities.map { .authorities($0) } ?? .anyone, identity)
+    unverifiedKubelets = try client(.anyone, identity)
+    others = try client(.anyone, nil)
+  }
+
+  package func close() {
+    for client in [kubelets, unverifiedKubelets, others] { client.close() }
+  }
+
+  private func client(_ backend: Backend) -> WebClient {
+    switch backend.trust {
+    case .kubelet: kubelets
+    case .unverifiedKubelet: unverifiedKubelets
+    case .anyone: others
+    }
+  }
+
+  // MARK: What kubelets offer
+
+  /// `pods/log`: each piece goes out as it comes. 204 for a pod that is on no node yet.
+  package func log(
+    _ pod: JSONValue, query: [QueryItem], node: NodeReader
+  ) async throws(APIStatus) -> WebResponse {
+    let wanted = try LogOptions(RequestQuery(items: query))
+    let errors = wanted.errors
+    guard errors.isEmpty else {
+      throw .invalid(kind: GroupKind(group: "", kind: "PodLogOptions"), name: pod.name, errors: errors)
+    }
+    let container = try PodContainers.choose(wanted.container, of: pod)
+    guard let host = pod.at("spec", "nodeName")?.string, !host.isEmpty else {
+      return .full(status: 204, headers: [:], body: [])
+    }
+    var backend = try Backend.kubelet(of: try await node(host), options)
+    if wanted.skipsVerification { backend.trust = .unverifiedKubelet }
+    var path = "/containerLogs/\(pod.namespace)/\(pod.name)/\(container)"
+    let items = wanted.kubeletQuery
+    if !items.isEmpty { path += "?" + RequestQuery.encode(items) }
+    let response: WebClientResponse
+    do {
+      response = try await client(backend).send(
+        WebClientRequest(host: backend.host, port: backend.port, secure: backend.secure, path: path))
+    } catch {
+      throw .unspecified("Get \"https://\(backend.address)\(path)\": \(DialFailure.text(error, backend))")
+    }
+    guard (200...206).contains(response.status) else {
+      if (300...399).contains(response.status) {
+        throw .unspecified("Get \"https://\(backend.address)\(path)\": redirects forbidden")
+      }
+      let text = String(decoding: await Self.start(of: response.body), as: UTF8.self)
+      throw .kubeletRefused(response.status, text, resource: "pods/log", name: pod.name)
+    }
+    return Self.streamed(response, status: 200, headers: ["content-type": "text/plain"])
+  }
+
+  package func exec(
+    _ request: WebRequest, _ pod: JSONValue, query: [QueryItem], node: NodeReader
+  ) async throws(APIStatus) -> WebResponse {
+    try await stream(.exec, request, pod, query, node)
+  }
+
+  package func attach(
+    _ request: WebRequest, _ pod: JSONValue, query: [QueryItem], node: NodeReader
+  ) async throws(APIStatus) -> WebResponse {
+    try await stream(.attach, request, pod, query, node)
+  }
+
+  package func portForward(
+    _ request: WebRequest, _ pod: JSONValue, query: [QueryItem], node: NodeReader
+  ) async throws(APIStatus) -> WebResponse {
+    try await stream(.portForward, request, pod, query, node)
+  }
+
+  private func stream(
+    _ kind: KubeletStream, _ request: WebRequest, _ pod: JSONValue, _ query: [QueryItem], _ node: NodeReader
+  ) async throws(APIStatus) -> WebResponse {
+    let target = try kind.target(pod, RequestQuery(items: query))
+    let backend = try Backend.kubelet(of: try await node(try KubeletStream.nodeName(of: pod)), options)
+    guard Self.isUpgrade(request) else { throw .badRequest("Upgrade request required") }
+    return try await tunnel(request, to: backend, target)
+  }
+
+  // MARK: What runs in the cluster
+
+  /// A `proxy` subresource. `path` is what follows it in the request's path, percent-encoded, with its slash.
+  package func proxy(
+    _ request: WebRequest, to backend: Backend, path: String
+  ) async throws(APIStatus) -> WebResponse {
+    let clean = ProxyPath.clean(path)
+    let query = request.query.map { "?" + $0 } ?? ""
+    if Self.isUpgrade(request) {
+      return try await tunnel(request, to: backend, (clean.isEmpty ? "/" : clean) + query)
+    }
+    if clean.isEmpty, request.method == "GET" || request.method == "HEAD" {
+      // Relative links would lead out of the proxy without the slash.
+      return .full(status: 301, headers: ["location": request.path + "/" + query], body: [])
+    }
+    let prefix = String(request.path.dropLast(request.path.hasSuffix(path) ? path.count : 0))
+    var headers = ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: false)
+    headers["x-forwarded-uri"] = prefix + clean
+    let body: [UInt8]
+    do {
+      body = try await request.body.collect(upTo: options.maxRequestBytes)
+    } catch WebError.bodyTooLarge {
+      throw .requestEntityTooLarge("limit is \(options.maxRequestBytes)")
+    } catch {
+      throw .badRequest("the request's body broke off")
+    }
+    let response: WebClientResponse
+    do {
+      response = try await client(backend).send(
+        WebClientRequest(
+          method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
+          path: (clean.isEmpty ? "/" : clean) + query, headers: headers, body: body))
+    } catch {
+      throw .serviceUnavailable("error trying to reach service: \(DialFailure.text(error, backend))")
+    }
+    var answered = ForwardedHeaders.ofResponse(response.headers)
+    if let location = answered["location"] {
+      answered["location"] = ProxyPath.rewritten(
+        location, prefix: prefix, backend: backend.address, asked: request.authority)
+    }
+    return Self.streamed(response, status: response.status, headers: answered)
+  }
+
+  // MARK: Carrying
+
+  private static func isUpgrade(_ request: WebRequest) -> Bool {
+    request.version == .http1 && request.headers["upgrade"] != nil
+      && request.headers.has("connection", token: "upgrade")
+  }
+
+  /// Both ends agree on what they speak: WebSocket or SPDY/3.1 with the protocols of their streams. Here it
+  /// is bytes.
+  private func tunnel(
+    _ request: WebRequest, to backend: Backend, _ target: String
+  ) async throws(APIStatus) -> WebResponse {
+    let answer: (response: WebClientResponse, tunnel: WebTunnel?)
+    do {
+      answer = try await client(backend).tunnel(
+        WebClientRequest(
+          method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
+          path: target,
+          headers: ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true)))
+    } catch {
+      throw .unspecified("error dialing backend: \(DialFailure.text(error, backend))")
+    }
+    let response = answer.response
+    if let other = answer.tunnel {
+      return .tunnel(status: 101, headers: response.headers) { await $0.join(other) }
+    }
+    guard response.status >= 400 else {
+      throw .unspecified("invalid upgrade response: status code \(response.status)")
+    }
+    return Self.streamed(
+      response, status: response.status, headers: ForwardedHeaders.ofResponse(response.headers))
+  }
+
+  private static func streamed(
+    _ response: WebClientResponse, status: Int, headers: WebHeaders
+  ) -> WebResponse {
+    if status == 204 || status == 304 { return .full(status: status, headers: headers, body: []) }
+    let body = response.body
+    return .stream(status: status, headers: headers) { writer in
+      while let bytes = try await body.next() { try await writer.write(bytes) }
+    }
+  }
+
+  /// What a message says goes into a Status; more than this nobody reads.
+  private static func start(of body: WebBody) async -> [UInt8] {
+    var bytes: [UInt8] = []
+    while bytes.count < 50_000, let more = try? await body.next() { bytes += more }
+    return Array(bytes.prefix(50_000))
+  }
+}

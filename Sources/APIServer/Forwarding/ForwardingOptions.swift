@@ -1,0 +1,20 @@
+package import NIOCore
+package import PKI
+package import HTTP
+
+/// How an API server reaches the kubelets of its nodes.
+package struct ForwardingOptions: Sendable {
+  /// --kubelet-certificate-authority; nil: any certificate is taken, as upstream does.
+  package var kubeletAuthorities: [Certificate]?
+  /// --kubelet-client-certificate: whom a kubelet sees.
+  package var kubeletIdentity: TLSIdentity?
+  /// --kubelet-preferred-address-types: the first that a node has is used.
+  package var addressTypes = ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"]
+  /// Of nodes that don't tell theirs.
+  package var kubeletPort = 10250
+  package var connectTimeout: TimeAmount = .seconds(30)
+  /// Of a request that is passed on to a pod, a service or a node: it is held whole before it goes out.
+  package var maxRequestBytes = 32 << 20
+
+  package init() {}
+}

@@ -1,0 +1,124 @@
+package import KubeObject
+package import NIOCore
+internal import HTTP
+
+/// Asks the servers of the Kubernetes API. A value: copies share the connections, and may differ in what is
+/// below.
+///
+/// With several servers a request goes to the preferred one while that serves; from one that is dead, stops
+/// or is out of order it changes over to another at once. What a server may have done already is never asked
+/// for twice: such a write fails with `isUnknownOutcome`.
+package struct KubeClient: Sendable {
+  package struct Options: Sendable {
+    /// false: the first server is preferred, and returned to. true: any one, so that clients spread over the
+    /// servers, and they stay where they got to.
+    package var spreads = false
+    /// Requests a second, and at once; nil: without bound.
+    package var limit: (rate: Double, burst: Int)?
+
+    package init(spreads: Bool = false) { self.spreads = spreads }
+  }
+
+  let transport: Transport
+  /// Until the head of an answer, for each attempt. The server's own limit is a minute.
+  package var timeout: Duration = .seconds(65)
+  package var userAgent = "tern"
+  package var impersonation: KubeConfig.Impersonation?
+  /// Hears, in a sentence, of failures that are tried again: for a log.
+  package var report: @Sendable (String) -> Void = { _ in }
+
+  package init(
+    _ config: KubeConfig, group: any EventLoopGroup, options: Options = Options()
+  ) throws(KubeConfigError) {
+    let count = config.servers.count
+    let choice = ServerChoice(
+      count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads)
+    transport = try Transport(
+      config, group: group, choice: choice,
+      bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) })
+    impersonation = config.impersonation
+  }
+
+  /// The namespace of the configuration's context.
+  package var namespace: String { transport.config.namespace }
+  package var servers: [ServerAddress] { transport.config.servers }
+
+  /// Closes the connections that are kept, and with them what is under way.
+  package func close() { transport.close() }
+
+  // MARK: Any path
+
+  /// `path` is percent-encoded. Throws the Status of any answer from 400 on.
+  package func raw(
+    _ method: String, _ path: String, query: [(name: String, value: String)] = [], body: [UInt8] = [],
+    contentType: String = "application/json", accept: String = "application/json"
+  ) async throws(APIStatus) -> RawAnswer {
+    var call = Call(method: method, path: path + RequestText.query(query), body: body, timeout: timeout)
+    call.headers["accept"] = accept
+    if !body.isEmpty { call.headers["content-type"] = contentType }
+    return try await answer(call)
+  }
+
+  func answer(_ call: Call) async throws(APIStatus) -> RawAnswer {
+    let response = try await send(call)
+    do {
+      let body = try await response.body.collect(upTo: Self.limits.maxBytes)
+      let type = response.headers["content-type"] ?? ""
+      return RawAnswer(
+        status: response.status, contentType: type, etag: response.headers["etag"] ?? "", body: body)
+    } catch {
+      if Task.isCancelled { throw APIStatus.cancelled }
+      var status = APIStatus.unreachable(servers[0], "the answer broke off: \(error)", mayBeDone: false)
+      // What was asked is done, but what came of it isn't known.
+      status.isUnknownOutcome = call.method != "GET"
+      throw status
+    }
+  }
+
+  func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
+    var call = call
+    call.headers["user-agent"] = userAgent
+    if let impersonation {
+      call.headers["impersonate-user"] = impersonation.user
+      if !impersonation.uid.isEmpty { call.headers["impersonate-uid"] = impersonation.uid }
+      for group in impersonation.groups { call.headers.add("impersonate-group", group) }
+      for (key, values) in impersonation.extra {
+        var name: [UInt8] = []
+        RequestText.encode(key.lowercased(), into: &name)
+        for value in values {
+          call.headers.add("impersonate-extra-" + String(decoding: name, as: UTF8.self), value)
+        }
+      }
+    }
+    return try await transport.send(call)
+  }
+
+  /// Lists of many objects are large.
+  static let limits = JSONLimits(maxBytes: 1 << 30, maxDepth: JSONLimits.stored.maxDepth)
+
+  // MARK: JSON
+
+  func call(
+    _ method: String, _ path: String, _ query: [(name: String, value: String)], body: JSONValue? = nil,
+    contentType: String = "application/json", accept: String = "application/json"
+  ) async throws(APIStatus) -> JSONValue {
+    let answer = try await raw(
+      method, path, query: query, body: body?.encoded() ?? [], contentType: contentType, accept: accept)
+    return try answer.json()
+  }
+}
+
+package struct RawAnswer: Sendable {
+  package let status: Int
+  package let contentType: String
+  package let etag: String
+  package let body: [UInt8]
+
+  package func json() throws(APIStatus) -> JSONValue {
+    do throws(JSONError) {
+      return try JSONValue.parse(body, limits: KubeClient.limits)
+    } catch {
+      throw APIStatus(code: 500, reason: "InternalError", message: "the server's answer is no JSON: \(error)")
+    }
+  }
+}

@@ -1,0 +1,64 @@
+internal import PKI
+internal import HTTP
+
+/// The certificates and the key that a client's connections are made with, as bytes, so that a change of
+/// their files is seen.
+struct TLSMaterial: Sendable, Equatable {
+  private var authorities: [UInt8]?
+  private var certificate: [UInt8]?
+  private var key: [UInt8]?
+
+  init(_ config: KubeConfig) throws(KubeConfigError) {
+    if case .authorities(let material) = config.trust { authorities = try Self.read(material) }
+    if let identity = config.identity {
+      certificate = try Self.read(identity.certificate)
+      key = try Self.read(identity.key)
+    }
+  }
+
+  private static func read(_ material: KubeConfig.Material) throws(KubeConfigError) -> [UInt8] {
+    switch material {
+    case .bytes(let bytes): return bytes
+    case .file(let path): return try FileReading.bytes(path)
+    }
+  }
+
+  func context(_ config: KubeConfig) throws(KubeConfigError) -> TLSClientContext {
+    let trust: TLSClientContext.Trust
+    switch config.trust {
+    case .system: trust = .system
+    case .anyone: trust = .anyone
+    case .authorities:
+      let found = try Self.pki("the certificate authority") { () throws(PKIError) in
+        try Certificate.all(pem: authorities ?? [])
+      }
+      guard !found.isEmpty else {
+        throw KubeConfigError("the certificate authority's file holds no certificate")
+      }
+      trust = .authorities(found)
+    }
+    var chain: [Certificate] = []
+    var own: PrivateKey?
+    if let certificate, let key {
+      chain = try Self.pki("the client certificate") { () throws(PKIError) in
+        try Certificate.all(pem: certificate)
+      }
+      own = try Self.pki("the client key") { () throws(PKIError) in try PrivateKey(pem: key) }
+    }
+    do throws(WebError) {
+      return try TLSClientContext(trust: trust, chain: chain, key: own, serverName: config.serverName)
+    } catch {
+      throw KubeConfigError("\(error)")
+    }
+  }
+
+  private static func pki<Value>(
+    _ what: String, _ body: () throws(PKIError) -> Value
+  ) throws(KubeConfigError) -> Value {
+    do throws(PKIError) {
+      return try body()
+    } catch {
+      throw KubeConfigError("\(what) can't be used: \(error)")
+    }
+  }
+}

@@ -1,0 +1,181 @@
+internal import Bytes
+internal import KubeObject
+internal import NIOCore
+internal import Synchronization
+internal import HTTP
+
+/// A request before it is known which server gets it.
+struct Call: Sendable {
+  var method: String
+  /// Percent-encoded, with its query.
+  var path: String
+  var headers = WebHeaders()
+  var body: [UInt8] = []
+  /// Until the answer's head, for each attempt.
+  var timeout: Duration?
+}
+
+/// Sends requests to the servers of a configuration, with its credentials.
+final class Transport: Sendable {
+  private struct State {
+    var choice: ServerChoice
+    var web: WebClient
+    /// Made with certificates that were renewed since; closed at the next look, so that what is under way can
+    /// end.
+    var retired: WebClient?
+    var material: TLSMaterial
+    var materialCheckedAt: ContinuousClock.Instant
+    var bucket: TokenBucket?
+  }
+
+  /// How often the files of certificates and keys are looked at.
+  private static let materialPeriod = Duration.seconds(60)
+  /// A host that doesn't answer is left after this; upstream has 30 seconds and one server.
+  private static let connectTimeout = TimeAmount.seconds(5)
+
+  let config: KubeConfig
+  private let group: any EventLoopGroup
+  private let token: TokenSource?
+  private let state: Mutex<State>
+
+  init(
+    _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, bucket: TokenBucket?
+  ) throws(KubeConfigError) {
+    self.config = config
+    self.group = group
+    token = config.token.map(TokenSource.init)
+    let material = try TLSMaterial(config)
+    state = Mutex(
+      State(
+        choice: choice, web: try Self.web(config, material, group), material: material,
+        materialCheckedAt: .now, bucket: bucket))
+  }
+
+  private static func web(
+    _ config: KubeConfig, _ material: TLSMaterial, _ group: any EventLoopGroup
+  ) throws(KubeConfigError) -> WebClient {
+    let isSecure = config.servers.contains(where: \.isSecure)
+    var options = WebClient.Options(tls: isSecure ? try material.context(config) : nil)
+    options.connectTimeout = connectTimeout
+    return WebClient(group: group, options: options)
+  }
+
+  func close() { state.withLock { $0.web }.close() }
+
+  /// The answer's head, where the server did what it was asked; its body is read from it. Throws the Status
+  /// that it gave instead, or one of `APIStatus.unreachable`'s kind.
+  func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
+    var attempts = CallAttempts(
+      servers: config.servers.count, changesNothing: call.method == "GET" || call.method == "HEAD")
+    var usedToken = token?.current()
+    var hasRenewed = false
+    while true {
+      try await throttle()
+      let now = ContinuousClock.now
+      let (index, web) = state.withLock { state in
+        renewMaterial(&state, now)
+        return (state.choice.pick(now, except: attempts.tried), state.web)
+      }
+      let (result, outcome) = await attempt(call, config.servers[index], web, usedToken)
+      if Task.isCancelled {
+        if case .success(let response) = result { response.body.abandon() }
+        throw APIStatus.cancelled
+      }
+      if case .success(let response) = result, response.status < 400 {
+        state.withLock { $0.choice.worked(index) }
+        return response
+      }
+      if case .answered(401, _) = outcome, !hasRenewed, let used = usedToken,
+        let other = token?.renewed(after: used)
+      {
+        hasRenewed = true
+        usedToken = other
+        continue
+      }
+      let verdict = attempts.judge(outcome, from: index)
+      note(outcome, verdict, index)
+      switch verdict {
+      case .accept:
+        switch result {
+        case .success(let response): throw await AnswerErrors.status(response, call)
+        case .failure(let error):
+          throw APIStatus.unreachable(
+            config.servers[index], "\(error)", mayBeDone: outcome != .unsent && call.method != "GET",
+            timedOut: outcome == .timedOut)
+        }
+      case .askAnother: break
+      case .wait(let seconds):
+        if case .success(let response) = result { response.body.abandon() }
+        do { try await Task.sleep(for: .seconds(seconds)) } catch { throw APIStatus.cancelled }
+      }
+    }
+  }
+
+  private func attempt(
+    _ call: Call, _ server: ServerAddress, _ web: WebClient, _ token: String?
+  ) async -> (Result<WebClientResponse, any Error>, CallAttempts.Outcome) {
+    var request = WebClientRequest(
+      method: call.method, host: server.host, port: server.port, secure: server.isSecure,
+      path: server.prefix + call.path, headers: call.headers, body: call.body,
+      timeout: call.timeout.map(Self.amount))
+    if let token {
+      request.headers["authorization"] = "Bearer \(token)"
+    } else if let basic = config.basic {
+      request.headers["authorization"] = "Basic " + Base64.encode("\(basic.user):\(basic.password)".utf8)
+    }
+    let started = ContinuousClock.now
+    do {
+      let response = try await web.send(request)
+      let retryAfter = response.headers["retry-after"].flatMap { Int($0) }
+      return (.success(response), .answered(status: response.status, retryAfter: retryAfter))
+    } catch {
+      switch error as? WebError {
+      case .connect, .refused, .tls: return (.failure(error), .unsent)
+      case .timeout:
+        // The request's own time begins when it is sent: what ends sooner ended while connecting.
+        let wasSent = call.timeout.map { ContinuousClock.now - started >= $0 } ?? false
+        return (.failure(error), wasSent ? .timedOut : .unsent)
+      default: return (.failure(error), .brokenOff)
+      }
+    }
+  }
+
+  private func note(_ outcome: CallAttempts.Outcome, _ verdict: CallAttempts.Verdict, _ index: Int) {
+    let now = ContinuousClock.now
+    state.withLock { state in
+      switch outcome {
+      case .answered(let status, let retryAfter):
+        if verdict == .askAnother || status == 503 {
+          state.choice.failed(index, now, retryAfter: retryAfter ?? 0)
+        } else if status < 500, status != 429 {
+          state.choice.worked(index)
+        }
+      default: state.choice.failed(index, now)
+      }
+    }
+  }
+
+  private func throttle() async throws(APIStatus) {
+    let wait = state.withLock { $0.bucket?.reserve(.now) } ?? .zero
+    guard wait > .zero else { return }
+    do { try await Task.sleep(for: wait) } catch { throw APIStatus.cancelled }
+  }
+
+  private static func amount(_ duration: Duration) -> TimeAmount {
+    let (seconds, attoseconds) = duration.components
+    return .nanoseconds(min(max(seconds, 0), 1 << 32) * 1_000_000_000 + attoseconds / 1_000_000_000)
+  }
+
+  /// Certificates are renewed in place.
+  private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
+    guard now - state.materialCheckedAt >= Self.materialPeriod else { return }
+    state.materialCheckedAt = now
+    state.retired.take()?.close()
+    guard let material = try? TLSMaterial(config), material != state.material,
+      let web = try? Self.web(config, material, group)
+    else { return }
+    state.material = material
+    state.retired = state.web
+    state.web = web
+  }
+}

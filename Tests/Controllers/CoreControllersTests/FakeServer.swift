@@ -1,0 +1,1 @@
+../../Kubernetes/KubeClientTests/FakeServer.swift

@@ -1,1 +1,0 @@
-../KubeClientTests/FakeCluster.swift

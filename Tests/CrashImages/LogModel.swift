@@ -1,1 +1,0 @@
-../WriteAheadLogTests/LogModel.swift

@@ -1,1 +1,0 @@
-../KeyspaceTests/Apply/NaiveKeyspace.swift

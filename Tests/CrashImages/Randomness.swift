@@ -1,1 +1,0 @@
-../KeyspaceTests/Model/Randomness.swift

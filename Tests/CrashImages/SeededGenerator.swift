@@ -1,1 +1,0 @@
-../KeyspaceTests/Model/SeededGenerator.swift

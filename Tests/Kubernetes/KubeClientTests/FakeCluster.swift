@@ -1,0 +1,124 @@
+import KubeClient
+import KubeObject
+import NIOPosix
+import Synchronization
+import HTTP
+
+let serverGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+let clientGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+
+/// A store with as much of the API as the client's tests need, behind any number of servers, and with faults to order.
+final class FakeCluster: Sendable {
+  struct Event {
+    let revision: Int
+    let type: String
+    let resource: String
+    let object: JSONValue
+  }
+
+  struct Answer {
+    var status: Int
+    var headers: WebHeaders = [:]
+    var body: JSONValue = [:]
+  }
+
+  struct State {
+    var revision = 100
+    /// By resource, then "namespace/name".
+    var objects: [String: [String: JSONValue]] = [:]
+    var log: [Event] = []
+    /// Watches from before this are refused.
+    var compacted = 0
+    var hasWatchList = true
+    /// Raised: all watches under way break.
+    var breaks = 0
+    /// Given instead of what would be, one after another.
+    var answers: [Answer] = []
+    var requests: [String] = []
+  }
+
+  let state = Mutex(State())
+
+  // MARK: The store
+
+  /// Creates or replaces; as the API server does, it gives uid and resource version.
+  @discardableResult
+  func put(_ resource: String, _ object: JSONValue) -> JSONValue {
+    state.withLock { Self.put(&$0, resource, object) }
+  }
+
+  func delete(_ resource: String, _ key: String, propagation: String = "") {
+    _ = state.withLock { Self.delete(&$0, resource, key, propagation: propagation) }
+  }
+
+  func objects(_ resource: String) -> [String: JSONValue] { state.withLock { $0.objects[resource] ?? [:] } }
+  func compact() { state.withLock { $0.compacted = $0.revision } }
+  func breakWatches() { state.withLock { $0.breaks += 1 } }
+  func answer(_ answers: Answer...) { state.withLock { $0.answers += answers } }
+  func requests(_ part: String) -> [String] { state.withLock { $0.requests.filter { $0.contains(part) } } }
+
+  /// With a finalizer an object that is deleted stays, until an update takes the last one.
+  static func put(_ state: inout State, _ resource: String, _ object: JSONValue) -> JSONValue {
+    let key = "\(object.namespace)/\(object.name)"
+    let old = state.objects[resource]?[key]
+    var object = object
+    state.revision += 1
+    object.set("metadata", "uid", to: .string(old?.uid ?? "uid-\(state.revision)"))
+    object.set("metadata", "resourceVersion", to: .string(String(state.revision)))
+    if old == nil, resource == "namespaces" { object.set("spec", "finalizers", to: ["kubernetes"]) }
+    let isGone = object.at("metadata", "deletionTimestamp") != nil && !isHeld(object)
+    state.objects[resource, default: [:]][key] = isGone ? nil : object
+    let type = isGone ? "DELETED" : old == nil ? "ADDED" : "MODIFIED"
+    state.log.append(Event(revision: state.revision, type: type, resource: resource, object: object))
+    return object
+  }
+
+  private static func isHeld(_ object: JSONValue) -> Bool {
+    !(object.at("metadata", "finalizers")?.array ?? []).isEmpty
+      || !(object.at("spec", "finalizers")?.array ?? []).isEmpty
+  }
+
+  /// What DELETE does: `propagation` leaves a finalizer for the garbage collector.
+  static func delete(_ state: inout State, _ resource: String, _ key: String, propagation: String = "")
+    -> JSONValue?
+  {
+    guard var object = state.objects[resource]?[key] else { return nil }
+    if object.at("metadata", "deletionTimestamp") != nil { return object }
+    var finalizers = object.at("metadata", "finalizers")?.array ?? []
+    if propagation == "Foreground" { finalizers.append("foregroundDeletion") }
+    if propagation == "Orphan" { finalizers.append("orphan") }
+    object.set("metadata", "finalizers", to: .array(finalizers))
+    object.set("metadata", "deletionTimestamp", to: .string(Timestamp.now().text))
+    return put(&state, resource, object)
+  }
+}
+
+func configMap(_ name: String, _ namespace: String = "default", data: String = "") -> JSONValue {
+  [
+    "apiVersion": "v1", "kind": "ConfigMap",
+    "metadata": [
+      "name": .string(name), "namespace": .string(namespace), "managedFields": [["manager": "m"]],
+    ],
+    "data": ["key": .string(data)],
+  ]
+}
+
+/// What a test and its tasks write to.
+final class Shared<Value: Sendable>: Sendable {
+  private let value: Mutex<Value>
+
+  init(_ value: Value) { self.value = Mutex(value) }
+
+  func withLock<Result: Sendable>(_ body: (inout Value) -> Result) -> Result {
+    value.withLock { value in body(&value) }
+  }
+}
+
+/// Waits until `condition`, ten seconds at most.
+func eventually(_ condition: () -> Bool) async -> Bool {
+  for _ in 0..<1000 {
+    if condition() { return true }
+    try? await Task.sleep(for: .milliseconds(10))
+  }
+  return condition()
+}

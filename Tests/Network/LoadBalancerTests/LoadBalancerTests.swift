@@ -1,0 +1,64 @@
+import NIOCore
+import NIOPosix
+import PKI
+import Testing
+import HTTP
+
+@testable import LoadBalancer
+
+@Suite("Several API servers behind one address")
+struct LoadBalancerTests {
+  @Test("A connection goes to the server with the fewest, and not to one that just refused")
+  func choosing() {
+    // Given
+    var pool = ServerPool(count: 3)
+    let now = NIODeadline.now()
+    pool.connected(0)
+    // When, then
+    #expect(pool.choose(at: now, tried: []) == 1)
+    pool.refused(1, at: now)
+    #expect(pool.choose(at: now, tried: [1]) == 2)
+    pool.connected(2)
+    pool.connected(2)
+    #expect(pool.choose(at: now, tried: []) == 0)
+    #expect(pool.choose(at: now + .seconds(10), tried: []) == 1)
+  }
+
+  @Test("Where all refused, each is tried once more before a client is given up")
+  func allRefused() {
+    var pool = ServerPool(count: 2)
+    let now = NIODeadline.now()
+    for index in 0..<2 { pool.refused(index, at: now) }
+    let first = pool.choose(at: now, tried: [])
+    #expect(first != nil)
+    #expect(pool.choose(at: now, tried: [0, 1]) == nil)
+  }
+
+  @Test("A request reaches a living server though another is gone")
+  func carrying() async throws {
+    // Given a server, and an address where none listens
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let server = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: nil) { request in
+      .full(status: 200, headers: [:], body: Array(request.path.utf8))
+    }
+    let gone = LoadBalancer.Server(host: "127.0.0.1", port: 1)
+    let living = LoadBalancer.Server(host: "127.0.0.1", port: server.port)
+    let (_, socket) = try await LoadBalancer.start(
+      host: "127.0.0.1", port: 0, servers: [gone, living], group: group)
+    // When
+    let client = WebClient(group: group, options: .init())
+    for _ in 0..<4 {
+      let response = try await client.send(
+        WebClientRequest(
+          host: "127.0.0.1", port: socket.localAddress?.port ?? 0, secure: false, path: "/hello",
+          headers: ["connection": "close"]))
+      // Then
+      #expect(response.status == 200)
+      #expect(try await response.body.collect(upTo: 100) == Array("/hello".utf8))
+    }
+    client.close()
+    try await socket.close()
+    await server.drain(deadline: .now() + .seconds(1))
+    try await group.shutdownGracefully()
+  }
+}

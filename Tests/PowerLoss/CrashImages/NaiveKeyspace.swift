@@ -1,0 +1,1 @@
+../../Store/KeyspaceTests/Apply/NaiveKeyspace.swift

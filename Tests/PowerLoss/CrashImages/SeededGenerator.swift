@@ -1,0 +1,1 @@
+../../Store/KeyspaceTests/Model/SeededGenerator.swift

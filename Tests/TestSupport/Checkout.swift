@@ -1,0 +1,20 @@
+package import Foundation
+
+/// The checkout that the tests were compiled in, and the inputs that they look for beside it.
+package enum Checkout {
+  package static let root = URL(filePath: #filePath)
+    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+
+  /// Whether a missing tool or input must fail a test instead of skipping it.
+  package static let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
+
+  /// Returns the path of reference data that is kept outside the repository, such as upstream's golden files.
+  package static func shared(_ path: String) -> String {
+    root.deletingLastPathComponent().appending(path: "shared/\(path)").path
+  }
+
+  /// Whether a test that needs this file should run. In CI it always does, so that a missing file fails.
+  package static func shouldTest(with path: String) -> Bool {
+    isCI || FileManager.default.fileExists(atPath: path)
+  }
+}
