@@ -71,7 +71,7 @@ public struct ByteReader: Sendable {
   @inlinable public mutating func count(limit: Int = Int(Int32.max)) throws(ByteReaderError) -> Int {
     let value = try varint()
     guard value <= UInt64(limit) else {
-      throw .invalid("a count of \(value) where at most \(limit) may stand")
+      throw .invalid("a count of \(value) exceeds the limit of \(limit)")
     }
     return Int(value)
   }
@@ -80,7 +80,7 @@ public struct ByteReader: Sendable {
     switch try fixed(UInt8.self) {
     case 0: return false
     case 1: return true
-    case let other: throw .invalid("a flag of \(other)")
+    case let other: throw .invalid("invalid boolean value \(other)")
     }
   }
 
@@ -102,6 +102,6 @@ public struct ByteReader: Sendable {
 
   /// Throws unless all bytes were read; the last call of a decoder.
   @inlinable public func finish() throws(ByteReaderError) {
-    guard isAtEnd else { throw .invalid("\(remaining) bytes left over") }
+    guard isAtEnd else { throw .invalid("\(remaining) trailing bytes") }
   }
 }

@@ -17,12 +17,7 @@ public struct ByteWriter: Sendable {
   }
 
   @inlinable public mutating func varint(_ value: UInt64) {
-    var rest = value
-    while rest >= 0x80 {
-      contents.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    contents.append(UInt8(truncatingIfNeeded: rest))
+    Varint.encode(value) { contents.append($0) }
   }
 
   /// ZigZag, so that small negative numbers stay short.

@@ -16,7 +16,7 @@ package enum CRC32C {
   }
 
   /// The table-driven sum, for the test that compares it with the instruction's.
-  package static func portableSum(_ bytes: [UInt8], seed: UInt32 = 0) -> UInt32 {
+  package static func portableChecksum(_ bytes: [UInt8], seed: UInt32 = 0) -> UInt32 {
     bytes.withUnsafeBytes { tern_crc32c_portable(seed, $0.baseAddress, $0.count) }
   }
 }

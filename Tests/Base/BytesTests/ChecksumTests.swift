@@ -17,7 +17,7 @@ import Testing
     for length in 0..<300 {
       let bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &generator) }
       let seed = UInt32.random(in: 0 ... .max, using: &generator)
-      #expect(CRC32C.sum(bytes, seed: seed) == CRC32C.portableSum(bytes, seed: seed))
+      #expect(CRC32C.sum(bytes, seed: seed) == CRC32C.portableChecksum(bytes, seed: seed))
     }
   }
 

@@ -53,7 +53,7 @@ import Testing
     #expect(throws: ByteReaderError.truncated(needed: 4, available: 3)) { try reader.fixed(UInt32.self) }
     #expect(throws: ByteReaderError.truncated(needed: 4, available: 3)) { try reader.raw(4) }
     #expect(throws: ByteReaderError.truncated(needed: -1, available: 3)) { try reader.raw(-1) }
-    #expect(throws: ByteReaderError.invalid("3 bytes left over")) { try reader.finish() }
+    #expect(throws: ByteReaderError.invalid("3 trailing bytes")) { try reader.finish() }
     #expect(reader.offset == 0)
   }
 

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import KubeObject
 
 /// Writes parts of OpenAPI documents as gnostic's protobuf messages have them. Clients from before Kubernetes
@@ -102,12 +103,7 @@ enum GnosticWriter {
   }
 
   private static func varint(_ value: UInt64, _ bytes: inout [UInt8]) {
-    var rest = value
-    while rest >= 0x80 {
-      bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
-      rest >>= 7
-    }
-    bytes.append(UInt8(truncatingIfNeeded: rest))
+    Varint.encode(value) { bytes.append($0) }
   }
 
   /// A field whose length is known only when it is written, and put before it then.

@@ -1,6 +1,8 @@
+internal import Bytes
+internal import HTTP2
 internal import NIOCore
 
-/// What the store answers, as far as it is asked for here. The numbers are those of etcd's rpc.proto and
+/// The fields of etcd's responses that the API server reads. The field numbers are those of rpc.proto and
 /// kv.proto.
 struct RangeAnswer {
   var revision: Int64 = 0
@@ -9,18 +11,18 @@ struct RangeAnswer {
   var count: Int64 = 0
   var hasMore = false
 
-  init(decoding buffer: ByteBuffer) throws(MalformedMessage) {
-    self = try MessageReader.read(buffer) { (reader) throws(MalformedMessage) in try Self(&reader) }
+  init(decoding buffer: ByteBuffer) throws(WireError) {
+    self = try WireReader.read(buffer) { (reader) throws(WireError) in try Self(&reader) }.get()
   }
 
-  fileprivate init(_ reader: inout MessageReader) throws(MalformedMessage) {
-    while let (number, form) = try reader.field() {
-      switch (number, form) {
+  fileprivate init(_ reader: inout WireReader) throws(WireError) {
+    while let field = try reader.field() {
+      switch field {
       case (1, 2): revision = try reader.headerRevision()
       case (2, 2): objects.append(try StoredObject(reader.message()))
-      case (3, 0): hasMore = try reader.flag()
-      case (4, 0): count = try reader.number()
-      default: try reader.skip(form)
+      case (3, 0): hasMore = try reader.bool()
+      case (4, 0): count = try reader.int64()
+      default: try reader.skip(field)
       }
     }
   }
@@ -33,26 +35,26 @@ struct WriteAnswer {
   /// What stands there where it isn't done.
   var found: StoredObject?
 
-  init(decoding buffer: ByteBuffer) throws(MalformedMessage) {
-    self = try MessageReader.read(buffer) { (reader) throws(MalformedMessage) in try Self(&reader) }
+  init(decoding buffer: ByteBuffer) throws(WireError) {
+    self = try WireReader.read(buffer) { (reader) throws(WireError) in try Self(&reader) }.get()
   }
 
-  private init(_ reader: inout MessageReader) throws(MalformedMessage) {
-    while let (number, form) = try reader.field() {
-      switch (number, form) {
+  private init(_ reader: inout WireReader) throws(WireError) {
+    while let field = try reader.field() {
+      switch field {
       case (1, 2): revision = try reader.headerRevision()
-      case (2, 0): isDone = try reader.flag()
+      case (2, 0): isDone = try reader.bool()
       case (3, 2):
         var operation = try reader.message()
-        while let (number, form) = try operation.field() {
-          guard (number, form) == (1, 2) else {
-            try operation.skip(form)
+        while let field = try operation.field() {
+          guard field == (1, 2) else {
+            try operation.skip(field)
             continue
           }
           var range = try operation.message()
           found = try RangeAnswer(&range).objects.first
         }
-      default: try reader.skip(form)
+      default: try reader.skip(field)
       }
     }
   }
@@ -74,66 +76,66 @@ struct WatchAnswer {
 
   init() {}
 
-  init(decoding buffer: ByteBuffer) throws(MalformedMessage) {
-    self = try MessageReader.read(buffer) { (reader) throws(MalformedMessage) in try Self(&reader) }
+  init(decoding buffer: ByteBuffer) throws(WireError) {
+    self = try WireReader.read(buffer) { (reader) throws(WireError) in try Self(&reader) }.get()
   }
 
-  private init(_ reader: inout MessageReader) throws(MalformedMessage) {
-    while let (number, form) = try reader.field() {
-      switch (number, form) {
+  private init(_ reader: inout WireReader) throws(WireError) {
+    while let field = try reader.field() {
+      switch field {
       case (1, 2): revision = try reader.headerRevision()
-      case (2, 0): watchID = try reader.number()
-      case (3, 0): isCreated = try reader.flag()
-      case (4, 0): isCancelled = try reader.flag()
-      case (5, 0): compactRevision = try reader.number()
-      case (6, 2): reason = try reader.block()
-      case (7, 0): isFragment = try reader.flag()
+      case (2, 0): watchID = try reader.int64()
+      case (3, 0): isCreated = try reader.bool()
+      case (4, 0): isCancelled = try reader.bool()
+      case (5, 0): compactRevision = try reader.int64()
+      case (6, 2): reason = try reader.bytes()
+      case (7, 0): isFragment = try reader.bool()
       case (11, 2): changes.append(try StoredChange(reader.message()))
-      default: try reader.skip(form)
+      default: try reader.skip(field)
       }
     }
   }
 }
 
-extension MessageReader {
+extension WireReader {
   /// Of a `ResponseHeader`, which stands here.
-  fileprivate mutating func headerRevision() throws(MalformedMessage) -> Int64 {
+  fileprivate mutating func headerRevision() throws(WireError) -> Int64 {
     var header = try message()
     var revision: Int64 = 0
-    while let (number, form) = try header.field() {
-      if (number, form) == (3, 0) { revision = try header.number() } else { try header.skip(form) }
+    while let field = try header.field() {
+      if field == (3, 0) { revision = try header.int64() } else { try header.skip(field) }
     }
     return revision
   }
 }
 
 extension StoredObject {
-  fileprivate init(_ message: MessageReader) throws(MalformedMessage) {
+  fileprivate init(_ message: WireReader) throws(WireError) {
     var reader = message
     self.init(key: [], value: [], modRevision: 0, createRevision: 0)
-    while let (number, form) = try reader.field() {
-      switch (number, form) {
-      case (1, 2): key = try reader.block()
-      case (2, 0): createRevision = try reader.number()
-      case (3, 0): modRevision = try reader.number()
-      case (5, 2): value = try reader.block()
-      default: try reader.skip(form)
+    while let field = try reader.field() {
+      switch field {
+      case (1, 2): key = try reader.bytes()
+      case (2, 0): createRevision = try reader.int64()
+      case (3, 0): modRevision = try reader.int64()
+      case (5, 2): value = try reader.bytes()
+      default: try reader.skip(field)
       }
     }
   }
 }
 
 extension StoredChange {
-  fileprivate init(_ message: MessageReader) throws(MalformedMessage) {
+  fileprivate init(_ message: WireReader) throws(WireError) {
     var reader = message
-    var previous: MessageReader?
+    var previous: WireReader?
     self.init(kind: .put, object: StoredObject(key: [], value: [], modRevision: 0, createRevision: 0))
-    while let (number, form) = try reader.field() {
-      switch (number, form) {
-      case (1, 0): kind = try reader.number() == 1 ? .delete : .put
+    while let field = try reader.field() {
+      switch field {
+      case (1, 0): kind = try reader.int64() == 1 ? .delete : .put
       case (2, 2): object = try StoredObject(reader.message())
       case (3, 2): previous = try reader.message()
-      default: try reader.skip(form)
+      default: try reader.skip(field)
       }
     }
     // Before a put, nobody wants it.

@@ -1,3 +1,5 @@
+internal import Bytes
+internal import HTTP2
 internal import NIOCore
 
 /// The few messages that are sent for each request of a client, written by hand: swift-protobuf makes several
@@ -9,83 +11,84 @@ enum StoreRequests {
   ) -> ByteBuffer {
     let counts: Int64 = countsOnly ? 1 : 0
     let size =
-      MessageSize.field(key) + MessageSize.field(end) + MessageSize.field(limit) + MessageSize.field(revision)
-      + MessageSize.field(counts)
-    return MessageWriter.message(size: size) { message in
-      message.field(0x0A, key)
-      message.field(0x12, end)
-      message.field(0x18, limit)
-      message.field(0x20, revision)
-      message.field(0x48, counts)
+      WireSize.field(key) + WireSize.field(end) + WireSize.field(limit) + WireSize.field(revision)
+      + WireSize.field(counts)
+    return WireWriter.buffer(size: size) { writer in
+      writer.field(0x0A, key)
+      writer.field(0x12, end)
+      writer.field(0x18, limit)
+      writer.field(0x20, revision)
+      writer.field(0x48, counts)
     }
   }
 
   /// Writes the value where the key stands at `modRevision` (0: nowhere), and else reads what is there.
   static func put(_ key: [UInt8], _ value: [UInt8], at modRevision: Int64, lease: Int64) -> ByteBuffer {
-    let put = MessageSize.field(key) + MessageSize.field(value) + MessageSize.field(lease)
-    return transaction(key, at: modRevision, operation: MessageSize.message(put)) { message in
-      message.open(0x12, size: put)
-      message.field(0x0A, key)
-      message.field(0x12, value)
-      message.field(0x18, lease)
+    let put = WireSize.field(key) + WireSize.field(value) + WireSize.field(lease)
+    return transaction(key, at: modRevision, operation: WireSize.message(put)) { writer in
+      writer.message(0x12, size: put)
+      writer.field(0x0A, key)
+      writer.field(0x12, value)
+      writer.field(0x18, lease)
     }
   }
 
   /// Deletes the key where it stands at `modRevision`, and else reads what is there.
   static func delete(_ key: [UInt8], at modRevision: Int64) -> ByteBuffer {
-    let delete = MessageSize.field(key)
-    return transaction(key, at: modRevision, operation: MessageSize.message(delete)) { message in
-      message.open(0x1A, size: delete)
-      message.field(0x0A, key)
+    let delete = WireSize.field(key)
+    return transaction(key, at: modRevision, operation: WireSize.message(delete)) { writer in
+      writer.message(0x1A, size: delete)
+      writer.field(0x0A, key)
     }
   }
 
   private static func transaction(
-    _ key: [UInt8], at modRevision: Int64, operation: Int, _ write: (inout MessageWriter) -> Void
+    _ key: [UInt8], at modRevision: Int64, operation: Int, _ write: (inout WireWriter) -> Void
   ) -> ByteBuffer {
     // "Equal" is the comparison that is 0 and so left out.
-    let compare = MessageSize.number(modTarget) + MessageSize.field(key) + MessageSize.number(modRevision)
-    let range = MessageSize.field(key)
-    let otherwise = MessageSize.message(range)
+    let compare =
+      WireSize.explicitField(modTarget) + WireSize.field(key) + WireSize.explicitField(modRevision)
+    let range = WireSize.field(key)
+    let otherwise = WireSize.message(range)
     let size =
-      MessageSize.message(compare) + MessageSize.message(operation) + MessageSize.message(otherwise)
-    return MessageWriter.message(size: size) { message in
-      message.open(0x0A, size: compare)
-      message.number(0x10, modTarget)
-      message.field(0x1A, key)
-      message.number(0x30, modRevision)
-      message.open(0x12, size: operation)
-      write(&message)
-      message.open(0x1A, size: otherwise)
-      message.open(0x0A, size: range)
-      message.field(0x0A, key)
+      WireSize.message(compare) + WireSize.message(operation) + WireSize.message(otherwise)
+    return WireWriter.buffer(size: size) { writer in
+      writer.message(0x0A, size: compare)
+      writer.explicitField(0x10, modTarget)
+      writer.field(0x1A, key)
+      writer.explicitField(0x30, modRevision)
+      writer.message(0x12, size: operation)
+      write(&writer)
+      writer.message(0x1A, size: otherwise)
+      writer.message(0x0A, size: range)
+      writer.field(0x0A, key)
     }
   }
 
   /// Compare the revision of the key's last write.
   private static let modTarget: Int64 = 2
 
-  /// All changes from `revision` on, large answers in pieces, and a report now and then when nothing happens.
+  /// All changes from `revision` on, with fragmentation and progress notifications.
   static func watch(
     from key: [UInt8], end: [UInt8], revision: Int64, previousValues: Bool
   ) -> ByteBuffer {
     let previous: Int64 = previousValues ? 1 : 0
     let create =
-      MessageSize.field(key) + MessageSize.field(end) + MessageSize.field(revision) + MessageSize.number(1)
-      + MessageSize.field(previous) + MessageSize.number(1)
-    return MessageWriter.message(size: MessageSize.message(create)) { message in
-      message.open(0x0A, size: create)
-      message.field(0x0A, key)
-      message.field(0x12, end)
-      message.field(0x18, revision)
-      message.number(0x20, 1)
-      message.field(0x30, previous)
-      message.number(0x40, 1)
+      WireSize.field(key) + WireSize.field(end) + WireSize.field(revision) + WireSize.field(true)
+      + WireSize.field(previous) + WireSize.field(true)
+    return WireWriter.buffer(size: WireSize.message(create)) { writer in
+      writer.message(0x0A, size: create)
+      writer.field(0x0A, key)
+      writer.field(0x12, end)
+      writer.field(0x18, revision)
+      writer.field(0x20, true)
+      writer.field(0x30, previous)
+      writer.field(0x40, true)
     }
   }
 
   /// Asks how far the watches of the stream have come.
-  static let progress = MessageWriter.message(size: MessageSize.message(0)) { $0.open(0x1A, size: 0) }
+  static let progress = WireWriter.buffer(size: WireSize.message(0)) { $0.message(0x1A, size: 0) }
 }
 
 /// Where a range of keys ends.

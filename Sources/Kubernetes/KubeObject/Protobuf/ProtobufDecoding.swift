@@ -55,13 +55,13 @@ struct ProtobufDecoder {
   private func fill(
     _ slots: UnsafeMutableBufferPointer<JSONValue?>, _ range: Range<Int>, _ info: TypeInfo, _ depth: Int
   ) throws(CodecError) {
-    guard depth < Protobuf.maxDepth else { throw .tooDeep }
+    guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     precondition(slots.count >= info.fields.count)
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
       guard let place = info.wireIndex(number) else {
-        try reader.skip(wire)
+        try reader.skipValue(ofType: wire)
         continue
       }
       switch info.wire[place].content {
@@ -79,7 +79,7 @@ struct ProtobufDecoder {
   }
 
   private func field(
-    _ reader: inout WireReader, _ wire: Int, _ field: FieldInfo, _ slot: inout JSONValue?, _ depth: Int
+    _ reader: inout KubeWireReader, _ wire: Int, _ field: FieldInfo, _ slot: inout JSONValue?, _ depth: Int
   ) throws(CodecError) {
     switch field.type {
     case .array(let element):
@@ -87,7 +87,7 @@ struct ProtobufDecoder {
       if case .array(let there) = slot { items = there }
       slot = nil
       if wire == 2, Self.isPackable(element) {
-        var packed = WireReader(bytes, try reader.block())
+        var packed = KubeWireReader(bytes, try reader.block())
         while !packed.isAtEnd { items.append(try value(&packed, Self.wire(of: element), element, depth)) }
       } else {
         items.append(try value(&reader, wire, element, depth))
@@ -131,15 +131,15 @@ struct ProtobufDecoder {
   private func entry(
     _ range: Range<Int>, _ element: ValueType, _ depth: Int
   ) throws(CodecError) -> (String, JSONValue) {
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     var key = ""
     var member: JSONValue?
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
       switch (number, wire) {
-      case (1, 2): key = reader.text(try reader.block())
+      case (1, 2): key = reader.string(in: try reader.block())
       case (2, _): member = try value(&reader, wire, element, depth)
-      default: try reader.skip(wire)
+      default: try reader.skipValue(ofType: wire)
       }
     }
     if let member { return (key, member) }
@@ -157,7 +157,7 @@ struct ProtobufDecoder {
   }
 
   func value(
-    _ reader: inout WireReader, _ wire: Int, _ type: ValueType, _ depth: Int
+    _ reader: inout KubeWireReader, _ wire: Int, _ type: ValueType, _ depth: Int
   ) throws(CodecError) -> JSONValue {
     switch (type, wire) {
     case (.boolean, 0): return .bool(try reader.varint() != 0)
@@ -171,7 +171,7 @@ struct ProtobufDecoder {
     guard wire == 2 else { throw CodecError("proto: wrong wireType = \(wire)") }
     let range = try reader.block()
     switch type {
-    case .string: return .string(reader.text(range))
+    case .string: return .string(reader.string(in: range))
     case .bytes: return .string(Base64.encode(UnsafeBufferPointer(rebasing: bytes[range])))
     case .object(let inner): return .object(try message(range, inner, depth: depth + 1))
     default: return try special(range, type, depth)
@@ -196,17 +196,17 @@ struct ProtobufDecoder {
       do {
         return try JSONValue.parse(Array(UnsafeBufferPointer(rebasing: bytes[text])), limits: .stored)
       } catch {
-        throw CodecError("a JSON text in the message: \(error.message)")
+        throw CodecError("invalid JSON in the message: \(error.message)")
       }
     case .wrappedArray(let element):
-      var reader = WireReader(bytes, range)
+      var reader = KubeWireReader(bytes, range)
       var items: [JSONValue] = []
       while !reader.isAtEnd {
         let (number, wire) = try reader.tag()
         if number == 1 {
           items.append(try value(&reader, wire, element, depth))
         } else {
-          try reader.skip(wire)
+          try reader.skipValue(ofType: wire)
         }
       }
       return .array(items)
@@ -217,8 +217,8 @@ struct ProtobufDecoder {
   private func schemaForm(_ range: Range<Int>, _ type: ValueType, _ depth: Int) throws(CodecError)
     -> JSONValue
   {
-    guard depth < Protobuf.maxDepth, let schemaType = ProtobufTypes.jsonSchema else { throw .tooDeep }
-    var reader = WireReader(bytes, range)
+    guard depth < Protobuf.maxDepth, let schemaType = ProtobufTypes.jsonSchema else { throw .nestedTooDeep }
+    var reader = KubeWireReader(bytes, range)
     var allows = false
     var items: [JSONValue] = []
     var schema: JSONValue?
@@ -229,7 +229,7 @@ struct ProtobufDecoder {
       case (.schemaOrBool, 2), (_, 1): schema = try value(&reader, wire, .object(schemaType), depth)
       case (.schemaOrArray, 2): items.append(try value(&reader, wire, .object(schemaType), depth))
       case (.schemaOrStrings, 2): items.append(try value(&reader, wire, .string, depth))
-      default: try reader.skip(wire)
+      default: try reader.skipValue(ofType: wire)
       }
     }
     return schema ?? (type == .schemaOrBool ? .bool(allows) : .array(items))
@@ -246,14 +246,14 @@ struct SpecialParts {
 
   init(_ bytes: UnsafeBufferPointer<UInt8>, _ range: Range<Int>) throws(CodecError) {
     self.bytes = bytes
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     while !reader.isAtEnd {
       switch try reader.tag() {
       case (1, 0): first = try reader.varint()
       case (2, 0): second = try reader.varint()
       case (1, 2): firstBlock = try reader.block()
       case (3, 2): thirdBlock = try reader.block()
-      case (_, let wire): try reader.skip(wire)
+      case (_, let wire): try reader.skipValue(ofType: wire)
       }
     }
   }
@@ -262,6 +262,6 @@ struct SpecialParts {
     Timestamp(seconds: Int64(bitPattern: first), nanoseconds: Int(min(second, 999_999_999)))
   }
 
-  var firstText: String { firstBlock.map { WireReader(bytes, $0).text($0) } ?? "" }
-  var thirdText: String { thirdBlock.map { WireReader(bytes, $0).text($0) } ?? "" }
+  var firstText: String { firstBlock.map { KubeWireReader(bytes, $0).string(in: $0) } ?? "" }
+  var thirdText: String { thirdBlock.map { KubeWireReader(bytes, $0).string(in: $0) } ?? "" }
 }

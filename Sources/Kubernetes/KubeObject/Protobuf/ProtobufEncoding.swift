@@ -28,7 +28,7 @@ private struct ProtobufEncoder {
   func message(
     _ object: JSONObject, _ type: TypeID, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
-    guard depth < Protobuf.maxDepth else { throw .tooDeep }
+    guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     let info = schema[type]
     for wire in info.wire {
       switch wire.content {
@@ -123,7 +123,7 @@ private struct ProtobufEncoder {
       }
     case .intOrString:
       let isText = value.string != nil
-      guard isText || value.int64 != nil else { throw mismatch("an integer or a text") }
+      guard isText || value.int64 != nil else { throw mismatch("an integer or a string") }
       bytes.appendNumber(1, isText ? 1 : 0)
       bytes.appendNumber(2, value.int64 ?? 0)
       bytes.appendText(3, value.string ?? "")
@@ -144,7 +144,7 @@ private struct ProtobufEncoder {
   private func schemaForm(
     _ value: JSONValue, _ type: ValueType, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
-    guard depth < Protobuf.maxDepth, let schemaType = ProtobufTypes.jsonSchema else { throw .tooDeep }
+    guard depth < Protobuf.maxDepth, let schemaType = ProtobufTypes.jsonSchema else { throw .nestedTooDeep }
     switch value {
     case .object:
       if type == .schemaOrBool { bytes.appendNumber(1, 1) }
@@ -161,7 +161,7 @@ private struct ProtobufEncoder {
     switch value {
     case .string(let text): return text
     case .null: return ""
-    default: throw mismatch("a text")
+    default: throw mismatch("a string")
     }
   }
 

@@ -1,3 +1,4 @@
+internal import Bytes
 package import KubeSchema
 
 extension Protobuf {
@@ -24,7 +25,7 @@ extension Protobuf {
   private static func read(
     _ bytes: UnsafeBufferPointer<UInt8>, _ likely: GroupVersionKind?
   ) throws(CodecError) -> Envelope {
-    var reader = WireReader(bytes, 4..<bytes.count)
+    var reader = KubeWireReader(bytes, 4..<bytes.count)
     var apiVersion = 0..<0
     var kind = 0..<0
     var raw = bytes.count..<bytes.count
@@ -32,24 +33,25 @@ extension Protobuf {
     while !reader.isAtEnd {
       switch try reader.tag() {
       case (1, 2):
-        var inner = WireReader(bytes, try reader.block())
+        var inner = KubeWireReader(bytes, try reader.block())
         while !inner.isAtEnd {
           switch try inner.tag() {
           case (1, 2): apiVersion = try inner.block()
           case (2, 2): kind = try inner.block()
-          case (_, let wire): try inner.skip(wire)
+          case (_, let wire): try inner.skipValue(ofType: wire)
           }
         }
       case (2, 2): raw = try reader.block()
-      case (4, 2): contentType = reader.text(try reader.block())
-      case (_, let wire): try reader.skip(wire)
+      case (4, 2): contentType = reader.string(in: try reader.block())
+      case (_, let wire): try reader.skipValue(ofType: wire)
       }
     }
     if let likely, exactly(likely.kind, bytes[kind]), exactly(likely.apiVersion, bytes[apiVersion]) {
       return Envelope(kind: likely, raw: raw, contentType: contentType)
     }
     return Envelope(
-      kind: GroupVersionKind(apiVersion: reader.text(apiVersion), kind: reader.text(kind)), raw: raw,
+      kind: GroupVersionKind(apiVersion: reader.string(in: apiVersion), kind: reader.string(in: kind)),
+      raw: raw,
       contentType: contentType)
   }
 
@@ -122,14 +124,14 @@ extension Protobuf {
     _ bytes: UnsafeBufferPointer<UInt8>, _ range: Range<Int>, to result: inout TextBuffer,
     replacing wanted: Int, _ make: (_ old: Range<Int>, inout TextBuffer) throws(CodecError) -> Void
   ) throws(CodecError) {
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     var isDone = false
     func put(_ old: Range<Int>) throws(CodecError) {
       isDone = true
       try result.appendBlock(wanted) { (bytes) throws(CodecError) in try make(old, &bytes) }
     }
     while !reader.isAtEnd {
-      let start = reader.at
+      let start = reader.offset
       let (number, wire) = try reader.tag()
       if number == wanted, wire == 2 {
         let block = try reader.block()
@@ -137,8 +139,8 @@ extension Protobuf {
         continue
       }
       if number > wanted, !isDone { try put(start..<start) }
-      try reader.skip(wire)
-      result.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<reader.at]))
+      try reader.skipValue(ofType: wire)
+      result.append(contentsOf: UnsafeBufferPointer(rebasing: bytes[start..<reader.offset]))
     }
     if !isDone { try put(range.upperBound..<range.upperBound) }
   }

@@ -73,16 +73,16 @@ private struct ProtobufJSONWriter: ~Copyable {
   /// Notes what the message holds, by the order in which JSON has it. Protobuf's own order is mostly the same.
   private mutating func scan(_ range: Range<Int>, _ info: TypeInfo) throws(CodecError) -> Range<Int> {
     let start = found.count
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     var isSorted = true
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
-      let at = reader.at
-      try reader.skip(wire)
+      let at = reader.offset
+      try reader.skipValue(ofType: wire)
       guard let place = info.wireIndex(number) else { continue }
       let rank = info.ranks[place]
       if found.count > start, found[found.count - 1].rank > rank { isSorted = false }
-      found.append(Found(rank: rank, wire: wire, range: at..<reader.at))
+      found.append(Found(rank: rank, wire: wire, range: at..<reader.offset))
     }
     if !isSorted {
       found.withUnsafeMutableBufferPointer { all in
@@ -98,7 +98,7 @@ private struct ProtobufJSONWriter: ~Copyable {
     _ range: Range<Int>, _ info: TypeInfo, _ isFirst: inout Bool, depth: Int, resourceVersion: String? = nil,
     isMetadata: Bool = false
   ) throws(CodecError) {
-    guard depth < Protobuf.maxDepth else { throw .tooDeep }
+    guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     let all = try scan(range, info)
     var at = all.lowerBound
     for (rank, wire) in info.layout.enumerated() {
@@ -139,7 +139,7 @@ private struct ProtobufJSONWriter: ~Copyable {
 
   private func block(_ found: Found) throws(CodecError) -> Range<Int> {
     guard found.wire == 2 else { throw CodecError("proto: wrong wireType = \(found.wire)") }
-    var reader = WireReader(bytes, found.range)
+    var reader = KubeWireReader(bytes, found.range)
     return try reader.block()
   }
 
@@ -198,15 +198,15 @@ private struct ProtobufJSONWriter: ~Copyable {
   private mutating func entry(
     _ range: Range<Int>, _ element: ValueType, _ isFirst: inout Bool, _ depth: Int
   ) throws(CodecError) {
-    var reader = WireReader(bytes, range)
+    var reader = KubeWireReader(bytes, range)
     var name = 0..<0
     var member: Found?
     while !reader.isAtEnd {
       let (number, wire) = try reader.tag()
-      let at = reader.at
-      try reader.skip(wire)
-      if number == 1, wire == 2 { name = try block(Found(rank: 0, wire: wire, range: at..<reader.at)) }
-      if number == 2 { member = Found(rank: 0, wire: wire, range: at..<reader.at) }
+      let at = reader.offset
+      try reader.skipValue(ofType: wire)
+      if number == 1, wire == 2 { name = try block(Found(rank: 0, wire: wire, range: at..<reader.offset)) }
+      if number == 2 { member = Found(rank: 0, wire: wire, range: at..<reader.offset) }
     }
     if !isFirst { text.append(UInt8(ascii: ",")) }
     isFirst = false
@@ -251,7 +251,7 @@ private struct ProtobufJSONWriter: ~Copyable {
       else { fallthrough }
       tape.write(into: &text)
     default:
-      var reader = WireReader(bytes, found.range)
+      var reader = KubeWireReader(bytes, found.range)
       try decoder.value(&reader, found.wire, type, depth).write(into: &text)
     }
   }

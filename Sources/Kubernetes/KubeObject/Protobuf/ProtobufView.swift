@@ -1,3 +1,4 @@
+internal import Bytes
 package import KubeSchema
 
 /// A message seen through its type: finds single fields by passing over the others, for whoever needs a few of an
@@ -73,9 +74,9 @@ package struct ProtobufView: Sendable {
   package func encoded(fields numbers: [Int]) -> [ArraySlice<UInt8>] {
     var start = 0
     return scan { reader, number, wire, found throws(CodecError) in
-      try reader.skip(wire)
-      if numbers.contains(number) { found.append(slice(start..<reader.at)) }
-      start = reader.at
+      try reader.skipValue(ofType: wire)
+      if numbers.contains(number) { found.append(slice(start..<reader.offset)) }
+      start = reader.offset
     }
   }
 
@@ -85,7 +86,7 @@ package struct ProtobufView: Sendable {
 
   private func blocks(_ wanted: Int) -> [ArraySlice<UInt8>] {
     scan { reader, number, wire, found throws(CodecError) in
-      guard number == wanted, wire == 2 else { return try reader.skip(wire) }
+      guard number == wanted, wire == 2 else { return try reader.skipValue(ofType: wire) }
       found.append(slice(try reader.block()))
     }
   }
@@ -93,18 +94,18 @@ package struct ProtobufView: Sendable {
   private func varint(_ wanted: Int) -> Int64? {
     var value: Int64?
     _ = scan { reader, number, wire, _ throws(CodecError) in
-      guard number == wanted, wire == 0 else { return try reader.skip(wire) }
+      guard number == wanted, wire == 0 else { return try reader.skipValue(ofType: wire) }
       value = Int64(bitPattern: try reader.varint())
     }
     return value
   }
 
   private func scan(
-    _ visit: (inout WireReader, Int, Int, inout [ArraySlice<UInt8>]) throws(CodecError) -> Void
+    _ visit: (inout KubeWireReader, Int, Int, inout [ArraySlice<UInt8>]) throws(CodecError) -> Void
   ) -> [ArraySlice<UInt8>] {
     bytes.withUnsafeBufferPointer { buffer in
       var found: [ArraySlice<UInt8>] = []
-      var reader = WireReader(buffer, buffer.indices)
+      var reader = KubeWireReader(buffer, buffer.indices)
       do throws(CodecError) {
         while !reader.isAtEnd {
           let (number, wire) = try reader.tag()

@@ -19,7 +19,7 @@ func serialize(_ message: some SwiftProtobuf.Message) throws(GRPCStatus) -> Byte
     let bytes: [UInt8] = try message.serializedBytes()
     return ByteBuffer(bytes: bytes)
   } catch {
-    throw GRPCStatus(.internalError, "the answer could not be encoded: \(error)")
+    throw GRPCStatus(.internalError, "cannot encode the response: \(error)")
   }
 }
 
