@@ -1,4 +1,5 @@
 package import HTTP2
+import Metrics
 
 /// How often a method was called, and how its calls ended.
 package final class MethodCounters: Sendable {

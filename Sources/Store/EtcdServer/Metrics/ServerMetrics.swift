@@ -1,5 +1,6 @@
 import Keyspace
 import Member
+package import Metrics
 import Raft
 import Synchronization
 
@@ -24,7 +25,7 @@ package final class ServerMetrics: Sendable {
     ranges = registry.counter("etcd_mvcc_range_total", "Ranges read at this member.")
     puts = registry.counter("etcd_mvcc_put_total", "Puts applied at this member.")
     deletes = registry.counter("etcd_mvcc_delete_total", "Keys deleted at this member.")
-    txns = registry.counter("etcd_mvcc_txn_total", "Transactions that this member was asked for.")
+    txns = registry.counter("etcd_mvcc_txn_total", "Transactions requested at this member.")
     eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Watch events sent by this member.")
   }
 
@@ -39,14 +40,14 @@ package final class ServerMetrics: Sendable {
 
   /// Registers what is read from the member when it is asked for.
   func observe(_ context: ServiceContext) {
-    registry.register("grpc_server_handled_total", "Calls that ended, by method and code.", .counter) {
+    registry.register("grpc_server_handled_total", "Completed calls, by method and code.", .counter) {
       [self] in
       methods.withLock { $0 }.flatMap(\.series)
     }
     registry.register("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", .gauge) {
       [watchStreams] in "\(watchStreams.current)"
     }
-    registry.register("etcd_debugging_mvcc_watcher_total", "Watches.", .gauge) { [watchers] in
+    registry.register("etcd_debugging_mvcc_watcher_total", "Open watches.", .gauge) { [watchers] in
       "\(watchers.current)"
     }
     observeMember(context.member)
@@ -65,12 +66,12 @@ package final class ServerMetrics: Sendable {
       registry.register(name, help, kind) { "\(read(member.status))" }
     }
     gauge("etcd_server_has_leader", "1 when a leader is known.") { $0.raft.leader == nil ? 0 : 1 }
-    gauge("etcd_server_is_leader", "1 when this member leads.") { $0.raft.role == .leader ? 1 : 0 }
+    gauge("etcd_server_is_leader", "1 when this member is the leader.") { $0.raft.role == .leader ? 1 : 0 }
     gauge("etcd_server_is_learner", "1 when this member is a learner.") { $0.raft.role == .learner ? 1 : 0 }
-    gauge("etcd_server_leader_changes_seen_total", "Changes of leader seen.", .counter) { $0.leaderChanges }
+    gauge("etcd_server_leader_changes_seen_total", "Leader changes seen.", .counter) { $0.leaderChanges }
     gauge("etcd_server_proposals_committed_total", "Index of the last committed entry.") { $0.commitIndex }
     gauge("etcd_server_proposals_applied_total", "Index of the last applied entry.") { $0.appliedIndex }
-    gauge("etcd_server_proposals_pending", "Proposals under way.") { UInt64(clamping: $0.proposalsPending) }
+    gauge("etcd_server_proposals_pending", "Pending proposals.") { UInt64(clamping: $0.proposalsPending) }
     gauge("etcd_server_proposals_failed_total", "Proposals that failed.", .counter) { $0.proposalsFailed }
     gauge("tern_raft_term", "The Raft term.") { $0.raft.term }
     gauge("tern_raft_last_index", "Index of the log's last entry.") { $0.lastLogIndex }
@@ -87,10 +88,11 @@ package final class ServerMetrics: Sendable {
   }
 
   private func observeKeyspace(_ keyspace: Keyspace) {
-    registry.register("etcd_debugging_mvcc_current_revision", "The newest revision.", .gauge) {
+    registry.register("etcd_debugging_mvcc_current_revision", "The current revision.", .gauge) {
       "\(keyspace.position.revision)"
     }
-    registry.register("etcd_debugging_mvcc_compact_revision", "Reads below are refused.", .gauge) {
+    registry.register("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.", .gauge)
+    {
       "\(keyspace.position.compactRevision)"
     }
     registry.register("etcd_mvcc_db_total_size_in_bytes", "Bytes of the data file.", .gauge) {
@@ -99,7 +101,7 @@ package final class ServerMetrics: Sendable {
     registry.register("etcd_mvcc_db_total_size_in_use_in_bytes", "Bytes of pages in use.", .gauge) {
       ((try? keyspace.store.sizes()).map { "\($0.inUse)" }) ?? "NaN"
     }
-    registry.register("tern_keyspace_delta_bytes", "Bytes that no checkpoint holds yet.", .gauge) {
+    registry.register("tern_keyspace_delta_bytes", "Bytes of changes since the last checkpoint.", .gauge) {
       "\(keyspace.store.deltaBytes)"
     }
   }

@@ -17,7 +17,7 @@ enum StatusPages {
       PlainResponse(
         status: 200, contentType: "text/plain; version=0.0.4; charset=utf-8",
         text: context.metrics.registry.text())
-    default: PlainResponse(status: 404, text: "404: there are /health, /version and /metrics here\n")
+    default: PlainResponse(status: 404, text: "404: not found; try /health, /version or /metrics\n")
     }
   }
 

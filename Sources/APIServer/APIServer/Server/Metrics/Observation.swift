@@ -1,22 +1,22 @@
-internal import NIOCore
 internal import HTTP
+internal import NIOCore
 
 extension RequestMetrics {
-  /// Writes down an answer: at once where it is whole, and for a stream or a tunnel when it ends.
+  /// Records a response: at once if it is complete, and at its end if it is a stream or a tunnel.
   func observed(
     _ response: WebResponse, _ info: RequestInfo, _ query: QueryItems, since began: NIODeadline
   ) -> WebResponse {
     let labels = Labels(info, query)
     switch response {
     case .full(let status, _, _):
-      finished(labels, code: status, seconds: Self.seconds(since: began))
+      finished(labels, code: status, nanoseconds: Self.nanoseconds(since: began))
       return response
     case .stream(let status, let headers, let produce):
       return .stream(status: status, headers: headers) { writer in
         if info.isLongRunning { self.beginsLongRunning(labels) }
         defer {
           if info.isLongRunning { self.endsLongRunning(labels) }
-          self.finished(labels, code: status, seconds: Self.seconds(since: began))
+          self.finished(labels, code: status, nanoseconds: Self.nanoseconds(since: began))
         }
         try await produce(writer)
       }
@@ -25,15 +25,15 @@ extension RequestMetrics {
         self.beginsLongRunning(labels)
         defer {
           self.endsLongRunning(labels)
-          self.finished(labels, code: status, seconds: Self.seconds(since: began))
+          self.finished(labels, code: status, nanoseconds: Self.nanoseconds(since: began))
         }
         try await carry(tunnel)
       }
     }
   }
 
-  private static func seconds(since began: NIODeadline) -> Double {
-    Double((NIODeadline.now() - began).nanoseconds) / 1e9
+  private static func nanoseconds(since began: NIODeadline) -> UInt64 {
+    UInt64(clamping: (NIODeadline.now() - began).nanoseconds)
   }
 }
 

@@ -1,8 +1,9 @@
+package import Metrics
 internal import Synchronization
 
-/// What a replica tells of the requests that it answered, under upstream's names.
+/// The request metrics of an API server, under upstream's names.
 package final class RequestMetrics: Sendable {
-  /// A request's place in the tables; all but the code are known before it is answered.
+  /// A request's place in the tables; all but the code are known before the response.
   package struct Labels: Hashable, Sendable {
     package var verb: String
     package var group: String
@@ -50,7 +51,13 @@ package final class RequestMetrics: Sendable {
     var watchEvents: [String: UInt64] = [:]
   }
 
-  /// Invariant: all of one request's figures change together.
+  /// Upstream's buckets of `apiserver_request_duration_seconds`.
+  private static let durationBounds = [
+    5, 25, 50, 100, 200, 400, 600, 800, 1000, 1250, 1500, 2000, 3000, 4000, 5000, 6000, 8000, 10_000, 15_000,
+    20_000, 30_000, 45_000, 60_000,
+  ].map { (milliseconds: UInt64) in milliseconds * 1_000_000 }
+
+  /// Guards the tables. A scrape copies them, and reads the histograms without the lock.
   private let state = Mutex(State())
 
   package init() {}
@@ -79,27 +86,31 @@ package final class RequestMetrics: Sendable {
     state.withLock { $0.watchEvents[kind, default: 0] += UInt64(count) }
   }
 
-  package func finished(_ labels: Labels, code: Int, seconds: Double) {
-    state.withLock { state in
+  package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64) {
+    let durations = state.withLock { state in
       state.counts[labels, default: [:]][code, default: 0] += 1
-      state.durations[labels, default: Histogram()].add(seconds)
+      if let known = state.durations[labels] { return known }
+      let histogram = Histogram(boundsInNanoseconds: Self.durationBounds)
+      state.durations[labels] = histogram
+      return histogram
     }
+    durations.record(nanoseconds: nanoseconds)
   }
 
   package func write(into text: inout MetricText) {
     let state = state.withLock { $0 }
-    text.family("apiserver_request_total", .counter, "Requests by verb, resource and the answer's HTTP code.")
+    text.family("apiserver_request_total", .counter, "Requests by verb, resource and HTTP response code.")
     for (labels, codes) in state.counts {
       for (code, count) in codes {
         text.sample("apiserver_request_total", "\(labels.textWithDryRun),code=\"\(code)\"", Double(count))
       }
     }
     text.family(
-      "apiserver_request_duration_seconds", .histogram, "Seconds from a request's head to its answer's end.")
+      "apiserver_request_duration_seconds", .histogram, "Response latency in seconds.")
     for (labels, histogram) in state.durations {
-      histogram.write("apiserver_request_duration_seconds", labels.textWithDryRun, into: &text)
+      histogram.write("apiserver_request_duration_seconds", labels: labels.textWithDryRun, into: &text)
     }
-    text.family("apiserver_current_inflight_requests", .gauge, "Requests that are being answered.")
+    text.family("apiserver_current_inflight_requests", .gauge, "Requests in flight.")
     for (kind, name) in [(Kind.readOnly, "readOnly"), (.mutating, "mutating")] {
       text.sample(
         "apiserver_current_inflight_requests", "request_kind=\"\(name)\"",
@@ -113,73 +124,5 @@ package final class RequestMetrics: Sendable {
     for (kind, count) in state.watchEvents {
       text.sample("apiserver_watch_events_total", "kind=\"\(MetricText.escaped(kind))\"", Double(count))
     }
-  }
-}
-
-/// How many requests took up to how long, in upstream's buckets.
-struct Histogram: Sendable {
-  static let bounds = [
-    0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
-  ]
-  private var counts = [UInt64](repeating: 0, count: Histogram.bounds.count + 1)
-  private var sum = 0.0
-
-  mutating func add(_ seconds: Double) {
-    counts[Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count] += 1
-    sum += seconds
-  }
-
-  func write(_ name: String, _ labels: String, into text: inout MetricText) {
-    var total: UInt64 = 0
-    for (at, count) in counts.enumerated() {
-      total += count
-      let bound = at < Self.bounds.count ? MetricText.number(Self.bounds[at]) : "+Inf"
-      text.sample(name + "_bucket", labels + ",le=\"\(bound)\"", Double(total))
-    }
-    text.sample(name + "_sum", labels, sum)
-    text.sample(name + "_count", labels, Double(total))
-  }
-}
-
-/// The text form of Prometheus, version 0.0.4.
-package struct MetricText: Sendable {
-  package enum Kind: String, Sendable {
-    case counter
-    case gauge
-    case histogram
-  }
-
-  package private(set) var bytes: [UInt8] = []
-
-  package init() {}
-
-  package mutating func family(_ name: String, _ kind: Kind, _ help: String) {
-    bytes += "# HELP \(name) \(help)\n# TYPE \(name) \(kind.rawValue)\n".utf8
-  }
-
-  /// `labels` as they stand between the braces.
-  package mutating func sample(_ name: String, _ labels: String, _ value: Double) {
-    bytes += name.utf8
-    if !labels.isEmpty {
-      bytes += "{\(labels)}".utf8
-    }
-    bytes += " \(Self.number(value))\n".utf8
-  }
-
-  static func number(_ value: Double) -> String {
-    value == value.rounded() && abs(value) < 1e15 ? String(Int(value)) : String(value)
-  }
-
-  static func escaped(_ text: String) -> String {
-    guard text.utf8.contains(where: { [0x22, 0x5C, 0x0A].contains($0) }) else { return text }
-    return String(
-      text.flatMap { letter -> [Character] in
-        switch letter {
-        case "\"": ["\\", "\""]
-        case "\\": ["\\", "\\"]
-        case "\n": ["\\", "n"]
-        default: [letter]
-        }
-      })
   }
 }

@@ -1,14 +1,14 @@
-import Synchronization
+internal import Synchronization
 
 /// What `/metrics` shows. Anyone may register at start; reading a metric never locks what records it.
 package final class MetricsRegistry: Sendable {
-  package enum Kind: String, Sendable { case counter, gauge, histogram }
+  package typealias Kind = MetricText.Kind
 
   private struct Family: Sendable {
     var name: String
     var help: String
     var kind: Kind
-    var render: @Sendable (inout String) -> Void
+    var render: @Sendable (inout MetricText) -> Void
   }
 
   /// Guards the list alone; it changes at start only.
@@ -22,7 +22,7 @@ package final class MetricsRegistry: Sendable {
   }
 
   package func histogram(_ name: String, _ help: String, _ histogram: Histogram = Histogram()) -> Histogram {
-    add(Family(name: name, help: help, kind: .histogram) { histogram.render(name, into: &$0) })
+    add(Family(name: name, help: help, kind: .histogram) { histogram.write(name, into: &$0) })
     return histogram
   }
 
@@ -30,7 +30,7 @@ package final class MetricsRegistry: Sendable {
   package func register(
     _ name: String, _ help: String, _ kind: Kind, _ read: @escaping @Sendable () -> String
   ) {
-    add(Family(name: name, help: help, kind: kind) { $0 += "\(name) \(read())\n" })
+    add(Family(name: name, help: help, kind: kind) { $0.sample(name, "", formatted: read()) })
   }
 
   /// A metric of several series; `read` gives labels (without braces) and numbers.
@@ -40,7 +40,7 @@ package final class MetricsRegistry: Sendable {
   ) {
     add(
       Family(name: name, help: help, kind: kind) { text in
-        for series in read() { text += "\(name){\(series.labels)} \(series.value)\n" }
+        for series in read() { text.sample(name, series.labels, formatted: series.value) }
       })
   }
 
@@ -48,13 +48,17 @@ package final class MetricsRegistry: Sendable {
     families.withLock { $0.append(family) }
   }
 
-  /// The Prometheus text format, version 0.0.4.
-  package func text() -> String {
-    var text = ""
+  /// Reads all metrics and writes them in the order of their names.
+  package func write(into text: inout MetricText) {
     for family in families.withLock({ $0 }).sorted(by: { $0.name < $1.name }) {
-      text += "# HELP \(family.name) \(family.help)\n# TYPE \(family.name) \(family.kind.rawValue)\n"
+      text.family(family.name, family.kind, family.help)
       family.render(&text)
     }
-    return text
+  }
+
+  package func text() -> String {
+    var text = MetricText()
+    write(into: &text)
+    return String(decoding: text.bytes, as: UTF8.self)
   }
 }

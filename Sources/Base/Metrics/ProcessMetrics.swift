@@ -1,10 +1,8 @@
-#if canImport(Glibc)
-  import Glibc
-#endif
+internal import Glibc
 
 /// The process as Linux's `/proc` describes it.
-enum ProcessMetrics {
-  static func register(in registry: MetricsRegistry) {
+package enum ProcessMetrics {
+  package static func register(in registry: MetricsRegistry) {
     registry.register("process_resident_memory_bytes", "Resident memory in bytes.", .gauge) {
       "\(residentBytes() ?? 0)"
     }
@@ -12,7 +10,7 @@ enum ProcessMetrics {
       "\(cpuSeconds())"
     }
     registry.register("process_open_fds", "Open file descriptors.", .gauge) { "\(openDescriptors() ?? 0)" }
-    registry.register("process_max_fds", "Most file descriptors that may be open.", .gauge) {
+    registry.register("process_max_fds", "Maximum number of open file descriptors.", .gauge) {
       var limit = rlimit()
       guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return "0" }
       return "\(limit.rlim_cur)"
