@@ -262,7 +262,7 @@ static int outcome(SSL *tls, int result) {
   if (verified != X509_V_OK)
     snprintf(reason, sizeof reason, "%s", X509_verify_cert_error_string(verified));
   else
-    snprintf(reason, sizeof reason, "%s", text != NULL ? text : "the connection broke off");
+    snprintf(reason, sizeof reason, "%s", text != NULL ? text : "the connection was interrupted");
   ERR_clear_error();
   return TERN_TLS_FAILED;
 }

@@ -1,3 +1,5 @@
+internal import TLS
+
 /// Why an exchange of messages broke off.
 package enum WebError: Error, Hashable, Sendable {
   /// The other side went away.
@@ -11,4 +13,9 @@ package enum WebError: Error, Hashable, Sendable {
   /// The server stops; the request was not processed.
   case refused
   case notUpgraded
+
+  /// Turns an error of the TLS layer into ``tls(_:)``, so that callers of the client handle one error type.
+  static func wrapping(_ error: any Error) -> any Error {
+    (error as? TLSError).map { WebError.tls($0.reason) } ?? error
+  }
 }

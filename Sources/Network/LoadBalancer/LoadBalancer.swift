@@ -1,7 +1,8 @@
+internal import HTTP
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
-internal import HTTP
+internal import TLS
 
 /// An address behind which several API servers stand: connections are carried as they are, so TLS reaches
 /// from client to server. A connection goes to a server that is ready; when one falls silent its connections

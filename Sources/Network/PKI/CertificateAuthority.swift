@@ -82,7 +82,7 @@ package struct CertificateTemplate: Sendable {
       }
     }
     guard let outer = made, let inner = outer, let der = inner else {
-      throw PKIError("the certificate can't be made")
+      throw PKIError("cannot create the certificate")
     }
     return try Certificate(der: der)
   }
@@ -127,7 +127,7 @@ package struct CertificateRequest: Sendable {
       }
     }
     guard let outer = made, let inner = outer, let der = inner else {
-      throw PKIError("the request can't be made")
+      throw PKIError("cannot create the certificate signing request")
     }
     return try CertificateRequest(der: der)
   }

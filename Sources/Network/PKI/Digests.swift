@@ -6,7 +6,7 @@ package enum SecureRandom {
   package static func bytes(_ count: Int) -> [UInt8] {
     [UInt8](unsafeUninitializedCapacity: count) { buffer, initialized in
       guard tern_random(buffer.baseAddress, count) == 1 else {
-        fatalError("the operating system gives no random bytes")
+        fatalError("cannot get random bytes from the operating system")
       }
       initialized = count
     }

@@ -33,7 +33,7 @@ package enum JWT {
     var signature = try key.sign(text)
     if key.kind == .p256 {
       guard let raw = taken(tern_ecdsa_raw(signature, signature.count, 32)) else {
-        throw PKIError("the key signs nothing")
+        throw PKIError("signing with the key failed")
       }
       signature = raw
     }

@@ -35,7 +35,7 @@ package struct PublicKey: Sendable {
   /// A SubjectPublicKeyInfo.
   package init(der: [UInt8]) throws(PKIError) {
     guard let handle = KeyHandle(tern_key_public_from_der(der, der.count)) else {
-      throw PKIError("no public key")
+      throw PKIError("invalid public key")
     }
     self.handle = handle
   }
@@ -54,7 +54,7 @@ package struct PublicKey: Sendable {
         keys.append(try PublicKey(der: block.der))
       case "RSA PUBLIC KEY":
         guard let handle = KeyHandle(tern_key_rsa_public_from_der(block.der, block.der.count)) else {
-          throw PKIError("no RSA public key")
+          throw PKIError("invalid RSA public key")
         }
         keys.append(PublicKey(handle))
       case "CERTIFICATE":
@@ -72,7 +72,7 @@ package struct PublicKey: Sendable {
   /// An RSA key of its two numbers, big-endian.
   package init(rsaModulus n: [UInt8], exponent e: [UInt8]) throws(PKIError) {
     guard let handle = KeyHandle(tern_key_rsa_public(n, n.count, e, e.count)) else {
-      throw PKIError("no RSA public key")
+      throw PKIError("invalid RSA public key")
     }
     self.handle = handle
   }
@@ -94,7 +94,7 @@ package struct PrivateKey: Sendable {
   let handle: KeyHandle
 
   private init(_ pointer: OpaquePointer?) throws(PKIError) {
-    guard let handle = KeyHandle(pointer) else { throw PKIError("no private key") }
+    guard let handle = KeyHandle(pointer) else { throw PKIError("invalid private key") }
     self.handle = handle
   }
 
@@ -134,7 +134,7 @@ package struct PrivateKey: Sendable {
   /// With SHA-256; an elliptic curve's signature as a DER sequence.
   package func sign(_ bytes: [UInt8]) throws(PKIError) -> [UInt8] {
     guard let signature = taken(tern_key_sign(handle.pointer, bytes, bytes.count)) else {
-      throw PKIError("the key signs nothing")
+      throw PKIError("signing with the key failed")
     }
     return signature
   }

@@ -59,7 +59,7 @@ package final class TLSServerContext: Sendable {
   package init(
     chain: [Certificate], key: PrivateKey, named: [TLSIdentity] = [], clientAuthorities: [Certificate]? = nil,
     requiresClientCertificate: Bool = false, offersHTTP2: Bool = true
-  ) throws(WebError) {
+  ) throws(TLSError) {
     var state = State(
       standard: TLSIdentity(chain: chain, key: key), named: named, clientAuthorities: clientAuthorities,
       requiresClientCertificate: requiresClientCertificate, offersHTTP2: offersHTTP2)
@@ -68,22 +68,22 @@ package final class TLSServerContext: Sendable {
   }
 
   /// Nothing changes where it throws.
-  package func reload(chain: [Certificate], key: PrivateKey, named: [TLSIdentity]? = nil) throws(WebError) {
+  package func reload(chain: [Certificate], key: PrivateKey, named: [TLSIdentity]? = nil) throws(TLSError) {
     try change { state in
       state.standard = TLSIdentity(chain: chain, key: key)
       if let named { state.named = named }
     }
   }
 
-  package func reload(clientAuthorities: [Certificate]) throws(WebError) {
+  package func reload(clientAuthorities: [Certificate]) throws(TLSError) {
     try change { $0.clientAuthorities = clientAuthorities }
   }
 
-  private func change(_ body: (inout State) -> Void) throws(WebError) {
-    let failure = state.withLock { state -> WebError? in
+  private func change(_ body: (inout State) -> Void) throws(TLSError) {
+    let failure = state.withLock { state -> TLSError? in
       var new = state
       body(&new)
-      do throws(WebError) {
+      do throws(TLSError) {
         new.handle = try Self.make(new)
       } catch {
         return error
@@ -94,12 +94,12 @@ package final class TLSServerContext: Sendable {
     if let failure { throw failure }
   }
 
-  func handle() throws(WebError) -> TLSContextHandle {
-    guard let handle = state.withLock({ $0.handle }) else { throw WebError.tls("no TLS context") }
+  func handle() throws(TLSError) -> TLSContextHandle {
+    guard let handle = state.withLock({ $0.handle }) else { throw TLSError("cannot create a TLS context") }
     return handle
   }
 
-  private static func make(_ state: State) throws(WebError) -> TLSContextHandle {
+  private static func make(_ state: State) throws(TLSError) -> TLSContextHandle {
     let handle = try make(state.standard, state)
     for identity in state.named {
       let other = try make(identity, state)
@@ -109,17 +109,17 @@ package final class TLSServerContext: Sendable {
       }
       for name in names where !name.isEmpty && !name.utf8.contains(0) {
         guard tern_tls_sni_add(handle.pointer, name, other.pointer) == 1 else {
-          throw WebError.tls("no memory for \(name)")
+          throw TLSError("out of memory while adding the server name \(name)")
         }
       }
     }
     return handle
   }
 
-  private static func make(_ identity: TLSIdentity, _ state: State) throws(WebError) -> TLSContextHandle {
-    guard let handle = TLSContextHandle(isServer: true) else { throw WebError.tls("no TLS context") }
+  private static func make(_ identity: TLSIdentity, _ state: State) throws(TLSError) -> TLSContextHandle {
+    guard let handle = TLSContextHandle(isServer: true) else { throw TLSError("cannot create a TLS context") }
     guard handle.use(identity.chain, identity.key) else {
-      throw WebError.tls("the private key does not match the certificate")
+      throw TLSError("the private key does not match the certificate")
     }
     _ = tern_tls_alpn_accept(handle.pointer, state.offersHTTP2 ? 1 : 0)
     if let authorities = state.clientAuthorities {
@@ -127,7 +127,7 @@ package final class TLSServerContext: Sendable {
         tern_tls_request_client_certificate(
           handle.pointer, $0, $0.count, state.requiresClientCertificate ? 1 : 0) == 1
       }
-      guard asked else { throw WebError.tls("the client authorities can't be used") }
+      guard asked else { throw TLSError("the client CA bundle cannot be used") }
     }
     return handle
   }
@@ -150,8 +150,10 @@ package final class TLSClientContext: Sendable {
   package init(
     trust: Trust, chain: [Certificate] = [], key: PrivateKey? = nil, serverName: String? = nil,
     offersHTTP2: Bool = true
-  ) throws(WebError) {
-    guard let handle = TLSContextHandle(isServer: false) else { throw WebError.tls("no TLS context") }
+  ) throws(TLSError) {
+    guard let handle = TLSContextHandle(isServer: false) else {
+      throw TLSError("cannot create a TLS context")
+    }
     self.handle = handle
     self.serverName = serverName
     var trusted = true
@@ -162,11 +164,11 @@ package final class TLSClientContext: Sendable {
     case .anyone: break
     }
     if case .anyone = trust { verifies = false } else { verifies = true }
-    guard trusted else { throw WebError.tls("the certificate authorities can't be used") }
+    guard trusted else { throw TLSError("the CA bundle cannot be used") }
     tern_tls_verify_server(handle.pointer, verifies ? 1 : 0)
     if let key {
       guard handle.use(chain, key) else {
-        throw WebError.tls("the private key does not match the certificate")
+        throw TLSError("the private key does not match the certificate")
       }
     }
     let both: [UInt8] = [2] + Array("h2".utf8) + [8] + Array("http/1.1".utf8)

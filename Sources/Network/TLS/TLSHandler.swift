@@ -1,20 +1,20 @@
 internal import COpenSSL
-internal import NIOCore
+package import NIOCore
 
 /// What a handshake found; comes as a user event before the first byte.
-struct TLSEstablished: Sendable {
+package struct TLSEstablished: Sendable {
   /// Of ALPN; empty without one.
-  let applicationProtocol: String
+  package let applicationProtocol: String
   /// DER, the leaf first.
-  let peerCertificates: [[UInt8]]
+  package let peerCertificates: [[UInt8]]
 }
 
 /// TLS between the socket and the handlers after it, by OpenSSL over two memory BIOs. The loop's own.
-final class TLSHandler: ChannelDuplexHandler {
-  typealias InboundIn = ByteBuffer
-  typealias InboundOut = ByteBuffer
-  typealias OutboundIn = ByteBuffer
-  typealias OutboundOut = ByteBuffer
+package final class TLSHandler: ChannelDuplexHandler {
+  package typealias InboundIn = ByteBuffer
+  package typealias InboundOut = ByteBuffer
+  package typealias OutboundIn = ByteBuffer
+  package typealias OutboundOut = ByteBuffer
 
   private let tls: OpaquePointer
   private let isServer: Bool
@@ -24,12 +24,24 @@ final class TLSHandler: ChannelDuplexHandler {
   private var isClosed = false
   private var pending: [(buffer: ByteBuffer, promise: EventLoopPromise<Void>?)] = []
 
-  /// `host` is a client's: whom it expects.
-  init(
+  /// Creates the server side of a connection, with the certificates that the context has now.
+  package convenience init(server context: TLSServerContext) throws(TLSError) {
+    try self.init(context: context.handle(), isServer: true)
+  }
+
+  /// Creates the client side of a connection to `host`, a name or an IP address.
+  package convenience init(client context: TLSClientContext, host: String, onlyHTTP1: Bool) throws(TLSError) {
+    let name = context.serverName ?? host
+    let isIP = (try? SocketAddress(ipAddress: name, port: 0)) != nil
+    try self.init(
+      context: context.handle, isServer: false, host: (name, isIP, context.verifies), onlyHTTP1: onlyHTTP1)
+  }
+
+  private init(
     context: TLSContextHandle, isServer: Bool, host: (name: String, isIP: Bool, verify: Bool)? = nil,
     onlyHTTP1: Bool = false
-  ) throws(WebError) {
-    guard let tls = tern_tls_new(context.pointer, isServer ? 1 : 0) else { throw WebError.tls("no memory") }
+  ) throws(TLSError) {
+    guard let tls = tern_tls_new(context.pointer, isServer ? 1 : 0) else { throw TLSError("out of memory") }
     self.tls = tls
     self.context = context
     self.isServer = isServer
@@ -37,7 +49,7 @@ final class TLSHandler: ChannelDuplexHandler {
     if let host {
       guard !host.name.utf8.contains(0),
         tern_tls_set_host(tls, host.name, host.isIP ? 1 : 0, host.verify ? 1 : 0) == 1
-      else { throw WebError.tls("\(host.name) can't be verified") }
+      else { throw TLSError("\(host.name) cannot be verified") }
     }
   }
 
@@ -45,23 +57,23 @@ final class TLSHandler: ChannelDuplexHandler {
     tern_tls_free(tls)
   }
 
-  func handlerAdded(context: ChannelHandlerContext) {
+  package func handlerAdded(context: ChannelHandlerContext) {
     if context.channel.isActive { handshake(context) }
   }
 
-  func channelActive(context: ChannelHandlerContext) {
+  package func channelActive(context: ChannelHandlerContext) {
     handshake(context)
     context.fireChannelActive()
   }
 
-  func channelInactive(context: ChannelHandlerContext) {
+  package func channelInactive(context: ChannelHandlerContext) {
     if !isEstablished, !isClosed { fail(context, "the connection closed in the TLS handshake") }
     isClosed = true
     failPending()
     context.fireChannelInactive()
   }
 
-  func handlerRemoved(context: ChannelHandlerContext) {
+  package func handlerRemoved(context: ChannelHandlerContext) {
     failPending()
   }
 
@@ -71,11 +83,11 @@ final class TLSHandler: ChannelDuplexHandler {
     for item in left { item.promise?.fail(ChannelError.ioOnClosedChannel) }
   }
 
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+  package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     guard !isClosed else { return }
     let bytes = unwrapInboundIn(data)
     let fed = bytes.withUnsafeReadableBytes { tern_tls_feed(tls, $0.baseAddress, $0.count) }
-    guard fed == 1 else { return fail(context, "no memory") }
+    guard fed == 1 else { return fail(context, "out of memory") }
     if !isEstablished { handshake(context) }
     if isEstablished { deliver(context) }
     if send(context) { context.flush() }
@@ -149,11 +161,11 @@ final class TLSHandler: ChannelDuplexHandler {
     }
     context.flush()
     isClosed = true
-    context.fireErrorCaught(WebError.tls(reason))
+    context.fireErrorCaught(TLSError(reason))
     context.close(promise: nil)
   }
 
-  func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
+  package func write(context: ChannelHandlerContext, data: NIOAny, promise: EventLoopPromise<Void>?) {
     let buffer = unwrapOutboundIn(data)
     guard !isClosed else {
       promise?.fail(ChannelError.ioOnClosedChannel)
@@ -169,7 +181,7 @@ final class TLSHandler: ChannelDuplexHandler {
   private func encrypt(
     _ context: ChannelHandlerContext, _ buffer: ByteBuffer, _ promise: EventLoopPromise<Void>?
   ) {
-    let whole = buffer.withUnsafeReadableBytes { bytes in
+    let isComplete = buffer.withUnsafeReadableBytes { bytes in
       var start = 0
       while start < bytes.count {
         var count = 0
@@ -182,7 +194,7 @@ final class TLSHandler: ChannelDuplexHandler {
       }
       return true
     }
-    guard whole else {
+    guard isComplete else {
       promise?.fail(ChannelError.ioOnClosedChannel)
       return fail(context, String(cString: tern_tls_reason(tls)))
     }
@@ -209,7 +221,7 @@ final class TLSHandler: ChannelDuplexHandler {
   }
 
   /// Says close_notify first; doesn't wait for the peer's.
-  func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
+  package func close(context: ChannelHandlerContext, mode: CloseMode, promise: EventLoopPromise<Void>?) {
     if !isClosed, isEstablished {
       tern_tls_shutdown(tls)
       if send(context) { context.flush() }

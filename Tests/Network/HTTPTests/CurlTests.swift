@@ -1,9 +1,9 @@
 import Glibc
+import HTTP
 import NIOCore
 import PKI
 import Synchronization
 import Testing
-import HTTP
 
 /// Other people's programs as clients: curl and openssl s_client.
 @Suite(.timeLimit(.minutes(2))) struct ForeignClients {

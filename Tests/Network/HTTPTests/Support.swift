@@ -1,9 +1,10 @@
 import Glibc
+import HTTP
 import NIOCore
 import NIOPosix
 import PKI
 import Synchronization
-import HTTP
+import TLS
 
 /// One loop, as if it were the only core: whatever waits on itself is found.
 let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)

@@ -1,9 +1,10 @@
+import HTTP
 import NIOCore
 import NIOPosix
 import PKI
 import Synchronization
+import TLS
 import Testing
-import HTTP
 
 @Suite(.timeLimit(.minutes(2))) struct ServerAndClient {
   private func serve(
@@ -153,7 +154,7 @@ import HTTP
     let before = try client(trust)
     #expect(try await before.send(request(server, "/")).status == 200)
     try context.reload(chain: [other.server.certificate], key: other.server.key)
-    #expect(throws: WebError.self) {
+    #expect(throws: TLSError.self) {
       try context.reload(chain: [trust.server.certificate], key: other.server.key)
     }
     #expect(try await before.send(request(server, "/")).status == 200)

@@ -1,8 +1,8 @@
+import HTTP
 import NIOCore
 import NIOPosix
 import PKI
 import Testing
-import HTTP
 
 @testable import LoadBalancer
 

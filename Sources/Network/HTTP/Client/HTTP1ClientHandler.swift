@@ -113,7 +113,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
       exchange.receive(status: head.status, head.headers, tunnel: tunnel)
       return
     }
-    let framing = try head.framing(isRequest: false, answersHead: exchange.request.method == "HEAD")
+    let framing = try head.framing(isRequest: false, isResponseToHead: exchange.request.method == "HEAD")
     if framing == .untilClose { keepsAlive = false }
     body = HTTP1Body(framing)
     exchange.receive(status: head.status, head.headers)
@@ -152,7 +152,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    current?.fail(error)
+    current?.fail(WebError.wrapping(error))
     context.close(promise: nil)
   }
 

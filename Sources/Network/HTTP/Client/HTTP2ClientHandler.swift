@@ -138,7 +138,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    end(error)
+    end(WebError.wrapping(error))
     context.close(promise: nil)
   }
 

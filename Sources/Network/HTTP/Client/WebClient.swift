@@ -1,6 +1,7 @@
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
+package import TLS
 
 package struct WebClientRequest: Sendable {
   package var method: String
@@ -225,7 +226,7 @@ package final class WebClient: Sendable {
     let promise = loop.makePromise(of: (any ClientConnection).self)
     let key = key(request)
     if request.secure, options.tls == nil {
-      promise.fail(WebError.tls("this client has no TLS"))
+      promise.fail(WebError.tls("this client has no TLS configuration"))
       return promise.futureResult
     }
     let tls = request.secure ? options.tls : nil
@@ -239,11 +240,7 @@ package final class WebClient: Sendable {
         channel.eventLoop.makeCompletedFuture {
           let pipeline = channel.pipeline.syncOperations
           if let tls {
-            let name = tls.serverName ?? request.host
-            let isIP = (try? SocketAddress(ipAddress: name, port: 0)) != nil
-            try pipeline.addHandler(
-              TLSHandler(
-                context: tls.handle, isServer: false, host: (name, isIP, tls.verifies), onlyHTTP1: onlyHTTP1))
+            try pipeline.addHandler(TLSHandler(client: tls, host: request.host, onlyHTTP1: onlyHTTP1))
           }
           try pipeline.addHandler(
             ClientChooser(secure: tls != nil, promise: promise) { [weak self] connection in
@@ -293,7 +290,7 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    promise.fail(error)
+    promise.fail(WebError.wrapping(error))
     context.close(promise: nil)
   }
 

@@ -133,8 +133,8 @@ struct HTTP1Head {
   }
 
   /// §6.3. Both a coding and a length is refused: peers that disagree about which holds can be played off.
-  func framing(isRequest: Bool, answersHead: Bool = false) throws(Malformed) -> Framing {
-    if !isRequest, answersHead || status < 200 || status == 204 || status == 304 { return .none }
+  func framing(isRequest: Bool, isResponseToHead: Bool = false) throws(Malformed) -> Framing {
+    if !isRequest, isResponseToHead || status < 200 || status == 204 || status == 304 { return .none }
     let codings = headers.all("transfer-encoding")
     let lengths = headers.all("content-length")
     if !codings.isEmpty {

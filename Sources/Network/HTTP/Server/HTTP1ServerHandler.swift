@@ -296,13 +296,13 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
   /// for now:
   /// a reset would take the answer from it (Go waits as long).
   private func close() {
-    var isWhole = false
-    if case .answering = phase { isWhole = true }
+    var isComplete = false
+    if case .answering = phase { isComplete = true }
     phase = .closing
     guard let context else { return }
     hold(false)
     context.writeAndFlush(wrapOutboundOut(ByteBuffer())).assumeIsolated().whenComplete { _ in
-      guard !isWhole else { return context.close(promise: nil) }
+      guard !isComplete else { return context.close(promise: nil) }
       context.close(mode: .output, promise: nil)
       self.timer?.cancel()
       self.timer = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(500)) {

@@ -130,7 +130,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
         end()
         context?.close(promise: nil)
       }
-      tellDrained()
+      notifyDrained()
     }
   }
 
@@ -164,7 +164,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
       on: info.executor, info.handler)
   }
 
-  private func tellDrained() {
+  private func notifyDrained() {
     for owner in session.takeDrained() { (owner.user as? ServerExchange)?.resume() }
   }
 
@@ -233,7 +233,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
       var frames = session.takeOutbound()
       context.writeAndFlush(wrapOutboundOut(frames), promise: nil)
       session.wrote(&frames)
-      tellDrained()
+      notifyDrained()
     }
     isFlushing = false
     closeIfDone()

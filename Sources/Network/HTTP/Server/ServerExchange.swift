@@ -89,7 +89,7 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
   func deadlinePassed() {
     guard let response = late?() else { return }
     guard case .full(let status, let headers, let bytes) = response else {
-      preconditionFailure("an answer in a handler's place must be whole")
+      preconditionFailure("a response that replaces the handler's must not be a stream")
     }
     sendFull(status, headers, bytes)
     task?.cancel()

@@ -2,6 +2,7 @@ internal import HTTP2
 package import NIOCore
 internal import NIOPosix
 internal import Synchronization
+package import TLS
 
 /// How a server reaches its connections, each on its own loop.
 enum WebDrain: Sendable {
@@ -57,7 +58,7 @@ package struct WebServer: Sendable {
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           let pipeline = channel.pipeline.syncOperations
-          if let tls { try pipeline.addHandler(TLSHandler(context: tls.handle(), isServer: true)) }
+          if let tls { try pipeline.addHandler(TLSHandler(server: tls)) }
           try pipeline.addHandler(
             ProtocolChooser(
               secure: tls != nil, limits: limits, executor: connections.executor(channel.eventLoop),

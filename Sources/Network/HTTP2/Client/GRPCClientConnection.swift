@@ -30,7 +30,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private var isFlushScheduled = false
   private var isFlushing = false
   private var lastHeard = NIODeadline.now()
-  private var alarm = DeadlineAlarm()
+  private var deadlineTimer = DeadlineTimer()
   private var keepalive: Scheduled<Void>?
   private var pings: [UInt64: (sent: NIODeadline, done: (Result<TimeAmount, GRPCStatus>) -> Void)] = [:]
   private var nextPing: UInt64 = 1
@@ -61,10 +61,10 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       state: .waiting(ClientStream.Waiting(path: path, metadata: metadata)),
       maxMessageBytes: limits.maxMessageBytes)
     guard isUsable else {
-      failSoon(call, GRPCStatus(.unavailable, "\(address) takes no calls any more", isUnprocessed: true))
+      failSoon(call, GRPCStatus(.unavailable, "\(address) no longer accepts calls", isUnprocessed: true))
       return call
     }
-    if let deadline { setAlarm(deadline) }
+    if let deadline { setTimer(deadline) }
     if waiting.isEmpty, hasRoom {
       open(call)
       scheduleFlush()
@@ -74,7 +74,8 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       failSoon(
         call,
         GRPCStatus(
-          .resourceExhausted, "\(waiting.count) calls wait for \(address) already", isUnprocessed: true))
+          .resourceExhausted, "\(waiting.count) calls are already waiting for \(address)", isUnprocessed: true
+        ))
     }
     return call
   }
@@ -92,7 +93,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     let template = templates.template(for: request.path)
     guard let place = http2.open(call, template, extra: extra, endStream: false) else {
       phase = .draining
-      failSoon(call, GRPCStatus(.unavailable, "\(address): stream ids used up", isUnprocessed: true))
+      failSoon(call, GRPCStatus(.unavailable, "\(address): stream IDs exhausted", isUnprocessed: true))
       return
     }
     call.state = .open(slot: place.slot, id: place.id)
@@ -150,7 +151,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
 
   package func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
-    if context.channel.isActive { greet() }
+    if context.channel.isActive { sendPreface() }
   }
 
   package func handlerRemoved(context: ChannelHandlerContext) {
@@ -158,10 +159,10 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package func channelActive(context: ChannelHandlerContext) {
-    greet()
+    sendPreface()
   }
 
-  private func greet() {
+  private func sendPreface() {
     lastHeard = .now()
     flush()
     if let interval = limits.keepaliveInterval { scheduleKeepalive(after: interval) }
@@ -215,7 +216,9 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       case .trailers(let call, let head): end(call, GRPCStatus(trailers: head))
       case .reset(let call, let code, let byPeer):
         let status =
-          byPeer ? GRPCStatus(reset: code) : GRPCStatus(.internalError, "the server broke HTTP/2: \(code)")
+          byPeer
+          ? GRPCStatus(reset: code)
+          : GRPCStatus(.internalError, "HTTP/2 protocol violation by the server: \(code)")
         end(call, status)
       case .pong(let payload): pong(payload)
       case .goAway(let last, let code, let reason): goAway(last, code, reason)
@@ -236,7 +239,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     } else if head.status != 200 {
       end(call, GRPCStatus(httpStatus: head.status))
     } else if !head.isGRPC || endStream {
-      end(call, GRPCStatus(.unknown, "\(address) answers, but not with gRPC"))
+      end(call, GRPCStatus(.unknown, "\(address) sent a response that is not gRPC"))
     }
   }
 
@@ -247,10 +250,11 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       while !call.isEnded, let message = try call.reader.next() { call.receiver.received(message) }
     } catch {
       switch error {
-      case .compressed: end(call, GRPCStatus(.unimplemented, "a compressed answer"))
+      case .compressed: end(call, GRPCStatus(.unimplemented, "compressed responses are not supported"))
       case .tooLarge(let bytes):
         let bound = limits.maxMessageBytes
-        end(call, GRPCStatus(.resourceExhausted, "an answer of \(bytes) bytes, more than \(bound)"))
+        end(
+          call, GRPCStatus(.resourceExhausted, "a response of \(bytes) bytes exceeds the limit of \(bound)"))
       }
     }
     if endStream { end(call, GRPCStatus(.internalError, "the server ended the call without trailers")) }
@@ -259,7 +263,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private func goAway(_ last: StreamID, _ code: ErrorCode, _ reason: String) {
     if case .open = phase { phase = .draining }
     let why = code == .noError ? "" : ": \(code) \(reason)"
-    let status = GRPCStatus(.unavailable, "\(address) goes away\(why)", isUnprocessed: true)
+    let status = GRPCStatus(.unavailable, "\(address) is closing the connection\(why)", isUnprocessed: true)
     let unprocessed = http2.closeStreams(above: last) + waiting
     waiting.removeAll()
     for call in unprocessed { end(call, status) }
@@ -303,7 +307,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     eventLoop.preconditionInEventLoop()
     http2.stop(ConnectionError(.noError, ""))
     flush()
-    ended(GRPCStatus(.cancelled, "the connection to \(address) was closed from this side"))
+    ended(GRPCStatus(.cancelled, "the connection to \(address) was closed by the client"))
     context?.close(promise: nil)
   }
 
@@ -317,7 +321,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     if case .closed = phase { return }
     phase = .closed(status)
     http2.stop(ConnectionError(.noError, ""))
-    alarm.cancel()
+    deadlineTimer.cancel()
     keepalive?.cancel()
     let open = http2.closeStreams(above: 0)
     let unsent = waiting
@@ -332,23 +336,23 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
 
   // MARK: Time
 
-  private func setAlarm(_ deadline: NIODeadline) {
-    alarm.set(deadline, on: eventLoop) { self.alarmRang() }
+  private func setTimer(_ deadline: NIODeadline) {
+    deadlineTimer.set(deadline, on: eventLoop) { self.timerFired() }
   }
 
-  private func alarmRang() {
-    alarm.rang()
+  private func timerFired() {
+    deadlineTimer.rang()
     let now = NIODeadline.now()
     var next = NIODeadline.distantFuture
     for call in http2.owners + waiting {
       guard !call.isEnded, let deadline = call.deadline else { continue }
       if deadline <= now {
-        cancel(call, GRPCStatus(.deadlineExceeded, "no answer from \(address) before the deadline"))
+        cancel(call, GRPCStatus(.deadlineExceeded, "no response from \(address) before the deadline"))
       } else {
         next = min(next, deadline)
       }
     }
-    if next < .distantFuture { setAlarm(next) }
+    if next < .distantFuture { setTimer(next) }
   }
 
   package func ping(_ done: @escaping (Result<TimeAmount, GRPCStatus>) -> Void) {
@@ -382,7 +386,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       scheduleFlush()
       scheduleKeepalive(after: interval + limits.keepaliveTimeout - silence)
     } else {
-      ended(GRPCStatus(.unavailable, "\(address) answers no PING"))
+      ended(GRPCStatus(.unavailable, "\(address) did not respond to a keepalive PING"))
       context?.close(promise: nil)
     }
   }

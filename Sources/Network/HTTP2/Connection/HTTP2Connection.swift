@@ -99,8 +99,8 @@ struct HTTP2Connection<Owner: AnyObject> {
   var knownHeads = KnownHeads()
   var blocks = EncodedBlocks()
 
-  var resets: Allowance
-  var idleFrames: Allowance
+  var resets: TokenBucket
+  var idleFrames: TokenBucket
   /// PINGs are free after HEADERS or DATA of ours: clients probe the bandwidth so.
   var hasSentSincePing = true
 
@@ -108,11 +108,11 @@ struct HTTP2Connection<Owner: AnyObject> {
     self.configuration = configuration
     reading = configuration.role == .server ? .preface : .settings
     receiveWindow = max(configuration.connectionWindowBytes, Settings.initialWindow)
-    resets = Allowance(burst: configuration.resetBurst, perSecond: configuration.resetsPerSecond, now: now)
-    idleFrames = Allowance(
+    resets = TokenBucket(burst: configuration.resetBurst, perSecond: configuration.resetsPerSecond, now: now)
+    idleFrames = TokenBucket(
       burst: configuration.idleFrameBurst, perSecond: configuration.idleFramesPerSecond, now: now)
     // A server greets once it knows that the client speaks HTTP/2: SETTINGS would garble another answer.
-    if configuration.role == .client { writeGreeting() }
+    if configuration.role == .client { writePreface() }
   }
 
   static var preface: StaticString { "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n" }
@@ -185,9 +185,9 @@ struct HTTP2Connection<Owner: AnyObject> {
   /// Ends the connection: no stream of it lives on.
   mutating func stop(_ error: ConnectionError) {
     guard isOpen else { return }
-    let hasGreeted = !isAwaitingPreface
+    let hasSentPreface = !isAwaitingPreface
     reading = .stopped
-    guard hasGreeted else { return }
+    guard hasSentPreface else { return }
     // Never a higher one than was said before (§6.8).
     let last = if case .goneAway(let last) = closing { last } else { lastPeerStream }
     outbound.writeGoAway(last: last, error.code, reason: error.reason)
@@ -197,7 +197,7 @@ struct HTTP2Connection<Owner: AnyObject> {
     outbound.writePing(payload, ack: false)
   }
 
-  mutating func writeGreeting() {
+  mutating func writePreface() {
     var settings: [(Settings.Identifier, UInt32)] = [
       (.initialWindowSize, UInt32(clamping: configuration.streamWindowBytes)),
       (.maxHeaderListSize, UInt32(clamping: configuration.maxHeaderListBytes)),

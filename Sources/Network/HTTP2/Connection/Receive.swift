@@ -40,7 +40,7 @@ extension HTTP2Connection {
     guard input.readableBytes >= expected.count else { return .needMoreBytes }
     input.moveReaderIndex(forwardBy: expected.count)
     reading = .settings
-    writeGreeting()
+    writePreface()
     if case .announced = closing { announceShutdown() }
     return nil
   }
@@ -51,7 +51,7 @@ extension HTTP2Connection {
     switch reading {
     case .settings:
       guard header.type == .settings, !header.has(FrameFlags.ack) else {
-        throw ConnectionError(.protocolError, "the first frame isn't SETTINGS")
+        throw ConnectionError(.protocolError, "the first frame is not SETTINGS")
       }
       reading = .frames
     case .headerBlock(let block):
@@ -71,7 +71,7 @@ extension HTTP2Connection {
     case .goAway: return try receiveGoAway(header, payload)
     case .windowUpdate: return try receiveWindowUpdate(header, payload, now)
     case .priority: return try receivePriority(header, now)
-    case .pushPromise: throw ConnectionError(.protocolError, "PUSH_PROMISE, which nobody enabled")
+    case .pushPromise: throw ConnectionError(.protocolError, "PUSH_PROMISE although server push is disabled")
     case .continuation: throw ConnectionError(.protocolError, "CONTINUATION without HEADERS")
     case nil:
       try spendIdleFrame(now)
@@ -89,7 +89,7 @@ extension HTTP2Connection {
 
   mutating func spendIdleFrame(_ now: NIODeadline, cost: Int = 1) throws(ConnectionError) {
     guard idleFrames.spend(cost, now: now) else {
-      throw ConnectionError(.enhanceYourCalm, "too many frames that carry nothing")
+      throw ConnectionError(.enhanceYourCalm, "too many empty frames")
     }
   }
 

@@ -19,7 +19,7 @@ extension GRPCStatus {
       case 429, 502, 503, 504: .unavailable
       default: .unknown
       }
-    self.init(code, "the server answered with HTTP status \(httpStatus) instead of gRPC")
+    self.init(code, "the server responded with HTTP status \(httpStatus) instead of gRPC")
   }
 
   init(reset code: ErrorCode) {

@@ -33,7 +33,7 @@ struct PlainConversation {
     guard let length = Self.headLength(in: view, from: max(0, scanned - 3)) else {
       guard view.count <= Self.maxHeadBytes else {
         state = .answered
-        return .refused(PlainResponse(status: 431, text: "The request's head is too large.\n"))
+        return .refused(PlainResponse(status: 431, text: "The request headers are too large.\n"))
       }
       // A TLS hello or other noise never makes a line: it needs no waiting for.
       guard view.first.map({ $0 >= 0x41 && $0 <= 0x5a }) ?? true else {
@@ -92,10 +92,10 @@ struct PlainConversation {
       headers.fields.append((line[..<colon].lowercased(), String(value)))
     }
     guard words[0] == "GET" || words[0] == "HEAD" else {
-      return .refused(PlainResponse(status: 405, text: "Only GET and HEAD are answered here.\n"))
+      return .refused(PlainResponse(status: 405, text: "Only GET and HEAD are allowed.\n"))
     }
     guard headers.first("transfer-encoding") == nil, headers.first("content-length") ?? "0" == "0" else {
-      return .refused(PlainResponse(status: 413, text: "A request here has no body.\n"))
+      return .refused(PlainResponse(status: 413, text: "Requests to this port must not have a body.\n"))
     }
     let parts = words[1].split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
     return .request(

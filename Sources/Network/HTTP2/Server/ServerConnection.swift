@@ -32,7 +32,7 @@ final class ServerConnection: ChannelDuplexHandler {
   private var isReadHeld = false
   private var isClosing = false
   private var lastHeard: NIODeadline
-  private var alarm = DeadlineAlarm()
+  private var deadlineTimer = DeadlineTimer()
   /// The preface's, then keepalive's, then the shutdown's.
   private var timer: Scheduled<Void>?
 
@@ -67,7 +67,7 @@ final class ServerConnection: ChannelDuplexHandler {
   func channelInactive(context: ChannelHandlerContext) {
     end(.init(.cancelled, "the connection closed"))
     timer?.cancel()
-    alarm.cancel()
+    deadlineTimer.cancel()
     context.fireChannelInactive()
   }
 
@@ -166,7 +166,7 @@ final class ServerConnection: ChannelDuplexHandler {
       case .failed(let error):
         fail(error)
       }
-      if !http2.drained.isEmpty { tellWritable() }
+      if !http2.drained.isEmpty { notifyWritable() }
     }
   }
 
@@ -187,7 +187,7 @@ final class ServerConnection: ChannelDuplexHandler {
       call.isHeld = true
       held.append(call)
     }
-    if let deadline, !call.isEnded { setAlarm(deadline) }
+    if let deadline, !call.isEnded { setTimer(deadline) }
     if endStream { receiveEnd(of: call) }
   }
 
@@ -239,7 +239,7 @@ final class ServerConnection: ChannelDuplexHandler {
     }
     guard call.reader.partialBytes == 0 else {
       let handler = call.handler
-      finish(GRPCStatus(.internalError, "the request ended within a message"), on: call)
+      finish(GRPCStatus(.internalError, "the request ended in the middle of a message"), on: call)
       handler?.cancelled()
       return
     }
@@ -262,7 +262,7 @@ final class ServerConnection: ChannelDuplexHandler {
     return call.handler.take()
   }
 
-  private func tellWritable() {
+  private func notifyWritable() {
     for call in http2.takeWritable() where !call.isEnded { call.handler?.writable() }
   }
 
@@ -320,7 +320,7 @@ final class ServerConnection: ChannelDuplexHandler {
       context.writeAndFlush(wrapOutboundOut(frames), promise: nil)
       http2.recycle(&frames)
       http2.pump()
-      if !http2.drained.isEmpty { tellWritable() }
+      if !http2.drained.isEmpty { notifyWritable() }
       startHeld()
     }
     isFlushing = false
@@ -374,7 +374,7 @@ final class ServerConnection: ChannelDuplexHandler {
       return
     }
     isClosing = true
-    let status = GRPCStatus(.unavailable, "the server stops")
+    let status = GRPCStatus(.unavailable, "the server is shutting down")
     for call in http2.owners where !call.isEnded && bufferedBytes(of: call) == 0 {
       let handler = call.handler
       finish(status, on: call)
@@ -424,12 +424,12 @@ final class ServerConnection: ChannelDuplexHandler {
 
   // MARK: Time
 
-  private func setAlarm(_ deadline: NIODeadline) {
-    alarm.set(deadline, on: eventLoop) { self.alarmRang() }
+  private func setTimer(_ deadline: NIODeadline) {
+    deadlineTimer.set(deadline, on: eventLoop) { self.timerFired() }
   }
 
-  private func alarmRang() {
-    alarm.rang()
+  private func timerFired() {
+    deadlineTimer.rang()
     let now = NIODeadline.now()
     var next = NIODeadline.distantFuture
     for call in http2.owners {
@@ -442,14 +442,14 @@ final class ServerConnection: ChannelDuplexHandler {
         next = min(next, deadline)
       }
     }
-    if next < .distantFuture { setAlarm(next) }
+    if next < .distantFuture { setTimer(next) }
   }
 
   private func scheduleKeepalive(after delay: TimeAmount) {
     timer = eventLoop.assumeIsolated().scheduleTask(in: delay) { self.checkKeepalive() }
   }
 
-  /// Closes a connection that said no preface or answers no PING, pings a silent one.
+  /// Closes a connection that said no preface or did not respond to a keepalive PING, pings a silent one.
   private func checkKeepalive() {
     guard !isClosing else { return }
     if http2.isAwaitingPreface {
@@ -478,21 +478,21 @@ final class ServerConnection: ChannelDuplexHandler {
       break
     case .request(let request):
       guard let plainHTTP else {
-        answerPlain(PlainResponse(status: 400, text: "This port speaks gRPC over HTTP/2.\n"), to: nil)
+        respondPlain(PlainResponse(status: 400, text: "This port speaks gRPC over HTTP/2.\n"), to: nil)
         break
       }
       let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
       let loop = context.eventLoop
       plainHTTP(request) { response in
-        loop.execute { bound.value.answerPlain(response, to: request) }
+        loop.execute { bound.value.respondPlain(response, to: request) }
       }
     case .refused(let response):
-      answerPlain(response, to: nil)
+      respondPlain(response, to: nil)
     }
     plain = conversation
   }
 
-  private func answerPlain(_ response: PlainResponse, to request: PlainRequest?) {
+  private func respondPlain(_ response: PlainResponse, to request: PlainRequest?) {
     guard let context, !isClosing else { return }
     isClosing = true
     let bytes = PlainConversation.bytes(of: response, headOnly: request?.method == "HEAD")

@@ -55,7 +55,7 @@ struct ConnectionTests {
     var conversation = Conversation(greeted: false)
     conversation.peer.bytes.writeString("PRINT")
     #expect(conversation.hear() == [.notHTTP2])
-    conversation.connection.stop(ConnectionError(.noError, "the server stops"))
+    conversation.connection.stop(ConnectionError(.noError, "the server is shutting down"))
     #expect(conversation.said().isEmpty)
   }
 

@@ -180,7 +180,8 @@ struct LoopbackTests {
     loopback.start("Silent", [ByteBuffer()]) { silent.succeed($0) }
     _ = await loopback.call("Unary", [ByteBuffer(string: "there")])
     try await loopback.server.shutdown(within: .milliseconds(100)).get()
-    #expect(try await silent.futureResult.get().status == GRPCStatus(.unavailable, "the server stops"))
+    #expect(
+      try await silent.futureResult.get().status == GRPCStatus(.unavailable, "the server is shutting down"))
     let late = await loopback.call("Unary", [ByteBuffer()])
     #expect(late.status.code == .unavailable && late.status.isUnprocessed)
   }

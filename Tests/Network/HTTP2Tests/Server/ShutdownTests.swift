@@ -42,7 +42,7 @@ struct ShutdownTests {
 
   @Test("a client that keeps its connection and pings all the time doesn't hold it up")
   func pinging() async throws {
-    // Given one that answers no PING of the server's and doesn't close after it.
+    // Given one that did not respond to a keepalive PING of the server's and doesn't close after it.
     let loopback = try await Loopback()
     let client = try await RawClient.connect(to: loopback.server.localAddress, closes: false)
     try await client.say(Self.greeting().bytes)

@@ -1,7 +1,7 @@
 internal import NIOCore
 
 /// How often a peer may do something: so many at once, so many regained a second.
-struct Allowance {
+struct TokenBucket {
   let burst: Int
   let perSecond: Int
   private(set) var left: Int

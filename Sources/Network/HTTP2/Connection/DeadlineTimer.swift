@@ -2,7 +2,7 @@ internal import NIOCore
 
 /// One timer for all deadlines of a connection, instead of one a call: it rings at the earliest that was set,
 /// and whoever hears it looks at what is open and sets it again.
-struct DeadlineAlarm {
+struct DeadlineTimer {
   /// Deadlines closer together than this share a ringing.
   static let slack = TimeAmount.milliseconds(5)
 
