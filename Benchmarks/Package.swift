@@ -1,4 +1,4 @@
-// swift-tools-version: 6.1
+// swift-tools-version: 6.2
 import PackageDescription
 
 // Micro-benchmarks of Tern's modules, in a package of their own so that Tern itself doesn't depend on the
@@ -14,15 +14,16 @@ let strict: [SwiftSetting] = [
 ]
 
 /// A module of Tern's. With `testable`, its internal parts can be measured one by one too.
-func library(_ name: String, _ dependencies: [Target.Dependency] = [], testable: Bool = false) -> Target {
+func library(_ path: String, _ dependencies: [Target.Dependency] = [], testable: Bool = false) -> Target {
   .target(
-    name: name, dependencies: dependencies,
+    name: String(path.drop { $0 != "/" }.dropFirst()), dependencies: dependencies, path: "Sources/\(path)",
     swiftSettings: strict + (testable ? [.unsafeFlags(["-enable-testing"])] : []))
 }
 
 let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
+let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 
 let package = Package(
   name: "tern-benchmarks",
@@ -34,18 +35,19 @@ let package = Package(
     .package(url: "https://github.com/ordo-one/benchmark", from: "1.38.0", traits: []),
   ],
   targets: [
-    .systemLibrary(name: "CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
-    .target(name: "CChecksum"),
-    library("Bytes", ["CChecksum"]),
-    library("LMDB", ["CLMDB"]),
-    library("PlantedBugs"),
-    library("Failpoints"),
-    library("Raft", ["PlantedBugs", collections]),
-    library("WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
-    library("Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections]),
-    library("HTTP2", [nio, nioPosix, collections], testable: true),
-    library("KubeSchema"),
-    library("KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),
+    .systemLibrary(
+      name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
+    .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
+    library("Base/Bytes", ["CChecksum"]),
+    library("Store/LMDB", ["CLMDB"]),
+    library("Base/PlantedBugs"),
+    library("Base/Failpoints"),
+    library("Store/Raft", ["PlantedBugs", collections]),
+    library("Store/WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
+    library("Store/Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections, heap]),
+    library("Network/HTTP2", ["Bytes", nio, nioPosix, collections], testable: true),
+    library("Kubernetes/KubeSchema"),
+    library("Kubernetes/KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),
     .executableTarget(
       name: "Micro",
       dependencies: [
