@@ -1,0 +1,42 @@
+"""Records a release's interface and writes its data fixture, into releases/RELEASE.
+
+    TERN=/path/to/released/tern .build-venv/bin/python Tests/Compatibility/record.py RELEASE CHECKOUT
+
+CHECKOUT is a checkout of that release, for its Makefile. First write releases/RELEASE/cluster.conf, with all
+keys that the release knows. Never record a release again with a later binary: it would hide what broke.
+"""
+
+import argparse
+import os
+import sys
+import tempfile
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.append(str(HERE.parent / "Integration"))
+
+import interface  # noqa: E402
+import workload  # noqa: E402
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("release", help="the name of its folder in releases/")
+    parser.add_argument("checkout", type=Path, help="a checkout of the release")
+    arguments = parser.parse_args()
+    release = HERE / "releases" / arguments.release
+    if "TERN" not in os.environ:
+        parser.error("set TERN to the released binary")
+    if not (release / "cluster.conf").exists():
+        parser.error(f"write {release}/cluster.conf first")
+    binary = os.environ["TERN"] = os.path.abspath(os.environ["TERN"])
+
+    configuration = (release / "cluster.conf").read_text()
+    with tempfile.TemporaryDirectory() as directory:
+        facts = interface.describe(binary, arguments.checkout, configuration, Path(directory))
+    (release / "interface.txt").write_text("".join(f"{fact}\n" for fact in sorted(facts)))
+    workload.write_fixture(release)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,92 @@
+"""The data that a release wrote opens unchanged, and can be written to."""
+
+import json
+import subprocess
+
+import pytest
+
+from etcdctl import Etcdctl
+from local_cluster import RELEASES, LocalCluster
+from stored_data import Store, api_server, read_object, stopped_cluster
+
+pytestmark = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+
+
+@pytest.fixture
+def cluster(release):
+    with stopped_cluster() as cluster:
+        subprocess.run(["tar", "-C", cluster.directory, "-xf", release / "data.tar.xz"], check=True)
+        yield cluster
+
+
+def check_data(cluster):
+    LocalCluster(cluster.binary, cluster.directory).tern("check", "data")
+
+
+def assert_serves(cluster, expected):
+    leases = [int(lease) for lease in expected["store"]["leases"]]
+    for member in cluster.members:
+        contents = Store(member).contents(expected["compacted"], expected["revision"], leases)
+        assert contents == expected["store"], member.name
+    hashes = Etcdctl(cluster.endpoints).json(
+        "endpoint", "hashkv", f"--rev={expected['revision']}", "--command-timeout=15s"
+    )
+    assert len(hashes) == 3
+    assert len({member["HashKV"]["hash"] for member in hashes}) == 1
+
+
+def restricted_to(released, current):
+    """The current object without the fields that a later version added, such as new defaults."""
+    if isinstance(released, dict) and isinstance(current, dict):
+        return {key: restricted_to(released[key], current[key]) for key in released if key in current}
+    if isinstance(released, list) and isinstance(current, list) and len(released) == len(current):
+        return list(map(restricted_to, released, current))
+    return current
+
+
+def test_store_serves_released_data_and_keeps_it_through_writes_and_restarts(release, cluster):
+    expected = json.loads((release / "expected.json").read_text())
+    check_data(cluster)
+
+    cluster.start()
+    assert_serves(cluster, expected)
+
+    assert Store(cluster.leader()).put(b"versions", b"new") > expected["revision"]
+    written = Store(cluster.leader()).keys()
+    assert written != expected["store"]["keys"]
+    # One member recovers from a log that both versions wrote, the others from a new checkpoint.
+    cluster.members[0].kill()
+    assert [member.stop() for member in cluster.members[1:]] == [0, 0]
+    check_data(cluster)
+
+    cluster.start()
+    assert_serves(cluster, expected)
+    assert [Store(member).keys() for member in cluster.members] == [written] * 3
+
+    store = Store(cluster.leader())
+    for lease, state in expected["store"]["leases"].items():
+        if state["alive"]:
+            store.revoke(int(lease))
+    assert store.keys() == [key for key in written if key.endswith(" lease=0")] != written
+
+
+def test_api_server_serves_released_objects_and_enforces_them(release, cluster):
+    objects = dict(map(json.loads, (release / "objects.jsonl").read_text().splitlines()))
+
+    with api_server(cluster.start()) as kube:
+        assert objects
+        for path, released in objects.items():
+            assert restricted_to(released, read_object(kube, path)) == released
+
+        clerk = ["--namespace=shop", "--as=system:serviceaccount:shop:clerk"]
+        assert "configmap/settings" in kube.kubectl("get", "configmaps", "--output=name", *clerk)
+        assert "Forbidden" in kube.refused("get", "secrets", *clerk)
+        for taken in (["nodeport", "--node-port=31007"], ["clusterip", "--clusterip=10.96.7.7"]):
+            assert "already allocated" in kube.refused("create", "service", *taken, "other", "--tcp=80")
+        patch = ["patch", "order", "checkpointed", "--namespace=shop", "--type=merge", "--patch"]
+        assert "spec.quantity" in kube.refused(*patch, '{"spec":{"quantity":0}}')
+
+        kube.kubectl(*patch, '{"spec":{"quantity":3}}')
+        kube.kubectl("scale", "deployment", "till", "--namespace=shop", "--replicas=5")
+        assert kube.get("order", "checkpointed", "--namespace=shop")["spec"]["quantity"] == 3
+        assert kube.get("deployment", "till", "--namespace=shop")["spec"]["replicas"] == 5

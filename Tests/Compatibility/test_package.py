@@ -1,0 +1,114 @@
+"""The .deb and the tarball run outside the checkout, without a Swift toolchain. Neither is installed."""
+
+import json
+import os
+import re
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from cluster import ROOT, tern_binary
+from etcdctl import Etcdctl
+from kube import KUBECTL
+from local_cluster import RELEASES, LocalCluster
+
+pytestmark = pytest.mark.package
+
+
+def output(*command, **options):
+    return subprocess.check_output(command, text=True, **options)
+
+
+@pytest.fixture(scope="module")
+def dist(tmp_path_factory):
+    dist = tmp_path_factory.mktemp("dist")
+    output(ROOT / "scripts/package", env={**os.environ, "TERN": tern_binary(), "DIST": str(dist)})
+    return dist
+
+
+@pytest.fixture(scope="module")
+def deb(dist):
+    (package,) = dist.glob("*.deb")
+    return package
+
+
+@pytest.fixture(scope="module")
+def deb_prefix(deb):
+    output("dpkg-deb", "-x", deb, deb.parent / "root")
+    return deb.parent / "root/usr"
+
+
+@pytest.fixture(scope="module")
+def tarball_prefix(dist):
+    (tarball,) = dist.glob("*.tar.gz")
+    prefix = dist / "moved here"
+    prefix.mkdir()
+    output("tar", "-C", prefix, "--strip-components=1", "-xf", tarball)
+    return prefix
+
+
+@pytest.fixture(params=["deb_prefix", "tarball_prefix"])
+def prefix(request):
+    return request.getfixturevalue(request.param)
+
+
+def mapped_files(pid):
+    return set(map(Path, re.findall(r" (/.*)$", Path(f"/proc/{pid}/maps").read_text(), re.MULTILINE)))
+
+
+def test_cluster_runs_through_a_symlink_on_the_path(prefix, tmp_path):
+    (tmp_path / "tern").symlink_to(prefix / "bin/tern")
+    cluster = LocalCluster("tern", tmp_path, {"PATH": str(tmp_path)})
+
+    with cluster.running((RELEASES[0] / "cluster.conf").read_text()):
+        etcdctl = Etcdctl(cluster.endpoints)
+        etcdctl("put", "greeting", "hello", "--command-timeout=15s")
+        assert etcdctl("get", "greeting", "--command-timeout=15s") == ["greeting", "hello"]
+        kubectl = [KUBECTL, f"--kubeconfig={cluster.credentials}/admin.conf", f"--cache-dir={tmp_path}/cache"]
+        assert output(*kubectl, "create", "namespace", "shop", "--output=name") == "namespace/shop\n"
+        load = [f"--endpoints={cluster.endpoints}", "--total=20", "--warmup=0", "--output=json"]
+        assert json.loads(cluster.tern("bench", "put", *load))["operations"] == 20
+        mapped = mapped_files(int((tmp_path / "data/b/tern.pid").read_text()))
+
+    assert {prefix / "bin/tern", prefix / "lib/tern/libswiftCore.so"} <= mapped
+    for library in mapped:
+        if ".so" in library.suffixes and library.parent != prefix / "lib/tern":
+            assert re.match(r"(/usr)?/lib(64)?(/[^/]+-linux-gnu)?$", str(library.parent)), library
+
+
+def test_programs_are_stripped_and_search_only_their_own_tree(prefix):
+    for file in [prefix / "bin/tern", *(prefix / "lib/tern").iterdir()]:
+        headers = output("readelf", "--wide", "--dynamic", "--sections", file)
+        assert ".symtab" not in headers, file
+        for path in re.findall(r"\((?:RPATH|RUNPATH)\).*\[(.*)\]", headers):
+            assert path in ("$ORIGIN", "$ORIGIN/../lib/tern"), file
+
+
+def test_completions_units_example_and_licenses_are_included(prefix):
+    for pattern in ("bash-completion/completions/tern", "zsh/*/_tern", "fish/*/tern.fish"):
+        (completion,) = (prefix / "share").glob(pattern)
+        assert "apiserver" in completion.read_text()
+    for unit in ("tern-master@", "tern-apiserver"):
+        text = (prefix / f"lib/systemd/system/{unit}.service").read_text()
+        assert re.search(r"^ExecStart=(/usr/bin/)?tern (master|apiserver) ", text, re.MULTILINE)
+    for name in ("LICENSE", "README.md", "cluster.conf.example", "licenses/swift-runtime.txt"):
+        assert (prefix / "share/doc/tern" / name).stat().st_size > 0
+    assert (prefix / "share/doc/tern/licenses/swift-nio/NOTICE.txt").exists()
+
+
+def test_tarball_bundles_lmdb(tarball_prefix):
+    assert f"=> {tarball_prefix}/bin/../lib/tern/liblmdb.so" in output("ldd", tarball_prefix / "bin/tern")
+
+
+def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_prefix):
+    version = output(tern_binary(), "--version").split()[0]
+    assert output("dpkg-deb", "--field", deb, "Version").strip() == version.replace("-", "~")
+    depends = output("dpkg-deb", "--field", deb, "Depends")
+    for package in ("libc6", "liblmdb0", "libssl", "zlib1g"):
+        assert package in depends
+    # Debug builds use the system's allocator.
+    assert ("libjemalloc2" in depends) == ("libjemalloc" in output("ldd", tern_binary()))
+    conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
+    assert conffiles == ["/etc/tern/apiserver.env", "/etc/tern/cluster.conf", "/etc/tern/master.env"]
+    assert '\ndata-dir = "/var/lib/tern"\n' in (deb_prefix.parent / "etc/tern/cluster.conf").read_text()
