@@ -1,3 +1,4 @@
+internal import HeapModule
 internal import PlantedBugs
 
 /// The volatile part of leases: when each one runs out. Only the leader has one; the leases themselves are in
@@ -26,12 +27,23 @@ package struct LeaseClock: Sendable {
     var dueAt: LeaseInstant { retryAt ?? deadline }
   }
 
+  /// A heap entry. Ties are broken by `serial`, so leases that are due together expire in the order in which
+  /// this clock learned of them.
+  fileprivate struct Deadline: Comparable, Sendable {
+    var at: LeaseInstant
+    var id: LeaseID
+    /// Distinguishes the entry of a revoked lease from that of a new lease with the same ID.
+    var serial: UInt64
+
+    static func < (left: Self, right: Self) -> Bool { (left.at, left.serial) < (right.at, right.serial) }
+  }
+
   /// Invariant: `expiries` holds exactly one entry for each lease, at or before its `dueAt`, and
   /// `checkpoints` one for each lease with a `checkpointAt`; others in them are of leases that are gone.
   fileprivate struct Leading: Sendable {
     var leases: [LeaseID: Lease] = [:]
-    var expiries = DeadlineHeap()
-    var checkpoints = DeadlineHeap()
+    var expiries = Heap<Deadline>()
+    var checkpoints = Heap<Deadline>()
     var nextSerial: UInt64 = 0
     /// Revocations that may be named now, in thousandths.
     var tokens: UInt64
@@ -42,7 +54,7 @@ package struct LeaseClock: Sendable {
   private var role = Role.following
 
   package init(timing: LeaseTiming = LeaseTiming()) {
-    precondition(timing.revocationsPerSecond > 0, "expired leases are revoked at some rate")
+    precondition(timing.revocationsPerSecond > 0, "the lease revocation rate must be positive")
     self.timing = timing
   }
 
@@ -130,9 +142,8 @@ package struct LeaseClock: Sendable {
       let elapsed = min(now > leading.refilledAt ? now - leading.refilledAt : 0, 1000)
       leading.tokens = min(burst, leading.tokens + elapsed * rate)
       leading.refilledAt = max(now, leading.refilledAt)
-      while expired.count < limit, leading.tokens >= 1000, let first = leading.expiries.first, first.at <= now
-      {
-        _ = leading.expiries.removeFirst()
+      while expired.count < limit, leading.tokens >= 1000, let first = leading.expiries.min, first.at <= now {
+        _ = leading.expiries.popMin()
         guard var lease = leading.leases[first.id], lease.serial == first.serial else { continue }
         if lease.dueAt <= now {
           precondition(lease.deadline <= now, "LeaseNeverEarly: \(first.id) has not expired")
@@ -152,8 +163,8 @@ package struct LeaseClock: Sendable {
     var due: [LeaseRemaining] = []
     let timing = timing
     lead { leading in
-      while due.count < limit, let first = leading.checkpoints.first, first.at <= now {
-        _ = leading.checkpoints.removeFirst()
+      while due.count < limit, let first = leading.checkpoints.min, first.at <= now {
+        _ = leading.checkpoints.popMin()
         guard var lease = leading.leases[first.id], lease.serial == first.serial,
           let at = lease.checkpointAt
         else { continue }
@@ -187,12 +198,12 @@ package struct LeaseClock: Sendable {
   /// When `expired` or `checkpoints` may have something next; nil: not before another call of this clock.
   package var nextDeadline: LeaseInstant? {
     guard case .leading(let leading) = role else { return nil }
-    var expiry = leading.expiries.first?.at
+    var expiry = leading.expiries.min?.at
     if let at = expiry, leading.tokens < 1000 {
       let rate = UInt64(timing.revocationsPerSecond)
       expiry = max(at, leading.refilledAt &+ (1000 - leading.tokens + rate - 1) / rate)
     }
-    guard let checkpoint = leading.checkpoints.first?.at else { return expiry }
+    guard let checkpoint = leading.checkpoints.min?.at else { return expiry }
     return min(expiry ?? checkpoint, checkpoint)
   }
 

@@ -21,6 +21,16 @@ struct LeaseClockTests {
     #expect(clock.expired(at: 11_000, limit: 10) == [7])
   }
 
+  @Test("expires leases that are due together in the order of their grants")
+  func ties() {
+    var clock = LeaseClock()
+    clock.promote(at: 0, leases: [], extension: 0)
+    let ids: [LeaseID] = [5, 9, 1, 7, 3, 8, 2]
+    for id in ids { clock.granted(id, ttl: 1, at: 0) }
+
+    #expect(clock.expired(at: 1000, limit: 10) == ids)
+  }
+
   @Test("counts anew after a renewal, and refuses one that comes too late")
   func renewal() {
     var clock = leading()
