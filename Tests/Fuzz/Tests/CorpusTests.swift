@@ -19,6 +19,23 @@ struct CorpusTests {
     }
   }
 
+  @Test(
+    "An input that once crashed a decoder is handled",
+    arguments: [
+      // Entries that contradict committed ones, followed by one of an older term, made a follower trap.
+      ("raft", "terms-fall"),
+      // A snapshot at the highest possible index made the next index overflow.
+      ("raft", "snapshot-at-the-last-index"),
+      // A `[` without a section name failed an assertion in TOMLKit's parser.
+      ("cluster-conf", "section-without-name"),
+    ])
+  func regression(name: String, file: String) throws {
+    let target = try #require(FuzzTarget.named(name))
+    let bytes = Array(try Data(contentsOf: Self.corpus.appending(path: "\(name)/\(file)")))
+
+    #expect(throws: Never.self) { try target.run(bytes) }
+  }
+
   @Test("Seeds keep the promises, too", arguments: FuzzTarget.all.map(\.name))
   func seeds(name: String) throws {
     let target = try #require(FuzzTarget.named(name))
