@@ -14,9 +14,9 @@
 // What the handler uses is made beforehand: it may call nothing but what signal-safety(7) lists.
 static char directory_path[4096];
 static char note_path[4200];
-static char first_words[512];
-static atomic_int is_falling;
-static pthread_t falling_thread;
+static char message_prefix[512];
+static atomic_int is_crashing;
+static pthread_t crashing_thread;
 
 static const int signals[] = {SIGSEGV, SIGBUS, SIGABRT, SIGILL, SIGTRAP, SIGFPE};
 enum { signal_count = sizeof signals / sizeof signals[0] };
@@ -74,15 +74,15 @@ static void limit_time(void) {
     alarm(seconds_to_live);
 }
 
-static void fall(int number, siginfo_t *info, void *context) {
+static void handle_crash(int number, siginfo_t *info, void *context) {
     (void)context;
     int expected = 0;
-    if (atomic_compare_exchange_strong(&is_falling, &expected, 1)) {
-        falling_thread = pthread_self();
+    if (atomic_compare_exchange_strong(&is_crashing, &expected, 1)) {
+        crashing_thread = pthread_self();
         limit_time();
         char text[1024];
         const char *end = text + sizeof text - 1;
-        char *at = add_text(text, end, first_words);
+        char *at = add_text(text, end, message_prefix);
         at = add_text(at, end, "signal ");
         at = add_number(at, end, (uint64_t)number, 10);
         // Another process's signal has none.
@@ -94,7 +94,7 @@ static void fall(int number, siginfo_t *info, void *context) {
         leave_note(text, (size_t)(at - text));
         write_all(STDERR_FILENO, text, (size_t)(at - text));
         alarm(0);
-    } else if (!pthread_equal(falling_thread, pthread_self())) {
+    } else if (!pthread_equal(crashing_thread, pthread_self())) {
         // The first one ends the process.
         while (1) pause();
     }
@@ -104,14 +104,14 @@ static void fall(int number, siginfo_t *info, void *context) {
 }
 
 int tern_crash_install(const char *directory, const char *note, const char *line, int keeps_handlers) {
-    if (strlen(directory) >= sizeof directory_path || strlen(line) >= sizeof first_words) return -1;
+    if (strlen(directory) >= sizeof directory_path || strlen(line) >= sizeof message_prefix) return -1;
     strcpy(directory_path, directory);
-    strcpy(first_words, line);
+    strcpy(message_prefix, line);
     int length = snprintf(note_path, sizeof note_path, "%s/%s", directory, note);
     if (length < 0 || (size_t)length >= sizeof note_path) return -1;
     struct sigaction action;
     memset(&action, 0, sizeof action);
-    action.sa_sigaction = fall;
+    action.sa_sigaction = handle_crash;
     action.sa_flags = SA_SIGINFO | SA_ONSTACK;
     sigemptyset(&action.sa_mask);
     for (int i = 0; i < signal_count; i++) {

@@ -46,7 +46,10 @@
       for part in text.split(separator: ",") {
         guard let (point, order) = Self.parse(part), let place = places[point] else {
           Self.refuse(
-            "TERN_FAILPOINTS: \"\(part)\" is none of POINT=crash, =pause:MS and =fail:ERRNO, each with @N")
+            """
+            TERN_FAILPOINTS: invalid entry \"\(part)\"; expected POINT=crash, POINT=pause:MS or \
+            POINT=fail:ERRNO, optionally followed by @N
+            """)
         }
         orders[place] = order
       }
@@ -59,7 +62,7 @@
       }
       gate = Self.variable("TERN_FAILPOINTS_GATE")
       record = path.map { open($0, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o644) } ?? -1
-      if let path, record < 0 { Self.refuse("TERN_FAILPOINTS_REACHED: \(path) can't be written to") }
+      if let path, record < 0 { Self.refuse("TERN_FAILPOINTS_REACHED: cannot write to \(path)") }
     }
 
     private static func parse(_ part: Substring) -> (Failpoint, Order)? {

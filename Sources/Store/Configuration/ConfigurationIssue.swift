@@ -41,6 +41,6 @@ package struct ConfigurationIssue: Hashable, Sendable {
   static func unknownMember(_ name: String, known: [String]) -> ConfigurationIssue {
     ConfigurationIssue(
       kind: .unknownMember, problem: "no member is named '\(name)'",
-      remedy: "Give one of the names in the file: \(known.joined(separator: ", ")).")
+      remedy: "Use one of the names in the file: \(known.joined(separator: ", ")).")
   }
 }

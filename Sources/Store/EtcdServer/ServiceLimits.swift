@@ -21,7 +21,7 @@ package struct ServiceLimits: Sendable {
   /// 512 KiB.
   package var watchFragmentBytes: Int { maxRequestBytes + (512 << 10) }
   /// Bytes of one watch answer that can't be split, above which its watch ends; as other answers.
-  package var watchAnswerBytes = RangeScan.maxAnswerBytes
+  package var watchResponseBytes = RangeScan.maxResponseBytes
   /// Bytes of one stream of answers that may wait for its client before it gets no more for now; no less than
   /// the transport's own high-water mark, whose `writable` starts it again.
   package var watchBufferBytes = 1 << 20
@@ -36,7 +36,7 @@ package struct ServiceLimits: Sendable {
   package var maxSnapshots = 8
   /// How long a snapshot's client may leave what was sent to it before the stream ends: until then pages that
   /// the keyspace frees can't be used again.
-  package var snapshotPatience: TimeAmount = .seconds(30)
+  package var snapshotStallTimeout: TimeAmount = .seconds(30)
 
   package init() {}
 }

@@ -112,7 +112,8 @@ package final class Services: CallRouter {
     case "v3lockpb.Lock", "v3electionpb.Election":
       { _, _ throws(GRPCStatus) in
         throw EtcdError.unimplemented(
-          "\(rpc.service)/\(rpc.method)", instead: "use a client library's own locks, built on Txn and Watch")
+          "\(rpc.service)/\(rpc.method)",
+          instead: "use the client library's locks, which are built on Txn and Watch")
       }
     default:
       { _, _ throws(GRPCStatus) in

@@ -81,7 +81,7 @@ package final class Keyspace: Sendable {
   /// Past changes, for watchers that catch up: those of the main revisions `from...through` of keys in `range`
   /// (nil: all), with previous versions where they are still stored and `wantsPrevious`. Ends early, at a whole
   /// revision, once `maxBytes` of keys and values, or of previous versions, are gathered, at least one revision;
-  /// `next` is the revision to go on from. Throws `answerTooLarge` when that one takes more than
+  /// `next` is the revision to go on from. Throws `responseTooLarge` when that one takes more than
   /// `maxRevisionBytes`.
   package func changes(
     from: Int64, through: Int64, range: KeyRange?, wantsPrevious: Bool, maxBytes: Int,

@@ -96,7 +96,7 @@ package final class Environment: @unchecked Sendable {
       mdb_env_close(environment)
       let file = flags & UInt32(MDB_NOSUBDIR) == 0 ? path + "/data.mdb" : path
       if error.isIncompatible, MetaPages.disagreeOnVersion(in: file) {
-        throw .corrupt("opening \(path): its first two pages name different versions of the format")
+        throw .corrupt("opening \(path): its two meta pages have different format versions")
       }
       throw error
     }
@@ -151,7 +151,7 @@ package final class Environment: @unchecked Sendable {
     defer { copies.unlock() }
     gate.lockAlone()
     defer { gate.unlock() }
-    try check(mdb_env_set_mapsize(raw, 0), "mapping \(path) anew")
+    try check(mdb_env_set_mapsize(raw, 0), "remapping \(path)")
   }
 
   // MARK: Databases

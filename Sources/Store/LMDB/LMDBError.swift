@@ -46,9 +46,9 @@ package struct LMDBError: Error, Hashable, Sendable, CustomStringConvertible {
 
   package var description: String {
     if code == Self.incompatibleCode { return operation }
-    if code == MDB_CORRUPTED { return "\(operation): damaged data" }
+    if code == MDB_CORRUPTED { return "\(operation): corrupt data" }
     // LMDB reports a write that a full file system cuts short as EIO (5).
-    let hint = code == EIO ? "; is there room left on its file system?" : ""
+    let hint = code == EIO ? "; check that the file system has free space" : ""
     return "\(operation): \(String(cString: mdb_strerror(code))) (\(code))\(hint)"
   }
 }

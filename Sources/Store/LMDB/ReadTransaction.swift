@@ -45,7 +45,9 @@ package struct ReadTransaction: ~Copyable, Transaction {
         return
       }
       environment.gate.unlock()
-      guard code == MDB_MAP_RESIZED else { throw LMDBError(code: code, operation: "beginning a read") }
+      guard code == MDB_MAP_RESIZED else {
+        throw LMDBError(code: code, operation: "beginning a read transaction")
+      }
       try environment.adoptSize()
     }
   }

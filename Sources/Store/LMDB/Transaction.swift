@@ -48,7 +48,7 @@ extension Transaction where Self: ~Copyable {
     var pages = 0
     for handle in databases.map(\.handle) + [1] {
       var stat = MDB_stat()
-      try check(mdb_stat(self.handle.raw, handle, &stat), "measuring a database")
+      try check(mdb_stat(self.handle.raw, handle, &stat), "reading database statistics")
       pages += stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages
     }
     return pages

@@ -89,8 +89,8 @@ extension Environment {
     gate.lockShared()
     defer { gate.unlock() }
     var begun: OpaquePointer?
-    try check(mdb_txn_begin(raw, nil, 0, &begun), "beginning a write")
-    guard let begun else { throw LMDBError(code: MDB_PANIC, operation: "beginning a write") }
+    try check(mdb_txn_begin(raw, nil, 0, &begun), "beginning a write transaction")
+    guard let begun else { throw LMDBError(code: MDB_PANIC, operation: "beginning a write transaction") }
     let result: R
     do throws(LMDBError) {
       let transaction = WriteTransaction(raw: begun)

@@ -73,28 +73,28 @@ package final class Member: ServingMember {
     let member: Member
     do {
       member = try Member(options, on: platform)
-    } catch let damage as DamageToSetAside {
-      let inquiry = PeerInquiry(options, damage, on: platform)
+    } catch let corruption as PendingQuarantine {
+      let inquiry = PeerInquiry(options, corruption, on: platform)
       guard await inquiry.end() else {
         await platform.shutDown()
         throw CancellationError()
       }
-      member = try Member(options, on: platform, settingAside: damage)
+      member = try Member(options, on: platform, quarantining: corruption)
     }
     try await platform.eventLoop.flatSubmit { member.startPeers() }.get()
     Failpoints.reach(.startPeersListening)
     return member
   }
 
-  /// Opens the data directory; `startPeers` is to follow. Throws `DamageToSetAside`, to be called with that once a
+  /// Opens the data directory; `startPeers` is to follow. Throws `PendingQuarantine`, to be called with that once a
   /// `PeerInquiry` has found that others hold data.
   package init(
-    _ options: Options, on platform: any Platform, settingAside damage: DamageToSetAside? = nil
+    _ options: Options, on platform: any Platform, quarantining corruption: PendingQuarantine? = nil
   ) throws {
     self.platform = platform
     let configuration = options.configuration
-    let (dataIdentity, opened) = try OpenedData.openOrSetAside(
-      options, on: platform, settingAside: damage)
+    let (dataIdentity, opened) = try OpenedData.openOrQuarantine(
+      options, on: platform, quarantining: corruption)
     Failpoints.reach(.startDataOpened)
     clusterID = configuration.clusterID
     name = options.member.name
@@ -109,14 +109,14 @@ package final class Member: ServingMember {
     let fatal = OnceFatal { error in
       guard DamagedData.isDamage(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.
-      if options.setsDamageAside || error is LostEntries {
+      if options.quarantinesCorruptData || error is LostEntries {
         DamagedData.note("\(error)", in: options.dataDirectory, options.logger)
       } else {
         Suspicion.write("\(error)", in: options.dataDirectory)
       }
       options.onFatal(options.explained(error))
     }
-    opened.keyspace.store.whenDamaged(fatal.call)
+    opened.keyspace.store.onCorruption(fatal.call)
     check = KeyspaceCheck(
       opened.keyspace.store, isDone: opened.isChecked, interval: configuration.checkInterval,
       platform: platform, logger: options.logger)
@@ -141,9 +141,12 @@ package final class Member: ServingMember {
             waitsForSpace.value.store(reason != nil, ordering: .relaxed)
             if let reason {
               logger.error(
-                "\(reason). Until then this member keeps changes in memory, and waits when that is full")
+                """
+                \(reason). Until space is available, this member keeps changes in memory and stops \
+                applying entries when that buffer is full
+                """)
             } else {
-              logger.notice("there is room for checkpoints again")
+              logger.notice("disk space available; checkpoints resumed")
             }
           }, blocksApply: { reference.object?.post(.applyBlocked($0)) })))
     let checkpointer = checkpointer
@@ -154,7 +157,7 @@ package final class Member: ServingMember {
         applied: { reference.object?.post(.applied($0)) },
         release: { reference.object?.release($0) },
         checkpointWanted: { checkpointer.want() },
-        awaitRoom: { checkpointer.awaitRoom() },
+        awaitCapacity: { checkpointer.awaitCapacity() },
         whilePaused: { try checkpointer.whilePaused($0) },
         failed: fatal.call))
     applierReference.set(applier)
@@ -193,11 +196,11 @@ package final class Member: ServingMember {
     if !loop.post(.transfer(transfer)) { promise.fail(RequestError.stopping) }
     do {
       try await promise.futureResult.get()
-      logger.info("leadership handed over")
+      logger.info("leadership transferred")
     } catch RequestError.notLeader {
       return
     } catch {
-      logger.warning("leadership not handed over", metadata: ["error": "\(error)"])
+      logger.warning("leadership transfer failed", metadata: ["error": "\(error)"])
     }
   }
 
@@ -224,7 +227,7 @@ package final class Member: ServingMember {
           try self.log.close()
           Failpoints.reach(.stopLogClosed)
         } catch {
-          self.logger.error("closing the log failed", metadata: ["error": "\(error)"])
+          self.logger.error("failed to close the WAL", metadata: ["error": "\(error)"])
         }
         continuation.resume()
       }

@@ -33,31 +33,33 @@ struct OpenedData {
       recovered.last == .origin && recovered.hardState == HardState() && store.position.appliedIndex == 0
     guard identity.isAdmitted || isEmpty else {
       throw LostData(
-        "\(options.dataDirectory) holds a member's data, but not the identity that belongs to it")
+        "\(options.dataDirectory) contains member data, but the identity file does not belong to that data")
     }
     if let stored = try Self.membership(in: store) {
       membership = stored
-    } else if identity.isFounding {
+    } else if identity.hasInitialID {
       membership = Membership(
-        voters: identity.founders
-          ?? options.configuration.members.map { options.configuration.seat(of: $0).founding })
+        voters: identity.initialVoters
+          ?? options.configuration.members.map { options.configuration.slot(of: $0).initialID })
     } else {
       membership = .none
     }
     let checkpoint = LogPosition(index: store.position.appliedIndex, term: store.position.appliedTerm)
     restored = try Self.reconcile(log, recovered, checkpoint: checkpoint, membership: membership)
     options.logger.info(
-      "data opened",
+      "opened data directory",
       metadata: [
         "took": "\((platform.eventLoop.now - started).nanoseconds / 1_000_000) ms",
         "checkpoint": "\(checkpoint.index)", "log": "\(recovered.cut.index + 1)...\(recovered.last.index)",
         "revision": "\(store.position.revision)",
-        "checked": isChecked ? "all" : "in part, the rest follows",
+        "checked": isChecked ? "all" : "partial; continuing in the background",
       ])
     if let dropped = recovered.droppedTail {
       options.logger.info(
-        "the last write before the crash was not whole, and is dropped",
-        metadata: ["segment": "\(dropped.segment)", "offset": "\(dropped.offset)"])
+        "discarded torn write at end of WAL",
+        metadata: MemberEvent.tornWriteDiscarded.metadata([
+          "segment": "\(dropped.segment)", "offset": "\(dropped.offset)",
+        ]))
     }
   }
 
@@ -66,7 +68,7 @@ struct OpenedData {
     do throws(MembershipError) {
       return try Membership(stored: stored)
     } catch {
-      throw StoreError.corrupt("a membership does not decode: \(error)")
+      throw StoreError.corrupt("cannot decode the stored membership: \(error)")
     }
   }
 
@@ -77,7 +79,7 @@ struct OpenedData {
     do throws(MembershipError) {
       outcome = try recovered.reconciled(with: checkpoint, membership: membership)
     } catch {
-      throw StoreError.corrupt("a membership does not decode: \(error)")
+      throw StoreError.corrupt("cannot decode the stored membership: \(error)")
     }
     switch outcome {
     case .keep(let state): return state
@@ -86,7 +88,10 @@ struct OpenedData {
       return state
     case .missing(let cut):
       throw LostData(
-        "the log begins behind index \(cut), and the keyspace ends at \(checkpoint.index): what was between is gone"
+        """
+        the WAL starts after index \(cut), but the keyspace ends at index \(checkpoint.index): the \
+        entries in between are missing
+        """
       )
     }
   }

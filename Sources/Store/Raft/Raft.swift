@@ -53,7 +53,8 @@ package struct Raft: Sendable {
     random = Random(seed: configuration.seed)
     log = EntryLog(restoring: restored)
     precondition(
-      restored.applied >= log.cut.index && restored.applied <= log.lastIndex, "applied is not in the log")
+      restored.applied >= log.cut.index && restored.applied <= log.lastIndex,
+      "the applied index is outside the log")
     // A checkpoint may come from a term whose hard state was not durable yet. Then no vote of that term can
     // have left this member, and entering it without one is safe.
     hardState =
@@ -180,9 +181,9 @@ package struct Raft: Sendable {
 
   /// OneDurableVotePerTerm: terms rise, and a vote is given once.
   mutating func change(term: Term, vote: MemberID?) {
-    precondition(term >= hardState.term, "terms never fall")
+    precondition(term >= hardState.term, "the term must not decrease")
     if term == hardState.term {
-      precondition(hardState.votedFor == nil || hardState.votedFor == vote, "a second vote in one term")
+      precondition(hardState.votedFor == nil || hardState.votedFor == vote, "cannot vote twice in one term")
     } else {
       deferred.removeAll()
     }
@@ -191,13 +192,14 @@ package struct Raft: Sendable {
 
   /// StateMachineSafety: commit only rises, within the log.
   mutating func commit(to index: LogIndex) {
-    precondition(index > committed && index <= log.lastIndex, "commit falls or leaves the log")
+    precondition(
+      index > committed && index <= log.lastIndex, "the commit index must increase and stay within the log")
     committed = index
   }
 
   mutating func truncate(from index: LogIndex) {
-    precondition(index > committed, "truncating what is committed")
-    if case .leader = state { preconditionFailure("a leader only appends") }
+    precondition(index > committed, "cannot truncate committed entries")
+    if case .leader = state { preconditionFailure("a leader must not truncate its log") }
     let before = log.membershipIndex
     log.truncate(from: index)
     durability.truncated(from: index)

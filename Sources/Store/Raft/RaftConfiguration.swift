@@ -23,7 +23,7 @@ package struct RaftConfiguration: Sendable {
   /// Who shall rather lead: a member of higher priority campaigns sooner. 0 where none is given.
   package var priorities: [MemberID: Int]
   /// IDs that agree in these bits are of one configured member, and share its priority.
-  package var seatMask: UInt64
+  package var slotMask: UInt64
   /// For the core's own generator. Must differ at each start of a member, or names of reads could repeat.
   package var seed: UInt64
 
@@ -40,13 +40,15 @@ package struct RaftConfiguration: Sendable {
     maxEntryBytes: Int = 2 << 20,
     maxCachedBytes: Int = 32 << 20,
     priorities: [MemberID: Int] = [:],
-    seatMask: UInt64 = .max,
+    slotMask: UInt64 = .max,
     seed: UInt64
   ) {
     precondition(
-      heartbeatInterval > 0 && heartbeatInterval < electionTimeout, "heartbeats must fit a timeout")
+      heartbeatInterval > 0 && heartbeatInterval < electionTimeout,
+      "the heartbeat interval must be positive and shorter than the election timeout")
     precondition(
-      maxInflightMessages > 0 && maxInflightBytes > 0 && maxMessageBytes > 0, "nothing could be sent")
+      maxInflightMessages > 0 && maxInflightBytes > 0 && maxMessageBytes > 0,
+      "in-flight and message size limits must be positive")
     self.id = id
     self.heartbeatInterval = heartbeatInterval
     self.electionTimeout = electionTimeout
@@ -59,11 +61,11 @@ package struct RaftConfiguration: Sendable {
     self.maxEntryBytes = maxEntryBytes
     self.maxCachedBytes = maxCachedBytes
     self.priorities = priorities
-    self.seatMask = seatMask
+    self.slotMask = slotMask
     self.seed = seed
   }
 
   package func priority(of member: MemberID) -> Int {
-    priorities.first { ($0.key.rawValue ^ member.rawValue) & seatMask == 0 }?.value ?? 0
+    priorities.first { ($0.key.rawValue ^ member.rawValue) & slotMask == 0 }?.value ?? 0
   }
 }

@@ -14,7 +14,7 @@ extension Raft {
     default:
       break
     }
-    if message.term < hardState.term { return answerStale(message, from: sender) }
+    if message.term < hardState.term { return respondToStale(message, from: sender) }
     if message.term > hardState.term {
       guard message.content.comesFromLeader || log.membership.contains(sender) else { return }
       adopt(message.term)
@@ -47,7 +47,7 @@ extension Raft {
   }
 
   /// Lets a stale leader or candidate see the newer term, so that it steps down. The rest is void.
-  private mutating func answerStale(_ message: Message, from sender: MemberID) {
+  private mutating func respondToStale(_ message: Message, from sender: MemberID) {
     switch message.content {
     case .append, .heartbeat, .committed:
       send(.heartbeatResponse(HeartbeatResponse(agreed: 0, sent: 0, round: 0)), to: sender)

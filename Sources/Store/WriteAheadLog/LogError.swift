@@ -38,29 +38,37 @@ extension LogError: CustomStringConvertible {
     switch self {
     case .io(let operation, let path, let code):
       return
-        "\(operation) of \(path) failed: \(Self.reason(code)) (errno \(code)). This member must stop, because "
-        + "nobody can know what its disk holds now. Check the disk and the kernel's log, then start the member again: "
-        + "it reads its log back and goes on from what is really there."
+        """
+        \(operation) of \(path) failed: \(Self.reason(code)) (errno \(code)). This member must stop \
+        because the state of its disk is unknown. Check the disk and the kernel log, then restart the \
+        member: it recovers from what the WAL contains.
+        """
     case .outOfSpace(let path, let bytes):
-      return "no room in \(path) for another log segment of \(bytes) bytes. Nothing is lost; free some space "
-        + "on that file system."
+      return """
+        no disk space in \(path) for another WAL segment of \(bytes) bytes. No data was lost; free some \
+        space on that file system.
+        """
     case .corrupted(let segment, let offset, let detail):
       return
-        "the log is damaged in segment \(segment) at offset \(offset): \(detail)"
+        "the WAL is corrupt in segment \(segment) at offset \(offset): \(detail)"
     case .incompatible(let segment, let detail):
-      return "segment \(segment) cannot be read: \(detail). Use the version of Tern that wrote it."
+      return "cannot read WAL segment \(segment): \(detail). Use the version of Tern that wrote it."
     case .inUse(let path):
       return
-        "another process has the log in \(path) open. Stop it first, or give this member a data directory of "
-        + "its own."
+        """
+        the WAL in \(path) is in use by another process. Stop that process, or give this member its own \
+        data directory.
+        """
     case .entryTooLarge(let bytes, let limit):
       return
-        "an entry of \(bytes) bytes does not fit into a log segment, which takes \(limit). Make the segments "
-        + "larger or the requests smaller."
+        """
+        an entry of \(bytes) bytes exceeds the WAL segment's limit of \(limit). Increase the segment \
+        size or send smaller requests.
+        """
     case .invalidOptions(let detail):
-      return "the log cannot be laid out like this: \(detail)."
+      return "invalid WAL options: \(detail)."
     case .closed:
-      return "the log has been closed."
+      return "the WAL is closed."
     }
   }
 

@@ -47,8 +47,11 @@ extension LogOptions {
       Self.isLayout(segmentBytes: UInt64(segmentBytes), blockBytes: UInt64(blockBytes))
     else {
       throw .invalidOptions(
-        "segments of \(segmentBytes) bytes in blocks of \(blockBytes): a block must be a power of two from 512 to "
-          + "1 MiB, a segment a multiple of it, at least 4 blocks and at most 2 GiB")
+        """
+        segment size \(segmentBytes) and block size \(blockBytes): the block size must be a power of two \
+        from 512 bytes to 1 MiB, and the segment size a multiple of it, at least 4 blocks and at most 2 \
+        GiB
+        """)
     }
     guard batchBytes > 0, spareSegments >= 0, tailBytes >= 0 else {
       throw .invalidOptions("batchBytes must be positive, spareSegments and tailBytes must not be negative")

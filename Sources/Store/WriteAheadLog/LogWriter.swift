@@ -44,11 +44,11 @@ struct LogWriter: ~Copyable {
   /// a torn write.
   var isProven: Bool
   var nextBatch: UInt64
-  var previousSum: UInt32
+  var previousChecksum: UInt32
 
   init(
     options: LogOptions, state: LogState, active: Segment, offset: Int, nextBatch: UInt64,
-    previousSum: UInt32,
+    previousChecksum: UInt32,
     isProven: Bool
   ) {
     blockBytes = options.blockBytes
@@ -58,7 +58,7 @@ struct LogWriter: ~Copyable {
     self.active = active
     self.offset = offset
     self.nextBatch = nextBatch
-    self.previousSum = previousSum
+    self.previousChecksum = previousChecksum
     self.isProven = isProven
     // Blocks of another size are not mixed in one segment.
     isFull = active.header.blockBytes != options.blockBytes
@@ -69,7 +69,7 @@ struct LogWriter: ~Copyable {
   var hasOpenRecords: Bool { openBytes > BatchHeader.encodedBytes }
 
   /// Closes the open batch first if `bytes` more would make it too large.
-  private mutating func makeRoom(_ bytes: Int) {
+  private mutating func reserveSpace(_ bytes: Int) {
     if hasOpenRecords, openBytes + bytes + Record.commitBytes > batchBytes + BatchHeader.encodedBytes {
       closeBatch()
     }
@@ -82,13 +82,13 @@ struct LogWriter: ~Copyable {
 
   mutating func append(_ hardState: HardState) {
     guard hardState != state.hardState, !Planted.has(.skipsHardState) else { return }
-    makeRoom(Record.hardStateBytes)
+    reserveSpace(Record.hardStateBytes)
     buffer.append(hardState)
     state.hardState = hardState
   }
 
   mutating func append(_ entry: Entry) {
-    makeRoom(Record.entryHeadBytes + entry.payload.count)
+    reserveSpace(Record.entryHeadBytes + entry.payload.count)
     let offset = buffer.count
     let follows = runs.count > firstRun && runEnd == offset && entry.index == state.last.index &+ 1
     state.append(entry.position)
@@ -105,7 +105,7 @@ struct LogWriter: ~Copyable {
   }
 
   mutating func append(cut position: LogPosition) {
-    makeRoom(Record.positionBytes)
+    reserveSpace(Record.positionBytes)
     buffer.append(cut: position)
     state.cut(through: position)
   }
@@ -144,11 +144,12 @@ struct LogWriter: ~Copyable {
   mutating func seal(_ batch: Batch, nonce: UInt64) -> UnsafeRawBufferPointer {
     let body = batch.range.lowerBound + BatchHeader.encodedBytes..<batch.range.upperBound
     var header = BatchHeader(
-      nonce: nonce, number: nextBatch, length: body.count, bodySum: 0, previousSum: previousSum)
-    header.bodySum = header.sum(of: buffer.bytes(body))
+      nonce: nonce, number: nextBatch, length: body.count, bodyChecksum: 0, previousChecksum: previousChecksum
+    )
+    header.bodyChecksum = header.checksum(of: buffer.bytes(body))
     header.encode(into: buffer.mutableBytes(batch.range.lowerBound..<body.lowerBound))
     nextBatch += 1
-    previousSum = header.bodySum
+    previousChecksum = header.bodyChecksum
     return buffer.bytes(batch.range.lowerBound..<Recovery.padded(batch.range.upperBound, blockBytes))
   }
 

@@ -30,7 +30,7 @@ extension WriteAheadLog {
       guard options.makesNew else {
         throw .corrupted(
           segment: "1", offset: 0,
-          detail: "the whole log is gone, and with it this member's votes and what it acknowledged")
+          detail: "the entire WAL is missing, including this member's votes and acknowledged entries")
       }
       return try create(storage, supply, options)
     }
@@ -42,7 +42,7 @@ extension WriteAheadLog {
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
     let header = SegmentHeader(
       logID: nonce(options, 0), sequence: 1, nonce: nonce(options, 1), segmentBytes: options.segmentBytes,
-      blockBytes: options.blockBytes, firstBatch: 1, previousSum: 0, state: LogState())
+      blockBytes: options.blockBytes, firstBatch: 1, previousChecksum: 0, state: LogState())
     let segment = try makeSegment(header, supply, storage)
     var shared = SharedLog()
     shared.segments[1] = segment
@@ -50,7 +50,7 @@ extension WriteAheadLog {
       storage: storage, options: options, supply: supply, shared: shared,
       writer: LogWriter(
         options: options, state: LogState(), active: segment, offset: options.blockBytes, nextBatch: 1,
-        previousSum: 0, isProven: true))
+        previousChecksum: 0, isProven: true))
     return (
       log,
       RecoveredLog(
@@ -84,7 +84,8 @@ extension WriteAheadLog {
       storage: storage, options: options, supply: supply, shared: shared,
       writer: LogWriter(
         options: options, state: recovery.state, active: active, offset: recovery.end,
-        nextBatch: recovery.nextBatch, previousSum: recovery.previousSum, isProven: recovery.isProven))
+        nextBatch: recovery.nextBatch, previousChecksum: recovery.previousChecksum,
+        isProven: recovery.isProven))
     try supply.recycle(leftovers(sequences[..<firstNeeded], storage))
     try log.recycleSegments()
     // A new segment, which may find no room, is not worth failing for.
@@ -160,7 +161,7 @@ extension WriteAheadLog {
     let file = try storage.open(name)
     let header = try SegmentHeader.decode(file.bytes(at: 0, SegmentHeader.encodedBytes), name: name)
     guard header.sequence == sequence else {
-      throw .corrupted(segment: name, offset: 0, detail: "the file holds segment \(header.sequence)")
+      throw .corrupted(segment: name, offset: 0, detail: "the file contains segment \(header.sequence)")
     }
     return Segment(name: name, header: header, file: file)
   }
@@ -173,7 +174,7 @@ extension WriteAheadLog {
     if let last = recovery.lastBatch {
       let batch = try active.file.bytes(at: last.lowerBound, last.count)
       guard batch.count == last.count else {
-        throw .corrupted(segment: active.name, offset: last.lowerBound, detail: "the file became shorter")
+        throw .corrupted(segment: active.name, offset: last.lowerBound, detail: "the file was truncated")
       }
       try batch.withRawBytes { (batch) throws(LogError) in
         try active.file.write(batch, at: last.lowerBound)

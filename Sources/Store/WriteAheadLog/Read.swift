@@ -56,23 +56,23 @@ extension WriteAheadLog {
   ) throws(LogError) -> Bool {
     let offset = Int(run.batchOffset)
     let batch = try segment.file.bytes(at: offset, BatchHeader.encodedBytes + Int(run.batchBytes))
-    func damage(_ detail: String) -> LogError {
+    func corruption(_ detail: String) -> LogError {
       .corrupted(segment: segment.name, offset: offset, detail: detail)
     }
     return try batch.withRawBytes { (batch) throws(LogError) -> Bool in
       guard batch.count == BatchHeader.encodedBytes + Int(run.batchBytes),
         let header = BatchHeader(batch, nonce: segment.header.nonce)
-      else { throw damage("the batch that holds entry \(run.first) has no valid header") }
+      else { throw corruption("invalid header in the batch containing entry \(run.first)") }
       let body = UnsafeRawBufferPointer(rebasing: batch[BatchHeader.encodedBytes...])
       guard header.covers(body) else {
-        throw damage("the batch that holds entry \(run.first) has a wrong checksum")
+        throw corruption("checksum mismatch in the batch containing entry \(run.first)")
       }
       var cursor = RecordCursor(body, at: Int(run.bodyOffset))
       var index = run.first
       while index < run.end {
         guard let record = try? cursor.next(), case .entry(let position, let kind, let payload) = record,
           position.index == index
-        else { throw damage("entry \(index) is not where the index has it") }
+        else { throw corruption("entry \(index) is not at its indexed position") }
         index += 1
         if position.index < from { continue }
         if position.index > through { return false }

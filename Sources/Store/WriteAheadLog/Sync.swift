@@ -90,7 +90,7 @@ extension WriteAheadLog {
     let header = SegmentHeader(
       logID: previous.header.logID, sequence: previous.header.sequence + 1,
       nonce: Self.nonce(options, previous.header.sequence + 1), segmentBytes: options.segmentBytes,
-      blockBytes: options.blockBytes, firstBatch: writer.nextBatch, previousSum: writer.previousSum,
+      blockBytes: options.blockBytes, firstBatch: writer.nextBatch, previousChecksum: writer.previousChecksum,
       state: state)
     do throws(LogError) {
       let segment = try Self.makeSegment(header, supply, storage)
@@ -123,8 +123,10 @@ extension WriteAheadLog {
     let header = segment.header
     var block = [UInt8](repeating: 0, count: header.blockBytes)
     block.withUnsafeMutableBytes {
-      BatchHeader(nonce: header.nonce, number: number, length: 0, bodySum: 0, previousSum: 0, kind: kind)
-        .encode(into: $0)
+      BatchHeader(
+        nonce: header.nonce, number: number, length: 0, bodyChecksum: 0, previousChecksum: 0, kind: kind
+      )
+      .encode(into: $0)
     }
     try block.withRawBytes { (block) throws(LogError) in try segment.file.write(block, at: offset) }
   }

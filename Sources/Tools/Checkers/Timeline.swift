@@ -40,7 +40,7 @@ package struct Timeline: Sendable {
       guard commit.revision == lastRevision + 1 else {
         violations.add(
           "Log.Order",
-          "the log goes on with revision \(commit.revision) where \(lastRevision + 1) should follow")
+          "the log continues with revision \(commit.revision), expected \(lastRevision + 1)")
         break
       }
       lastRevision = commit.revision
@@ -48,7 +48,7 @@ package struct Timeline: Sendable {
       endedLeases.append(commit.endedLease ?? 0)
       if commit.events.isEmpty {
         violations.add(
-          "Log.Order", "revision \(commit.revision) changes nothing; only changes make revisions")
+          "Log.Order", "revision \(commit.revision) has no changes; only changes create revisions")
       }
       for event in commit.events {
         let previous = add(event, &unordered, &latest)
@@ -91,20 +91,23 @@ package struct Timeline: Sendable {
     }
     violations.add(
       "Log.Versions",
-      "revision \(revision) has \(event.keyValue), and should have (create \(create), mod \(revision), "
-        + "version \(version)) after \(isThere ? "\(changes[Int(previous)].keyValue)" : "nothing")")
+      """
+      revision \(revision) has \(event.keyValue), expected (create \(create), mod \(revision), version \
+      \(version)) after \(isThere ? "\(changes[Int(previous)].keyValue)" : "nothing")
+      """)
   }
 
   private mutating func checkDeletion(_ seen: History.KeyValue, isThere: Bool, _ revision: Int64) {
     if !isThere {
       violations.add(
-        "Log.Versions", "revision \(revision) deletes \(ByteText.quote(seen.key)), which isn't there")
+        "Log.Versions", "revision \(revision) deletes \(ByteText.quote(seen.key)), which does not exist")
     }
     if seen.mod != revision || seen.version != 0 || seen.create != 0 || seen.lease != 0
       || !seen.value.isEmpty
     {
       violations.add(
-        "Log.Versions", "revision \(revision) has a deletion that says more than its key and itself: \(seen)")
+        "Log.Versions",
+        "revision \(revision) has a delete event with fields other than its key and mod revision: \(seen)")
     }
   }
 

@@ -21,7 +21,7 @@ private func run() throws -> CInt {
   }
   guard FuzzTarget.chosen != nil else {
     let names = FuzzTarget.all.map(\.name).joined(separator: ", ")
-    FileHandle.standardError.write(Data("fuzz: TERN_FUZZ_TARGET must name one of \(names)\n".utf8))
+    FileHandle.standardError.write(Data("fuzz: TERN_FUZZ_TARGET must be one of \(names)\n".utf8))
     return 2
   }
   var count = CommandLine.argc

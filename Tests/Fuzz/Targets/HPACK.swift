@@ -26,7 +26,7 @@ extension FuzzTarget {
   } seeds: {
     [
       ("request", [64, 0] + prefixed(block(of: requestFields))),
-      ("answer", [0, 1] + prefixed(block(of: answerFields))),
+      ("answer", [0, 1] + prefixed(block(of: responseFields))),
     ]
   }
 
@@ -63,7 +63,7 @@ let requestFields = [
   (":method", "POST"), (":scheme", "http"), (":path", "/etcdserverpb.KV/Range"), (":authority", "a:2379"),
   ("content-type", "application/grpc"), ("te", "trailers"), ("grpc-timeout", "5S"), ("hasleader", "true"),
 ]
-let answerFields = [(":status", "200"), ("content-type", "application/grpc")]
+let responseFields = [(":status", "200"), ("content-type", "application/grpc")]
 let trailerFields = [("grpc-status", "5"), ("grpc-message", "100%25 gone")]
 
 /// A header block over an empty table.

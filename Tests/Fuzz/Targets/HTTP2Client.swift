@@ -49,7 +49,7 @@ private final class ClientConversation {
   private let wire: FuzzedWire
   private var channel: EmbeddedChannel { wire.channel }
   private let connection: GRPCClientConnection
-  private let answer = block(of: answerFields)
+  private let answer = block(of: responseFields)
   private var calls: [Receiver] = []
   private var closes = 0
   private var openPings = 0

@@ -10,7 +10,7 @@ extension FuzzTarget {
   static let log = FuzzTarget(name: "log", maxBytes: 1024) { bytes in
     var script = Script(bytes)
     let disk = WrittenLog.shared.disk.copy()
-    while !script.isAtEnd { damage(disk, &script) }
+    while !script.isAtEnd { corruption(disk, &script) }
     do throws(LogError) {
       let (log, recovered) = try WriteAheadLog.open(storage: disk, options: .small)
       let entries = try log.read(from: recovered.cut.index + 1, through: .max, maxBytes: .max)
@@ -53,6 +53,7 @@ extension FuzzTarget {
       ("entries", header(state: 0) + [0] + prefixedShort(records)),
       ("two-batches", header(state: 0) + [0] + prefixedShort(records) + [0] + prefixedShort(records)),
       ("two-segments", header(state: 0) + [0] + prefixedShort(records) + [1]),
+      // Regression: a header whose last entry precedes its cut or commit index made the first append trap.
       ("later-state", header(state: 5)),
     ]
   }
@@ -141,7 +142,7 @@ private struct WrittenLog {
   }
 }
 
-private func damage(_ disk: MemoryDisk, _ script: inout Script) {
+private func corruption(_ disk: MemoryDisk, _ script: inout Script) {
   let kind = script.byte()
   let names = disk.segments
   guard !names.isEmpty else { return script = Script([]) }
@@ -170,7 +171,7 @@ private func writeSegments(_ script: inout Script, to disk: MemoryDisk) {
   let options = LogOptions.small
   var sequence: UInt64 = 1
   var number: UInt64 = 1
-  var sum: UInt32 = 0
+  var checksum: UInt32 = 0
   var state = LogState(
     hardState: HardState(term: script.number(), votedFor: script.byte() & 1 == 1 ? MemberID(1) : nil),
     commit: script.number(), cut: LogPosition(index: script.number(), term: script.number()),
@@ -178,7 +179,7 @@ private func writeSegments(_ script: inout Script, to disk: MemoryDisk) {
   while sequence < 4 {
     let header = SegmentHeader(
       logID: 1, sequence: sequence, nonce: sequence, segmentBytes: options.segmentBytes,
-      blockBytes: options.blockBytes, firstBatch: number, previousSum: sum, state: state)
+      blockBytes: options.blockBytes, firstBatch: number, previousChecksum: checksum, state: state)
     var bytes = header.encoded
     bytes += repeatElement(0, count: options.segmentBytes - bytes.count)
     var offset = options.blockBytes
@@ -187,11 +188,11 @@ private func writeSegments(_ script: inout Script, to disk: MemoryDisk) {
       let next = offset + Recovery.padded(BatchHeader.encodedBytes + body.count, options.blockBytes)
       guard next <= header.endOfBatches else { break }
       var batch = BatchHeader(
-        nonce: sequence, number: number, length: body.count, bodySum: 0, previousSum: sum)
-      batch.bodySum = body.withUnsafeBytes { batch.sum(of: $0) }
+        nonce: sequence, number: number, length: body.count, bodyChecksum: 0, previousChecksum: checksum)
+      batch.bodyChecksum = body.withUnsafeBytes { batch.checksum(of: $0) }
       bytes.withUnsafeMutableBytes { batch.encode(into: .init(rebasing: $0[offset..<offset + 40])) }
       bytes.replaceSubrange(offset + 40..<offset + 40 + body.count, with: body)
-      (offset, number, sum) = (next, number + 1, batch.bodySum)
+      (offset, number, checksum) = (next, number + 1, batch.bodyChecksum)
     }
     disk.put(Segment.name(sequence), bytes)
     guard !script.isAtEnd else { return }

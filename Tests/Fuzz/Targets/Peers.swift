@@ -22,7 +22,8 @@ extension FuzzTarget {
         "hello",
         .hello(
           Hello(
-            clusterID: 1, from: MemberID(2), to: MemberID(3), standing: .member(since: 6), incarnation: 4,
+            clusterID: 1, from: MemberID(2), to: MemberID(3), membershipState: .member(since: 6),
+            incarnation: 4,
             process: 5, purpose: .snapshot))
       ),
       ("welcome", .welcome(.accepted(MemberID(3), .joining, incarnation: 4))),
@@ -32,8 +33,8 @@ extension FuzzTarget {
       ("forward", .forward(term: 3, id: 4, payload: [5])),
       ("forward-refused", .forwardRefused(id: 4, isOverload: true)),
       ("lease-query", .leaseQuery(id: 4, lease: 5, renews: true)),
-      ("lease-answer", .leaseAnswer(id: 4, .time(remaining: 5, granted: 6))),
-      ("lease-not-found", .leaseAnswer(id: 4, .notFound)),
+      ("lease-answer", .leaseResponse(id: 4, .time(remaining: 5, granted: 6))),
+      ("lease-not-found", .leaseResponse(id: 4, .notFound)),
       (
         "snapshot-offer",
         .snapshotOffer(
@@ -102,7 +103,7 @@ private func framed(_ script: inout Script) -> [UInt8] {
   var stream: [UInt8] = []
   while !script.isAtEnd {
     let body = script.piece()
-    for number in [UInt32(body.count), PeerFrame.sum(of: body)] {
+    for number in [UInt32(body.count), PeerFrame.checksum(of: body)] {
       withUnsafeBytes(of: number.littleEndian) { stream.append(contentsOf: $0) }
     }
     stream += body

@@ -1,4 +1,5 @@
 import KubeObject
+import KubePatch
 import KubeSchema
 
 extension FuzzTarget {

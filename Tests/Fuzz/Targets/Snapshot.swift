@@ -23,6 +23,7 @@ extension FuzzTarget {
       ("whole", whole + [4]), ("broken-off", [0, 1, 2, 100, 0, 5, 0, 1, 2, 0xFF, 0xFF, 2, 0xFF, 0xFF, 4, 1]),
       ("turned", [0, 1, 3, 80, 0, 1, 2, 0xFF, 0xFF, 2, 0xFF, 0xFF, 4]), ("short", [0, 1, 2, 0, 0x10, 4]),
       ("wrong-offset", [0, 1, 6, 9, 2, 1, 2]), ("raw", [7, 3, 11, 0, 0]), ("done-at-once", [0, 4]),
+      // Regression: a snapshot at a different index than offered was installed, and the next entry trapped.
       ("another", [0, 9, 7, 0, 0, 0, 0, 0, 0, 0, 2, 0xFF, 0xFF, 2, 0xFF, 0xFF, 2, 0xFF, 0xFF, 4]),
     ]
   }
@@ -33,7 +34,7 @@ private final class SnapshotConversation {
   private final class Owner: PeerListenerOwner {
     var receiver: SnapshotReceiver?
 
-    func greeted(_ hello: Hello) -> Welcome { .accepted(hello.to, .joining, incarnation: 2) }
+    func receivedHello(_ hello: Hello) -> Welcome { .accepted(hello.to, .joining, incarnation: 2) }
 
     func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello) {
       if hello.purpose == .snapshot { receiver?.take(connection, from: hello.from) }
@@ -100,7 +101,8 @@ private final class SnapshotConversation {
     say(
       .hello(
         Hello(
-          clusterID: 1, from: MemberID(2), to: MemberID(3), standing: .member(since: 0), incarnation: 4,
+          clusterID: 1, from: MemberID(2), to: MemberID(3), membershipState: .member(since: 0),
+          incarnation: 4,
           process: 5,
           purpose: purpose))
     )

@@ -131,11 +131,11 @@ struct Tree: Equatable {
     for (path, node) in nodes.sorted(by: { $0.key < $1.key }) {
       let full = directory + "/" + path
       guard case .file(let bytes) = node else {
-        guard mkdir(full, 0o700) == 0 else { throw HarnessError("cannot make \(full): errno \(errno)") }
+        guard mkdir(full, 0o700) == 0 else { throw HarnessError("cannot create \(full): errno \(errno)") }
         continue
       }
       let file = open(full, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-      guard file >= 0 else { throw HarnessError("cannot make \(full): errno \(errno)") }
+      guard file >= 0 else { throw HarnessError("cannot create \(full): errno \(errno)") }
       defer { close(file) }
       let written = bytes.withUnsafeBytes { pwrite(file, $0.baseAddress, $0.count, 0) }
       guard written == bytes.count else { throw HarnessError("cannot write \(full): errno \(errno)") }

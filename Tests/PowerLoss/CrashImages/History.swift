@@ -55,7 +55,7 @@ final class History {
   func membership(at index: LogIndex) -> Membership { moments[Int(index)].membership }
 
   func append(_ entry: Entry) throws {
-    guard entry.index == count + 1 else { throw HarnessError("entry \(entry.index) follows \(count)") }
+    guard entry.index == count + 1 else { throw HarnessError("entry \(entry.index) follows entry \(count)") }
     entries.append(entry)
     var membership = moments[moments.count - 1].membership
     switch entry.kind {
@@ -65,7 +65,8 @@ final class History {
     }
     let position = try reference.apply([Self.committed(entry)]).position
     guard position.revision == naive.revision, position.compactRevision == naive.compactRevision else {
-      throw HarnessError("the model is at \(naive.revision), the keyspace at \(position) without any crash")
+      throw HarnessError(
+        "the model is at revision \(naive.revision), but the keyspace is at \(position) without a crash")
     }
     let leases = naive.leases.values.sorted { $0.id < $1.id }
     var leaseKeys: [LeaseID: [[UInt8]]] = [:]
@@ -102,26 +103,28 @@ final class History {
   /// Everything that can be read from `keyspace` is what it must be after entry `index`: all versions behind
   /// the compaction with their values, the state at the compaction and the newest, leases and their keys.
   func check(_ keyspace: Keyspace, at index: LogIndex) throws {
-    guard index <= count else { throw Violation("AppliedIndexAtomic", "\(index) applied of \(count)") }
+    guard index <= count else {
+      throw Violation("AppliedIndexAtomic", "applied index \(index) exceeds the \(count) entries written")
+    }
     let moment = moments[Int(index)]
     let position = keyspace.position
     guard position == moment.position else {
-      throw Violation("AppliedIndexAtomic", "\(position) for \(moment.position)")
+      throw Violation("AppliedIndexAtomic", "the position is \(position), expected \(moment.position)")
     }
     try checkEvents(keyspace, moment)
     for revision in [max(1, position.compactRevision), position.revision] {
       var query = RangeQuery(range: .all)
       query.revision = revision
       guard try keyspace.range(query).result.keyValues == sorted(revision) else {
-        throw Violation("NoCorruptState", "the keys at revision \(revision) after entry \(index)")
+        throw Violation("NoCorruptState", "wrong keys at revision \(revision) after entry \(index)")
       }
     }
     guard try keyspace.leases() == moment.leases else {
-      throw Violation("NoCorruptState", "the leases after entry \(index)")
+      throw Violation("NoCorruptState", "wrong leases after entry \(index)")
     }
     for (lease, keys) in moment.leaseKeys {
       guard try keyspace.keys(of: lease) == keys else {
-        throw Violation("NoCorruptState", "the keys of lease \(lease) after entry \(index)")
+        throw Violation("NoCorruptState", "wrong keys for lease \(lease) after entry \(index)")
       }
     }
   }
@@ -141,7 +144,7 @@ final class History {
         from: next, through: position.revision, range: nil, wantsPrevious: false, maxBytes: .max)
       let found = read.changes.flatMap(\.events)
       guard found.elementsEqual(expected.prefix(found.count)), read.next > next else {
-        throw Violation("NoCorruptState", "the changes from revision \(next) on")
+        throw Violation("NoCorruptState", "wrong changes from revision \(next) onwards")
       }
       expected = expected.dropFirst(found.count)
       next = read.next

@@ -34,7 +34,7 @@ final class OpenedMember {
     let (log, recovered) = try WriteAheadLog.open(directory: directory + "/log", options: logOptions)
     try onStep(.logOpened(log, recovered))
     guard !recovered.isFresh || !identity.isAdmitted else {
-      throw Violation("AckedIsDurable", "the log is gone")
+      throw Violation("AckedIsDurable", "the WAL is missing")
     }
     self.log = log
     self.recovered = recovered
@@ -49,7 +49,8 @@ final class OpenedMember {
       try onStep(.didReset)
       restored = state
     case .missing(let cut):
-      throw Violation("AckedIsDurable", "the log is cut at \(cut), above the checkpoint \(checkpoint.index)")
+      throw Violation(
+        "AckedIsDurable", "the WAL is compacted to \(cut), beyond the checkpoint \(checkpoint.index)")
     }
   }
 }
@@ -61,7 +62,7 @@ extension LogModel {
     hardState = recovered.hardState
     cut = recovered.cut
     guard let read = try log.read(from: cut.index + 1, through: .max, maxBytes: .max) else {
-      throw Violation("NoCorruptState", "the log says that it is cut behind \(cut)")
+      throw Violation("NoCorruptState", "the WAL reports a compaction point of \(cut)")
     }
     entries = read
     if let difference = try difference(log, recovered) { throw Violation("NoCorruptState", difference) }

@@ -32,14 +32,16 @@ struct PageWalk {
 
   private init(_ file: [UInt8]) throws {
     self.file = file
-    guard file.count >= 2 * 4096 else { throw Unsound("a file of \(file.count) bytes has no metas") }
+    guard file.count >= 2 * 4096 else {
+      throw Unsound("a file of \(file.count) bytes is too short for the meta pages")
+    }
     pageBytes = 4096
     seen = [Bool](repeating: false, count: file.count / pageBytes)
   }
 
   private func load<Integer: FixedWidthInteger>(_ offset: Int, _ type: Integer.Type) throws -> Integer {
     guard offset >= 0, offset + MemoryLayout<Integer>.size <= file.count else {
-      throw Unsound("a place behind the file's end")
+      throw Unsound("an offset is beyond the end of the file")
     }
     return file.withUnsafeBytes { Integer(littleEndian: $0.loadUnaligned(fromByteOffset: offset, as: type)) }
   }
@@ -50,7 +52,7 @@ struct PageWalk {
       let start = page * pageBytes
       guard try load(start + 10, UInt16.self) & Self.metaFlag != 0,
         try load(start + Self.headerBytes, UInt32.self) == Self.magic
-      else { throw Unsound("page \(page) is no meta") }
+      else { throw Unsound("page \(page) is not a meta page") }
       seen[page] = true
     }
     let transactionAt = 24 + 2 * Self.treeBytes + 8
@@ -60,14 +62,14 @@ struct PageWalk {
     }
     let lastPage = try load(meta + transactionAt - 8, UInt64.self)
     guard lastPage < UInt64(seen.count) else {
-      throw Unsound("the last page is \(lastPage), the file has \(seen.count)")
+      throw Unsound("the last page is \(lastPage), but the file has \(seen.count) pages")
     }
     try walkTree(meta + 24, isFreeList: true)
     try walkTree(meta + 24 + Self.treeBytes, isFreeList: false)
     let used = seen.count(where: \.self)
     for page in freed {
       try visit(page)
-      guard page <= lastPage else { throw Unsound("page \(page) is free, behind the last page") }
+      guard page <= lastPage else { throw Unsound("free page \(page) is beyond the last page") }
     }
     return (used, freed.count)
   }
@@ -92,9 +94,9 @@ struct PageWalk {
 
   private mutating func visit(_ page: UInt64) throws {
     guard page < UInt64(seen.count) else {
-      throw Unsound("page \(page) lies behind the file's end")
+      throw Unsound("page \(page) is beyond the end of the file")
     }
-    guard !seen[Int(page)] else { throw Unsound("page \(page) is reached twice") }
+    guard !seen[Int(page)] else { throw Unsound("page \(page) is referenced twice") }
     seen[Int(page)] = true
   }
 
@@ -103,25 +105,29 @@ struct PageWalk {
   ) throws {
     try visit(page)
     let start = Int(page) * pageBytes
-    guard try load(start, UInt64.self) == page else { throw Unsound("page \(page) says it is another") }
+    guard try load(start, UInt64.self) == page else {
+      throw Unsound("page \(page) has the wrong page number")
+    }
     let flags = try load(start + 10, UInt16.self)
     guard depth > 0,
       flags & (Self.branchFlag | Self.leafFlag) == (depth > 1 ? Self.branchFlag : Self.leafFlag)
-    else { throw Unsound("page \(page) has the flags \(flags) at height \(depth)") }
+    else { throw Unsound("page \(page) has invalid flags \(flags) at height \(depth)") }
     let lower = Int(try load(start + 12, UInt16.self))
     let upper = Int(try load(start + 14, UInt16.self))
     guard lower >= Self.headerBytes, lower <= upper, upper <= pageBytes, lower % 2 == 0 else {
-      throw Unsound("page \(page) has its nodes out of bounds")
+      throw Unsound("page \(page) has invalid node bounds")
     }
     var nodes: [Int] = []
     for pointer in stride(from: start + Self.headerBytes, to: start + lower, by: 2) {
       let offset = Int(try load(pointer, UInt16.self))
-      guard offset >= upper, offset + 8 <= pageBytes else { throw Unsound("page \(page) has a node outside") }
+      guard offset >= upper, offset + 8 <= pageBytes else {
+        throw Unsound("page \(page) has a node out of bounds")
+      }
       nodes.append(start + offset)
     }
     let keys = try nodes.enumerated().map { place, node in
       let key = node + 8..<node + 8 + Int(try load(node + 6, UInt16.self))
-      guard key.upperBound <= start + pageBytes else { throw Unsound("page \(page) has a key outside") }
+      guard key.upperBound <= start + pageBytes else { throw Unsound("page \(page) has a key out of bounds") }
       // What stands under a branch's first key is not bounded by it.
       return place == 0 && depth > 1 ? bounds.low : key
     }
@@ -153,23 +159,23 @@ struct PageWalk {
     var data = data
     if flags & Self.bigData != 0 {
       let first = try load(data, UInt64.self)
-      guard first < UInt64(seen.count) else { throw Unsound("page \(first) lies behind the file's end") }
+      guard first < UInt64(seen.count) else { throw Unsound("page \(first) is beyond the end of the file") }
       let start = Int(first) * pageBytes
       let count = UInt64(try load(start + 12, UInt32.self))
       guard try load(start, UInt64.self) == first, try load(start + 10, UInt16.self) & Self.overflowFlag != 0,
         Int(count) * pageBytes >= bytes + Self.headerBytes
-      else { throw Unsound("page \(first) does not begin a long value of \(bytes) bytes") }
+      else { throw Unsound("page \(first) does not start an overflow value of \(bytes) bytes") }
       for page in first..<first + count { try visit(page) }
       data = start + Self.headerBytes
     } else if data + bytes > end {
-      throw Unsound("a value reaches out of its page")
+      throw Unsound("a value extends beyond its page")
     }
     if isFreeList {
       let count = Int(try load(data, UInt64.self))
-      guard count >= 0, count * 8 + 8 <= bytes else { throw Unsound("a list of \(count) free pages") }
+      guard count >= 0, count * 8 + 8 <= bytes else { throw Unsound("invalid free list length \(count)") }
       for at in 0..<count { freed.append(try load(data + 8 + at * 8, UInt64.self)) }
     } else if flags & Self.subData != 0 {
-      guard bytes == Self.treeBytes else { throw Unsound("a tree described in \(bytes) bytes") }
+      guard bytes == Self.treeBytes else { throw Unsound("invalid tree descriptor size \(bytes)") }
       try walkTree(data, isFreeList: false)
     }
   }

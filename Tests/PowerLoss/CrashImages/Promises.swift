@@ -23,22 +23,25 @@ struct Promises: Equatable {
     if !logs.contains(outcome.log) {
       return Violation(
         "AckedIsDurable",
-        "the log ends at \(outcome.logEnd) in \(outcome.hardState), which is none of the \(logs.count) that it "
-          + "may be: entries, a vote or bytes that were synced are lost")
+        """
+        the WAL ends at \(outcome.logEnd) with \(outcome.hardState), which matches none of the \
+        \(logs.count) possible states: synced entries, bytes or a vote were lost
+        """)
     }
     if !checkpoints.contains(outcome.checkpoint) {
       return Violation(
-        "AckedIsDurable", "the checkpoint is at \(outcome.checkpoint), reported was one of \(checkpoints)")
+        "AckedIsDurable", "the checkpoint is at \(outcome.checkpoint), expected one of \(checkpoints)")
     }
     if !identities.contains(outcome.identity) {
-      return Violation("AckedIsDurable", "the identity is not as it was when it was last written")
+      return Violation("AckedIsDurable", "the identity differs from what was last written")
     }
     if outcome.commit > committed {
-      return Violation("NoCorruptState", "commit \(outcome.commit) of \(committed)")
+      return Violation(
+        "NoCorruptState", "commit index \(outcome.commit) exceeds the committed index \(committed)")
     }
     if outcome.applied < kept {
       return Violation(
-        "AckedIsDurable", "only \(outcome.applied) of \(kept) entries were there to be applied")
+        "AckedIsDurable", "only \(outcome.applied) of \(kept) entries could be applied")
     }
     return nil
   }

@@ -141,7 +141,7 @@ final class RecordedMember {
     // What a killed process left may only now be durable.
     let (identity, checkpoint) = (member.identity.digest, member.keyspace.position.appliedIndex)
     guard promises.identities.contains(identity), promises.checkpoints.contains(checkpoint) else {
-      throw Violation("AckedIsDurable", "identity or checkpoint \(checkpoint) have changed over a restart")
+      throw Violation("AckedIsDurable", "the identity or checkpoint \(checkpoint) changed across a restart")
     }
     promises.identities = [identity]
     promises.checkpoints = [checkpoint]
@@ -157,7 +157,7 @@ final class RecordedMember {
     case .logOpened(let log, let recovered):
       model = try LogModel(log, recovered)
       guard promises.logs.contains(model.digest) else {
-        throw Violation("AckedIsDurable", "the log has changed over a restart, to \(recovered)")
+        throw Violation("AckedIsDurable", "the WAL changed across a restart, to \(recovered)")
       }
       synced()
     case .willReset(let position):
@@ -239,7 +239,7 @@ final class RecordedMember {
       command = .put(put)
     }
     guard let bytes = try? CommandCodec.encode(command) else {
-      preconditionFailure("a command that the generator made does not encode")
+      preconditionFailure("cannot encode a generated command")
     }
     return bytes
   }
@@ -367,7 +367,7 @@ final class RecordedMember {
     unlink(copy)
     let path = dataDirectory + "/snapshots/" + String(term, radix: 16) + ".snapshot"
     let file = Glibc.open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-    guard file >= 0 else { throw HarnessError("cannot make \(path): errno \(errno)") }
+    guard file >= 0 else { throw HarnessError("cannot create \(path): errno \(errno)") }
     defer { close(file) }
     var rest = bytes[...]
     while !rest.isEmpty {
@@ -388,14 +388,14 @@ final class RecordedMember {
     let peer = MemberID(UInt64(2 + random.below(6)))
     let admits = random.chance(30) && !identity.isAdmitted
     guard admits || peers[peer] == nil else { return }
-    did("meeting")
+    did("peer handshake")
     if !admits { peers[peer] = peer.rawValue }
     promises.identities.append(
       DataIdentity.digest(
         incarnation: identity.incarnation, isAdmitted: identity.isAdmitted || admits, knownPeers: peers))
     note()
     if admits {
-      try member.identity.admit(founders: History.founding.voters)
+      try member.identity.admit(initialVoters: History.founding.voters)
     } else {
       _ = try member.identity.meet(peer, incarnation: peer.rawValue)
     }

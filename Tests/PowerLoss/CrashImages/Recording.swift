@@ -66,7 +66,9 @@ struct Recording {
         return nil
       case FILE_RENAMED:
         let target = relative(String(cString: event.new_path))
-        guard let file = names.removeValue(forKey: path) else { throw HarnessError("renamed \(path)") }
+        guard let file = names.removeValue(forKey: path) else {
+          throw HarnessError("rename of unknown file \(path)")
+        }
         names[target] = file
         lastPath = "\(path) to \(target)"
         return .rename(file: file, from: path, to: target)
@@ -76,7 +78,7 @@ struct Recording {
         return .remove(path: path)
       case DIRECTORY_MADE: return .makeDirectory(path: path)
       case FILE_WRITTEN, FILE_TRUNCATED, FILE_ALLOCATED, FILE_SYNCED: return try changed(event)
-      default: throw HarnessError("a call was recorded whose effect on a crash is not modelled (\(path))")
+      default: throw HarnessError("recorded a call whose crash behaviour is not modelled (\(path))")
       }
     }
 
@@ -100,7 +102,7 @@ struct Recording {
 
     private mutating func changed(_ event: file_event) throws -> DiskEvent? {
       guard let open = descriptors[event.descriptor] else {
-        throw HarnessError("a call on a descriptor that was not seen being opened")
+        throw HarnessError("recorded a call on a file descriptor whose open was not recorded")
       }
       lastPath = open.path
       guard let file = open.file else {

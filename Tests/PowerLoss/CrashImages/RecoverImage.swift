@@ -21,7 +21,7 @@ struct RecoverImage {
     if let continued {
       let member = try open()
       if let difference = try continued.difference(member.log, member.recovered) {
-        throw Violation("AckedIsDurable", "after going on: \(difference)")
+        throw Violation("AckedIsDurable", "after further writes: \(difference)")
       }
       try history.check(member.keyspace, at: outcome.applied)
     }
@@ -80,18 +80,21 @@ struct RecoverImage {
     _ = Raft(configuration: configuration, restoring: restored, at: MonotonicTime(nanoseconds: 0))
     var applied = restored.applied
     guard let entries = try member.log.read(from: applied + 1, through: .max, maxBytes: .max) else {
-      throw Violation("AckedIsDurable", "the log does not reach back to the checkpoint \(applied)")
+      throw Violation("AckedIsDurable", "the WAL does not reach back to the checkpoint \(applied)")
     }
     var committed: [CommittedEntry] = []
     for entry in entries where entry.index == applied + 1 && entry.index <= history.count {
       let expected = history.entries[Int(entry.index) - 1]
       guard expected.term == entry.term else { break }
-      guard expected == entry else { throw Violation("LogMatching", "entry \(entry.index) has other bytes") }
+      guard expected == entry else {
+        throw Violation("LogMatching", "entry \(entry.index) has different contents")
+      }
       committed.append(History.committed(entry))
       applied = entry.index
     }
     guard applied >= min(restored.commit, restored.lastIndex) else {
-      throw Violation("NoCorruptState", "commit \(restored.commit) behind what was committed, \(applied)")
+      throw Violation(
+        "NoCorruptState", "commit index \(restored.commit) is beyond the committed index \(applied)")
     }
     guard !committed.isEmpty else { return applied }
     _ = try member.keyspace.apply(committed)

@@ -153,7 +153,8 @@ final class SeedRun {
     var end = start
     for case .some(let event) in recording.events { end.apply(event) }
     guard end.currentTree == (try Tree(reading: live)) else {
-      throw HarnessError("seed \(seed): what was recorded does not add up to what is on disk")
+      throw HarnessError(
+        "seed \(seed): replaying the recorded operations does not reproduce the files on disk")
     }
     tally.lives += 1
     tally.operations += recording.events.count
@@ -271,14 +272,15 @@ final class SeedRun {
   private func circumstances(
     _ life: Life, _ name: ImageName, _ variant: Variant, _ pending: Pending
   ) -> String {
-    var lines = ["the power went after operation \(name.point) of life \(name.life); \(variant)"]
+    var lines = ["power loss after operation \(name.point) of run \(name.life); \(variant)"]
     let files = pending.files.map { number in
       let sectors = pending.sectors.filter { $0.file == number }.map { String($0.sectors[0]) }
       return "\(pending.model.path(of: number) ?? "a removed file") sectors \(sectors.joined(separator: " "))"
     }
     lines.append("pending: \(files.joined(separator: "; "))")
     if !pending.model.pendingNames.isEmpty {
-      lines.append("pending names: \(pending.model.pendingNames.map { "\($0)" }.joined(separator: "; "))")
+      lines.append(
+        "pending directory changes: \(pending.model.pendingNames.map { "\($0)" }.joined(separator: "; "))")
     }
     for index in max(0, name.point - 6)..<name.point {
       let event = life.recording.events[index].map(Self.brief) ?? "open or close"

@@ -19,17 +19,18 @@ enum Variant: Hashable, CustomStringConvertible {
 
   var description: String {
     switch self {
-    case .everything: "everything is there"
-    case .nothing: "nothing unsynced is there"
-    case .withoutWrite(let write): "everything but write \(write)"
-    case .onlyWrite(let write): "nothing but write \(write)"
-    case .withoutUnit(let unit, let isPage): "everything but pending \(isPage ? "page" : "sector") \(unit)"
-    case .onlyUnit(let unit, let isPage): "nothing but pending \(isPage ? "page" : "sector") \(unit)"
-    case .withoutName(let name): "everything but name change \(name)"
-    case .names(let count, let keeps): "\(count) name changes, \(keeps ? "all" : "no") bytes"
+    case .everything: "all unsynced changes persisted"
+    case .nothing: "no unsynced changes persisted"
+    case .withoutWrite(let write): "all changes except write \(write)"
+    case .onlyWrite(let write): "only write \(write)"
+    case .withoutUnit(let unit, let isPage):
+      "all changes except pending \(isPage ? "page" : "sector") \(unit)"
+    case .onlyUnit(let unit, let isPage): "only pending \(isPage ? "page" : "sector") \(unit)"
+    case .withoutName(let name): "all changes except directory change \(name)"
+    case .names(let count, let keeps): "\(count) directory changes, \(keeps ? "all" : "no") bytes"
     case .size(let file, let size, let keeps):
       "\(keeps ? "all" : "no") bytes, pending file \(file) of size \(size)"
-    case .random(let seed): "random \(seed)"
+    case .random(let seed): "random subset with seed \(seed)"
     }
   }
 }

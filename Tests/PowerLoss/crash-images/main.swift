@@ -9,11 +9,11 @@ import CrashImages
 /// Recovers a member from crash images: see `crash-images --help`.
 private let usage = """
   crash-images [--images N] [--seed S] [--fault NAME]
-      recovers N crash images (100,000; or CRASH_IMAGES), of seeds from S (1) on
+      Recover N crash images (default: CRASH_IMAGES, or 100,000), starting at seed S (default: 1).
   crash-images --faults [--images N]
-      plants each fault in turn, and fails unless each is found within N images (3,000)
+      Inject each fault in turn, and fail unless each is detected within N images (default: 3,000).
   crash-images --replay SEED.LIFE.POINT.VARIANT [--fault NAME]
-      recovers the one image, and says what is wrong with it
+      Recover one image and report any violation.
   """
 
 private struct Arguments {
@@ -30,7 +30,7 @@ private struct Arguments {
       exit(2)
     }
     func value<Value>(_ option: String, _ parse: (String) -> Value?) -> Value {
-      guard let text = rest.popFirst(), let value = parse(text) else { fail("\(option) needs a value") }
+      guard let text = rest.popFirst(), let value = parse(text) else { fail("\(option) requires a value") }
       return value
     }
     while let option = rest.popFirst() {
@@ -43,7 +43,7 @@ private struct Arguments {
       case "--help":
         print(usage)
         exit(0)
-      default: fail("\(option) is unknown")
+      default: fail("unknown option \(option)")
       }
     }
   }
@@ -69,14 +69,16 @@ private func recover(_ arguments: Arguments) throws -> Bool {
   let took = seconds() - started
   print(
     """
-    \(tally.images) distinct crash images (and \(tally.repeated) met again) at \(tally.points) points of \
-    \(tally.operations) file operations in \(tally.lives) lives; after \(tally.continued) the member went on \
-    writing; \(tenths(took)) s, \(tenths(Double(tally.images) / took)) images/s
+    \(tally.images) distinct crash images (\(tally.repeated) duplicates) at \(tally.points) crash points \
+    of \(tally.operations) file operations in \(tally.lives) runs; writing resumed after \
+    \(tally.continued); \(tenths(took)) s, \(tenths(Double(tally.images) / took)) images/s
     """)
   let deeds = tally.deeds.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
-  print("the workload: \(deeds.joined(separator: ", "))")
+  print("workload: \(deeds.joined(separator: ", "))")
   for failure in tally.failures.prefix(5) { print("FAILED \(failure)") }
-  if tally.failedImages > 0 { print("\(tally.failedImages) images failed; --replay takes their names") }
+  if tally.failedImages > 0 {
+    print("\(tally.failedImages) images failed; pass an image name to --replay to reproduce it")
+  }
   return tally.failedImages == 0
 }
 
@@ -102,10 +104,10 @@ private func findFaults(_ arguments: Arguments) throws -> Bool {
 private func replay(_ name: ImageName, _ arguments: Arguments) throws -> Bool {
   let tally = try Campaign(images: 1, fault: arguments.fault).replay(name)
   guard tally.images > 0 else {
-    print("there is no image \(name)")
+    print("no such image: \(name)")
     return false
   }
-  print(tally.failures.first.map { "FAILED \($0)" } ?? "\(name) recovers")
+  print(tally.failures.first.map { "FAILED \($0)" } ?? "\(name) recovered")
   return tally.failures.isEmpty
 }
 

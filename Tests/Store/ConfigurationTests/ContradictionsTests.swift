@@ -105,15 +105,15 @@ struct ContradictionsTests {
     #expect(found.first?.line == 2)
   }
 
-  @Test("Members whose IDs could not be told apart by their seats are refused")
-  func sharedSeat() throws {
+  @Test("Members whose IDs could not be told apart by their slots are refused")
+  func slotCollision() throws {
     var names: [UInt64: String] = [:]
     var pair: (String, String)?
     var number = 0
     while pair == nil {
       let name = "m\(number)"
       let id = StableIdentifier.member(name, ofCluster: "tern")
-      pair = names.updateValue(name, forKey: id & StableIdentifier.seatMask).map { ($0, name) }
+      pair = names.updateValue(name, forKey: id & StableIdentifier.slotMask).map { ($0, name) }
       number += 1
     }
     let (one, other) = try #require(pair)

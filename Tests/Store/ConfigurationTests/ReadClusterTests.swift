@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 @testable import Configuration
@@ -29,8 +30,7 @@ struct ReadClusterTests {
 
   @Test("The built-in example is the file in the repository")
   func exampleIsTheFile() throws {
-    let file = URL(filePath: #filePath).deletingLastPathComponent()
-      .appending(path: "../../../cluster.conf.example").standardized
+    let file = Checkout.root.appending(path: "cluster.conf.example")
 
     #expect(try String(contentsOf: file, encoding: .utf8) == ClusterConfiguration.exampleText)
   }
@@ -97,6 +97,6 @@ struct ReadClusterTests {
     }
 
     #expect(error?.issues.map(\.kind) == [.unreadable])
-    #expect(error?.description.hasPrefix("/nonexistent/cluster.conf: can't be read: No such file") == true)
+    #expect(error?.description.hasPrefix("/nonexistent/cluster.conf: cannot be read: No such file") == true)
   }
 }

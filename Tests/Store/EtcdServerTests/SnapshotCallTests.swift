@@ -38,7 +38,7 @@ struct SnapshotCallTests {
     var limits = ServiceLimits()
     limits.snapshotChunkBytes = 4096
     limits.watchBufferBytes = 8192
-    limits.snapshotPatience = .milliseconds(100)
+    limits.snapshotStallTimeout = .milliseconds(100)
     limits.maxSnapshots = 1
     let context = ServiceContext(
       member: try TestMember(), limits: limits, metrics: ServerMetrics(MetricsRegistry()),

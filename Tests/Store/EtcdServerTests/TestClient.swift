@@ -129,7 +129,7 @@ final class TestStream {
     try await messages.next(isolation: nil)
   }
 
-  func watchAnswer() async throws -> Etcdserverpb_WatchResponse {
+  func watchResponse() async throws -> Etcdserverpb_WatchResponse {
     guard let message = try await next() else { throw GRPCStatus(.internalError, "the stream ended") }
     return try Etcdserverpb_WatchResponse(serializedBytes: Array(message.readableBytesView))
   }

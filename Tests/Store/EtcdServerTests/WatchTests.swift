@@ -15,28 +15,28 @@ struct WatchTests {
     try await TestServer.run { server in
       let stream = try server.open(RPC.Watch.watch)
       try stream.send(Self.create("k") { $0.prevKv = true })
-      let created = try await stream.watchAnswer()
+      let created = try await stream.watchResponse()
       #expect(created.created && created.watchID == 0 && created.header.revision == 1)
       for value in ["one", "two"] {
         let _: Etcdserverpb_PutResponse = try await server.call(RPC.KV.put, ServiceTests.put("k", value))
       }
-      let first = try await stream.watchAnswer()
+      let first = try await stream.watchResponse()
       #expect(first.events.map(\.kv.value) == [Data("one".utf8)])
       #expect(first.events.first?.hasPrevKv == false)
-      let second = try await stream.watchAnswer()
+      let second = try await stream.watchResponse()
       #expect(second.header.revision == 3)
       #expect(second.events.first?.prevKv.value == Data("one".utf8))
 
       var progress = Etcdserverpb_WatchRequest()
       progress.progressRequest = Etcdserverpb_WatchProgressRequest()
       try stream.send(progress)
-      let told = try await stream.watchAnswer()
+      let told = try await stream.watchResponse()
       #expect(told.watchID == -1 && told.events.isEmpty && told.header.revision == 3)
 
       var cancel = Etcdserverpb_WatchRequest()
       cancel.cancelRequest = Etcdserverpb_WatchCancelRequest()
       try stream.send(cancel)
-      let cancelled = try await stream.watchAnswer()
+      let cancelled = try await stream.watchResponse()
       #expect(cancelled.canceled && cancelled.watchID == 0)
     }
   }
@@ -54,9 +54,9 @@ struct WatchTests {
           $0.rangeEnd = Data("l".utf8)
           $0.startRevision = 2
         })
-      #expect(try await stream.watchAnswer().created)
+      #expect(try await stream.watchResponse().created)
       var seen: [Int64] = []
-      while seen.count < 200 { seen += try await stream.watchAnswer().events.map(\.kv.modRevision) }
+      while seen.count < 200 { seen += try await stream.watchResponse().events.map(\.kv.modRevision) }
       #expect(seen == Array(2...201))
 
       var compaction = Etcdserverpb_CompactionRequest()
@@ -64,11 +64,11 @@ struct WatchTests {
       let _: Etcdserverpb_CompactionResponse = try await server.call(RPC.KV.compact, compaction)
       // The compaction reaches the watches with the next change.
       let _: Etcdserverpb_PutResponse = try await server.call(RPC.KV.put, ServiceTests.put("k", "v"))
-      #expect(try await stream.watchAnswer().events.count == 1)
+      #expect(try await stream.watchResponse().events.count == 1)
       try stream.send(Self.create("k") { $0.startRevision = 50 })
-      let created = try await stream.watchAnswer()
+      let created = try await stream.watchResponse()
       #expect(created.created && created.watchID == 1)
-      let compacted = try await stream.watchAnswer()
+      let compacted = try await stream.watchResponse()
       #expect(compacted.canceled && compacted.compactRevision == 100 && compacted.watchID == 1)
     }
   }
@@ -76,11 +76,11 @@ struct WatchTests {
   @Test("a watch for which one revision is too much is told why it ends")
   func tooLarge() async throws {
     var limits = ServiceLimits()
-    limits.watchAnswerBytes = 1000
+    limits.watchResponseBytes = 1000
     try await TestServer.run(limits: limits) { server in
       let stream = try server.open(RPC.Watch.watch)
       try stream.send(Self.create("k") { $0.rangeEnd = Data("l".utf8) })
-      #expect(try await stream.watchAnswer().created)
+      #expect(try await stream.watchResponse().created)
       for number in 0..<20 {
         let _: Etcdserverpb_PutResponse = try await server.call(
           RPC.KV.put, ServiceTests.put("k\(number)", "v"))
@@ -89,8 +89,8 @@ struct WatchTests {
       delete.key = Data("k".utf8)
       delete.rangeEnd = Data("l".utf8)
       let _: Etcdserverpb_DeleteRangeResponse = try await server.call(RPC.KV.deleteRange, delete)
-      for _ in 0..<20 { #expect(try await stream.watchAnswer().events.count == 1) }
-      let last = try await stream.watchAnswer()
+      for _ in 0..<20 { #expect(try await stream.watchResponse().events.count == 1) }
+      let last = try await stream.watchResponse()
       #expect(last.canceled && last.events.isEmpty && last.cancelReason.contains("1000 bytes"))
     }
   }
@@ -109,8 +109,8 @@ struct WatchTests {
       defer { isOver.withLock { $0 = true } }
       let stream = try server.open(RPC.Watch.watch)
       try stream.send(Self.create("k") { $0.startRevision = 2 })
-      #expect(try await stream.watchAnswer().created)
-      #expect(try await stream.watchAnswer().events.count == 1)
+      #expect(try await stream.watchResponse().created)
+      #expect(try await stream.watchResponse().events.count == 1)
     }
   }
 
@@ -121,7 +121,7 @@ struct WatchTests {
     try await TestServer.run(limits: limits) { server in
       let stream = try server.open(RPC.Watch.watch, metadata: Headers([(name: "hasleader", value: "true")]))
       try stream.send(Self.create("k") { _ in })
-      #expect(try await stream.watchAnswer().created)
+      #expect(try await stream.watchResponse().created)
       server.member.setLeader(nil)
       await #expect(throws: EtcdError.noLeader) { _ = try await stream.next() }
     }
@@ -134,13 +134,13 @@ struct WatchTests {
     try await TestServer.run(limits: limits) { server in
       let slow = try server.open(RPC.Watch.watch)
       try slow.send(Self.create("k") { _ in })
-      #expect(try await slow.watchAnswer().created)
+      #expect(try await slow.watchResponse().created)
       let value = String(repeating: "v", count: 200_000)
       for _ in 0..<40 {
         let _: Etcdserverpb_PutResponse = try await server.call(RPC.KV.put, ServiceTests.put("k", value))
       }
       var seen: [Int64] = []
-      while seen.count < 40 { seen += try await slow.watchAnswer().events.map(\.kv.modRevision) }
+      while seen.count < 40 { seen += try await slow.watchResponse().events.map(\.kv.modRevision) }
       #expect(seen == Array(2...41))
     }
   }

@@ -8,13 +8,13 @@ import WriteAheadLog
 
 @Suite("A damaged data directory")
 struct DamagedDataTests {
-  private let seat = Seat(founding: MemberID(0x0102_0300_0000_0004))
+  private let slot = MemberSlot(initialID: MemberID(0x0102_0300_0000_0004))
 
   private func withDirectory(_ body: (String) throws -> Void) throws {
     try withTemporaryFolder { directory in
       var identity = try DataIdentity.openOrCreate(
-        directory: directory, clusterID: 9, memberID: seat.founding, incarnation: 1)
-      try identity.admit(founders: [seat.founding])
+        directory: directory, clusterID: 9, memberID: slot.initialID, incarnation: 1)
+      try identity.admit(initialVoters: [slot.initialID])
       for folder in ["log", "keyspace", "snapshots"] {
         try FileManager.default.createDirectory(
           atPath: "\(directory)/\(folder)", withIntermediateDirectories: false)
@@ -26,8 +26,8 @@ struct DamagedDataTests {
     }
   }
 
-  private func setAside(_ directory: String, failingAt step: String = "") throws -> String {
-    try DamagedData.setAside(
+  private func quarantine(_ directory: String, failingAt step: String = "") throws -> String {
+    try DamagedData.quarantine(
       directory: directory, because: "a test", at: 1_769_860_800,
       moveLog: {
         if step == "log" { throw Timeout(what: "the log") }
@@ -36,7 +36,7 @@ struct DamagedDataTests {
       replaceIdentity: {
         if step == "identity" { throw Timeout(what: "the identity") }
         try DataIdentity.replace(
-          directory: directory, clusterID: 9, memberID: seat.founding, incarnation: 2)
+          directory: directory, clusterID: 9, memberID: slot.initialID, incarnation: 2)
       })
   }
 
@@ -47,15 +47,15 @@ struct DamagedDataTests {
   @Test("is set aside whole, and leaves a new one that founds no cluster")
   func isWhole() throws {
     try withDirectory { directory in
-      let folder = try setAside(directory)
+      let folder = try quarantine(directory)
 
       #expect(folder == directory + "/damaged-20260131T120000Z")
       #expect(try names(folder) == ["identity", "keyspace", "log", "snapshots"])
       #expect(try names(directory) == ["damaged-20260131T120000Z", "identity", "tern.pid"])
-      let identity = try #require(try DataIdentity.read(directory: directory, clusterID: 9, seat: seat))
-      #expect(!identity.isFounding && !identity.isAdmitted && identity.incarnation == 2)
-      let old = try #require(try DataIdentity.read(directory: folder, clusterID: 9, seat: seat))
-      #expect(old.isFounding && old.isAdmitted && old.incarnation == 1)
+      let identity = try #require(try DataIdentity.read(directory: directory, clusterID: 9, slot: slot))
+      #expect(!identity.hasInitialID && !identity.isAdmitted && identity.incarnation == 2)
+      let old = try #require(try DataIdentity.read(directory: folder, clusterID: 9, slot: slot))
+      #expect(old.hasInitialID && old.isAdmitted && old.incarnation == 1)
       #expect(try !DamagedData.holdsData(directory))
     }
   }
@@ -64,12 +64,12 @@ struct DamagedDataTests {
     "is still one when setting it aside was cut short, and is set aside then", arguments: ["log", "identity"])
   func isCutShort(step: String) throws {
     try withDirectory { directory in
-      #expect(throws: Timeout.self) { try setAside(directory, failingAt: step) }
-      let identity = try #require(try DataIdentity.read(directory: directory, clusterID: 9, seat: seat))
+      #expect(throws: Timeout.self) { try quarantine(directory, failingAt: step) }
+      let identity = try #require(try DataIdentity.read(directory: directory, clusterID: 9, slot: slot))
       #expect(identity.isAdmitted)
-      #expect(throws: NotedDamage.self) { try DamagedData.checkNote(in: directory) }
+      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
 
-      _ = try setAside(directory)
+      _ = try quarantine(directory)
       try DamagedData.checkNote(in: directory)
       // A try that moved nothing leaves no folder.
       #expect(try names(directory).count == (step == "log" ? 3 : 4))
@@ -82,8 +82,8 @@ struct DamagedDataTests {
     try withDirectory { directory in
       try FileManager.default.removeItem(atPath: directory + "/damage")
       try FileManager.default.removeItem(atPath: directory + "/identity")
-      #expect(throws: Timeout.self) { try setAside(directory, failingAt: "identity") }
-      #expect(throws: NotedDamage.self) { try DamagedData.checkNote(in: directory) }
+      #expect(throws: Timeout.self) { try quarantine(directory, failingAt: "identity") }
+      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
     }
   }
 
@@ -101,13 +101,13 @@ struct DamagedDataTests {
   }
 
   @Test("is not set aside for the third time within a day")
-  func isSetAsideTwiceADay() throws {
+  func isQuarantinedTwiceADay() throws {
     try withDirectory { directory in
       for _ in 0..<2 {
         try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
-        _ = try setAside(directory)
+        _ = try quarantine(directory)
       }
-      #expect(throws: DamagedAgain.self) {
+      #expect(throws: RepeatedCorruption.self) {
         try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
       }
       try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 90_000)
@@ -127,14 +127,14 @@ struct DamagedDataTests {
   }
 
   @Test("is known at the next start even when there is no room for what was wrong")
-  func noRoomForNote() throws {
+  func noSpaceForMarker() throws {
     try withDirectory { directory in
       try? FileManager.default.removeItem(atPath: directory + "/damage")
       try FileManager.default.createDirectory(
         atPath: directory + "/damage.new", withIntermediateDirectories: true)
       #expect(try Suspicion.read(in: directory) == nil)
       DamagedData.note("a page", in: directory, Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-      #expect(throws: NotedDamage.self) { try DamagedData.checkNote(in: directory) }
+      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
     }
   }
 
@@ -156,6 +156,6 @@ struct DamagedDataTests {
     ]
     for error in others { #expect(!DamagedData.isDamage(error)) }
     #expect(DamagedData.isDamage(LogError.corrupted(segment: "x", offset: 1, detail: "y")))
-    #expect(DamagedData.isDamage(DamagedFile(path: "x")))
+    #expect(DamagedData.isDamage(CorruptFile(path: "x")))
   }
 }

@@ -15,13 +15,13 @@ struct DataIdentityTests {
   func persists() throws {
     try withTemporaryFolder { folder in
       var first = try open(folder, incarnation: 100)
-      try first.admit(founders: [MemberID(1), MemberID(2)])
+      try first.admit(initialVoters: [MemberID(1), MemberID(2)])
       #expect(try first.meet(MemberID(2), incarnation: 7) == .known)
 
       let second = try open(folder, incarnation: 200)
       #expect(second.incarnation == 100)
       #expect(second.isAdmitted)
-      #expect(second.founders == [MemberID(1), MemberID(2)])
+      #expect(second.initialVoters == [MemberID(1), MemberID(2)])
       #expect(second.knownPeers == [MemberID(2): 7])
     }
   }
@@ -54,25 +54,25 @@ struct DataIdentityTests {
     }
   }
 
-  @Test("takes an ID of its own, which belongs to its seat and to it alone")
+  @Test("takes an ID of its own, which belongs to its slot and to it alone")
   func takesOwnID() throws {
     try withTemporaryFolder { folder in
-      let seat = Seat(founding: MemberID(0xABCD_EF00_0000_0001))
-      var identity = try open(folder, member: seat.founding.rawValue, incarnation: 1)
-      #expect(identity.isFounding && !identity.isAdmitted)
+      let slot = MemberSlot(initialID: MemberID(0xABCD_EF00_0000_0001))
+      var identity = try open(folder, member: slot.initialID.rawValue, incarnation: 1)
+      #expect(identity.hasInitialID && !identity.isAdmitted)
       try identity.takeOwnID()
-      #expect(!identity.isFounding && seat.holds(identity.memberID))
-      let again = try open(folder, member: seat.founding.rawValue, incarnation: 2)
+      #expect(!identity.hasInitialID && slot.holds(identity.memberID))
+      let again = try open(folder, member: slot.initialID.rawValue, incarnation: 2)
       #expect(again.memberID == identity.memberID)
-      let ids = Set((0..<10_000).map { seat.id(ofDirectory: $0) })
-      #expect(ids.count == 10_000 && ids.allSatisfy(seat.holds) && !ids.contains(seat.founding))
-      #expect(!seat.holds(MemberID(0xABCD_EE00_0000_0001)))
+      let ids = Set((0..<10_000).map { slot.id(ofDirectory: $0) })
+      #expect(ids.count == 10_000 && ids.allSatisfy(slot.holds) && !ids.contains(slot.initialID))
+      #expect(!slot.holds(MemberID(0xABCD_EE00_0000_0001)))
       // It never changes: data on disk carries it.
-      #expect(seat.id(ofDirectory: 1_769_860_800_000_000_000) == MemberID(0xABCDEF153AF1B839))
+      #expect(slot.id(ofDirectory: 1_769_860_800_000_000_000) == MemberID(0xABCDEF153AF1B839))
     }
   }
 
-  @Test("forgets a directory under its founding ID that has taken one of its own")
+  @Test("forgets a directory under its initial ID that has taken one of its own")
   func forgets() throws {
     try withTemporaryFolder { folder in
       var identity = try open(folder, incarnation: 1)
@@ -106,7 +106,7 @@ struct DataIdentityTests {
   }
 
   @Test("with a changed byte is refused, not guessed")
-  func damaged() throws {
+  func corrupt() throws {
     try withTemporaryFolder { folder in
       _ = try open(folder, incarnation: 1)
       let path = folder + "/identity"

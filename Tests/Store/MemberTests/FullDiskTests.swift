@@ -127,8 +127,8 @@ private final class FillingCheckpointer: Checkpointer {
     self.sinks = sinks
   }
 
-  func awaitRoom() -> Bool {
-    guard room.isFull.load(ordering: .relaxed) else { return real.awaitRoom() }
+  func awaitCapacity() -> Bool {
+    guard room.isFull.load(ordering: .relaxed) else { return real.awaitCapacity() }
     sinks.blocksApply(true)
     room.blocks.store(true, ordering: .relaxed)
     while room.isFull.load(ordering: .relaxed), !ends.load(ordering: .relaxed) { usleep(5000) }

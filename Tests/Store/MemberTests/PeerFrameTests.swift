@@ -9,22 +9,26 @@ struct PeerFrameTests {
   static let examples: [PeerFrame] = [
     .hello(
       Hello(
-        clusterID: 7, from: MemberID(1), to: MemberID(2), standing: .founding, incarnation: 99, process: 5,
+        clusterID: 7, from: MemberID(1), to: MemberID(2), membershipState: .bootstrapping, incarnation: 99,
+        process: 5,
         purpose: .snapshot)),
     .hello(
       Hello(
-        clusterID: 7, from: MemberID(1), to: MemberID(2), standing: .joining, incarnation: 99, process: 5,
+        clusterID: 7, from: MemberID(1), to: MemberID(2), membershipState: .joining, incarnation: 99,
+        process: 5,
         purpose: .consensus)),
     .hello(
       Hello(
-        clusterID: 7, from: MemberID(1), to: MemberID(2), standing: .member(since: 1 << 40), incarnation: 99,
+        clusterID: 7, from: MemberID(1), to: MemberID(2), membershipState: .member(since: 1 << 40),
+        incarnation: 99,
         process: 5, purpose: .consensus)),
     .hello(
       Hello(
-        clusterID: 7, from: MemberID(1), to: MemberID(2), standing: .joining, incarnation: 0, process: 5,
+        clusterID: 7, from: MemberID(1), to: MemberID(2), membershipState: .joining, incarnation: 0,
+        process: 5,
         purpose: .inquiry)),
     .welcome(.accepted(MemberID(4), .member(since: 9), incarnation: 5)),
-    .welcome(.accepted(MemberID(4), .founding, incarnation: 5)),
+    .welcome(.accepted(MemberID(4), .bootstrapping, incarnation: 5)),
     .welcome(.refusedIncarnation),
     .welcome(.refusedReplaced(by: MemberID(6))),
     .welcome(.refused(reason: "another cluster")),
@@ -33,9 +37,9 @@ struct PeerFrameTests {
     .forward(term: 3, id: 4, payload: [9, 9]),
     .forwardRefused(id: 8, isOverload: true),
     .leaseQuery(id: 1, lease: -5, renews: false),
-    .leaseAnswer(id: 1, .time(remaining: 3, granted: 10)),
-    .leaseAnswer(id: 1, .notFound),
-    .leaseAnswer(id: 2, .notLeader),
+    .leaseResponse(id: 1, .time(remaining: 3, granted: 10)),
+    .leaseResponse(id: 1, .notFound),
+    .leaseResponse(id: 2, .notLeader),
     .snapshotOffer(
       SnapshotOffer(
         term: 4, position: LogPosition(index: 10, term: 3), membership: [1, 0], name: 77, size: 12)),
@@ -65,10 +69,10 @@ struct PeerFrameTests {
     for example in Self.examples {
       let encoded = example.encoded
       for index in encoded.indices {
-        var damaged = encoded
-        damaged[index] ^= 0x41
+        var corrupt = encoded
+        corrupt[index] ^= 0x41
         var decoder = FrameDecoder()
-        var bytes = ByteBuffer(bytes: damaged)
+        var bytes = ByteBuffer(bytes: corrupt)
         decoder.append(&bytes)
         let decoded = try? decoder.next()
         #expect(decoded ?? nil == nil)
@@ -84,7 +88,7 @@ struct PeerFrameTests {
         index == 0
           ? UInt8.random(in: 0...14, using: &generator) : UInt8.random(in: 0...255, using: &generator)
       }
-      _ = try? PeerFrame.decode(body: body, sum: PeerFrame.sum(of: body))
+      _ = try? PeerFrame.decode(body: body, checksum: PeerFrame.checksum(of: body))
     }
   }
 

@@ -63,77 +63,78 @@ struct RepairTests {
   @Test("sets the rest aside when a part is gone", arguments: ["log", "identity", "keyspace"])
   func missingPart(part: String) async throws {
     try await withCluster { cluster in
-      let damaged = try await follower(of: cluster)
-      for index in 0..<300 { _ = try await cluster.put("k\(index)", "v", on: damaged) }
-      try await cluster.cutLog(of: damaged)
-      await cluster.stop(damaged)
-      try cluster.eraseData(of: damaged, part: part)
-      try await cluster.start(damaged)
+      let corrupt = try await follower(of: cluster)
+      for index in 0..<300 { _ = try await cluster.put("k\(index)", "v", on: corrupt) }
+      try await cluster.cutLog(of: corrupt)
+      await cluster.stop(corrupt)
+      try cluster.eraseData(of: corrupt, part: part)
+      try await cluster.start(corrupt)
       try await cluster.waitForVoters()
-      #expect(try await cluster.get("k299", on: damaged) == "v")
-      let kept = try #require(cluster.files(of: damaged).first { $0.hasPrefix("damaged-") })
-      #expect(!cluster.files(of: damaged, part: kept).isEmpty)
+      #expect(try await cluster.get("k299", on: corrupt) == "v")
+      let kept = try #require(cluster.files(of: corrupt).first { $0.hasPrefix("damaged-") })
+      #expect(!cluster.files(of: corrupt, part: kept).isEmpty)
     }
   }
 
   @Test("sets damage aside that an earlier process noted, and only once")
-  func notedDamage() async throws {
+  func recordedCorruption() async throws {
     try await withCluster { cluster in
-      let damaged = try await follower(of: cluster)
-      _ = try await cluster.put("a", "1", on: damaged)
-      await cluster.stop(damaged)
-      try DamagedData.note("a page is not what it was", in: cluster.folder + "/" + damaged)
+      let corrupt = try await follower(of: cluster)
+      _ = try await cluster.put("a", "1", on: corrupt)
+      await cluster.stop(corrupt)
+      try DamagedData.note("a page is not what it was", in: cluster.folder + "/" + corrupt)
       for _ in 0..<2 {
-        try await cluster.start(damaged)
+        try await cluster.start(corrupt)
         try await cluster.waitForVoters()
-        #expect(try await cluster.get("a", on: damaged) == "1")
-        #expect(cluster.files(of: damaged).filter { $0.hasPrefix("damaged-") }.count == 1)
-        await cluster.stop(damaged)
+        #expect(try await cluster.get("a", on: corrupt) == "1")
+        #expect(cluster.files(of: corrupt).filter { $0.hasPrefix("damaged-") }.count == 1)
+        await cluster.stop(corrupt)
       }
-      try await cluster.start(damaged)
+      try await cluster.start(corrupt)
     }
   }
 
   @Test("is left as it is, and says what to do, where cluster.conf asks for that")
   func manualRepair() async throws {
     try await withCluster(repair: .manual) { cluster in
-      let damaged = try await follower(of: cluster)
-      _ = try await cluster.put("a", "1", on: damaged)
-      await cluster.stop(damaged)
-      try cluster.eraseData(of: damaged, part: "log")
+      let corrupt = try await follower(of: cluster)
+      _ = try await cluster.put("a", "1", on: corrupt)
+      await cluster.stop(corrupt)
+      try cluster.eraseData(of: corrupt, part: "log")
       // The first try must not leave an empty log, which the second would take for the member's own.
       for _ in 0..<2 {
         await #expect {
-          try await cluster.start(damaged)
+          try await cluster.start(corrupt)
         } throws: { error in
-          "\(error)".contains("is gone") && "\(error)".contains("start this member with it empty")
+          "\(error)".contains("is missing")
+            && "\(error)".contains("start this member with the directory empty")
         }
       }
-      #expect(!cluster.files(of: damaged).contains { $0.hasPrefix("damaged-") })
+      #expect(!cluster.files(of: corrupt).contains { $0.hasPrefix("damaged-") })
     }
   }
 
   @Test("is not set aside while the others' is not known to be whole")
-  func damagedTogether() async throws {
+  func corruptTogether() async throws {
     try await withCluster { cluster in
-      let damaged = Array(cluster.names.prefix(2))
-      _ = try await cluster.put("a", "1", on: damaged[0])
+      let corrupt = Array(cluster.names.prefix(2))
+      _ = try await cluster.put("a", "1", on: corrupt[0])
       for name in cluster.names { await cluster.stop(name) }
-      for name in damaged { try DamagedData.note("a test", in: cluster.folder + "/" + name) }
+      for name in corrupt { try DamagedData.note("a test", in: cluster.folder + "/" + name) }
       try await cluster.start(cluster.names[2])
-      let starts = try damaged.map(cluster.beginStart)
+      let starts = try corrupt.map(cluster.beginStart)
       try await Task.sleep(for: .seconds(3))
-      for name in damaged { #expect(!cluster.hasSetAside(name)) }
+      for name in corrupt { #expect(!cluster.hasQuarantined(name)) }
 
       // What was noted of one of them turns out wrong: it is started again, and the other one goes on by itself.
       starts[0].cancel()
       await #expect(throws: CancellationError.self) { _ = try await starts[0].value }
-      try FileManager.default.removeItem(atPath: "\(cluster.folder)/\(damaged[0])/damage")
-      try await cluster.start(damaged[0])
-      cluster.adopt(damaged[1], try await starts[1].value)
+      try FileManager.default.removeItem(atPath: "\(cluster.folder)/\(corrupt[0])/damage")
+      try await cluster.start(corrupt[0])
+      cluster.adopt(corrupt[1], try await starts[1].value)
       try await cluster.waitForVoters()
-      #expect(!cluster.hasSetAside(damaged[0]) && cluster.hasSetAside(damaged[1]))
-      #expect(try await cluster.get("a", on: damaged[1]) == "1")
+      #expect(!cluster.hasQuarantined(corrupt[0]) && cluster.hasQuarantined(corrupt[1]))
+      #expect(try await cluster.get("a", on: corrupt[1]) == "1")
     }
   }
 
@@ -148,7 +149,7 @@ struct RepairTests {
       try cluster.moveData(of: "b", to: "a")
       try DamagedData.note("a test", in: cluster.folder + "/a")
       await #expect(throws: ForeignData.self) { try await cluster.start("a") }
-      #expect(!cluster.hasSetAside("a"))
+      #expect(!cluster.hasQuarantined("a"))
       try cluster.moveData(of: "a", to: "b")
       try cluster.moveData("old", backTo: "a")
       try await cluster.start("a")
@@ -222,7 +223,7 @@ struct RepairTests {
         try await Task.sleep(for: .milliseconds(10))
       }
       let message = try #require(fatal.withLock { $0 })
-      #expect(message.contains("has taken its place in the cluster"))
+      #expect(message.contains("has been replaced by another"))
       await cluster.stop(lost)
 
       try cluster.moveData(of: lost, to: "old")
@@ -274,7 +275,7 @@ extension InProcessCluster {
     throw Timeout(what: "each member's present ID to be a voter's")
   }
 
-  fileprivate func hasSetAside(_ name: String) -> Bool {
+  fileprivate func hasQuarantined(_ name: String) -> Bool {
     files(of: name).contains { $0.hasPrefix("damaged-") }
   }
 

@@ -8,7 +8,8 @@ import Testing
 @Suite("What the sender of a snapshot says")
 struct SnapshotDeliveryTests {
   private let hello = Hello(
-    clusterID: 1, from: MemberID(2), to: MemberID(3), standing: .member(since: 0), incarnation: 4, process: 5,
+    clusterID: 1, from: MemberID(2), to: MemberID(3), membershipState: .member(since: 0), incarnation: 4,
+    process: 5,
     purpose: .snapshot)
   private let offer = SnapshotOffer(
     term: 1, position: LogPosition(index: 9, term: 1), membership: Membership(voters: [MemberID(2)]).encoded,
@@ -51,7 +52,7 @@ struct SnapshotDeliveryTests {
     return heard
   }
 
-  @Test("is a greeting, an offer, chunks within the window, and that it is done")
+  @Test("is a handshake, an offer, chunks within the window, and that it is done")
   func whole() throws {
     var delivery = delivery()
     #expect(try said(&delivery) == ["hello"])

@@ -1,9 +1,10 @@
 import Foundation
+import TestSupport
 import Testing
 
 @Suite("Scenarios")
 struct ScenarioTests {
-  static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "Scenarios")
+  static let folder = Checkout.root.appending(path: "Tests/Store/RaftTests/Scenarios")
 
   static var names: [String] {
     let files = (try? FileManager.default.contentsOfDirectory(atPath: folder.path())) ?? []

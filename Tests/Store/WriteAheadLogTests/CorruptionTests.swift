@@ -67,16 +67,17 @@ import WriteAheadLog
     }
     #expect(segment == name)
     #expect(offset == 512)
-    #expect(error?.description.contains("the log is damaged in segment") == true)
+    #expect(error?.description.contains("the WAL is corrupt in segment") == true)
   }
 
   @Test func `is none where another program has written records of its own`() throws {
     let header = SegmentHeader(
-      logID: 1, sequence: 1, nonce: 2, segmentBytes: 8192, blockBytes: 512, firstBatch: 1, previousSum: 0,
+      logID: 1, sequence: 1, nonce: 2, segmentBytes: 8192, blockBytes: 512, firstBatch: 1,
+      previousChecksum: 0,
       state: LogState())
     var recovery = Recovery(header, name: "a.log")
     let body: [UInt8] = [200, 1, 2, 3]
-    let batch = BatchHeader(nonce: 2, number: 1, length: body.count, bodySum: 0, previousSum: 0)
+    let batch = BatchHeader(nonce: 2, number: 1, length: body.count, bodyChecksum: 0, previousChecksum: 0)
     #expect {
       try body.withUnsafeBytes { try recovery.take(batch, $0) }
     } throws: { error in
@@ -218,7 +219,7 @@ import WriteAheadLog
     let error = #expect(throws: LogError.self) {
       try WriteAheadLog.open(storage: opened, options: .tiny(seed: 3))
     }
-    #expect(error?.description.contains("batch 13 is damaged") == true)
+    #expect(error?.description.contains("batch 13 is corrupt") == true)
   }
 
   @Test func `is noticed by a reader`() throws {
@@ -259,7 +260,7 @@ import WriteAheadLog
     }
     return SegmentHeader(
       logID: 1, sequence: 1, nonce: 77, segmentBytes: 4096, blockBytes: 512, firstBatch: word(&random),
-      previousSum: 5,
+      previousChecksum: 5,
       state: LogState(
         hardState: HardState(), commit: word(&random), cut: LogPosition(index: word(&random), term: 1),
         last: LogPosition(index: word(&random), term: word(&random))))
@@ -279,7 +280,7 @@ import WriteAheadLog
     for _ in 0..<5000 {
       let header = header(&random)
       var bytes = [UInt8](repeating: 0, count: 4096)
-      var sum = header.previousSum
+      var checksum = header.previousChecksum
       var at = 512
       for number in 0..<3 {
         var body: [UInt8] = []
@@ -294,10 +295,10 @@ import WriteAheadLog
           if random.chance(0.3) { body.removeLast(random.below(body.count)) }
         }
         var batch = BatchHeader(
-          nonce: 77, number: header.firstBatch &+ UInt64(number), length: body.count, bodySum: 0,
-          previousSum: sum)
-        batch.bodySum = body.withUnsafeBytes { batch.sum(of: $0) }
-        sum = batch.bodySum
+          nonce: 77, number: header.firstBatch &+ UInt64(number), length: body.count, bodyChecksum: 0,
+          previousChecksum: checksum)
+        batch.bodyChecksum = body.withUnsafeBytes { batch.checksum(of: $0) }
+        checksum = batch.bodyChecksum
         bytes[at...].withUnsafeMutableBytes { slice in
           batch.encode(into: UnsafeMutableRawBufferPointer(rebasing: slice[..<40]))
           slice.baseAddress.map { base in

@@ -34,19 +34,23 @@ struct LogModel: Equatable {
 
   /// What is wrong with a log that was just opened, if anything is.
   func difference(_ log: WriteAheadLog, _ recovered: RecoveredLog) throws -> String? {
-    if recovered.hardState != hardState { return "hard state \(recovered.hardState) for \(hardState)" }
-    if recovered.cut != cut { return "cut \(recovered.cut) for \(cut)" }
-    if recovered.last != last { return "last \(recovered.last) for \(last)" }
-    if recovered.commit > last.index { return "commit \(recovered.commit) behind \(last)" }
+    if recovered.hardState != hardState {
+      return "hard state is \(recovered.hardState), expected \(hardState)"
+    }
+    if recovered.cut != cut { return "compaction point is \(recovered.cut), expected \(cut)" }
+    if recovered.last != last { return "last entry is \(recovered.last), expected \(last)" }
+    if recovered.commit > last.index {
+      return "commit index \(recovered.commit) is beyond the last entry \(last)"
+    }
     let read = try log.read(from: cut.index + 1, through: .max, maxBytes: .max)
-    if read != entries { return "entries \(read?.count ?? -1) for \(entries.count)" }
+    if read != entries { return "entries differ: read \(read?.count ?? -1), expected \(entries.count)" }
     if Array(entries.suffix(recovered.tail.count)) != recovered.tail { return "tail" }
     if recovered.memberships != entries.filter({ $0.kind == .membership }) { return "memberships" }
     var terms: [TermRun] = []
     for entry in entries where terms.last?.term != entry.term {
       terms.append(TermRun(firstIndex: entry.index, term: entry.term))
     }
-    if recovered.terms != terms { return "terms \(recovered.terms) for \(terms)" }
+    if recovered.terms != terms { return "terms are \(recovered.terms), expected \(terms)" }
     return nil
   }
 }

@@ -45,19 +45,19 @@ package struct ClusterConfiguration: Hashable, Sendable {
 
   /// The ID that a member has when the cluster is founded: the same at every member and after every restart;
   /// never 0. A data directory that takes the place of a lost one has another, which agrees with this in
-  /// `seatMask`.
+  /// `slotMask`.
   package func memberID(of member: MemberConfiguration) -> UInt64 {
     StableIdentifier.member(member.name, ofCluster: name)
   }
 
-  /// Whose seat an ID holds, whichever its data directory; nil for none of this cluster.
+  /// Whose slot an ID holds, whichever its data directory; nil for none of this cluster.
   package func member(holding id: UInt64) -> MemberConfiguration? {
-    members.first { Self.isSameSeat(memberID(of: $0), id) }
+    members.first { Self.isSameSlot(memberID(of: $0), id) }
   }
 
-  package static func isSameSeat(_ one: UInt64, _ other: UInt64) -> Bool { (one ^ other) & seatMask == 0 }
+  package static func isSameSlot(_ one: UInt64, _ other: UInt64) -> Bool { (one ^ other) & slotMask == 0 }
 
-  package static var seatMask: UInt64 { StableIdentifier.seatMask }
+  package static var slotMask: UInt64 { StableIdentifier.slotMask }
 
   /// The member of this name.
   /// Throws `ConfigurationError` when the file has none of it, saying which names it has.

@@ -29,8 +29,8 @@ struct Document {
     if let line = Self.headerWithoutKey(text) {
       throw ConfigurationIssueError(
         issue: ConfigurationIssue(
-          kind: .notTOML, line: line, problem: "this is not TOML: the brackets begin no section's name",
-          remedy: "Mend the line; sections look like [limits] and [[members]]."))
+          kind: .notTOML, line: line, problem: "invalid TOML: expected a section name after the bracket",
+          remedy: "Fix the line; sections look like [limits] and [[members]]."))
     }
     let table: TOMLTable
     do {
@@ -39,12 +39,12 @@ struct Document {
       throw ConfigurationIssueError(
         issue: ConfigurationIssue(
           kind: .notTOML, line: error.source.begin.line,
-          problem: "this is not TOML: \(error.description)",
-          remedy: "Mend the line; keys look like name = \"a\", sections like [limits] and [[members]]."))
+          problem: "invalid TOML: \(error.description)",
+          remedy: "Fix the line; keys look like name = \"a\", sections like [limits] and [[members]]."))
     } catch {
       throw ConfigurationIssueError(
         issue: ConfigurationIssue(
-          kind: .notTOML, problem: "this is not TOML: \(error)",
+          kind: .notTOML, problem: "invalid TOML: \(error)",
           remedy: "Compare it with cluster.conf.example."))
     }
     root = Self.values(of: table)

@@ -74,8 +74,8 @@ struct ClusterReader {
   private func members(_ root: inout TableReader, _ findings: inout Findings) -> [MemberConfiguration] {
     guard let value = root.value("members") else {
       findings.add(
-        .noMembers, "members", "no members are described",
-        "Add a [[members]] section for each; cluster.conf.example shows three.")
+        .noMembers, "members", "no members are defined",
+        "Add a [[members]] section for each member; cluster.conf.example shows three.")
       return []
     }
     guard case .array(let elements) = value else {

@@ -28,7 +28,7 @@ extension TableReader {
     }
     guard isPlain, (1...63).contains(name.utf8.count), !name.hasPrefix(".") else {
       findings.add(
-        .badName, path(of: key), "'\(name)' can't be a name",
+        .badName, path(of: key), "'\(name)' is not a valid name",
         "Use 1 to 63 letters, digits, '-', '_' or '.', and no '.' at the start.")
       return nil
     }

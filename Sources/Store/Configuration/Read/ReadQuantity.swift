@@ -5,7 +5,7 @@ extension TableReader {
     guard let value = value(key) else { return nil }
     guard case .integer(let number) = value else {
       findings.add(
-        .wrongType, path(of: key), "is of type \(value.typeName) and must be a whole number",
+        .wrongType, path(of: key), "is of type \(value.typeName) and must be an integer",
         "Write it without quotes, as \(key) = \(range.lowerBound).")
       return nil
     }
@@ -21,14 +21,14 @@ extension TableReader {
       guard let bytes = Quantities.size(text) else {
         findings.add(
           .badSize, path(of: key), "'\(text)' is not a size",
-          "Write bytes as a number, or a whole number with B, KiB, MiB or GiB, as \"64MiB\".")
+          "Write a number of bytes, or an integer with B, KiB, MiB or GiB, such as \"64MiB\".")
         return nil
       }
       return checked(bytes, key, within: range, &findings)
     case .some(let other):
       findings.add(
         .wrongType, path(of: key), "is of type \(other.typeName) and must be a size",
-        "Write bytes as a number, or a string such as \"64MiB\".")
+        "Write a number of bytes, or a string such as \"64MiB\".")
       return nil
     }
   }
@@ -41,7 +41,7 @@ extension TableReader {
     guard case .string(let text) = value, let duration = Quantities.duration(text) else {
       findings.add(
         .badDuration, path(of: key), "is not a duration",
-        "Write a whole number and a unit (us, ms, s, m, h) in quotes, as \"100ms\".")
+        "Write an integer and a unit (us, ms, s, m, h) in quotes, such as \"100ms\".")
       return nil
     }
     guard Quantities.duration(least).map({ $0 <= duration }) == true,
@@ -61,7 +61,7 @@ extension TableReader {
     guard let text = string(key, &findings) else { return nil }
     guard let choice = Choice(rawValue: text) else {
       let words = Choice.allCases.map { "\"\($0.rawValue)\"" }.joined(separator: ", ")
-      findings.add(.outOfRange, path(of: key), "'\(text)' is not a choice", "Choose one of \(words).")
+      findings.add(.outOfRange, path(of: key), "'\(text)' is not a valid value", "Choose one of \(words).")
       return nil
     }
     return choice

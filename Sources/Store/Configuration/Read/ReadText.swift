@@ -29,8 +29,8 @@ enum TextFile {
       file: path,
       issues: [
         ConfigurationIssue(
-          kind: .unreadable, problem: "can't be read: \(why)",
-          remedy: "Give a readable file with --config; cluster.conf.example is one to start from.")
+          kind: .unreadable, problem: "cannot be read: \(why)",
+          remedy: "Pass a readable file with --config; cluster.conf.example is a starting point.")
       ])
   }
 }

@@ -50,8 +50,8 @@ struct TableReader {
       }
       let remedy =
         Suggestion.nearest(to: key, among: known.sorted()).map { "Did you mean '\($0)'?" }
-        ?? "Remove it; known here are: \(known.sorted().joined(separator: ", "))."
-      findings.add(.unknownKey, path(of: key), "is not a key that Tern knows", remedy)
+        ?? "Remove it; the valid keys here are: \(known.sorted().joined(separator: ", "))."
+      findings.add(.unknownKey, path(of: key), "is not a known key", remedy)
     }
   }
 

@@ -3,7 +3,7 @@ extension ClusterConfiguration {
   func reportContradictions(_ findings: inout Findings) {
     reportMemberCount(&findings)
     reportDuplicateNames(&findings)
-    reportSharedSeats(&findings)
+    reportSlotCollisions(&findings)
     reportUnreachable(&findings)
     reportDuplicateAddresses(&findings)
     reportTiming(&findings)
@@ -13,9 +13,11 @@ extension ClusterConfiguration {
   private func reportMemberCount(_ findings: inout Findings) {
     guard !members.isEmpty, members.count.isMultiple(of: 2) else { return }
     findings.add(
-      .evenMemberCount, "members", "\(members.count) members are an even number",
-      "Use \(members.count - 1) or \(members.count + 1): with one member more than an odd number, a "
-        + "majority needs one more too, so the cluster survives no more failures.")
+      .evenMemberCount, "members", "the number of members, \(members.count), is even",
+      """
+      Use \(members.count - 1) or \(members.count + 1): an even number of members needs a larger quorum \
+      than one member fewer, and tolerates no more failures.
+      """)
   }
 
   private func reportDuplicateNames(_ findings: inout Findings) {
@@ -25,24 +27,24 @@ extension ClusterConfiguration {
         findings.add(
           .duplicateName, "members[\(index)].name",
           "'\(member.name)' is already the name of members[\(earlier)]",
-          "Give each member a name of its own.")
+          "Give each member a unique name.")
       } else {
         first[member.name] = index
       }
     }
   }
 
-  /// One in some millions of clusters has two members whose IDs can't be told apart by their seats.
-  private func reportSharedSeats(_ findings: inout Findings) {
+  /// One in some millions of clusters has two members whose IDs can't be told apart by their slots.
+  private func reportSlotCollisions(_ findings: inout Findings) {
     for (index, member) in members.enumerated() {
       let other = members[..<index].first {
-        $0.name != member.name && (memberID(of: $0) ^ memberID(of: member)) & Self.seatMask == 0
+        $0.name != member.name && (memberID(of: $0) ^ memberID(of: member)) & Self.slotMask == 0
       }
       guard let other else { continue }
       findings.add(
         .duplicateName, "members[\(index)].name",
-        "'\(member.name)' leads to an ID that is too much like that of '\(other.name)'",
-        "Choose another name for this member, unless there is data under it already.")
+        "the member ID derived from '\(member.name)' collides with that of '\(other.name)'",
+        "Choose another name for this member, unless it already has data under this name.")
     }
   }
 
@@ -52,13 +54,13 @@ extension ClusterConfiguration {
       if member.peer.isWildcard, member.advertisedPeer == nil, members.count > 1 {
         findings.add(
           .missingKey, "members[\(index)].advertise-peer",
-          "is missing, and peer listens on all addresses, so the others don't know where to connect",
+          "is required when peer listens on all addresses, so that other members know where to connect",
           "Add advertise-peer = \"HOST:\(member.peer.port)\" with this member's host name or address.")
       }
       if member.client.isWildcard, member.advertisedClient == nil {
         findings.add(
           .missingKey, "members[\(index)].advertise-client",
-          "is missing, and client listens on all addresses, so clients can't be told where to connect",
+          "is required when client listens on all addresses, so that clients know where to connect",
           "Add advertise-client = \"HOST:\(member.client.port)\" with this member's host name or address.")
       }
     }
@@ -81,7 +83,7 @@ extension ClusterConfiguration {
         guard let clash else { continue }
         findings.add(
           .duplicateAddress, role.key, "\(role.reached) is already used by \(clash)",
-          "Give each role of each member a port of its own on its machine.")
+          "Use a different port for each client, peer and metrics address on the same machine.")
       }
       reached += roles.map { ($0.key, $0.reached) }
     }
@@ -93,7 +95,7 @@ extension ClusterConfiguration {
       if let clash = reached.first(where: { $0.address.clashes(with: address) })?.key {
         findings.add(
           .duplicateAddress, key, "\(address) is already used by \(clash)",
-          "Give each server an address of its own.")
+          "Give each server its own address.")
       }
       reached.append((key, address))
     }
@@ -103,7 +105,7 @@ extension ClusterConfiguration {
     guard timing.electionTimeout < timing.heartbeatInterval * 5 else { return }
     findings.add(
       .electionTooShort, "election-timeout",
-      "is shorter than five heartbeat intervals, so a few late heartbeats would cost the leader its office",
+      "is shorter than five heartbeat intervals, so a few late heartbeats would trigger an election",
       "Raise election-timeout or lower heartbeat-interval; the defaults are \"100ms\" and \"20ms\".")
   }
 

@@ -49,7 +49,7 @@ package struct Balancer: Sendable {
   private var random: SplitMix64
 
   package init(endpoints: Int, strategy: Strategy, startingAt first: Int = 0, seed: UInt64) {
-    precondition(endpoints > 0, "a client needs an endpoint")
+    precondition(endpoints > 0, "at least one endpoint is required")
     self.strategy = strategy
     self.links = Array(repeating: .idle(refusals: 0), count: endpoints)
     self.cursor = first % endpoints

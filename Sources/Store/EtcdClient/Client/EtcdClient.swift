@@ -20,7 +20,7 @@ package final class EtcdClient: Sendable {
     endpoints: [Endpoint], options: ClientOptions = ClientOptions(),
     on group: (any EventLoopGroup)? = nil
   ) async throws -> EtcdClient {
-    precondition(!endpoints.isEmpty, "a client needs an endpoint")
+    precondition(!endpoints.isEmpty, "at least one endpoint is required")
     let eventLoop = (group ?? MultiThreadedEventLoopGroup.singleton).next()
     return try await eventLoop.submit {
       let client = LoopClient(endpoints: endpoints, on: eventLoop, options: options)
@@ -44,15 +44,15 @@ package final class EtcdClient: Sendable {
   }
 
   /// Any unary method. Throws `CallFailure`.
-  package func unary<Request: Message, Answer: Message>(
-    _ rpc: RPC, _ request: Request, kind: RetryPolicy.Kind, answer: Answer.Type = Answer.self
-  ) async throws(CallFailure) -> Answer {
+  package func unary<Request: Message, Response: Message>(
+    _ rpc: RPC, _ request: Request, kind: RetryPolicy.Kind, response: Response.Type = Response.self
+  ) async throws(CallFailure) -> Response {
     let message = ProtobufBytes.encode(request)
     let result = await withCheckedContinuation { continuation in
       eventLoop.execute { [client] in
         client.value.call(rpc, message, kind: kind) { continuation.resume(returning: $0) }
       }
     }
-    return try ProtobufBytes.decode(Answer.self, result.get())
+    return try ProtobufBytes.decode(Response.self, result.get())
   }
 }

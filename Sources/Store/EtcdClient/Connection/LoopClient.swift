@@ -194,15 +194,15 @@ package final class LoopClient {
   }
 
   private static func connectGRPC(_ options: ClientOptions) -> Connect {
-    { endpoint, eventLoop, answer in
+    { endpoint, eventLoop, completion in
       GRPCClientConnector.connect(
         host: endpoint.host, port: endpoint.port, on: eventLoop, timeout: options.connectTimeout,
         limits: options.limits
       ).assumeIsolated().whenComplete { result in
         switch result {
-        case .success(let connection): answer(.success(connection))
+        case .success(let connection): completion(.success(connection))
         case .failure(let error):
-          answer(.failure(error as? GRPCStatus ?? GRPCStatus(.unavailable, "\(endpoint): \(error)")))
+          completion(.failure(error as? GRPCStatus ?? GRPCStatus(.unavailable, "\(endpoint): \(error)")))
         }
       }
     }

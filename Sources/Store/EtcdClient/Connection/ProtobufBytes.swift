@@ -9,18 +9,19 @@ package enum ProtobufBytes {
       let bytes: [UInt8] = try message.serializedBytes()
       return ByteBuffer(bytes: bytes)
     } catch {
-      preconditionFailure("\(type(of: message)) does not encode: \(error)")
+      preconditionFailure("cannot encode \(type(of: message)): \(error)")
     }
   }
 
-  package static func decode<Answer: Message>(_: Answer.Type = Answer.self, _ bytes: ByteBuffer)
+  package static func decode<Response: Message>(_: Response.Type = Response.self, _ bytes: ByteBuffer)
     throws(CallFailure)
-    -> Answer
+    -> Response
   {
     do {
-      return try Answer(serializedBytes: bytes.readableBytesSpan)
+      return try Response(serializedBytes: bytes.readableBytesSpan)
     } catch {
-      let status = GRPCStatus(.internalError, "the answer is no \(Answer.protoMessageName): \(error)")
+      let status = GRPCStatus(
+        .internalError, "cannot decode the response as \(Response.protoMessageName): \(error)")
       throw CallFailure(status, isSurelyUndone: false)
     }
   }

@@ -10,7 +10,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private let kind: RetryPolicy.Kind
   private var done: ((Result<ByteBuffer, CallFailure>) -> Void)?
   private var tries = 0
-  private var answer: ByteBuffer?
+  private var response: ByteBuffer?
   private var call: (any ClientCall)?
   private var endpoint: Int?
   private var lastFailure: CallFailure?
@@ -43,16 +43,16 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   }
 
   func received(_ message: ByteBuffer) {
-    answer = message
+    response = message
   }
 
   func ended(_ status: GRPCStatus) {
     call = nil
     if done == nil { return }
-    if status.code == .ok, let answer {
-      finish(.success(answer))
+    if status.code == .ok, let response {
+      finish(.success(response))
     } else if status.code == .ok {
-      failed(CallFailure(GRPCStatus(.internalError, "the answer has no message"), isSurelyUndone: false))
+      failed(CallFailure(GRPCStatus(.internalError, "the response has no message"), isSurelyUndone: false))
     } else {
       failed(CallFailure(status, isSurelyUndone: RetryPolicy.isSurelyUndone(status)))
     }
@@ -72,7 +72,9 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   func deadlinePassed() {
     // Before the first try nothing was sent; after an unclear one the write may still happen.
     let undone = tries == 0 || (call == nil && lastFailure?.isSurelyUndone == true)
-    let reason = lastFailure.map { "no answer in time; the last failure was \($0)" } ?? "no answer in time"
+    let reason =
+      lastFailure.map { "timed out waiting for a response; last error: \($0)" }
+      ?? "timed out waiting for a response"
     let running = call
     client.forget(self)
     finish(.failure(CallFailure(GRPCStatus(.deadlineExceeded, reason), isSurelyUndone: undone)))
@@ -82,7 +84,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private func failed(_ failure: CallFailure) {
     lastFailure = failure
     avoidedEndpoint = endpoint
-    answer = nil
+    response = nil
     switch client.options.retries.decide(failure, kind: kind, tries: tries) {
     case .fail:
       finish(.failure(failure))

@@ -76,7 +76,7 @@ package struct WatchResumption: Sendable {
 
   /// The first message of a new stream. What the last one left unfinished is forgotten and asked for again.
   package mutating func open() -> Etcdserverpb_WatchRequest {
-    precondition(!isEnded, "an ended watch isn't opened again")
+    precondition(!isEnded, "cannot reopen a watch that has ended")
     state = .opening
     return .with {
       $0.createRequest = .with {

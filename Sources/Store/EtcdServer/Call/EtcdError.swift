@@ -14,18 +14,18 @@ package enum EtcdError {
     .invalidArgument, "etcdserver: duplicate key given in txn request")
   package static let invalidSortOption = GRPCStatus(.invalidArgument, "etcdserver: invalid sort option")
   package static let invalidCompare = GRPCStatus(
-    .invalidArgument, "etcdserver: a compare has a result or target that this server does not know")
+    .invalidArgument, "etcdserver: unknown compare result or target")
   package static let compacted = GRPCStatus(
     .outOfRange, "etcdserver: mvcc: required revision has been compacted")
   package static let futureRevision = GRPCStatus(
     .outOfRange, "etcdserver: mvcc: required revision is a future revision")
   package static let requestTooLarge = GRPCStatus(.invalidArgument, "etcdserver: request is too large")
   package static let tooManyRequests = GRPCStatus(.resourceExhausted, "etcdserver: too many requests")
-  package static let answerTooLarge = GRPCStatus(
-    .resourceExhausted, "trying to send message larger than max (512 MiB); read in parts, with a limit")
+  package static let responseTooLarge = GRPCStatus(
+    .resourceExhausted, "trying to send message larger than max (512 MiB); use a limit to read in pages")
   package static let snapshotNotTaken = GRPCStatus(
     .deadlineExceeded,
-    "etcdserver: the snapshot was taken too slowly for the keyspace to wait; take it again, from nearer by")
+    "etcdserver: snapshot aborted because the client read it too slowly; retry over a faster connection")
   package static let leaseNotFound = GRPCStatus(.notFound, "etcdserver: requested lease not found")
   package static let leaseExists = GRPCStatus(.failedPrecondition, "etcdserver: lease already exists")
   package static let leaseTTLTooLarge = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
@@ -41,7 +41,7 @@ package enum EtcdError {
 
   /// A message that is no protobuf of its type. The code is grpc-go's; the text is for a client's author.
   package static func malformed(_ error: WireError) -> GRPCStatus {
-    GRPCStatus(.internalError, "the request is not a protobuf message of the method's type: \(error)")
+    GRPCStatus(.internalError, "cannot decode the request as the method's protobuf message type: \(error)")
   }
 
   package static func unimplemented(_ what: String, instead: String) -> GRPCStatus {
@@ -63,7 +63,7 @@ extension GRPCStatus {
     case .emptyKey: self = EtcdError.emptyKey
     case .duplicateKey: self = EtcdError.duplicateKey
     case .tooManyOperations: self = EtcdError.tooManyOperations
-    case .answerTooLarge: self = EtcdError.answerTooLarge
+    case .responseTooLarge: self = EtcdError.responseTooLarge
     case .corrupt, .unreadable: self = EtcdError.corrupt
     }
   }

@@ -30,7 +30,7 @@ final class UnaryCall: CallHandler {
 
   func received(_ message: ByteBuffer) {
     guard let body else {
-      return fail(GRPCStatus(.internalError, "a unary call takes one message; a second one came"))
+      return fail(GRPCStatus(.internalError, "unary call received more than one request message"))
     }
     self.body = nil
     Failpoints.reach(.requestTaken)
@@ -45,7 +45,7 @@ final class UnaryCall: CallHandler {
   }
 
   func receivedEnd() {
-    if body != nil { fail(GRPCStatus(.internalError, "a unary call takes one message; none came")) }
+    if body != nil { fail(GRPCStatus(.internalError, "unary call received no request message")) }
   }
 
   func writable() {}
@@ -59,7 +59,7 @@ final class UnaryCall: CallHandler {
 
   var isOpen: Bool { call != nil }
 
-  func answer(_ message: ByteBuffer) {
+  func respond(_ message: ByteBuffer) {
     guard let call else { return }
     self.call = nil
     counters.count(.ok)
@@ -99,7 +99,7 @@ extension UnaryCall {
           switch outcome.result {
           case .failure(let error): throw GRPCStatus(error)
           case .success(let result):
-            call.answer(try encode(result, call.context.header(revision: outcome.revision)))
+            call.respond(try encode(result, call.context.header(revision: outcome.revision)))
           }
         } catch {
           call.fail(error)
@@ -132,7 +132,7 @@ extension UnaryCall {
   }
 
   /// Runs `work`, which may block, on `pool` (nil: that of large reads), and answers with what it gives.
-  func answerFromPool(
+  func respondFromPool(
     _ pool: NIOThreadPool? = nil, work: @escaping @Sendable () -> Result<ByteBuffer, GRPCStatus>
   ) {
     let metrics = context.metrics
@@ -147,7 +147,7 @@ extension UnaryCall {
       metrics.largeReads.leave()
       loop.execute {
         switch result {
-        case .success(let message): bound.value.answer(message)
+        case .success(let message): bound.value.respond(message)
         case .failure(let status): bound.value.fail(status)
         }
       }
@@ -156,7 +156,7 @@ extension UnaryCall {
 
   /// An outcome of another command than the one proposed: a fault of ours.
   static func mismatch(_ result: CommandResult) -> GRPCStatus {
-    GRPCStatus(.internalError, "the keyspace answered another command than was proposed: \(result)")
+    GRPCStatus(.internalError, "the keyspace returned a result for a different command: \(result)")
   }
 }
 

@@ -8,10 +8,10 @@ enum ClusterService {
   static let memberList: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_MemberListRequest = try parse(message)
     try call.confirmRead(serializable: !request.linearizable) { call throws(GRPCStatus) in
-      var answer = Etcdserverpb_MemberListResponse()
-      answer.header = call.context.header().message
-      answer.members = call.context.member.status.members.map(describe)
-      call.answer(try serialize(answer))
+      var response = Etcdserverpb_MemberListResponse()
+      response.header = call.context.header().message
+      response.members = call.context.member.status.members.map(describe)
+      call.respond(try serialize(response))
     }
   }
 
@@ -28,7 +28,7 @@ enum ClusterService {
   static func unimplemented(_ method: String) -> UnaryBody {
     { _, _ throws(GRPCStatus) in
       throw EtcdError.unimplemented(
-        method, instead: "the members are those that the cluster's configuration file names")
+        method, instead: "membership is defined by the cluster configuration file")
     }
   }
 }

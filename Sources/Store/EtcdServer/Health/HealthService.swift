@@ -12,15 +12,15 @@ enum HealthService {
     guard services.contains(request.service) else {
       throw GRPCStatus(.notFound, "unknown service \(request.service)")
     }
-    call.answer(try answer(call.context.hasLeader ? .serving : .notServing))
+    call.respond(try response(call.context.hasLeader ? .serving : .notServing))
   }
 
-  static func answer(
+  static func response(
     _ status: Grpc_Health_V1_HealthCheckResponse.ServingStatus
   ) throws(GRPCStatus) -> ByteBuffer {
-    var answer = Grpc_Health_V1_HealthCheckResponse()
-    answer.status = status
-    return try serialize(answer)
+    var response = Grpc_Health_V1_HealthCheckResponse()
+    response.status = status
+    return try serialize(response)
   }
 }
 
@@ -47,7 +47,7 @@ final class HealthWatchCall: EndableStream {
     do throws(GRPCStatus) {
       let request: Grpc_Health_V1_HealthCheckRequest = try parse(message)
       guard HealthService.services.contains(request.service) else {
-        return call.send(try HealthService.answer(.serviceUnknown))
+        return call.send(try HealthService.response(.serviceUnknown))
       }
     } catch {
       return end(error)
@@ -60,7 +60,7 @@ final class HealthWatchCall: EndableStream {
 
   private func tell() {
     let status: Grpc_Health_V1_HealthCheckResponse.ServingStatus = context.hasLeader ? .serving : .notServing
-    guard let call, status != last, let message = try? HealthService.answer(status) else { return }
+    guard let call, status != last, let message = try? HealthService.response(status) else { return }
     last = status
     call.send(message)
   }

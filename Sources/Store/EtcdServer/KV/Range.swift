@@ -31,9 +31,9 @@ extension KVService {
       throw GRPCStatus(error)
     }
     if first.isDone {
-      return call.answer(KVEncoding.range(context.header(revision: first.revision), first.scan.result))
+      return call.respond(KVEncoding.range(context.header(revision: first.revision), first.scan.result))
     }
-    call.answerFromPool { continueReading(query, first, context) }
+    call.respondFromPool { continueReading(query, first, context) }
   }
 
   private static func continueReading(

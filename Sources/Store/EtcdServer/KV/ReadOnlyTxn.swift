@@ -19,7 +19,7 @@ enum ReadOnlyTxn {
     switch try Apply.apply(.txn(request), to: &view, collectsPrevious: false).result {
     case .failure(let error): throw error
     case .success(.txn(let result)): return (result, reader.position.revision)
-    case .success(let other): preconditionFailure("a txn was answered with \(other)")
+    case .success(let other): preconditionFailure("unexpected result for a txn: \(other)")
     }
   }
 }
@@ -71,6 +71,6 @@ private struct ReadOnlyView<Reader: VersionReading>: VersionWriting {
   mutating func setPosition(_ position: StorePosition) { refuse() }
 
   private func refuse() -> Never {
-    preconditionFailure("a read-only txn wrote")
+    preconditionFailure("a read-only txn attempted a write")
   }
 }

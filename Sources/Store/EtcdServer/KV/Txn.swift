@@ -30,9 +30,9 @@ extension KVService {
         }
       }
       if request.readsSingleKeysOnly {
-        call.answer(try read().get())
+        call.respond(try read().get())
       } else {
-        call.answerFromPool(work: read)
+        call.respondFromPool(work: read)
       }
     }
   }

@@ -104,11 +104,11 @@ final class KeepAliveCall: EndableStream {
     case .failure(.keyspace(.leaseNotFound)): break
     case .failure(let error): return end(GRPCStatus(error))
     }
-    call.send(Self.answer(context.header(), id: id, ttl: ttl))
+    call.send(Self.response(context.header(), id: id, ttl: ttl))
     renewNext()
   }
 
-  static func answer(_ header: Header, id: LeaseID, ttl: Int64) -> ByteBuffer {
+  static func response(_ header: Header, id: LeaseID, ttl: Int64) -> ByteBuffer {
     let size = WireSize.message(header.size) + WireSize.field(id) + WireSize.field(ttl)
     return WireWriter.buffer(size: size) { writer in
       header.write(to: &writer)

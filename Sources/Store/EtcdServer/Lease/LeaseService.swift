@@ -16,11 +16,11 @@ enum LeaseService {
       result, header throws(GRPCStatus) in
       guard case .leaseGrant(let id, let ttl) = result else { throw UnaryCall.mismatch(result) }
       Failpoints.reach(.leaseGranted)
-      var answer = Etcdserverpb_LeaseGrantResponse()
-      answer.header = header.message
-      answer.id = id
-      answer.ttl = ttl
-      return try serialize(answer)
+      var response = Etcdserverpb_LeaseGrantResponse()
+      response.header = header.message
+      response.id = id
+      response.ttl = ttl
+      return try serialize(response)
     }
   }
 
@@ -40,21 +40,21 @@ enum LeaseService {
       let call = bound.value
       let context = call.context
       let read: @Sendable () -> Result<ByteBuffer, GRPCStatus> = {
-        do throws(GRPCStatus) { return .success(try timeToLiveAnswer(request, result, context)) } catch {
+        do throws(GRPCStatus) { return .success(try timeToLiveResponse(request, result, context)) } catch {
           return .failure(error)
         }
       }
       // A lease may have any number of keys.
-      if request.keys { return call.answerFromPool(work: read) }
+      if request.keys { return call.respondFromPool(work: read) }
       switch read() {
-      case .success(let message): call.answer(message)
+      case .success(let message): call.respond(message)
       case .failure(let status): call.fail(status)
       }
     }
   }
 
   /// A lease that isn't there has a TTL of -1, and is no error.
-  private static func timeToLiveAnswer(
+  private static func timeToLiveResponse(
     _ request: Etcdserverpb_LeaseTimeToLiveRequest, _ result: Result<LeaseTime, RequestError>,
     _ context: ServiceContext
   ) throws(GRPCStatus) -> ByteBuffer {
@@ -76,7 +76,7 @@ enum LeaseService {
     let size =
       WireSize.message(header.size) + WireSize.field(request.id) + WireSize.field(remaining)
       + WireSize.field(granted) + keys.reduce(0) { $0 + WireSize.message($1.count) }
-    guard size <= RangeScan.maxAnswerBytes else { throw EtcdError.answerTooLarge }
+    guard size <= RangeScan.maxResponseBytes else { throw EtcdError.responseTooLarge }
     return WireWriter.buffer(size: size) { writer in
       header.write(to: &writer)
       writer.field(0x10, request.id)
@@ -93,22 +93,24 @@ enum LeaseService {
     let _: Etcdserverpb_LeaseLeasesRequest = try parse(message)
     try call.confirmRead { call throws(GRPCStatus) in
       let context = call.context
-      call.answerFromPool {
-        do throws(GRPCStatus) { return .success(try leasesAnswer(context)) } catch { return .failure(error) }
+      call.respondFromPool {
+        do throws(GRPCStatus) { return .success(try leasesResponse(context)) } catch {
+          return .failure(error)
+        }
       }
     }
   }
 
-  private static func leasesAnswer(_ context: ServiceContext) throws(GRPCStatus) -> ByteBuffer {
+  private static func leasesResponse(_ context: ServiceContext) throws(GRPCStatus) -> ByteBuffer {
     let stored: [StoredLease]
     do throws(KeyspaceError) { stored = try context.keyspace.leases() } catch { throw GRPCStatus(error) }
-    var answer = Etcdserverpb_LeaseLeasesResponse()
-    answer.header = context.header().message
-    answer.leases = stored.map { lease in
+    var response = Etcdserverpb_LeaseLeasesResponse()
+    response.header = context.header().message
+    response.leases = stored.map { lease in
       var status = Etcdserverpb_LeaseStatus()
       status.id = lease.id
       return status
     }
-    return try serialize(answer)
+    return try serialize(response)
   }
 }

@@ -13,49 +13,50 @@ enum MaintenanceService {
     Failpoints.reach(.statusAsked)
     let context = call.context
     let status = context.member.status
-    var answer = Etcdserverpb_StatusResponse()
-    answer.header = context.header().message
-    answer.version = context.version
-    answer.storageVersion = context.version
-    answer.leader = status.raft.leader?.rawValue ?? 0
-    answer.raftIndex = status.commitIndex
-    answer.raftTerm = status.raft.term
-    answer.raftAppliedIndex = status.appliedIndex
-    answer.isLearner = status.raft.role == .learner
-    if status.raft.leader == nil { answer.errors = [EtcdError.noLeader.message] }
+    var response = Etcdserverpb_StatusResponse()
+    response.header = context.header().message
+    response.version = context.version
+    response.storageVersion = context.version
+    response.leader = status.raft.leader?.rawValue ?? 0
+    response.raftIndex = status.commitIndex
+    response.raftTerm = status.raft.term
+    response.raftAppliedIndex = status.appliedIndex
+    response.isLearner = status.raft.role == .learner
+    if status.raft.leader == nil { response.errors = [EtcdError.noLeader.message] }
     do throws(StoreError) {
       let sizes = try context.keyspace.store.sizes()
-      answer.dbSize = Int64(sizes.file)
-      answer.dbSizeInUse = Int64(sizes.inUse)
+      response.dbSize = Int64(sizes.file)
+      response.dbSizeInUse = Int64(sizes.inUse)
     } catch {
-      answer.errors.append("\(error)")
+      response.errors.append("\(error)")
     }
-    call.answer(try serialize(answer))
+    call.respond(try serialize(response))
   }
 
   /// There are no alarms yet, so there are none to list or to disarm.
   static let alarm: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_AlarmRequest = try parse(message)
     guard request.action != .activate else {
-      throw EtcdError.unimplemented("raising an alarm", instead: "a member in trouble stops and says why")
+      throw EtcdError.unimplemented(
+        "raising an alarm", instead: "a member that cannot continue exits and logs the cause")
     }
-    call.answer(KVEncoding.header(call.context.header()))
+    call.respond(KVEncoding.header(call.context.header()))
   }
 
   /// Pages that compaction freed are used again by themselves; there is nothing to wait or stop for.
   static let defragment: UnaryBody = { call, _ throws(GRPCStatus) in
     Failpoints.reach(.defragmentAsked)
-    call.answer(KVEncoding.header(call.context.header()))
+    call.respond(KVEncoding.header(call.context.header()))
   }
 
   static let hash: UnaryBody = { call, _ throws(GRPCStatus) in
     let context = call.context
-    call.answerFromPool(context.pools.hashes) {
+    call.respondFromPool(context.pools.hashes) {
       hashKV(at: 0, context).flatMap { header, hash in
-        var answer = Etcdserverpb_HashResponse()
-        answer.header = header.message
-        answer.hash = hash.hash
-        return encoded(answer)
+        var response = Etcdserverpb_HashResponse()
+        response.header = header.message
+        response.hash = hash.hash
+        return encoded(response)
       }
     }
   }
@@ -63,14 +64,14 @@ enum MaintenanceService {
   static let hashKV: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_HashKVRequest = try parse(message)
     let context = call.context
-    call.answerFromPool(context.pools.hashes) {
+    call.respondFromPool(context.pools.hashes) {
       hashKV(at: request.revision, context).flatMap { header, hash in
-        var answer = Etcdserverpb_HashKVResponse()
-        answer.header = header.message
-        answer.hash = hash.hash
-        answer.compactRevision = hash.compactRevision
-        answer.hashRevision = hash.hashRevision
-        return encoded(answer)
+        var response = Etcdserverpb_HashKVResponse()
+        response.header = header.message
+        response.hash = hash.hash
+        response.compactRevision = hash.compactRevision
+        response.hashRevision = hash.hashRevision
+        return encoded(response)
       }
     }
   }
@@ -87,8 +88,8 @@ enum MaintenanceService {
     }
   }
 
-  private static func encoded(_ answer: some SwiftProtobuf.Message) -> Result<ByteBuffer, GRPCStatus> {
-    do throws(GRPCStatus) { return .success(try serialize(answer)) } catch { return .failure(error) }
+  private static func encoded(_ response: some SwiftProtobuf.Message) -> Result<ByteBuffer, GRPCStatus> {
+    do throws(GRPCStatus) { return .success(try serialize(response)) } catch { return .failure(error) }
   }
 
   /// Only the leader moves itself, as in etcd.
@@ -105,13 +106,13 @@ enum MaintenanceService {
     call.context.member.transferLeadership(to: target, timeout: call.timeout, on: call.eventLoop) { result in
       let call = bound.value
       switch result {
-      case .success: call.answer(KVEncoding.header(call.context.header()))
+      case .success: call.respond(KVEncoding.header(call.context.header()))
       case .failure(let error): call.fail(GRPCStatus(error))
       }
     }
   }
 
   static let downgrade: UnaryBody = { _, _ throws(GRPCStatus) in
-    throw EtcdError.unimplemented("downgrade", instead: "all members run the version that Status tells")
+    throw EtcdError.unimplemented("downgrade", instead: "all members run the version that Status reports")
   }
 }

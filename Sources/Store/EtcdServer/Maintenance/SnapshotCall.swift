@@ -60,7 +60,7 @@ final class SnapshotCall: CallHandler {
   }
 
   func receivedEnd() {
-    if !hasStarted { end(GRPCStatus(.internalError, "a snapshot takes one request message; none came")) }
+    if !hasStarted { end(GRPCStatus(.internalError, "snapshot call received no request message")) }
   }
 
   func writable() {
@@ -115,7 +115,7 @@ final class SnapshotCall: CallHandler {
   private func awaitClient(_ call: any ServerCall) {
     guard patience == nil else { return }
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    patience = call.eventLoop.scheduleTask(in: context.limits.snapshotPatience) {
+    patience = call.eventLoop.scheduleTask(in: context.limits.snapshotStallTimeout) {
       bound.value.end(EtcdError.snapshotNotTaken)
     }
   }

@@ -78,7 +78,7 @@ final class WatchCall: EndableStream {
   }
 
   /// Bytes that it may be sent until its client has taken some.
-  var room: Int {
+  var capacity: Int {
     guard let call else { return 0 }
     return context.limits.watchBufferBytes - call.bufferedBytes
   }

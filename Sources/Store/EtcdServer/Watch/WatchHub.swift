@@ -25,13 +25,15 @@ final class WatchHub: Sendable {
   }
 
   func start() -> EventLoopFuture<Void> {
-    guard let first = loops.first else { preconditionFailure("a server without event loops") }
+    guard let first = loops.first else { preconditionFailure("the server has no event loops") }
     let starts = loops.enumerated().map { index, loop in start(loop, countsChanges: index == 0) }
     return EventLoopFuture.andAllSucceed(starts, on: first)
   }
 
   private func start(_ loop: any EventLoop, countsChanges: Bool) -> EventLoopFuture<Void> {
-    guard let box = boxes[ObjectIdentifier(loop)] else { preconditionFailure("a loop without its box") }
+    guard let box = boxes[ObjectIdentifier(loop)] else {
+      preconditionFailure("no watch state for this event loop")
+    }
     let context = context
     return loop.flatSubmit {
       // Changes that come before the feed's start is known wait here.

@@ -24,9 +24,9 @@ final class WatchLoop {
     self.context = context
     self.loop = loop
     var limits = WatchLimits()
-    limits.initialRoom = context.limits.watchBufferBytes
+    limits.initialCapacity = context.limits.watchBufferBytes
     limits.fragmentBytes = context.limits.watchFragmentBytes
-    limits.answerBytes = context.limits.watchAnswerBytes
+    limits.responseBytes = context.limits.watchResponseBytes
     shard = WatchShard(
       revision: revision, compactRevision: context.keyspace.position.compactRevision, limits: limits)
   }
@@ -63,7 +63,7 @@ final class WatchLoop {
   /// The client has taken what waited for it.
   func writable(_ stream: WatchStreamID) {
     guard let call = calls[stream] else { return }
-    shard.streamRoom(stream, bytes: call.room)
+    shard.setStreamCapacity(stream, bytes: call.capacity)
     deliver()
   }
 
@@ -108,7 +108,7 @@ final class WatchLoop {
       }
       encoder.endBatch()
       for stream in touched {
-        if let call = calls[stream] { shard.streamRoom(stream, bytes: call.room) }
+        if let call = calls[stream] { shard.setStreamCapacity(stream, bytes: call.capacity) }
       }
     }
     catchUp()
@@ -167,12 +167,12 @@ final class WatchLoop {
     switch result {
     case .success(let (changes, next)):
       changeWatches { $0.history(read, changes, next: next) }
-    case .failure(.answerTooLarge):
+    case .failure(.responseTooLarge):
       changeWatches { $0.historyTooLarge(read) }
     case .failure(.compacted(let compactRevision)):
       changeWatches { $0.historyCompacted(read, compactRevision: compactRevision) }
     case .failure(let error):
-      context.logger.critical("the keyspace cannot be read for watches: \(error)")
+      context.logger.critical("failed to read the keyspace for watches: \(error)")
       endStreams(GRPCStatus(error))
     }
   }

@@ -8,7 +8,7 @@ package struct CommittedEntry: Sendable {
   package var start: Int
 
   package init(index: UInt64, term: UInt64, payload: [UInt8], start: Int = 0) {
-    precondition(start <= payload.count, "a command that begins behind its entry")
+    precondition(start <= payload.count, "the command offset is beyond the end of its entry")
     self.index = index
     self.term = term
     self.payload = payload
@@ -49,7 +49,10 @@ extension Apply {
     for entry in entries {
       precondition(
         entry.index == writer.position.appliedIndex &+ 1,
-        "entry \(entry.index) follows \(writer.position.appliedIndex): the log is applied without gaps")
+        """
+        entry \(entry.index) follows entry \(writer.position.appliedIndex): entries must be applied \
+        without gaps
+        """)
       var result: Result<CommandResult, KeyspaceError>?
       if entry.start < entry.payload.count {
         let command = try CommandCodec.decode(entry.payload, from: entry.start)

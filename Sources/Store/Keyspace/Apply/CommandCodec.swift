@@ -53,7 +53,7 @@ package enum CommandCodec {
       return command
     } catch {
       throw .unreadable(
-        "a logged command of \(bytes.count) bytes does not decode (\(error)): it is a newer version's")
+        "cannot decode a log command of \(bytes.count) bytes (\(error)): it was written by a newer version")
     }
   }
 

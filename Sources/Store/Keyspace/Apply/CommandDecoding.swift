@@ -3,7 +3,7 @@ internal import Bytes
 extension ByteReader {
   mutating func command() throws(ByteReaderError) -> Command {
     let format = try fixed(UInt8.self)
-    guard format == CommandCodec.format else { throw .invalid("command format \(format)") }
+    guard format == CommandCodec.format else { throw .invalid("unknown command format \(format)") }
     let kind = try fixed(UInt8.self)
     switch CommandCodec.Kind(rawValue: kind) {
     case .put: return .put(try put())
@@ -13,7 +13,7 @@ extension ByteReader {
     case .leaseGrant: return .leaseGrant(id: try fixed(), ttl: try signedVarint())
     case .leaseRevoke: return .leaseRevoke(id: try fixed())
     case .leaseCheckpoint: return .leaseCheckpoint(try leases())
-    case nil: throw .invalid("command kind \(kind)")
+    case nil: throw .invalid("unknown command type \(kind)")
     }
   }
 
@@ -33,7 +33,7 @@ extension ByteReader {
 
   private mutating func put() throws(ByteReaderError) -> PutRequest {
     let flags = try fixed(UInt8.self)
-    guard flags & ~CommandCodec.PutFlag.all == 0 else { throw .invalid("put flags \(flags)") }
+    guard flags & ~CommandCodec.PutFlag.all == 0 else { throw .invalid("unknown put flags \(flags)") }
     var put = PutRequest(key: try prefixed(), value: try prefixed())
     put.wantsPrevious = flags & CommandCodec.PutFlag.wantsPrevious != 0
     put.ignoresValue = flags & CommandCodec.PutFlag.ignoresValue != 0
@@ -54,13 +54,13 @@ extension ByteReader {
     case 0: return KeyRange(start: try prefixed(), end: .single)
     case 1: return KeyRange(start: try prefixed(), end: .unbounded)
     case 2: return KeyRange(start: try prefixed(), end: .before(try prefixed()))
-    case let other: throw .invalid("range kind \(other)")
+    case let other: throw .invalid("unknown range type \(other)")
     }
   }
 
   private mutating func query() throws(ByteReaderError) -> RangeQuery {
     let flags = try fixed(UInt8.self)
-    guard flags & ~CommandCodec.RangeFlag.all == 0 else { throw .invalid("range flags \(flags)") }
+    guard flags & ~CommandCodec.RangeFlag.all == 0 else { throw .invalid("unknown range flags \(flags)") }
     var query = RangeQuery(range: try range())
     query.keysOnly = flags & CommandCodec.RangeFlag.keysOnly != 0
     query.countOnly = flags & CommandCodec.RangeFlag.countOnly != 0
@@ -71,7 +71,7 @@ extension ByteReader {
     guard
       let sortOrder = RangeQuery.SortOrder(rawValue: order),
       let sortTarget = RangeQuery.SortTarget(rawValue: target)
-    else { throw .invalid("sort order \(order) by \(target)") }
+    else { throw .invalid("unknown sort order \(order) or sort target \(target)") }
     query.sortOrder = sortOrder
     query.sortTarget = sortTarget
     query.minModRevision = try signedVarint()
@@ -84,7 +84,9 @@ extension ByteReader {
   private mutating func compare() throws(ByteReaderError) -> Compare {
     let range = try range()
     let kind = try fixed(UInt8.self)
-    guard let result = Compare.Result(rawValue: kind) else { throw .invalid("compare result \(kind)") }
+    guard let result = Compare.Result(rawValue: kind) else {
+      throw .invalid("unknown compare result \(kind)")
+    }
     let target: Compare.Target
     switch try fixed(UInt8.self) {
     case 0: target = .version(try signedVarint())
@@ -92,13 +94,13 @@ extension ByteReader {
     case 2: target = .mod(try signedVarint())
     case 3: target = .value(try prefixed())
     case 4: target = .lease(try fixed())
-    case let other: throw .invalid("compare target \(other)")
+    case let other: throw .invalid("unknown compare target \(other)")
     }
     return Compare(range: range, result: result, target: target)
   }
 
   private mutating func txn(depth: Int) throws(ByteReaderError) -> TxnRequest {
-    guard depth <= CommandCodec.maxDepth else { throw .invalid("transactions nested too deep") }
+    guard depth <= CommandCodec.maxDepth else { throw .invalid("transactions are nested too deeply") }
     var compares: [Compare] = []
     for _ in 0..<(try elements(ofAtLeast: 5)) { compares.append(try compare()) }
     return TxnRequest(
@@ -114,7 +116,7 @@ extension ByteReader {
       case .put: operations.append(.put(try put()))
       case .delete: operations.append(.delete(try delete()))
       case .txn: operations.append(.txn(try txn(depth: depth + 1)))
-      case nil: throw .invalid("operation kind \(kind)")
+      case nil: throw .invalid("unknown operation type \(kind)")
       }
     }
     return operations

@@ -21,7 +21,7 @@ package struct PageBudget: Sendable {
 /// Each step may look at another moment of the store, as long as the revision is not compacted meanwhile.
 ///
 /// What it gathers is bounded by the limit, if there is one, whatever the sort and filters are, and by
-/// `maxAnswerBytes` twice over: a scan that has to hold more is refused with `answerTooLarge`.
+/// `maxResponseBytes` twice over: a scan that has to hold more is refused with `responseTooLarge`.
 package struct RangeScan: Sendable {
   private enum Phase {
     /// Looking for keys from here on.
@@ -40,17 +40,17 @@ package struct RangeScan: Sendable {
 
   /// Bytes that one answer may have; far below the 4 GiB at which no message can be written. The same on
   /// every member, since commands are refused by it.
-  package static let maxAnswerBytes = 512 << 20
+  package static let maxResponseBytes = 512 << 20
 
   private let query: RangeQuery
   private let maxBytes: Int
   /// Whether the answer has values; a scan that only measures it doesn't fetch them.
   private var countsValues: Bool
   /// Bytes that the candidates take in the answer.
-  private var answerBytes = 0
+  private var responseBytes = 0
   /// Bytes that the candidates take in memory, and at how many those beyond the limit are let go.
   private var heldBytes = 0
-  private var trimsAt = maxAnswerBytes
+  private var trimsAt = maxResponseBytes
   /// The revision that the range is read at.
   package let revision: Int64
   private var phase: Phase
@@ -60,7 +60,7 @@ package struct RangeScan: Sendable {
 
   /// Throws `futureRevision` or `compacted` when `query.revision` lies outside of what `position` has.
   package init(
-    _ query: RangeQuery, at position: StorePosition, maxBytes: Int = maxAnswerBytes
+    _ query: RangeQuery, at position: StorePosition, maxBytes: Int = maxResponseBytes
   ) throws(KeyspaceError) {
     guard query.revision <= position.revision else { throw .futureRevision(current: position.revision) }
     self.query = query
@@ -76,7 +76,7 @@ package struct RangeScan: Sendable {
   /// The whole range in one go, with `newest` (a command's own revision, maybe) for a query without revision.
   package static func evaluate(
     _ query: RangeQuery, in reader: some VersionReading, newest: Int64? = nil,
-    maxBytes: Int = maxAnswerBytes
+    maxBytes: Int = maxResponseBytes
   ) throws(KeyspaceError) -> RangeResult {
     var position = reader.position
     if let newest { position.revision = newest }
@@ -85,7 +85,7 @@ package struct RangeScan: Sendable {
     return scan.result
   }
 
-  /// Bytes of the answer to `query`, found without its values. Throws `answerTooLarge` as the read would.
+  /// Bytes of the answer to `query`, found without its values. Throws `responseTooLarge` as the read would.
   static func measure(_ query: RangeQuery, in reader: some VersionReading) throws(KeyspaceError) -> Int {
     if query.countOnly { return 0 }
     var keys = query
@@ -93,7 +93,7 @@ package struct RangeScan: Sendable {
     var scan = try RangeScan(keys, at: reader.position)
     scan.countsValues = !query.keysOnly
     while try !scan.step(reader, .unlimited) {}
-    return scan.answerBytes
+    return scan.responseBytes
   }
 
   /// Goes on for at most `budget`; true when the result is complete.
@@ -192,10 +192,10 @@ package struct RangeScan: Sendable {
     guard passes(info) else { return }
     matched += 1
     if isInKeyOrder && matched > limit { return }
-    answerBytes += bytes(of: info)
+    responseBytes += bytes(of: info)
     // Where the limit takes the best of all, only those count.
     let isFinal = stopsAtLimit || limit == .max
-    guard !isFinal || answerBytes <= maxBytes else { throw .answerTooLarge }
+    guard !isFinal || responseBytes <= maxBytes else { throw .responseTooLarge }
     heldBytes += held(info)
     candidates.append(Candidate(info: info, value: fetchesEarly ? try reader.value(of: info) : nil))
     let isMany = !stopsAtLimit && limit < Int.max / 4 && candidates.count >= 2 * limit + 1024
@@ -210,7 +210,7 @@ package struct RangeScan: Sendable {
       candidates.removeLast(candidates.count - limit)
       heldBytes = candidates.reduce(0) { $0 + held($1.info) }
     }
-    guard heldBytes <= maxBytes else { throw .answerTooLarge }
+    guard heldBytes <= maxBytes else { throw .responseTooLarge }
     trimsAt = max(trimsAt, heldBytes &* 2)
   }
 
@@ -235,8 +235,8 @@ package struct RangeScan: Sendable {
   private mutating func sortAndFetch() throws(KeyspaceError) {
     if !isInKeyOrder { sort() }
     if candidates.count > limit { candidates.removeLast(candidates.count - limit) }
-    answerBytes = candidates.reduce(0) { $0 + bytes(of: $1.info) }
-    guard answerBytes <= maxBytes else { throw .answerTooLarge }
+    responseBytes = candidates.reduce(0) { $0 + bytes(of: $1.info) }
+    guard responseBytes <= maxBytes else { throw .responseTooLarge }
     phase = fetchesEarly || query.keysOnly || candidates.isEmpty ? .done : .fetching(0)
   }
 

@@ -31,7 +31,7 @@ struct WriteRun {
   func finish(in writer: inout some VersionWriting) -> RevisionEvents? {
     guard !events.isEmpty else { return nil }
     var position = writer.position
-    precondition(position.revision == before, "a command's writes overlap with another's")
+    precondition(position.revision == before, "the writes of two commands overlap")
     position.revision = before + 1
     writer.setPosition(position)
     return RevisionEvents(revision: before + 1, events: events)

@@ -65,8 +65,8 @@ package enum KeyspaceError: Error, Hashable, Sendable {
   case emptyKey
   case duplicateKey
   case tooManyOperations
-  /// The answer would take more than `RangeScan.maxAnswerBytes`.
-  case answerTooLarge
+  /// The answer would take more than `RangeScan.maxResponseBytes`.
+  case responseTooLarge
   /// Stored bytes fail their checksum or do not decode: this member must stop serving.
   case corrupt(String)
   /// The disk, or the operating system, refused to give what is stored, or it is another version's: this member

@@ -58,7 +58,7 @@ struct ChangeScan {
     if from > self.through { phase = .done }
   }
 
-  /// Goes on for a page; true when the result is complete. Throws `answerTooLarge` when the first revision
+  /// Goes on for a page; true when the result is complete. Throws `responseTooLarge` when the first revision
   /// alone takes more than `maxRevisionBytes`, with the versions before.
   mutating func step(_ reader: StoreReader) throws(KeyspaceError) -> Bool {
     switch phase {
@@ -81,7 +81,7 @@ struct ChangeScan {
     reader.gatherInMemory(&self)
     if isPaused { return }
     if isTooLarge, let current {
-      guard changes.count > 1 else { throw .answerTooLarge }
+      guard changes.count > 1 else { throw .responseTooLarge }
       changes.removeLast()
       next = current
     } else if isFull, let current {
@@ -165,7 +165,7 @@ struct ChangeScan {
         bytes += size
         revisionBytes += size + Self.overhead
         guard revisionBytes > maxRevisionBytes else { continue }
-        if at == 0 { throw .answerTooLarge }
+        if at == 0 { throw .responseTooLarge }
         return cut(at)
       }
       firstEvent = 0

@@ -32,7 +32,7 @@ extension VersionStore {
       for (name, bytes) in checkpoint.blobs {
         try BlobRecord.write(name, bytes, transaction, databases, tally)
       }
-      next.content = tally.sums
+      next.content = tally.checksums
       try next.write(transaction, databases.meta)
       if let code = Failpoints.failure(at: .checkpointBeforeCommit) {
         throw LMDBError(code: code, operation: "committing to \(directory)")
@@ -50,7 +50,7 @@ extension VersionStore {
   private func freeze(_ blobs: (() -> [String: [UInt8]])?) {
     lock.lockAlone()
     defer { lock.unlock() }
-    precondition(core.frozen == nil, "a checkpoint begun before the one before it ended")
+    precondition(core.frozen == nil, "a checkpoint started before the previous one finished")
     if core.active.isEmpty, core.position == meta.position, blobs == nil { return }
     begun = BegunCheckpoint(frozen: core.active, position: core.position, blobs: blobs?() ?? [:])
     core.frozen = core.active

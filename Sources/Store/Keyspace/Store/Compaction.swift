@@ -57,7 +57,7 @@ private enum CompactionStep {
     }
     var result = start
     result.compactedBefore = next
-    result.content = tally.sums
+    result.content = tally.checksums
     try result.write(transaction, databases.meta)
     Failpoints.reach(.compactionBeforeCommit)
     return result

@@ -14,7 +14,7 @@ enum FreshStore {
   static func make(in directory: String, options: StoreOptions) throws(LMDBError) {
     let folder = directory + "/new"
     if mkdir(folder, 0o700) != 0 {
-      guard errno == EEXIST else { throw LMDBError(code: errno, operation: "making the directory \(folder)") }
+      guard errno == EEXIST else { throw LMDBError(code: errno, operation: "creating directory \(folder)") }
       removeFiles(in: folder)
     }
     _ = try VersionStore.openFile(directory: folder, options: options)

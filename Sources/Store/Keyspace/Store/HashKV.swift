@@ -15,7 +15,7 @@ extension VersionStore {
     let wanted = revision > 0 ? revision : position.revision
     while true {
       let compactRevision = position.compactRevision
-      var sum = HashSum(from: compactRevision, through: wanted)
+      var sum = HashAccumulator(from: compactRevision, through: wanted)
       var isDone = false
       while !isDone, sum.isValid {
         isDone = try read { (reader) throws(KeyspaceError) in try sum.page(reader) }
@@ -27,7 +27,7 @@ extension VersionStore {
   }
 }
 
-private struct HashSum {
+private struct HashAccumulator {
   private static let pageLength = 1024
   /// Keys that a page looks at, whether they have a version to sum or not.
   private static let maxScanned = 4096
@@ -72,7 +72,7 @@ private struct HashSum {
           if revision.main < compactRevision, found.isDeletion { return false }
           add(found, revision)
           count += 1
-          isPageFull = count >= HashSum.pageLength
+          isPageFull = count >= HashAccumulator.pageLength
           return !isPageFull && revision.main > compactRevision
         }
         if isPageFull {
@@ -81,7 +81,7 @@ private struct HashSum {
           return false
         }
         scanned += 1
-        if scanned >= HashSum.maxScanned {
+        if scanned >= HashAccumulator.maxScanned {
           bound = Revision(main: 0)
           return false
         }

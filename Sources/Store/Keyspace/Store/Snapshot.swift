@@ -25,7 +25,8 @@ extension VersionStore {
     let (environment, _) = environmentNow()
     let descriptor = StoreFiles.create(path)
     guard descriptor >= 0 else {
-      throw .snapshot("\(path) cannot be made: \(String(cString: strerror(errno))); it must not exist yet")
+      throw .snapshot(
+        "cannot create \(path): \(String(cString: strerror(errno))); the file must not already exist")
     }
     do throws(LMDBError) {
       defer { close(descriptor) }
@@ -51,7 +52,7 @@ extension VersionStore {
       try StoreFiles.extend(path, to: environment.usedSize)
       return try environment.read(read).position
     } catch {
-      throw .snapshot("\(path): \(error); fetch it again from a member that is whole")
+      throw .snapshot("\(path): \(error); fetch the snapshot again from a healthy member")
     }
   }
 

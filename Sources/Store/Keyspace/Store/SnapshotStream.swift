@@ -44,7 +44,7 @@ package final class SnapshotStream: @unchecked Sendable {
   {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else {
-      throw .snapshot("no pipe could be opened to copy the keyspace: \(String(cString: strerror(errno)))")
+      throw .snapshot("cannot open a pipe to copy the keyspace: \(String(cString: strerror(errno)))")
     }
     let (input, output) = (ends[0], ends[1])
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
@@ -65,7 +65,7 @@ package final class SnapshotStream: @unchecked Sendable {
     guard started else {
       close(output)
       // All is initialized, so that `deinit` closes the other end.
-      throw .snapshot("no thread could be started to copy the keyspace")
+      throw .snapshot("cannot start a thread to copy the keyspace")
     }
     first = fill(1)
   }

@@ -17,10 +17,10 @@ package enum StoreError: Error, CustomStringConvertible {
 
   package var description: String {
     switch self {
-    case .storage(let error): "the keyspace's disk refused: \(error)"
-    case .corrupt(let text): "the keyspace on disk is damaged: \(text)"
-    case .format(let text): "the keyspace on disk is not readable by this version: \(text)"
-    case .snapshot(let text): "the snapshot failed: \(text)"
+    case .storage(let error): "keyspace storage error: \(error)"
+    case .corrupt(let text): "the keyspace on disk is corrupt: \(text)"
+    case .format(let text): "this version of Tern cannot read the keyspace on disk: \(text)"
+    case .snapshot(let text): "snapshot failed: \(text)"
     case .noSpace(let text): text
     case .poisoned(let text): "the keyspace stopped after an earlier failure: \(text)"
     }

@@ -22,7 +22,7 @@ enum StoreFiles {
   static func extend(_ path: String, to size: Int) throws(LMDBError) {
     guard let present = self.size(of: path), present < size else { return }
     guard truncate(path, off_t(size)) == 0 else {
-      throw LMDBError(code: errno, operation: "making \(path) \(size) bytes long")
+      throw LMDBError(code: errno, operation: "resizing \(path) to \(size) bytes")
     }
   }
 
@@ -46,10 +46,10 @@ enum StoreFiles {
   }
 
   /// Whether its file system has less room left. What is kept for root doesn't count: not every root may use it.
-  static func isFull(_ directory: String, below room: Int) -> Bool {
+  static func isFull(_ directory: String, below minimumFree: Int) -> Bool {
     var status = statvfs()
     guard statvfs(directory, &status) == 0 else { return false }
-    return UInt64(status.f_bavail) &* UInt64(status.f_frsize) < UInt64(max(0, room))
+    return UInt64(status.f_bavail) &* UInt64(status.f_frsize) < UInt64(max(0, minimumFree))
   }
 
   static var physicalMemory: Int {
@@ -63,7 +63,7 @@ enum StoreFiles {
     }
     if errno == EEXIST { return }
     guard errno == ENOENT, let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
-      throw .storage(LMDBError(code: errno, operation: "making the directory \(path)"))
+      throw .storage(LMDBError(code: errno, operation: "creating directory \(path)"))
     }
     try makeDirectory(String(path[..<slash]))
     try makeDirectory(path)

@@ -31,7 +31,7 @@ package struct StoreReader: VersionReading {
       guard cursor.isAt(session.encoded) else { return nil }
       // Pages have no checksum of their own: in a damaged one, a search may end anywhere.
       guard cursor.revision <= bound else {
-        throw .corrupt("a version that is not in its place in the index")
+        throw .corrupt("a key version is out of order in the index")
       }
       return .stored(try cursor.record())
     }

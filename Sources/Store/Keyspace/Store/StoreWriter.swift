@@ -58,10 +58,10 @@ package struct StoreWriter: VersionWriting {
   ) throws(KeyspaceError) {
     precondition(
       info.revision.main > below.position.revision && info.revision.sub >= 0
-        && info.revision.sub < Int64(UInt32.max), "a version appended at a revision of the past")
+        && info.revision.sub < Int64(UInt32.max), "cannot append a version at a past revision")
     precondition(
       before.map { $0.key == info.key && $0.revision < info.revision && !$0.isDeletion } ?? true,
-      "a version takes the place of another key's, or of none that lives")
+      "a version replaces one of a different key or one that is not live")
     below.active.append(
       DeltaVersion(
         key: info.key, value: value, revision: info.revision, createRevision: info.createRevision,
@@ -82,7 +82,7 @@ package struct StoreWriter: VersionWriting {
     precondition(
       position.revision >= self.position.revision && position.appliedIndex >= self.position.appliedIndex
         && position.compactRevision >= self.position.compactRevision
-        && position.compactRevision <= position.revision, "the keyspace's position must not go back")
+        && position.compactRevision <= position.revision, "the keyspace position must not move backwards")
     self.position = position
     Failpoints.reach(.applyAfterEntry)
   }

@@ -49,7 +49,7 @@ package final class VersionStore: @unchecked Sendable {
   var scan: ContentScan?
   private var isFullForTrial = false
   private(set) var poison: String?
-  private let damage = Damage()
+  private let corruption = CorruptionReport()
   private let published: Mutex<Published>
   private let sessions = Mutex<[ReadSession]>([])
 
@@ -139,7 +139,7 @@ package final class VersionStore: @unchecked Sendable {
     defer { lock.unlock() }
     let session = takeSession()
     defer { giveBack(session) }
-    return try damage.watch { () throws(KeyspaceError) in try body(reader(session)) }
+    return try corruption.watch { () throws(KeyspaceError) in try body(reader(session)) }
   }
 
   /// Runs `body` on the apply thread; readers wait meanwhile. When it throws, what it did until then stays:
@@ -154,7 +154,7 @@ package final class VersionStore: @unchecked Sendable {
       core.position = writer.position
       publishWrite()
     }
-    return try damage.watch { () throws(KeyspaceError) in try body(&writer) }
+    return try corruption.watch { () throws(KeyspaceError) in try body(&writer) }
   }
 
   private func reader(_ session: ReadSession) -> StoreReader {
@@ -202,7 +202,7 @@ package final class VersionStore: @unchecked Sendable {
     } catch {
       switch error {
       case .snapshot, .noSpace: throw error
-      case .corrupt(let text): damage.found(text)
+      case .corrupt(let text): corruption.found(text)
       default: break
       }
       poison = error.description
@@ -212,8 +212,8 @@ package final class VersionStore: @unchecked Sendable {
 
   /// Calls `handler`, once, when stored bytes turn out to be damaged (`corrupt`) or cannot be read (`poisoned`), on
   /// the thread that finds it. Once they are damaged nothing is read any more.
-  package func whenDamaged(_ handler: @escaping @Sendable (StoreError) -> Void) {
-    damage.set(handler)
+  package func onCorruption(_ handler: @escaping @Sendable (StoreError) -> Void) {
+    corruption.set(handler)
   }
 
   /// One write transaction, for use within `maintain`.
@@ -234,7 +234,10 @@ package final class VersionStore: @unchecked Sendable {
       let isFull = { StoreFiles.isFull(self.directory, below: self.options.fullBelow) }
       guard error.isOutOfSpace || error.mayBeOutOfSpace && isFull() else { throw StoreError(error) }
       throw .noSpace(
-        "no room in \(directory) to write the keyspace (errno \(error.code)); free some space on that file system"
+        """
+        no disk space in \(directory) to write the keyspace (errno \(error.code)); free some space on \
+        that file system
+        """
       )
     }
   }
@@ -279,7 +282,7 @@ package final class VersionStore: @unchecked Sendable {
 }
 
 /// Whether stored bytes were found damaged: then there may be no other answer.
-private final class Damage: Sendable {
+private final class CorruptionReport: Sendable {
   private let isFound = Atomic(false)
   private let text = Mutex("")
   private let handler = Mutex<(@Sendable (StoreError) -> Void)?>(nil)

@@ -83,7 +83,7 @@ struct RangeTree: Sendable {
   }
 
   private mutating func remove(at index: Int, _ start: [UInt8], _ end: Bound, _ slot: Int) -> Int {
-    precondition(index >= 0, "a watch is removed that the tree does not hold")
+    precondition(index >= 0, "cannot remove a watch that is not in the tree")
     let order = order(start, end, index)
     if order < 0 {
       nodes[index].left = remove(at: nodes[index].left, start, end, slot)
@@ -176,13 +176,13 @@ struct SlotSet: Sendable {
 
   mutating func insert(_ slot: Int) {
     let index = position(of: slot)
-    precondition(index == slots.count || slots[index] != slot, "a watch is entered twice")
+    precondition(index == slots.count || slots[index] != slot, "a watch was inserted twice")
     slots.insert(slot, at: index)
   }
 
   mutating func remove(_ slot: Int) {
     let index = position(of: slot)
-    precondition(index < slots.count && slots[index] == slot, "a watch is removed that was not entered")
+    precondition(index < slots.count && slots[index] == slot, "cannot remove a watch that was not inserted")
     slots.remove(at: index)
   }
 

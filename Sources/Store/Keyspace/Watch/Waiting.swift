@@ -24,7 +24,9 @@ extension WatchShard {
 
   /// Lets the stream take part in turns, if it has room and somebody waits.
   mutating func makeReady(_ stream: WatchStreamID) {
-    guard let state = streams[stream], !state.isReady, state.room > 0, state.waiting.count > 0 else { return }
+    guard let state = streams[stream], !state.isReady, state.capacity > 0, state.waiting.count > 0 else {
+      return
+    }
     streams[stream]?.isReady = true
     ready.append(stream)
   }
@@ -42,7 +44,7 @@ extension WatchShard {
     while let stream = ready.popFirst() {
       guard streams[stream] != nil else { continue }
       streams[stream]?.isReady = false
-      guard hasRoom(stream) else { continue }
+      guard hasCapacity(stream) else { continue }
       while let first = streams[stream]?.waiting.popFirst() {
         guard let from = Self.missing(first, watches) else { continue }
         defer { makeReady(stream) }
@@ -79,14 +81,14 @@ extension WatchShard {
     }
     return WatchCatchUp(
       id: id, from: from, through: through, range: range, wantsPrevious: wantsPrevious,
-      maxBytes: limits.catchUpBytes, maxRevisionBytes: limits.answerBytes)
+      maxBytes: limits.catchUpBytes, maxRevisionBytes: limits.responseBytes)
   }
 
   /// Adds the stream's first waiting watches whose history begins within `revisions`.
   private mutating func takeWaiting(
     of stream: WatchStreamID, _ revisions: ClosedRange<Int64>, into group: inout [Int], _ examined: inout Int
   ) {
-    guard hasRoom(stream) else { return }
+    guard hasCapacity(stream) else { return }
     var kept: [WatchRef] = []
     while examined < Self.maximumExamined(found: group.count), group.count < limits.catchUpWatches,
       let ref = streams[stream]?.waiting.popFirst()

@@ -2,9 +2,10 @@ extension WatchShard {
   /// Takes the changes that an applied batch made: whole revisions, ascending, all above `self.revision` and
   /// none above `revision`. Watches get a gap in them from history.
   package mutating func publish(_ changes: [RevisionEvents], revision: Int64, compactRevision: Int64) {
-    precondition(revision >= self.revision, "changes are published in order")
+    precondition(revision >= self.revision, "changes must be published in order")
     if let first = changes.first, let last = changes.last {
-      precondition(first.revision > self.revision && last.revision <= revision, "changes are published once")
+      precondition(
+        first.revision > self.revision && last.revision <= revision, "changes must be published only once")
     }
     if Int64(changes.count) == revision - self.revision {
       deliver(changes, through: revision, compactRevision: max(compactRevision, self.compactRevision))
@@ -40,7 +41,7 @@ extension WatchShard {
     let events = changes.count == 1 ? changes[0].events : changes.flatMap(\.events)
     for hit in hits {
       guard let watch = watches[hit.slot] else { continue }
-      if hit.lacksPrevious, hit.firstRevision < compactRevision, hasRoom(watch.stream) {
+      if hit.lacksPrevious, hit.firstRevision < compactRevision, hasCapacity(watch.stream) {
         // History doesn't have these events any more, and had no version before them.
         var compacted = hit
         compacted.events.removeAll { events[$0].revision.main >= compactRevision }
@@ -48,7 +49,7 @@ extension WatchShard {
         fallBehind(hit.slot, from: compactRevision)
         continue
       }
-      guard !hit.lacksPrevious, hasRoom(watch.stream) else {
+      guard !hit.lacksPrevious, hasCapacity(watch.stream) else {
         fallBehind(hit.slot, from: hit.firstRevision)
         continue
       }
@@ -133,7 +134,7 @@ extension WatchShard {
         size = WatchCost.control
       }
       size += cost
-      if size > limits.answerBytes, !allowsFragments { return endTooLarge(hit.slot) }
+      if size > limits.responseBytes, !allowsFragments { return endTooLarge(hit.slot) }
     }
     response.events = partStart == 0 ? selected : Array(selected[partStart...])
     response.isFragment = false
@@ -168,7 +169,7 @@ extension WatchShard {
         continue
       }
       let hit = hitOf[ref.slot]
-      guard next > from, hit == nil || hasRoom(watch.stream) else {
+      guard next > from, hit == nil || hasCapacity(watch.stream) else {
         stayBehind(ref.slot, from: from)
         continue
       }
@@ -225,8 +226,10 @@ extension WatchShard {
     guard let watch = watches[slot] else { return }
     remove(slot)
     let reason =
-      "the changes of one revision take more than the \(limits.answerBytes) bytes that an answer may have; "
-      + "watch a smaller range, or leave prev_kv out"
+      """
+      the events of one revision exceed the response limit of \(limits.responseBytes) bytes; watch a \
+      smaller range, or omit prev_kv
+      """
     outputs.append(.ended(watch.stream, watchID: watch.id, reason: reason, revision: revision))
   }
 }

@@ -90,7 +90,7 @@ package struct WatchCatchUp: Hashable, Sendable {
 /// What bounds a shard.
 package struct WatchLimits: Hashable, Sendable {
   /// Bytes that a new stream may be sent before its shell says how much room it has.
-  package var initialRoom = 1 << 20
+  package var initialCapacity = 1 << 20
   /// Bytes of history that one read gathers.
   package var catchUpBytes = 1 << 20
   /// Revisions that one read of history goes through.
@@ -102,7 +102,7 @@ package struct WatchLimits: Hashable, Sendable {
   package var fragmentBytes = 1536 << 10
   /// What one response may have that can't be cut, and what is read of one revision from history: above it the
   /// watch ends. Far below the 4 GiB at which no message can be written.
-  package var answerBytes = 512 << 20
+  package var responseBytes = 512 << 20
 
   package init() {}
 }

@@ -63,7 +63,7 @@ package struct WatchShard: Sendable {
   /// `currentRevision` is the keyspace's now, which may be ahead of what is published here: a watch without a
   /// start revision begins after it.
   package mutating func create(_ stream: WatchStreamID, _ request: WatchRequest, currentRevision: Int64) {
-    var state = streams[stream] ?? WatchStream(room: limits.initialRoom)
+    var state = streams[stream] ?? WatchStream(capacity: limits.initialCapacity)
     let header = max(revision, currentRevision)
     guard !request.range.isEmpty else {
       streams[stream] = state
@@ -119,8 +119,8 @@ package struct WatchShard: Sendable {
 
   /// The stream may be sent `bytes` from now on; 0 or less stops it. Passed over for a stream without a
   /// request so far, or closed.
-  package mutating func streamRoom(_ stream: WatchStreamID, bytes: Int) {
-    streams[stream]?.room = bytes
+  package mutating func setStreamCapacity(_ stream: WatchStreamID, bytes: Int) {
+    streams[stream]?.capacity = bytes
     if bytes > 0, !behindStreams.isEmpty { makeReady(stream) }
     payProgress()
   }
@@ -128,7 +128,7 @@ package struct WatchShard: Sendable {
   /// Answered on watch id -1, once for all requests that wait, as soon as every watch of the stream is
   /// synced.
   package mutating func progressRequest(_ stream: WatchStreamID) {
-    streams[stream, default: WatchStream(room: limits.initialRoom)].owesProgress = true
+    streams[stream, default: WatchStream(capacity: limits.initialCapacity)].owesProgress = true
     owingStreams.insert(stream)
     payProgress()
   }
@@ -138,7 +138,7 @@ package struct WatchShard: Sendable {
     for slot in watches.indices {
       guard let watch = watches[slot], watch.request.wantsProgress else { continue }
       watches[slot]?.isIdle = true
-      guard watch.isIdle, hasRoom(watch.stream) else { continue }
+      guard watch.isIdle, hasCapacity(watch.stream) else { continue }
       if !Planted.has(.progressAheadOfEvents) {
         guard case .synced(let wantsFrom) = watch.state, wantsFrom <= revision + 1 else { continue }
       }
@@ -149,12 +149,12 @@ package struct WatchShard: Sendable {
 
   // MARK: The watches' states
 
-  func hasRoom(_ stream: WatchStreamID) -> Bool {
-    (streams[stream]?.room ?? 0) > 0
+  func hasCapacity(_ stream: WatchStreamID) -> Bool {
+    (streams[stream]?.capacity ?? 0) > 0
   }
 
   mutating func spend(_ bytes: Int, of stream: WatchStreamID) {
-    streams[stream]?.room -= bytes
+    streams[stream]?.capacity -= bytes
   }
 
   mutating func fallBehind(_ slot: Int, from: Int64) {
@@ -200,7 +200,7 @@ package struct WatchShard: Sendable {
   mutating func payProgress() {
     guard !owingStreams.isEmpty else { return }
     for stream in owingStreams.sorted() {
-      guard let state = streams[stream], state.behind.isEmpty, state.room > 0 else { continue }
+      guard let state = streams[stream], state.behind.isEmpty, state.capacity > 0 else { continue }
       for slot in state.future {
         guard case .synced(let wantsFrom)? = watches[slot]?.state, wantsFrom > revision + 1 else {
           streams[stream]?.future.remove(slot)

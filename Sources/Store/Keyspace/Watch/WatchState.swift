@@ -54,7 +54,7 @@ struct WatchStream: Sendable {
   var slots: [Int64: Int] = [:]
   var nextID: Int64 = 0
   /// Bytes that may still be sent before the shell says more.
-  var room: Int
+  var capacity: Int
   /// Those not synced.
   var behind: Set<Int> = []
   /// Of these, those that no read of history is under way for, in their turns.
@@ -66,8 +66,8 @@ struct WatchStream: Sendable {
   /// A progress request waits until all watches are synced.
   var owesProgress = false
 
-  init(room: Int) {
-    self.room = room
+  init(capacity: Int) {
+    self.capacity = capacity
   }
 }
 

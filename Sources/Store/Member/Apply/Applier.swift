@@ -34,7 +34,7 @@ package final class Applier: Sendable {
     var release: @Sendable (PendingProposal) -> Void
     var checkpointWanted: @Sendable () -> Void
     /// Waits until the Delta has room again; false: nothing is to be applied any more.
-    var awaitRoom: @Sendable () -> Bool
+    var awaitCapacity: @Sendable () -> Bool
     /// Runs the body while no checkpoint is under way.
     var whilePaused: @Sendable (() throws -> Void) throws -> Void
     var failed: @Sendable (any Error) -> Void
@@ -99,7 +99,7 @@ package final class Applier: Sendable {
         case .entries(let entries):
           var rest = entries[...]
           while !rest.isEmpty {
-            guard sinks.awaitRoom() else {
+            guard sinks.awaitCapacity() else {
               hasStopped = true
               return
             }
@@ -141,7 +141,7 @@ package final class Applier: Sendable {
       platform.applied(entries, batch)
       var completions = CompletionBatch()
       feeds.publish(batch.changes, position: batch.position, into: &completions)
-      answer(origins, batch.outcomes, into: &completions)
+      respond(origins, batch.outcomes, into: &completions)
       Failpoints.reach(.applyBeforeAnswers)
       completions.dispatch()
       Failpoints.reach(.applyAnswered)
@@ -152,7 +152,7 @@ package final class Applier: Sendable {
       if keyspace.store.wantsCheckpoint { sinks.checkpointWanted() }
     }
 
-    private func answer(
+    private func respond(
       _ origins: [(id: RequestID, index: Int)], _ outcomes: [EntryOutcome],
       into completions: inout CompletionBatch
     ) {

@@ -20,7 +20,7 @@ package enum CommandEnvelope {
     _ payload: [UInt8]
   ) throws(ByteReaderError) -> (origin: MemberID, id: RequestID, start: Int) {
     var reader = ByteReader(payload)
-    guard try reader.fixed(UInt8.self) == version else { throw .invalid("command of an unknown version") }
+    guard try reader.fixed(UInt8.self) == version else { throw .invalid("unknown command version") }
     return (MemberID(try reader.fixed()), try reader.fixed(), reader.offset)
   }
 }

@@ -50,10 +50,11 @@ package enum DataCheck {
       let membership = try Membership(stored: store.membership) ?? .none
       agreement = try log.reconciled(with: checkpoint, membership: membership)
     } catch {
-      throw .corrupt("a membership does not decode: \(error)")
+      throw .corrupt("cannot decode the stored membership: \(error)")
     }
     guard case .missing(let cut) = agreement else { return }
-    throw .corrupt("it stands at entry \(checkpoint.index), and the log has been cut up to entry \(cut)")
+    throw .corrupt(
+      "its applied index is \(checkpoint.index), but the WAL has been compacted up to index \(cut)")
   }
 }
 

@@ -40,7 +40,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     update { $0.isClosing = true }
   }
 
-  func awaitRoom() -> Bool {
+  func awaitCapacity() -> Bool {
     var isBlocked = false
     defer { if isBlocked { checkpointing.sinks.blocksApply(false) } }
     while checkpointing.isDeltaFull {

@@ -74,8 +74,8 @@ package protocol Checkpointer: Sendable {
   /// Asks for a checkpoint without waiting for one to be due.
   func want()
   /// Returns once the Delta has room, for the apply thread; false: it may never have, since the member stops.
-  func awaitRoom() -> Bool
-  /// The member stops: whoever is in `awaitRoom` is to leave it, so that its thread can be waited for.
+  func awaitCapacity() -> Bool
+  /// The member stops: whoever is in `awaitCapacity` is to leave it, so that its thread can be waited for.
   func endWaiting()
   /// Runs `body` while no checkpoint or compaction is under way; for installing a snapshot.
   func whilePaused(_ body: () throws -> Void) throws

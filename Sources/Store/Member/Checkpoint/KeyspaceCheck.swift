@@ -21,7 +21,7 @@ final class KeyspaceCheck: Sendable {
     return false
   }
 
-  /// Goes on with what `begin` has left. Damage goes to the store's `whenDamaged`.
+  /// Goes on with what `begin` has left. Damage goes to the store's `onCorruption`.
   init(
     _ store: VersionStore, isDone: Bool, interval: Duration, platform: any Platform, logger: Logger
   ) {
@@ -56,7 +56,7 @@ final class KeyspaceCheck: Sendable {
       }
       do throws(StoreError) {
         guard try store.verifyStep() else { return WorkerPause(milliseconds: KeyspaceCheck.stepPause) }
-        logger.info("the keyspace on disk is whole")
+        logger.info("keyspace integrity check passed")
         return WorkerPause(milliseconds: restMilliseconds)
       } catch {
         // Who else uses the store has heard of it.

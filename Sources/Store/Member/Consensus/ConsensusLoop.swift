@@ -80,18 +80,18 @@ final class ConsensusLoop: @unchecked Sendable {
   var identity: DataIdentity
   /// What the core starts from.
   var restored: RestoredState
-  var admittedBy: Set<Seat> = []
-  /// To whoever holds each seat but this member's own.
-  var links: [Seat: PeerLink] = [:]
+  var admittedBy: Set<MemberSlot> = []
+  /// To whoever holds each slot but this member's own.
+  var links: [MemberSlot: PeerLink] = [:]
   var listener: PeerListener?
-  /// What each open link's peer was when it was greeted.
-  var standings: [Seat: Hello.Standing] = [:]
+  /// What each open link's peer was at the handshake.
+  var peerStates: [MemberSlot: Hello.MembershipState] = [:]
   /// Why a peer refuses this member, so that it is told once.
-  var refusals: [Seat: String] = [:]
-  /// The last directory that was refused in each seat, so that it is told once.
-  var refusedIncarnations: [Seat: UInt64] = [:]
-  /// Seats of cluster.conf that the membership has nobody for, so that it is told once.
-  var strangers: Set<Seat> = []
+  var refusals: [MemberSlot: String] = [:]
+  /// The last directory that was refused in each slot, so that it is told once.
+  var refusedIncarnations: [MemberSlot: UInt64] = [:]
+  /// Slots of cluster.conf that the membership has nobody for, so that it is told once.
+  var strangers: Set<MemberSlot> = []
   var status: Status
   var leaderChanges: UInt64 = 0
   /// The entry that brought the members that are published.
@@ -111,7 +111,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var processes: [MemberID: UInt64] = [:]
   var reads = ReadRounds()
   var transfers: [PendingTransfer] = []
-  var leases: LeaseKeeper
+  var leases: LeaseManager
   var snapshotReceiver: SnapshotReceiver?
   /// Received and offered to the core, which has not said yet whether it wants it.
   var pendingInstall: ReceivedSnapshot?
@@ -123,15 +123,15 @@ final class ConsensusLoop: @unchecked Sendable {
   var sweeper: Scheduled<Void>?
   var failedProposals: UInt64 = 0
   var hasStopped = false
-  /// Since when there has been no leader, and when that was last told (`TellingOfWaiting`).
+  /// Since when there has been no leader, and when that was last told (`warnIfNoLeader`).
   var leaderless: (since: NIODeadline, told: NIODeadline?)?
-  var waitingNotice: Scheduled<Void>?
-  /// Seats that more than one process claimed when that was last looked at.
-  var rivalSeats: Set<Seat> = []
-  /// Set while this member leads and a seat is to change hands (`TakingIn`).
-  var takingIn: Scheduled<Void>?
+  var noLeaderTimer: Scheduled<Void>?
+  /// Slots that more than one process claimed when that was last looked at.
+  var contestedSlots: Set<MemberSlot> = []
+  /// Set while this member leads and a slot is to change hands (`advanceMemberReplacement`).
+  var memberReplacement: Scheduled<Void>?
   /// Of each learner that is to become a voter, while this member leads.
-  var rounds: [MemberID: CatchingUp] = [:]
+  var rounds: [MemberID: CatchUpRound] = [:]
 
   init(_ parts: Parts) {
     eventLoop = parts.platform.eventLoop
@@ -145,7 +145,7 @@ final class ConsensusLoop: @unchecked Sendable {
     appliedTerm = 0
     appliedAt = eventLoop.now
     nextRequestID = parts.seed
-    leases = LeaseKeeper(electionTimeout: parts.configuration.timing.electionTimeout)
+    leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
     published = Mutex(
       MemberStatus(
         raft: status, commitIndex: parts.restored.commit, appliedIndex: parts.restored.applied,
@@ -254,7 +254,7 @@ final class ConsensusLoop: @unchecked Sendable {
     snapshotReceiver = nil
     waitingProposals = []
     reads = ReadRounds()
-    leases = LeaseKeeper(electionTimeout: parts.configuration.timing.electionTimeout)
+    leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
     transfers = []
     _ = parts.pending.takeAll()
   }
@@ -269,8 +269,8 @@ final class ConsensusLoop: @unchecked Sendable {
     hasStopped = true
     timer?.cancel()
     sweeper?.cancel()
-    takingIn?.cancel()
-    waitingNotice?.cancel()
+    memberReplacement?.cancel()
+    noLeaderTimer?.cancel()
     core = nil
     return unseen
   }
@@ -358,10 +358,10 @@ final class ConsensusLoop: @unchecked Sendable {
     let membership = applied.membership
     let voters = membership.isJoint ? membership.outgoing : membership.voters
     let members = parts.configuration.members.flatMap { member in
-      let seat = parts.configuration.seat(of: member)
-      var holders = membership.all.filter(seat.holds)
-      if holders.isEmpty, seat == identity.seat { holders = [myself] }
-      if holders.isEmpty, membership == .none { holders = [seat.founding] }
+      let slot = parts.configuration.slot(of: member)
+      var holders = membership.all.filter(slot.holds)
+      if holders.isEmpty, slot == identity.slot { holders = [myself] }
+      if holders.isEmpty, membership == .none { holders = [slot.initialID] }
       return holders.map { id in
         MemberStatus.Peer(
           id: id, name: member.name, peerURL: member.peerURL, clientURL: member.clientURL,
@@ -394,12 +394,12 @@ final class ConsensusLoop: @unchecked Sendable {
       }
     case .sendSnapshot(let peer): sendSnapshot(to: peer)
     case .installSnapshot(let descriptor): install(descriptor)
-    case .membershipChanged: scheduleTakingIn()
+    case .membershipChanged: scheduleMemberReplacement()
     case .lostEntries(let last, let promised):
       parts.onFatal(LostEntries(last: last, promised: promised))
     case .membershipRefused(_, let refusal):
       // Tried again by whoever asked.
-      logger.debug("membership change refused", metadata: ["reason": "\(refusal)"])
+      logger.debug("membership change rejected", metadata: ["reason": "\(refusal)"])
     }
   }
 
@@ -416,7 +416,7 @@ final class ConsensusLoop: @unchecked Sendable {
         guard let loaded = parts.loader.loadNow(from: from, through: index, maxBytes: 8 << 20) else { return }
         entries = loaded
       }
-      precondition(entries[0].index == from, "entries handed to apply have a gap")
+      precondition(entries[0].index == from, "gap in the entries passed to the applier")
       handedToApply = from + UInt64(entries.count) - 1
       parts.applier.submit(.entries(entries))
     }
@@ -428,7 +428,7 @@ final class ConsensusLoop: @unchecked Sendable {
     if old.leader != new.leader, new.leader != nil { leaderChanges += 1 }
     if old != new {
       logger.info(
-        "status changed",
+        "Raft state changed",
         metadata: [
           "role": "\(new.role)", "term": "\(new.term)", "leader": "\(new.leader.map(name(of:)) ?? "none")",
         ])
@@ -438,7 +438,7 @@ final class ConsensusLoop: @unchecked Sendable {
       rounds = [:]
     }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
-    if new.role == .leader { scheduleTakingIn() }
+    if new.role == .leader { scheduleMemberReplacement() }
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }
     settleTransfers()
     if let leader = new.leader {
@@ -461,15 +461,15 @@ final class ConsensusLoop: @unchecked Sendable {
     parts.configuration.member(holding: id.rawValue)
   }
 
-  /// nil unless just this member is at the open link's other end: what is for another holder of its seat is not
+  /// nil unless just this member is at the open link's other end: what is for another holder of its slot is not
   /// for it.
   func link(to id: MemberID) -> PeerLink? {
-    guard let link = linkToSeat(of: id), link.peer == id else { return nil }
+    guard let link = linkToSlot(of: id), link.peer == id else { return nil }
     return link
   }
 
-  /// Whoever holds the seat.
-  func linkToSeat(of id: MemberID) -> PeerLink? {
-    links.values.first { $0.seat.holds(id) }
+  /// Whoever holds the slot.
+  func linkToSlot(of id: MemberID) -> PeerLink? {
+    links.values.first { $0.slot.holds(id) }
   }
 }

@@ -34,10 +34,10 @@ enum SmallFile {
   /// nil when there is no such file.
   static func read(_ path: String) throws -> [UInt8]? {
     guard let contents = try contents(of: path) else { return nil }
-    guard contents.count >= 4 else { throw DamagedFile(path: path) }
+    guard contents.count >= 4 else { throw CorruptFile(path: path) }
     let body = contents.dropLast(4)
     var tail = ByteReader(contents.suffix(4))
-    guard try tail.fixed(UInt32.self) == CRC32C.sum(body) else { throw DamagedFile(path: path) }
+    guard try tail.fixed(UInt32.self) == CRC32C.sum(body) else { throw CorruptFile(path: path) }
     return Array(body)
   }
 
@@ -95,7 +95,7 @@ enum SmallFile {
       if mkdir(built, 0o700) == 0 {
         try syncFolder(of: built)
       } else if errno != EEXIST {
-        throw FileError(action: "create folder", path: built, errno: errno)
+        throw FileError(action: "create directory", path: built, errno: errno)
       }
     }
   }
@@ -129,14 +129,16 @@ enum SmallFile {
   static func syncFolder(of path: String) throws {
     let folder = path.lastIndex(of: "/").map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
     let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw FileError(action: "open folder", path: folder, errno: errno) }
+    guard descriptor >= 0 else { throw FileError(action: "open directory", path: folder, errno: errno) }
     defer { close(descriptor) }
-    guard fsync(descriptor) == 0 else { throw FileError(action: "sync folder", path: folder, errno: errno) }
+    guard fsync(descriptor) == 0 else {
+      throw FileError(action: "sync directory", path: folder, errno: errno)
+    }
   }
 }
 
-package struct DamagedFile: Error, CustomStringConvertible {
+package struct CorruptFile: Error, CustomStringConvertible {
   package let path: String
 
-  package var description: String { "\(path) is damaged: its checksum does not match" }
+  package var description: String { "\(path) is corrupt: checksum mismatch" }
 }

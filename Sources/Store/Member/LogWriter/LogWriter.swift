@@ -37,7 +37,7 @@ final class LogWriter: Sendable {
       do throws(LogError) {
         while try log.prepareSpare() {}
       } catch {
-        logger.warning("cannot prepare a log segment", metadata: ["error": "\(error)"])
+        logger.warning("failed to preallocate a WAL segment", metadata: ["error": "\(error)"])
       }
       return nil
     }
@@ -113,7 +113,7 @@ final class LogWriter: Sendable {
         return log.needsMark ? Self.untilIdle : nil
       } catch .outOfSpace(let path, let bytes) where !isStopping.isSet {
         logger.error(
-          "no space for the log: free some, this member waits for it",
+          "no disk space for the WAL; writes are paused until space is freed",
           metadata: ["path": "\(path)", "needed": "\(bytes) bytes"])
         return WorkerPause(milliseconds: 500)
       } catch {

@@ -19,12 +19,12 @@ package struct FrameDecoder {
   package mutating func next() throws(PeerFrameError) -> PeerFrame? {
     guard
       let length = pending.getInteger(at: pending.readerIndex, endianness: .little, as: UInt32.self),
-      let sum = pending.getInteger(at: pending.readerIndex + 4, endianness: .little, as: UInt32.self)
+      let checksum = pending.getInteger(at: pending.readerIndex + 4, endianness: .little, as: UInt32.self)
     else { return nil }
     guard length <= PeerFrame.maximumLength else { throw .tooLong(length) }
     guard pending.readableBytes >= PeerFrame.headerLength + Int(length) else { return nil }
     pending.moveReaderIndex(forwardBy: PeerFrame.headerLength)
     let body = pending.readBytes(length: Int(length)) ?? []
-    return try PeerFrame.decode(body: body, sum: sum)
+    return try PeerFrame.decode(body: body, checksum: checksum)
   }
 }

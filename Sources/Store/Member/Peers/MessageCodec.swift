@@ -120,7 +120,7 @@ package enum MessageCodec {
     do {
       var reader = ByteReader(bytes)
       let raw = try reader.fixed(UInt8.self)
-      guard let tag = Tag(rawValue: raw) else { throw ByteReaderError.invalid("a message of kind \(raw)") }
+      guard let tag = Tag(rawValue: raw) else { throw ByteReaderError.invalid("unknown message type \(raw)") }
       let term = try reader.varint()
       let content = try content(tag, &reader)
       try reader.finish()
@@ -171,16 +171,18 @@ package enum MessageCodec {
     // A count can't claim more entries than there are bytes for, so it can't make this reserve much.
     let count = try reader.count(limit: reader.remaining / smallestEntry)
     let (last, overflow) = previous.index.addingReportingOverflow(UInt64(count))
-    guard !overflow, last < .max else { throw .invalid("entries behind index \(previous.index)") }
+    guard !overflow, last < .max else {
+      throw .invalid("entry indexes overflow after index \(previous.index)")
+    }
     var entries: [Entry] = []
     entries.reserveCapacity(count)
     var term = previous.term
     for offset in 0..<UInt64(count) {
       let own = try reader.varint()
-      guard own >= term else { throw .invalid("terms that fall, from \(term) to \(own)") }
+      guard own >= term else { throw .invalid("entry terms decrease from \(term) to \(own)") }
       term = own
       let kind = try reader.fixed(UInt8.self)
-      guard let kind = Entry.Kind(rawValue: kind) else { throw .invalid("an entry of kind \(kind)") }
+      guard let kind = Entry.Kind(rawValue: kind) else { throw .invalid("unknown entry type \(kind)") }
       entries.append(
         Entry(index: previous.index + 1 + offset, term: term, kind: kind, payload: try reader.prefixed()))
     }

@@ -1,7 +1,7 @@
 package import Bytes
 package import Raft
 
-/// What members say to one another, besides greeting: one frame each.
+/// What members say to one another, besides handshake: one frame each.
 ///
 /// On the wire: length (4 bytes, little-endian, of what follows the sum), CRC32C of that, and then a type byte
 /// with the body.
@@ -16,7 +16,7 @@ package enum PeerFrame: Hashable, Sendable {
   case forwardRefused(id: RequestID, isOverload: Bool)
   /// A question to the leader about a lease, and its answer.
   case leaseQuery(id: RequestID, lease: Int64, renews: Bool)
-  case leaseAnswer(id: RequestID, LeaseAnswer)
+  case leaseResponse(id: RequestID, LeaseResponse)
   case snapshotOffer(SnapshotOffer)
   /// The receiver's word how much of the offered snapshot it holds already.
   case snapshotResume(offset: UInt64)
@@ -25,7 +25,7 @@ package enum PeerFrame: Hashable, Sendable {
   /// The receiver has verified the whole snapshot and handed it on.
   case snapshotAccepted
 
-  package enum LeaseAnswer: Hashable, Sendable {
+  package enum LeaseResponse: Hashable, Sendable {
     case time(remaining: Int64, granted: Int64)
     case notFound
     case notLeader
@@ -44,9 +44,9 @@ package struct Hello: Hashable, Sendable {
   package static let version: UInt32 = 3
 
   /// What a member is to its cluster, as far as it knows.
-  package enum Standing: Hashable, Sendable {
-    /// Its directory is new and goes by the seat's founding ID: it asks to be written down.
-    case founding
+  package enum MembershipState: Hashable, Sendable {
+    /// Its directory is new and goes by the slot's initial ID: it asks to be written down.
+    case bootstrapping
     /// Its directory goes by an ID of its own, and is no voter yet.
     case joining
     /// A committed membership had it as a voter: that of the entry at this index, or (0) the one of the founding.
@@ -61,9 +61,9 @@ package struct Hello: Hashable, Sendable {
   package var version: UInt32 = Hello.version
   package var clusterID: UInt64
   package var from: MemberID
-  /// The seat's founding ID where the dialer doesn't know which directory it will meet.
+  /// The slot's initial ID where the dialer doesn't know which directory it will meet.
   package var to: MemberID
-  package var standing: Standing
+  package var membershipState: MembershipState
   /// Drawn when the data directory is made: another one under the same ID has lost its vote.
   package var incarnation: UInt64
   /// Names the dialing process: a new one's request IDs start anew.
@@ -71,13 +71,14 @@ package struct Hello: Hashable, Sendable {
   package var purpose: Purpose
 
   package init(
-    clusterID: UInt64, from: MemberID, to: MemberID, standing: Standing, incarnation: UInt64, process: UInt64,
+    clusterID: UInt64, from: MemberID, to: MemberID, membershipState: MembershipState, incarnation: UInt64,
+    process: UInt64,
     purpose: Purpose
   ) {
     self.clusterID = clusterID
     self.from = from
     self.to = to
-    self.standing = standing
+    self.membershipState = membershipState
     self.incarnation = incarnation
     self.process = process
     self.purpose = purpose
@@ -86,8 +87,8 @@ package struct Hello: Hashable, Sendable {
 
 package enum Welcome: Hashable, Sendable {
   /// By this member, which has this standing, and its directory's incarnation.
-  case accepted(MemberID, Hello.Standing, incarnation: UInt64)
-  /// The dialing member's data directory is not the one that its seat was founded with.
+  case accepted(MemberID, Hello.MembershipState, incarnation: UInt64)
+  /// The dialing member's data directory is not the one that its slot was founded with.
   case refusedIncarnation
   /// Another data directory has taken the dialing one's place for good.
   case refusedReplaced(by: MemberID)
@@ -131,11 +132,11 @@ extension PeerFrame {
     writer.fixed(UInt32(0))
     encodeBody(into: &writer)
     let length = writer.count - Self.headerLength
-    let sum = writer.bytes.withUnsafeBytes {
+    let checksum = writer.bytes.withUnsafeBytes {
       CRC32C.sum(UnsafeRawBufferPointer(rebasing: $0[Self.headerLength...]))
     }
     writer.overwrite(UInt32(length), at: 0)
-    writer.overwrite(sum, at: 4)
+    writer.overwrite(checksum, at: 4)
     return writer.bytes
   }
 
@@ -157,7 +158,7 @@ extension PeerFrame {
       writer.fixed(hello.clusterID)
       writer.fixed(hello.from.rawValue)
       writer.fixed(hello.to.rawValue)
-      hello.standing.encode(into: &writer)
+      hello.membershipState.encode(into: &writer)
       writer.fixed(hello.incarnation)
       writer.fixed(hello.process)
       writer.fixed(hello.purpose.rawValue)
@@ -181,10 +182,10 @@ extension PeerFrame {
       writer.fixed(id)
       writer.fixed(lease)
       writer.flag(renews)
-    case .leaseAnswer(let id, let answer):
+    case .leaseResponse(let id, let response):
       writer.fixed(UInt8(7))
       writer.fixed(id)
-      answer.encode(into: &writer)
+      response.encode(into: &writer)
     case .snapshotOffer(let offer):
       writer.fixed(UInt8(8))
       offer.encode(into: &writer)
@@ -200,11 +201,11 @@ extension PeerFrame {
     }
   }
 
-  package static func sum(of body: [UInt8]) -> UInt32 { CRC32C.sum(body) }
+  package static func checksum(of body: [UInt8]) -> UInt32 { CRC32C.sum(body) }
 
-  /// Decodes what stands behind a frame's header. `sum` is the header's.
-  package static func decode(body: [UInt8], sum: UInt32) throws(PeerFrameError) -> PeerFrame {
-    guard Self.sum(of: body) == sum else { throw .badChecksum }
+  /// Decodes what stands behind a frame's header. `checksum` is the header's.
+  package static func decode(body: [UInt8], checksum: UInt32) throws(PeerFrameError) -> PeerFrame {
+    guard Self.checksum(of: body) == checksum else { throw .badChecksum }
     var reader = ByteReader(body)
     do throws(ByteReaderError) {
       return try decode(&reader)
@@ -226,7 +227,7 @@ extension PeerFrame {
     case 5: frame = .forwardRefused(id: try reader.fixed(), isOverload: try reader.flag())
     case 6:
       frame = .leaseQuery(id: try reader.fixed(), lease: try reader.fixed(), renews: try reader.flag())
-    case 7: frame = .leaseAnswer(id: try reader.fixed(), try LeaseAnswer(from: &reader))
+    case 7: frame = .leaseResponse(id: try reader.fixed(), try LeaseResponse(from: &reader))
     case 8: frame = .snapshotOffer(try SnapshotOffer(from: &reader))
     case 9: frame = .snapshotResume(offset: try reader.fixed())
     case 10: frame = .snapshotChunk(offset: try reader.fixed(), bytes: reader.rest())
@@ -241,14 +242,14 @@ extension PeerFrame {
 
 extension Hello {
   fileprivate init(from reader: inout ByteReader) throws(ByteReaderError) {
-    guard try reader.fixed(UInt32.self) == 0x4E52_4554 else { throw .invalid("not a Tern member's greeting") }
+    guard try reader.fixed(UInt32.self) == 0x4E52_4554 else { throw .invalid("not a Tern peer handshake") }
     let version: UInt32 = try reader.fixed()
     // Of another version nothing else is understood; it is refused for that, and told so.
     let isOurs = version == Hello.version
     clusterID = isOurs ? try reader.fixed() : 0
     from = MemberID(isOurs ? try reader.fixed() : 0)
     to = MemberID(isOurs ? try reader.fixed() : 0)
-    standing = isOurs ? try Standing(from: &reader) : .joining
+    membershipState = isOurs ? try MembershipState(from: &reader) : .joining
     incarnation = isOurs ? try reader.fixed() : 0
     process = isOurs ? try reader.fixed() : 0
     guard let purpose = Purpose(rawValue: isOurs ? try reader.fixed() : 0) else { throw .invalid("purpose") }
@@ -258,10 +259,10 @@ extension Hello {
   }
 }
 
-extension Hello.Standing {
+extension Hello.MembershipState {
   fileprivate func encode(into writer: inout ByteWriter) {
     switch self {
-    case .founding: writer.fixed(UInt8(0))
+    case .bootstrapping: writer.fixed(UInt8(0))
     case .joining: writer.fixed(UInt8(1))
     case .member(let since):
       writer.fixed(UInt8(2))
@@ -271,7 +272,7 @@ extension Hello.Standing {
 
   fileprivate init(from reader: inout ByteReader) throws(ByteReaderError) {
     switch try reader.fixed(UInt8.self) {
-    case 0: self = .founding
+    case 0: self = .bootstrapping
     case 1: self = .joining
     case 2: self = .member(since: try reader.fixed())
     default: throw .invalid("standing")
@@ -282,10 +283,10 @@ extension Hello.Standing {
 extension Welcome {
   fileprivate func encode(into writer: inout ByteWriter) {
     switch self {
-    case .accepted(let member, let standing, let incarnation):
+    case .accepted(let member, let membershipState, let incarnation):
       writer.fixed(UInt8(0))
       writer.fixed(member.rawValue)
-      standing.encode(into: &writer)
+      membershipState.encode(into: &writer)
       writer.fixed(incarnation)
     case .refusedIncarnation: writer.fixed(UInt8(1))
     case .refused(let reason):
@@ -301,7 +302,8 @@ extension Welcome {
     switch try reader.fixed(UInt8.self) {
     case 0:
       self = .accepted(
-        MemberID(try reader.fixed()), try Hello.Standing(from: &reader), incarnation: try reader.fixed())
+        MemberID(try reader.fixed()), try Hello.MembershipState(from: &reader),
+        incarnation: try reader.fixed())
     case 1: self = .refusedIncarnation
     case 2: self = .refused(reason: String(decoding: try reader.prefixed(), as: UTF8.self))
     case 3: self = .refusedReplaced(by: MemberID(try reader.fixed()))
@@ -310,7 +312,7 @@ extension Welcome {
   }
 }
 
-extension PeerFrame.LeaseAnswer {
+extension PeerFrame.LeaseResponse {
   fileprivate func encode(into writer: inout ByteWriter) {
     switch self {
     case .time(let remaining, let granted):
@@ -327,7 +329,7 @@ extension PeerFrame.LeaseAnswer {
     case 0: self = .time(remaining: try reader.fixed(), granted: try reader.fixed())
     case 1: self = .notFound
     case 2: self = .notLeader
-    default: throw .invalid("lease answer")
+    default: throw .invalid("unknown lease response type")
     }
   }
 }

@@ -4,7 +4,7 @@ internal import Logging
 internal import NIOCore
 internal import Raft
 
-/// This member's sending connection to whoever holds a seat: dials, greets, sends, and dials again. A frame handed
+/// This member's sending connection to whoever holds a slot: dials, greets, sends, and dials again. A frame handed
 /// to an open link is delivered in order or the link closes; what waits when it closes is gone.
 ///
 /// Confined to the consensus loop's event loop.
@@ -12,12 +12,12 @@ final class PeerLink {
   private enum State {
     case idle
     case dialing
-    case greeting(any PeerConnection, as: MemberID)
+    case handshake(any PeerConnection, as: MemberID)
     case open(any PeerConnection, peer: MemberID)
     case stopped
   }
 
-  let seat: Seat
+  let slot: MemberSlot
   private let target: Address
   private let network: any PeerNetwork
   private let eventLoop: any EventLoop
@@ -30,13 +30,13 @@ final class PeerLink {
   /// Bytes written to the connection that have not left this process.
   private var inFlight = 0
   private static let inFlightLimit = 256 << 20
-  private static let greetingLimit = TimeAmount.seconds(2)
+  private static let handshakeTimeout = TimeAmount.seconds(2)
 
   init(
-    seat: Seat, target: Address, network: any PeerNetwork, eventLoop: any EventLoop, logger: Logger,
+    slot: MemberSlot, target: Address, network: any PeerNetwork, eventLoop: any EventLoop, logger: Logger,
     owner: any PeerLinkOwner
   ) {
-    self.seat = seat
+    self.slot = slot
     self.target = target
     self.network = network
     self.eventLoop = eventLoop
@@ -78,7 +78,7 @@ final class PeerLink {
     inFlight += bytes.readableBytes
     Failpoints.reach(.peerBeforeSend)
     guard inFlight < Self.inFlightLimit else {
-      logger.warning("connection does not keep up and is closed", metadata: ["peer": "\(name)"])
+      logger.warning("closing connection to slow peer: send buffer is full", metadata: ["peer": "\(name)"])
       connection.close()
       return
     }
@@ -91,13 +91,13 @@ final class PeerLink {
     if case .open(let connection, _) = state { connection.close() }
   }
 
-  private var name: String { (peer ?? seat.founding).description }
+  private var name: String { (peer ?? slot.initialID).description }
 
   func stop() {
     let last = state
     abandon()
     switch last {
-    case .greeting(let connection, _), .open(let connection, _): connection.close()
+    case .handshake(let connection, _), .open(let connection, _): connection.close()
     case .idle, .dialing, .stopped: break
     }
   }
@@ -116,13 +116,13 @@ final class PeerLink {
     switch result {
     case .success(let connection):
       guard connection.isActive, let hello = owner?.hello(for: self) else { return redial() }
-      state = .greeting(connection, as: hello.from)
+      state = .handshake(connection, as: hello.from)
       connection.write(ByteBuffer(bytes: PeerFrame.hello(hello).encoded), taken: nil)
       Failpoints.reach(.peerHelloSent)
       let bound = NIOLoopBound((self, connection), eventLoop: eventLoop)
-      eventLoop.scheduleTask(in: Self.greetingLimit) {
+      eventLoop.scheduleTask(in: Self.handshakeTimeout) {
         let (link, connection) = bound.value
-        if case .greeting(let waiting, _) = link.state, waiting === connection { waiting.close() }
+        if case .handshake(let waiting, _) = link.state, waiting === connection { waiting.close() }
       }
     case .failure:
       redial()
@@ -131,11 +131,11 @@ final class PeerLink {
 
   private func received(_ frame: PeerFrame) {
     switch (state, frame) {
-    case (.greeting(let connection, let name), .welcome) where name != owner?.hello(for: self).from:
+    case (.handshake(let connection, let name), .welcome) where name != owner?.hello(for: self).from:
       // It was for whom this member took itself for when it greeted.
       connection.close()
-    case (.greeting(let connection, _), .welcome(.accepted(let peer, let standing, let incarnation))):
-      guard let owner, owner.isWelcome(peer, standing, incarnation: incarnation, over: self) else {
+    case (.handshake(let connection, _), .welcome(.accepted(let peer, let membershipState, let incarnation))):
+      guard let owner, owner.isWelcome(peer, membershipState, incarnation: incarnation, over: self) else {
         return connection.close()
       }
       failures = 0
@@ -143,11 +143,11 @@ final class PeerLink {
       outgoing.clear()
       state = .open(connection, peer: peer)
       owner.linkOpened(self, to: peer)
-    case (.greeting(let connection, _), .welcome(let refusal)):
+    case (.handshake(let connection, _), .welcome(let refusal)):
       owner?.linkRefused(self, refusal)
       connection.close()
-    case (.open(let connection, _), _), (.greeting(let connection, _), _):
-      logger.warning("peer answers with what it should not", metadata: ["peer": "\(name)"])
+    case (.open(let connection, _), _), (.handshake(let connection, _), _):
+      logger.warning("unexpected response from peer", metadata: ["peer": "\(name)"])
       connection.close()
     case (.idle, _), (.dialing, _), (.stopped, _): break
     }
@@ -158,7 +158,7 @@ final class PeerLink {
     case .open(_, let peer):
       redial()
       owner?.linkClosed(self, to: peer)
-    case .greeting: redial()
+    case .handshake: redial()
     case .idle, .dialing, .stopped: break
     }
   }
@@ -177,7 +177,7 @@ protocol PeerLinkOwner: AnyObject {
   func hello(for link: PeerLink) -> Hello
   /// Judges who answered; nothing is sent to it otherwise.
   func isWelcome(
-    _ peer: MemberID, _ standing: Hello.Standing, incarnation: UInt64, over link: PeerLink
+    _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, over link: PeerLink
   ) -> Bool
   func linkOpened(_ link: PeerLink, to peer: MemberID)
   func linkClosed(_ link: PeerLink, to peer: MemberID)

@@ -4,7 +4,7 @@ internal import Logging
 internal import NIOCore
 internal import Raft
 
-/// The receiving end of the peers' connections. A connection must greet within `greetingLimit`, and has said
+/// The receiving end of the peers' connections. A connection must greet within `handshakeTimeout`, and has said
 /// nothing that counts before it has been welcomed.
 ///
 /// Confined to the consensus loop's event loop.
@@ -31,7 +31,7 @@ final class PeerListener {
     }
   }
 
-  private static let greetingLimit = TimeAmount.seconds(5)
+  private static let handshakeTimeout = TimeAmount.seconds(5)
   /// Dialers wait their turn at home, so a handful of connections a peer is plenty.
   private static let connectionLimit = 256
 
@@ -56,9 +56,9 @@ final class PeerListener {
       .map { bound.value.acceptor = $0 }
   }
 
-  /// Who has said something as a holder of the seat since then.
-  func claimants(of seat: Seat, since: NIODeadline) -> [MemberID] {
-    newest.filter { seat.holds($0.key) && $0.value.lastHeard > since }.keys.sorted()
+  /// Who has said something as a holder of the slot since then.
+  func claimants(of slot: MemberSlot, since: NIODeadline) -> [MemberID] {
+    newest.filter { slot.holds($0.key) && $0.value.lastHeard > since }.keys.sorted()
   }
 
   /// Ends all connections, so that new ones greet anew.
@@ -91,7 +91,7 @@ final class PeerListener {
     }
     receiver.onClose = { [unowned self] in closed(connection, failure: $0) }
     let bound = NIOLoopBound(connection, eventLoop: eventLoop)
-    eventLoop.scheduleTask(in: Self.greetingLimit) {
+    eventLoop.scheduleTask(in: Self.handshakeTimeout) {
       if bound.value.hello == nil { bound.value.close() }
     }
     return receiver
@@ -100,10 +100,10 @@ final class PeerListener {
   private func closed(_ connection: Connection, failure: PeerFrameError?) {
     if let failure {
       logger.warning(
-        "a connection sent what is no frame of a member's, and is closed",
+        "closing connection after an invalid peer frame",
         metadata: [
           "from": "\(connection.connection.remote)", "error": "\(failure)",
-          "peer": "\(connection.hello.map { "\($0.from)" } ?? "not greeted")",
+          "peer": "\(connection.hello.map { "\($0.from)" } ?? "unknown (no handshake)")",
         ])
     }
     connections[ObjectIdentifier(connection)] = nil
@@ -125,7 +125,7 @@ final class PeerListener {
       return
     }
     guard case .hello(let hello) = frame else { return connection.close() }
-    let welcome = owner?.greeted(hello) ?? .refused(reason: "this member is stopping")
+    let welcome = owner?.receivedHello(hello) ?? .refused(reason: "the peer is shutting down")
     connection.send(.welcome(welcome))
     Failpoints.reach(.peerWelcomeSent)
     guard case .accepted = welcome else { return connection.close() }
@@ -139,8 +139,8 @@ final class PeerListener {
 }
 
 protocol PeerListenerOwner: AnyObject {
-  /// Judges a greeting; what `accepted` promises is durable.
-  func greeted(_ hello: Hello) -> Welcome
+  /// Judges a handshake; what `accepted` promises is durable.
+  func receivedHello(_ hello: Hello) -> Welcome
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello)
   func received(_ frame: PeerFrame, from peer: MemberID)
   /// All frames that had come from one connection have been handed over.

@@ -20,7 +20,7 @@ final class PosixThread: Sendable {
     var thread = pthread_t()
     let start = ThreadStart(name: name, body: body)
     let result = pthread_create(&thread, nil, runThread, Unmanaged.passRetained(start).toOpaque())
-    precondition(result == 0, "no thread for \(name): error \(result)")
+    precondition(result == 0, "cannot start thread \(name): error \(result)")
     running.withLock { [thread] in $0 = thread }
   }
 

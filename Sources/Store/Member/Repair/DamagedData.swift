@@ -29,7 +29,7 @@ package enum DamagedData {
       if case .corrupt = error { true } else { false }
     case let error as KeyspaceError:
       if case .corrupt = error { true } else { false }
-    case is DamagedFile, is LostData, is LostEntries, is NotedDamage: true
+    case is CorruptFile, is LostData, is LostEntries, is RecordedCorruption: true
     default: false
     }
   }
@@ -46,7 +46,8 @@ package enum DamagedData {
     do {
       try note(reason, in: directory)
     } catch {
-      logger.error("the damage could not be written down for the next start", metadata: ["error": "\(error)"])
+      logger.error(
+        "failed to write the corruption marker for the next start", metadata: ["error": "\(error)"])
       let path = "\(directory)/\(noteName)"
       do {
         try SmallFile.write([], to: path)
@@ -57,25 +58,25 @@ package enum DamagedData {
     }
   }
 
-  /// Throws `NotedDamage` if `note` was called in an earlier life.
+  /// Throws `RecordedCorruption` if `note` was called in an earlier life.
   static func checkNote(in directory: String) throws {
     let path = "\(directory)/\(noteName)"
     do {
       guard let reason = try SmallFile.read(path) else { return }
-      throw NotedDamage(reason: String(decoding: reason, as: UTF8.self))
-    } catch is DamagedFile {
+      throw RecordedCorruption(reason: String(decoding: reason, as: UTF8.self))
+    } catch is CorruptFile {
       // Whatever it said, it was written for one reason only.
-      throw NotedDamage(reason: "an earlier start found it so")
+      throw RecordedCorruption(reason: "the marker file is unreadable, so the cause is unknown")
     }
   }
 
-  /// Moves all that the directory holds into a folder in it, `damaged-TIME`, and gives that folder's path.
+  /// Moves all that the directory holds into a folder in it, `corrupt-TIME`, and gives that folder's path.
   /// `replaceIdentity` puts a new identity in the old one's place, of which a copy has been kept.
   ///
   /// It may be cut short anywhere, and is then found and done again: the note is there before anything is moved, and
   /// goes last; and at no time is the directory one of a member that starts for the first time, since three such
   /// members would found an empty cluster.
-  static func setAside(
+  static func quarantine(
     directory: String, because reason: String, at secondsSince1970: UInt64,
     moveLog: (_ target: String) throws -> Void, replaceIdentity: () throws -> Void
   ) throws -> String {
@@ -109,7 +110,7 @@ package enum DamagedData {
   /// Renames within the directory; nothing is there to be moved when an earlier try got so far.
   static func move(_ path: String, to target: String) throws {
     guard rename(path, target) == 0 || errno == ENOENT else {
-      throw FileError(action: "set aside", path: path, errno: errno)
+      throw FileError(action: "move to quarantine", path: path, errno: errno)
     }
   }
 
@@ -136,24 +137,24 @@ package enum DamagedData {
     guard access(directory, F_OK) == 0 else { return }
     var folder = stat()
     guard stat(directory, &folder) == 0 else {
-      throw FileError(action: "look at", path: directory, errno: errno)
+      throw FileError(action: "stat", path: directory, errno: errno)
     }
     let names = try names(in: directory)
     for name in names where !staying.contains(name) && !name.hasPrefix(prefix) {
       let path = "\(directory)/\(name)"
       var found = stat()
-      guard lstat(path, &found) == 0 else { throw FileError(action: "look at", path: path, errno: errno) }
+      guard lstat(path, &found) == 0 else { throw FileError(action: "stat", path: path, errno: errno) }
       if found.st_mode & S_IFMT == S_IFLNK {
         throw Unmovable(cause: cause, path: path, what: "a symbolic link")
       }
       if found.st_dev != folder.st_dev {
-        throw Unmovable(cause: cause, path: path, what: "a disk of its own")
+        throw Unmovable(cause: cause, path: path, what: "on a different file system")
       }
     }
     let day = prefix + timestamp(now < 86400 ? 0 : now - 86400)...prefix + timestamp(now) + "~"
     // A try that was cut short left none of the identity, which is copied after all else.
-    let setAside = names.count { day.contains($0) && access("\(directory)/\($0)/identity", F_OK) == 0 }
-    guard setAside < 2 else { throw DamagedAgain(cause: cause, directory: directory) }
+    let recent = names.count { day.contains($0) && access("\(directory)/\($0)/identity", F_OK) == 0 }
+    guard recent < 2 else { throw RepeatedCorruption(cause: cause, directory: directory) }
   }
 
   private static func makeFolder(in directory: String, at seconds: UInt64) throws -> String {
@@ -161,7 +162,7 @@ package enum DamagedData {
     var path = base
     var count = 1
     while mkdir(path, 0o700) != 0 {
-      guard errno == EEXIST else { throw FileError(action: "create folder", path: path, errno: errno) }
+      guard errno == EEXIST else { throw FileError(action: "create directory", path: path, errno: errno) }
       count += 1
       path = "\(base)-\(count)"
     }
@@ -214,7 +215,10 @@ package struct LostEntries: Error, CustomStringConvertible {
   let promised: LogIndex
 
   package var description: String {
-    "the log ends at entry \(last), and this member has acknowledged all up to \(promised) as durable"
+    """
+    the WAL ends at index \(last), but this member has acknowledged entries up to index \(promised) as \
+    durable
+    """
   }
 }
 
@@ -224,8 +228,9 @@ struct EmptyFolder: Error, CustomStringConvertible {
 
   var description: String {
     """
-    \(path) is empty, and this member had data there. If a disk belongs there, mount it. If what was there is lost \
-    for good, remove the empty folder: the member then sets the rest aside and comes back from the others.
+    \(path) is empty, but this member had data there. If a disk belongs there, mount it. If the data is \
+    permanently lost, remove the empty directory: the member then quarantines its remaining data and \
+    recovers from its peers.
     """
   }
 }
@@ -238,29 +243,30 @@ struct Unmovable: Error, CustomStringConvertible {
 
   var description: String {
     """
-    \(cause). It can't be set aside, as \(path) is \(what). Nothing was changed. To get everything from the other \
-    members again, move all that this member's data directory and \(path) hold away, and start it with them empty.
+    \(cause). The data cannot be quarantined because \(path) is \(what). Nothing was changed. To recover \
+    from the other members, move the contents of this member's data directory and of \(path) elsewhere, \
+    and start the member with both empty.
     """
   }
 }
 
 /// Damage as there has been again and again lately.
-struct DamagedAgain: Error, CustomStringConvertible {
+struct RepeatedCorruption: Error, CustomStringConvertible {
   let cause: any Error
   let directory: String
 
   var description: String {
     """
-    \(cause). This member's data was set aside twice within a day already, so its disk or memory may be failing. \
-    Nothing was changed. Check them, and delete the folders damaged-* in \(directory), or move them away: this \
-    member then sets its data aside again.
+    \(cause). This member's data has already been quarantined twice within a day, so its disk or memory \
+    may be failing. Nothing was changed. Check the hardware, then delete or move the damaged-* \
+    directories in \(directory) to allow another quarantine.
     """
   }
 }
 
 /// An earlier process found the data damaged and wrote that down.
-package struct NotedDamage: Error, CustomStringConvertible {
+package struct RecordedCorruption: Error, CustomStringConvertible {
   let reason: String
 
-  package var description: String { "the data was found damaged before: \(reason)" }
+  package var description: String { "corruption was detected earlier: \(reason)" }
 }

@@ -12,7 +12,7 @@ internal import Raft
 ///
 /// `@unchecked Sendable`: all is confined to the platform's event loop.
 package final class PeerInquiry: @unchecked Sendable {
-  private enum Answer: CustomStringConvertible {
+  private enum Response: CustomStringConvertible {
     case silent
     case refused(String)
     case hasNone
@@ -20,23 +20,23 @@ package final class PeerInquiry: @unchecked Sendable {
 
     var description: String {
       switch self {
-      case .silent: "does not answer"
-      case .refused(let reason): "refuses (\(reason))"
+      case .silent: "does not respond"
+      case .refused(let reason): "rejected the connection (\(reason))"
       case .hasNone: "has no data yet"
-      case .holdsData: "has its data"
+      case .holdsData: "has the cluster's data"
       }
     }
   }
 
   private static let pause = TimeAmount.seconds(1)
-  private static let patience = TimeAmount.seconds(2)
+  private static let timeout = TimeAmount.seconds(2)
   private static let reminder = TimeAmount.seconds(60)
 
   private let options: Member.Options
-  private let damage: DamageToSetAside
+  private let corruption: PendingQuarantine
   private let platform: any Platform
   private let needed: Int
-  private var answers: [Seat: Answer] = [:]
+  private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
   /// What comes of an earlier round counts for nothing: its members may be gone.
   private var round = 0
@@ -45,9 +45,9 @@ package final class PeerInquiry: @unchecked Sendable {
   private var completion: ((Bool) -> Void)?
   private var isStopped = false
 
-  package init(_ options: Member.Options, _ damage: DamageToSetAside, on platform: any Platform) {
+  package init(_ options: Member.Options, _ corruption: PendingQuarantine, on platform: any Platform) {
     self.options = options
-    self.damage = damage
+    self.corruption = corruption
     self.platform = platform
     needed = options.configuration.quorum
   }
@@ -83,56 +83,56 @@ package final class PeerInquiry: @unchecked Sendable {
 
   private func ask() {
     round += 1
-    answers = [:]
-    timer = platform.eventLoop.scheduleTask(in: Self.patience) { self.endRound() }
+    responses = [:]
+    timer = platform.eventLoop.scheduleTask(in: Self.timeout) { self.endRound() }
     for peer in peers { ask(peer) }
   }
 
   private func ask(_ peer: MemberConfiguration) {
-    let (round, seat) = (round, options.configuration.seat(of: peer))
+    let (round, slot) = (round, options.configuration.slot(of: peer))
     let receiver = FrameReceiver()
-    receiver.onFrame = { [weak self] in self?.received($0, from: seat, in: round) }
-    receiver.onClose = { [weak self] _ in self?.answered(.silent, from: seat, in: round) }
+    receiver.onFrame = { [weak self] in self?.received($0, from: slot, in: round) }
+    receiver.onClose = { [weak self] _ in self?.record(.silent, from: slot, in: round) }
     platform.network.dial(peer.peerTarget, on: platform.eventLoop, receiver: receiver) { [self] result in
-      guard case .success(let connection) = result else { return answered(.silent, from: seat, in: round) }
+      guard case .success(let connection) = result else { return record(.silent, from: slot, in: round) }
       receiver.connection = connection
       guard round == self.round, completion != nil else { return connection.close() }
       connections.append(connection)
-      connection.write(ByteBuffer(bytes: PeerFrame.hello(hello(to: seat)).encoded), taken: nil)
+      connection.write(ByteBuffer(bytes: PeerFrame.hello(hello(to: slot)).encoded), taken: nil)
     }
   }
 
   /// Its incarnation is left out: the identity may be what is damaged.
-  private func hello(to seat: Seat) -> Hello {
+  private func hello(to slot: MemberSlot) -> Hello {
     let configuration = options.configuration
     return Hello(
-      clusterID: configuration.clusterID, from: configuration.seat(of: options.member).founding,
-      to: seat.founding, standing: .joining, incarnation: 0, process: options.seed, purpose: .inquiry)
+      clusterID: configuration.clusterID, from: configuration.slot(of: options.member).initialID,
+      to: slot.initialID, membershipState: .joining, incarnation: 0, process: options.seed, purpose: .inquiry)
   }
 
-  private func received(_ frame: PeerFrame, from seat: Seat, in round: Int) {
+  private func received(_ frame: PeerFrame, from slot: MemberSlot, in round: Int) {
     guard case .welcome(let welcome) = frame else { return }
     switch welcome {
-    case .accepted(let peer, let standing, _):
-      answered(seat.holds(peer) && standing.isMember ? .holdsData : .hasNone, from: seat, in: round)
-    case .refused(let reason): answered(.refused(reason), from: seat, in: round)
+    case .accepted(let peer, let membershipState, _):
+      record(slot.holds(peer) && membershipState.isMember ? .holdsData : .hasNone, from: slot, in: round)
+    case .refused(let reason): record(.refused(reason), from: slot, in: round)
     case .refusedIncarnation, .refusedReplaced:
-      answered(.refused("another data directory"), from: seat, in: round)
+      record(.refused("data directory mismatch"), from: slot, in: round)
     }
   }
 
-  private func answered(_ answer: Answer, from seat: Seat, in round: Int) {
-    guard round == self.round, completion != nil, answers[seat] == nil else { return }
-    answers[seat] = answer
+  private func record(_ response: Response, from slot: MemberSlot, in round: Int) {
+    guard round == self.round, completion != nil, responses[slot] == nil else { return }
+    responses[slot] = response
     if holders >= needed {
       finish(true)
-    } else if answers.count == peers.count {
+    } else if responses.count == peers.count {
       endRound()
     }
   }
 
   private var holders: Int {
-    answers.values.count { if case .holdsData = $0 { true } else { false } }
+    responses.values.count { if case .holdsData = $0 { true } else { false } }
   }
 
   private func endRound() {
@@ -150,16 +150,17 @@ package final class PeerInquiry: @unchecked Sendable {
     guard nextReminder.map({ now >= $0 }) ?? true else { return }
     nextReminder = now + Self.reminder
     let heard = peers.map { peer in
-      "\(peer.name) \(answers[options.configuration.seat(of: peer)] ?? .silent)"
+      "\(peer.name) \(responses[options.configuration.slot(of: peer)] ?? .silent)"
     }
     options.logger.error(
       """
-      this member's data is damaged, and it waits: it sets the data aside, to come back from the others, once \
-      \(needed) of them answer that they have theirs. Nothing was changed. Start the others. If theirs is damaged \
-      too, undo what they have in common, such as a new version of Tern or a restored backup; where `tern check \
-      data` then finds the data whole, delete the file damage, if there is one, in \(options.dataDirectory) and start again
+      this member's data is corrupt; waiting for \(needed) peers to confirm that they have the cluster's \
+      data before quarantining it and recovering from them. Nothing was changed. Start the other \
+      members. If their data is corrupt too, undo the common cause, such as a new version of Tern or a \
+      restored backup. If `tern check data` then finds the data intact, delete the file named damage in \
+      \(options.dataDirectory), if it exists, and restart
       """,
-      metadata: ["damage": "\(damage.cause)", "others": "\(heard.joined(separator: ", "))"])
+      metadata: ["damage": "\(corruption.cause)", "others": "\(heard.joined(separator: ", "))"])
   }
 
   private func finish(_ isEnough: Bool) {
@@ -178,7 +179,7 @@ package final class PeerInquiry: @unchecked Sendable {
 }
 
 /// Damage that is to be set aside once the others are known to have the data: see `PeerInquiry`.
-package struct DamageToSetAside: Error, CustomStringConvertible {
+package struct PendingQuarantine: Error, CustomStringConvertible {
   package let cause: any Error
 
   package var description: String { "\(cause)" }

@@ -60,7 +60,7 @@ final class PeerSocket {
       if let frame = try decoder.next() { return frame }
       let count = recv(descriptor, &chunk, chunk.count, 0)
       guard count > 0 else {
-        throw count == 0 ? Failure(description: "peer closed") : Self.failure("receive")
+        throw count == 0 ? Failure(description: "connection closed by peer") : Self.failure("receive")
       }
       var bytes = ByteBuffer(bytes: chunk[..<count])
       decoder.append(&bytes)

@@ -2,7 +2,7 @@ internal import Failpoints
 package import Keyspace
 package import NIOCore
 
-/// What the sender of a snapshot says, whatever carries it: a greeting, the offer, chunks from where the receiver stands
+/// What the sender of a snapshot says, whatever carries it: a handshake, the offer, chunks from where the receiver stands
 /// within a window, and that it is done; and what it makes of the answers. Over several connections, if need be: it
 /// keeps the last chunks, so that the next one goes on where the receiver stands instead of from the start.
 ///
@@ -22,8 +22,8 @@ package struct SnapshotDelivery {
   }
 
   private enum State {
-    case greeting
-    case greeted
+    case handshake
+    case receivedHello
     case offering
     case offered
     case streaming
@@ -42,7 +42,7 @@ package struct SnapshotDelivery {
   private let offer: SnapshotOffer
   private let window: UInt64
   private let nextChunk: () throws -> SnapshotChunk?
-  private var state = State.greeting
+  private var state = State.handshake
   private var kept: [SnapshotChunk] = []
   private var cursor = 0
   private var sent: UInt64 = 0
@@ -67,8 +67,8 @@ package struct SnapshotDelivery {
   /// What is to be done next on the present connection. Throws what `nextChunk` throws.
   package mutating func next() throws -> Step {
     switch state {
-    case .greeting:
-      state = .greeted
+    case .handshake:
+      state = .receivedHello
       return .send(.hello(hello))
     case .offering:
       state = .offered
@@ -81,19 +81,19 @@ package struct SnapshotDelivery {
       }
       sent = chunk.offset + UInt64(chunk.bytes.count)
       return .send(.snapshotChunk(offset: chunk.offset, bytes: chunk.bytes))
-    case .greeted, .offered, .waiting: return .listen
+    case .receivedHello, .offered, .waiting: return .listen
     case .finished: return .finished
     }
   }
 
   package mutating func received(_ frame: PeerFrame, now: NIODeadline) throws(Broken) {
     switch (state, frame) {
-    case (.greeted, .welcome(.accepted)): state = .offering
-    case (.greeted, _): throw Broken(description: "the peer refused the connection")
+    case (.receivedHello, .welcome(.accepted)): state = .offering
+    case (.receivedHello, _): throw Broken(description: "the peer rejected the connection")
     case (.offered, .snapshotResume(let offset)):
       guard rewind(to: offset) else {
         isHopeless = true
-        throw Broken(description: "the peer lost what it had received")
+        throw Broken(description: "the peer lost the part of the snapshot that it had received")
       }
       sent = offset
       acknowledged(through: offset, now)
@@ -108,14 +108,14 @@ package struct SnapshotDelivery {
       acknowledged(through: offset, now)
       lastProgress = now
     case (.waiting, _): throw Broken(description: "the peer did not accept the snapshot")
-    case (.offered, _): throw Broken(description: "the peer did not take the offer")
+    case (.offered, _): throw Broken(description: "the peer rejected the snapshot offer")
     default: throw Broken(description: "the peer stopped receiving")
     }
   }
 
   /// The connection is gone, or was never made. Whether to try again, with another one.
   package mutating func interrupted(now: NIODeadline) -> Bool {
-    state = .greeting
+    state = .handshake
     attempt += 1
     return !isHopeless && attempt <= Self.attempts && now - lastProgress < Self.patience
   }

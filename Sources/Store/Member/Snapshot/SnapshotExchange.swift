@@ -37,10 +37,10 @@ final class SnapshotExchange: SnapshotSender {
         var delivery = SnapshotDelivery(hello: order.hello, offer: offer, now: .now()) { try stream.next() }
         try self.deliver(&delivery, to: order.target)
         Failpoints.reach(.snapshotDelivered)
-        self.logger.info("snapshot delivered", metadata: ["index": "\(offer.position.index)"])
+        self.logger.info("snapshot sent", metadata: ["index": "\(offer.position.index)"])
         completion(true)
       } catch {
-        self.logger.warning("snapshot not delivered", metadata: ["error": "\(error)"])
+        self.logger.warning("failed to send snapshot", metadata: ["error": "\(error)"])
         completion(false)
       }
     }
@@ -54,7 +54,7 @@ final class SnapshotExchange: SnapshotSender {
     while !isStopped.load(ordering: .relaxed) {
       do {
         let socket = try PeerSocket(
-          host: target.host, port: target.port, timeoutSeconds: SnapshotOrder.patienceSeconds)
+          host: target.host, port: target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds)
         return try converse(&delivery, over: socket)
       } catch let error where error is PeerSocket.Failure || error is SnapshotDelivery.Broken {
         logger.info("snapshot stream interrupted", metadata: ["error": "\(error)"])
@@ -62,7 +62,7 @@ final class SnapshotExchange: SnapshotSender {
         usleep(SnapshotOrder.pauseMilliseconds * 1000)
       }
     }
-    throw PeerSocket.Failure(description: "this member is stopping")
+    throw PeerSocket.Failure(description: "this member is shutting down")
   }
 
   private func converse(_ delivery: inout SnapshotDelivery, over socket: PeerSocket) throws {
@@ -75,7 +75,7 @@ final class SnapshotExchange: SnapshotSender {
       case .finished: return
       }
     }
-    throw PeerSocket.Failure(description: "this member is stopping")
+    throw PeerSocket.Failure(description: "this member is shutting down")
   }
 
   private func reach(_ sent: PeerFrame) {

@@ -57,7 +57,8 @@ final class SnapshotReceiver {
         try writing.perform(jobs)
       } catch let error as FileError where error.isOutOfSpace {
         logger.error(
-          "no space for a snapshot: free some, this member waits for it", metadata: ["error": "\(error)"])
+          "no disk space for the incoming snapshot; the transfer is paused until space is freed",
+          metadata: ["error": "\(error)"])
         return WorkerPause(milliseconds: 1000)
       } catch {
         onFailure(error)
@@ -112,7 +113,7 @@ final class SnapshotReceiver {
     if let current = current(of: peer) { return take([], upTo: current.received, over: connection) }
     // A leader of before is not to take its successor's place.
     if let current, offer.term < current.offer.term { return connection.close() }
-    logger.info("receiving a snapshot", metadata: ["index": "\(offer.position.index)"])
+    logger.info("receiving snapshot", metadata: ["index": "\(offer.position.index)"])
     files += 1
     let path = "\(folder)/\(String(offer.name, radix: 16))-\(files).snapshot"
     current = Incoming(offer: offer, from: peer, path: path)
@@ -184,15 +185,15 @@ final class SnapshotReceiver {
   private func refuse(_ check: Check, _ problem: any Error) {
     if let givenUp = problem as? SnapshotGivenUp {
       logger.info(
-        "gave a snapshot up", metadata: ["peer": "\(check.from)", "reason": "\(givenUp.reason)"])
+        "abandoned incoming snapshot", metadata: ["peer": "\(check.from)", "reason": "\(givenUp.reason)"])
     } else {
       logger.error(
-        "a peer's snapshot is of no use", metadata: ["peer": "\(check.from)", "error": "\(problem)"])
+        "rejected invalid snapshot from peer", metadata: ["peer": "\(check.from)", "error": "\(problem)"])
     }
     connection(of: check)?.close()
   }
 }
 
 private struct InvalidMembership: Error, CustomStringConvertible {
-  let description = "its membership does not decode"
+  let description = "cannot decode the snapshot's membership"
 }

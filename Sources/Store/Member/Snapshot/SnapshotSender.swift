@@ -13,7 +13,7 @@ struct ReceivedSnapshot: Sendable {
 /// What is to be sent, and to whom.
 package struct SnapshotOrder: Sendable {
   /// A receiver that is silent for so long is given up.
-  package static let patienceSeconds = 30
+  package static let timeoutSeconds = 30
   /// Before another connection is tried.
   package static let pauseMilliseconds: UInt32 = 200
   package var target: Address

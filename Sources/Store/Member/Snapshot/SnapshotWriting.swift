@@ -66,7 +66,7 @@ final class SnapshotWriting {
   /// What waits for space is of no use once another snapshot comes.
   private func abandon(_ jobs: ArraySlice<Job>) {
     for case .finish(_, _, let done) in jobs {
-      done(SnapshotGivenUp(reason: "another one has come before there was space for it"))
+      done(SnapshotGivenUp(reason: "superseded by another snapshot while waiting for disk space"))
     }
   }
 
@@ -128,7 +128,8 @@ final class SnapshotWriting {
     let found = try inspect(path)
     // Applied from another index than the file's own, the log would bring the keyspace down.
     guard found == position else {
-      throw StoreError.snapshot("it is one of entry \(found.index), and was offered as \(position.index)'s")
+      throw StoreError.snapshot(
+        "the snapshot is at index \(found.index), but was offered as index \(position.index)")
     }
   }
 }

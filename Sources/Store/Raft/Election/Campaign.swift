@@ -109,10 +109,11 @@ extension Raft {
   /// ElectionSafety: only a quorum of this term's votes makes a leader.
   private mutating func lead() {
     guard case .candidate(let candidate) = state, candidate.votes.hasWon(in: log.membership) else {
-      preconditionFailure("leading without a quorum of votes")
+      preconditionFailure("cannot become leader without a quorum of votes")
     }
     precondition(
-      hardState.votedFor == id && durability.hardState.term <= hardState.term, "leading without a vote")
+      hardState.votedFor == id && durability.hardState.term <= hardState.term,
+      "cannot become leader without its own vote")
     // It is given its time again before it looks for an heir.
     if blockedSince != nil { blockedSince = now }
     let next = log.lastIndex + 1
@@ -129,7 +130,7 @@ extension Raft {
 
   /// A new term is seen (§5.1).
   mutating func adopt(_ term: Term) {
-    precondition(term > hardState.term, "adopting no newer term")
+    precondition(term > hardState.term, "the new term must be higher than the current term")
     change(term: term, vote: nil)
     if case .follower(let follower) = state {
       becomeFollower(of: nil, until: follower.deadline)

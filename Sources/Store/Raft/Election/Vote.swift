@@ -21,24 +21,24 @@ extension Raft {
     if protectsLeader {
       let declined = DeclinedPreVote(candidate: candidate, request: request, term: term, at: now)
       state.follower?.declined = declined
-      return answerPreVote(false, term: term, to: candidate)
+      return respondToPreVote(false, term: term, to: candidate)
     }
     let isGood =
       term >= hardState.term
       && (request.lastPosition >= log.lastPosition || Planted.has(.votesForShorterLog))
     if Planted.has(.deafToPreVotes), case .preCandidate = state { return }
     if isGood, !outranks(candidate, with: request.lastPosition) {
-      answerPreVote(true, term: term, to: candidate)
+      respondToPreVote(true, term: term, to: candidate)
       giveWay()
     } else {
-      answerPreVote(false, term: term, to: candidate)
+      respondToPreVote(false, term: term, to: candidate)
       if case .follower = state, request.lastPosition < log.lastPosition, log.membership.isVoter(candidate) {
         startPreVote()
       }
     }
   }
 
-  private mutating func answerPreVote(_ granted: Bool, term: Term, to candidate: MemberID) {
+  private mutating func respondToPreVote(_ granted: Bool, term: Term, to candidate: MemberID) {
     send(.preVoteResponse(granted: granted, asked: term), to: candidate)
   }
 

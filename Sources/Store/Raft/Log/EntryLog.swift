@@ -25,16 +25,21 @@ struct EntryLog: Sendable {
     cache = Deque(restored.cachedTail)
     cutMembership = restored.snapshot.membership
     memberships = restored.memberships
-    precondition(lastIndex >= cut.index, "the log ends before its cut: pass the checkpoint with an empty log")
+    precondition(
+      lastIndex >= cut.index,
+      "the log ends before its compaction point: pass the checkpoint with an empty log")
     precondition(runs.isEmpty == (lastIndex == cut.index), "term runs and last index disagree")
-    precondition(runs.first.map { $0.firstIndex == cut.index + 1 } ?? true, "term runs must begin at the cut")
+    precondition(
+      runs.first.map { $0.firstIndex == cut.index + 1 } ?? true,
+      "term runs must begin at the compaction point")
     precondition(
       zip(runs, runs.dropFirst()).allSatisfy { $0.firstIndex < $1.firstIndex && $0.term < $1.term },
-      "term runs must rise")
+      "term runs must increase")
     precondition(
       cache.last.map { $0.index == lastIndex } ?? true, "the cached tail must end at the last index")
     precondition(
-      memberships.allSatisfy { $0.index > cut.index && $0.index <= lastIndex }, "membership outside")
+      memberships.allSatisfy { $0.index > cut.index && $0.index <= lastIndex },
+      "a membership entry is outside the log")
     for entry in cache { cachedBytes += entry.payload.count + Self.entryOverhead }
   }
 
@@ -74,10 +79,11 @@ struct EntryLog: Sendable {
 
   /// `membership` is the payload's, decoded, of an entry of that kind.
   mutating func append(_ entry: Entry, membership: Membership? = nil) {
-    precondition(entry.index == lastIndex + 1, "a gap in the log")
-    precondition(entry.term >= lastTerm, "terms fall in the log")
+    precondition(entry.index == lastIndex + 1, "gap in the log")
+    precondition(entry.term >= lastTerm, "terms must not decrease in the log")
     precondition(
-      (entry.kind == .membership) == (membership != nil), "a membership entry without its membership")
+      (entry.kind == .membership) == (membership != nil),
+      "a membership must accompany membership entries and no others")
     if runs.last?.term != entry.term { runs.append(TermRun(firstIndex: entry.index, term: entry.term)) }
     if let membership { memberships.append(MembershipEntry(index: entry.index, membership: membership)) }
     cachedBytes += entry.payload.count + Self.entryOverhead
@@ -87,7 +93,7 @@ struct EntryLog: Sendable {
 
   /// Forgets `index` and all behind it.
   mutating func truncate(from index: LogIndex) {
-    precondition(index > cut.index, "truncating below the cut")
+    precondition(index > cut.index, "cannot truncate below the compaction point")
     while let last = cache.last, last.index >= index {
       cachedBytes -= last.payload.count + Self.entryOverhead
       cache.removeLast()
@@ -100,7 +106,7 @@ struct EntryLog: Sendable {
   /// Forgets everything up to the descriptor's position, which is in the log.
   mutating func cut(to descriptor: SnapshotDescriptor) {
     let position = descriptor.position
-    precondition(agrees(with: position), "the checkpoint is not of this log")
+    precondition(agrees(with: position), "the checkpoint does not match this log")
     while let first = runs.first, runs.count > 1, runs[1].firstIndex <= position.index + 1 {
       _ = first
       runs.removeFirst()

@@ -37,7 +37,7 @@ extension Raft {
     var learners = Set(old.learners)
     switch change {
     case .addLearner(let member):
-      guard !old.contains(member) else { throw .invalid("\(member) is a member already") }
+      guard !old.contains(member) else { throw .invalid("\(member) is already a member") }
       learners.insert(member)
     case .promote(let member):
       try requireCaughtUp(member, learners, leader)
@@ -55,14 +55,14 @@ extension Raft {
       voters.insert(successor)
     case .set(let newVoters, let newLearners):
       guard Set(newVoters).isDisjoint(with: newLearners) else {
-        throw .invalid("a voter can't be a learner too")
+        throw .invalid("a voter cannot also be a learner")
       }
       voters = Set(newVoters)
       learners = Set(newLearners)
     }
-    guard !voters.isEmpty else { throw .invalid("the last voter can't be removed") }
+    guard !voters.isEmpty else { throw .invalid("cannot remove the last voter") }
     let next = Membership(voters: voters, learners: learners)
-    guard next != old else { throw .invalid("nothing would change") }
+    guard next != old else { throw .invalid("the membership would not change") }
     return next.voters == old.voters
       ? next : Membership(voters: voters, outgoing: old.voters, learners: learners)
   }
@@ -72,7 +72,7 @@ extension Raft {
     _ member: MemberID, _ learners: Set<MemberID>, _ leader: Leader
   ) throws(ProposalRefusal) {
     guard learners.contains(member), let at = leader.position(of: member) else {
-      throw .invalid("\(member) is not a learner: add it as one first")
+      throw .invalid("\(member) is not a learner: add it as a learner first")
     }
     guard case .replicate = leader.peers[at].mode, leader.peers[at].match + Self.promotionLag >= committed
     else {

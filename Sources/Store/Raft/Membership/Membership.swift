@@ -110,23 +110,23 @@ extension Membership {
 
   package init(decoding bytes: [UInt8]) throws(MembershipError) {
     guard bytes.first == Self.version else {
-      throw .undecodable("not a membership of version \(Self.version)")
+      throw .undecodable("unsupported membership format: expected version \(Self.version)")
     }
     var rest = bytes.dropFirst()
     let voters = try Self.takeList(&rest)
     let outgoing = try Self.takeList(&rest)
     let learners = try Self.takeList(&rest)
-    guard rest.isEmpty else { throw .undecodable("\(rest.count) bytes left over") }
+    guard rest.isEmpty else { throw .undecodable("\(rest.count) trailing bytes") }
     guard !voters.isEmpty else { throw .undecodable("no voters") }
     self.init(voters: voters, outgoing: outgoing, learners: learners)
     guard self.voters == voters, self.outgoing == outgoing, self.learners == learners else {
-      throw .undecodable("lists unsorted, repeated or overlapping")
+      throw .undecodable("member lists are unsorted, contain duplicates or overlap")
     }
   }
 
   private static func takeList(_ bytes: inout ArraySlice<UInt8>) throws(MembershipError) -> [MemberID] {
     let count = try takeInteger(&bytes, size: 2)
-    guard count <= maxMembers else { throw .undecodable("\(count) members in one list") }
+    guard count <= maxMembers else { throw .undecodable("too many members in one list: \(count)") }
     var list: [MemberID] = []
     for _ in 0..<count {
       list.append(MemberID(try takeInteger(&bytes, size: 8)))
@@ -137,7 +137,7 @@ extension Membership {
   private static func takeInteger(
     _ bytes: inout ArraySlice<UInt8>, size: Int
   ) throws(MembershipError) -> UInt64 {
-    guard bytes.count >= size else { throw .undecodable("ended early") }
+    guard bytes.count >= size else { throw .undecodable("unexpected end of data") }
     var value: UInt64 = 0
     for byte in bytes.prefix(size).reversed() { value = value << 8 | UInt64(byte) }
     bytes = bytes.dropFirst(size)

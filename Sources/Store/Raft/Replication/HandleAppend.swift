@@ -10,7 +10,7 @@ extension Raft {
     if previous.index < committed {
       // What is committed agrees with every leader's log, and its terms may be forgotten here already.
       guard let term = log.term(at: committed) else {
-        preconditionFailure("the end of what is committed is gone")
+        preconditionFailure("the last committed entry is missing from the log")
       }
       entries = entries.drop { $0.index <= committed }
       previous = LogPosition(index: committed, term: term)
@@ -21,7 +21,7 @@ extension Raft {
     let agreed = max(state.follower?.agreed ?? 0, previous.index + UInt64(entries.count))
     state.follower?.agreed = agreed
     followCommit(Planted.has(.commitsBeyondAgreement) ? append.commit : min(append.commit, agreed))
-    answerAppend(to: leader, wroteNothing: entries.isEmpty)
+    respondToAppend(to: leader, wroteNothing: entries.isEmpty)
   }
 
   /// nil when a peer sends what no leader would.
@@ -66,7 +66,7 @@ extension Raft {
 
   /// An acknowledgement waits for the disk and is then one for all that became durable (`acknowledge`). At once
   /// come the first of a term, so that the leader sees that the logs meet, and those with nothing to wait for.
-  private mutating func answerAppend(to leader: MemberID, wroteNothing: Bool) {
+  private mutating func respondToAppend(to leader: MemberID, wroteNothing: Bool) {
     guard let follower = state.follower else { return }
     let durable = durableAgreement
     guard wroteNothing || follower.reported == nil || durable == follower.agreed else { return }

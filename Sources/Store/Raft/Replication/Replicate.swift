@@ -51,7 +51,7 @@ extension Raft {
   private mutating func sendEntries(
     _ replicate: inout Peer.Replicate, to peer: MemberID, _ slices: inout Slices
   ) -> Bool {
-    while replicate.next <= log.lastIndex, hasRoom(replicate.inflight), !replicate.isLoading {
+    while replicate.next <= log.lastIndex, hasCapacity(replicate.inflight), !replicate.isLoading {
       guard log.term(at: replicate.next - 1) != nil else { return false }
       guard let slice = slices.entries(from: replicate.next, of: log, maxBytes: configuration.maxMessageBytes)
       else {
@@ -69,7 +69,7 @@ extension Raft {
     return true
   }
 
-  private func hasRoom(_ inflight: Inflight) -> Bool {
+  private func hasCapacity(_ inflight: Inflight) -> Bool {
     inflight.messages < configuration.maxInflightMessages && inflight.bytes < configuration.maxInflightBytes
   }
 
@@ -93,7 +93,8 @@ extension Raft {
     replicate.isLoading = false
     if let entries, let last = entries.last, from == replicate.next, log.term(at: from - 1) != nil {
       precondition(
-        entries.first?.index == from && log.agrees(with: last.position), "the disk holds another log")
+        entries.first?.index == from && log.agrees(with: last.position),
+        "the entries read from disk do not match the log")
       sendAppend(entries, bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
     }
     // Cut meanwhile, or moved on: the next round of sending finds what is right now.

@@ -46,7 +46,7 @@ extension Raft {
   }
 
   mutating func snapshotInstalled(_ descriptor: SnapshotDescriptor) {
-    precondition(installing == descriptor, "installed a snapshot that was not asked for")
+    precondition(installing == descriptor, "installed a snapshot that was not requested")
     installing = nil
     applied = max(applied, descriptor.position.index)
     durability.installed(at: descriptor.position.index)

@@ -81,7 +81,7 @@ struct Durability: Sendable {
     var entries: [Entry] = []
     if let unhanded, unhanded <= log.lastIndex {
       guard let cached = log.cached(from: unhanded, through: log.lastIndex, maxBytes: .max) else {
-        preconditionFailure("entries left the cache before the disk had them")
+        preconditionFailure("entries were evicted from the cache before they were durable")
       }
       entries = cached
     }
@@ -99,7 +99,7 @@ struct Durability: Sendable {
   }
 
   mutating func persisted(_ ticket: PersistTicket) {
-    precondition(ticket < nextTicket, "the storage completed a write that it was not given")
+    precondition(ticket < nextTicket, "storage completed a write that was never issued")
     while let first = pending.first, first.ticket <= ticket {
       index = max(index, first.lastIndex)
       hardState = first.hardState

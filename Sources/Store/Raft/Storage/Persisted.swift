@@ -9,7 +9,7 @@ extension Raft {
   }
 
   mutating func stateMachineApplied(_ index: LogIndex) {
-    precondition(index <= committed, "applied what is not committed")
+    precondition(index <= committed, "applied an uncommitted entry")
     applied = max(applied, index)
     evict()
   }
@@ -21,7 +21,7 @@ extension Raft {
 
   mutating func cutLog(to descriptor: SnapshotDescriptor) {
     guard descriptor.position.index > log.cut.index else { return }
-    precondition(descriptor.position.index <= applied, "cutting above what is applied")
+    precondition(descriptor.position.index <= applied, "cannot compact the log beyond the applied index")
     log.cut(to: descriptor)
   }
 }

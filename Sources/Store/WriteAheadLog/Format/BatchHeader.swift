@@ -20,23 +20,24 @@ package struct BatchHeader: Hashable, Sendable {
   package var number: UInt64
   /// Bytes of records that follow.
   package var length: Int
-  /// The CRC32C of the records, continued from `previousSum`.
-  package var bodySum: UInt32
-  /// `bodySum` of the batch before: the chain.
-  package var previousSum: UInt32
+  /// The CRC32C of the records, continued from `previousChecksum`.
+  package var bodyChecksum: UInt32
+  /// `bodyChecksum` of the batch before: the chain.
+  package var previousChecksum: UInt32
 
   package static let encodedBytes = 40
   private static let magic: UInt32 = 0x4254_524E
 
   package init(
-    nonce: UInt64, number: UInt64, length: Int, bodySum: UInt32, previousSum: UInt32, kind: Kind = .records
+    nonce: UInt64, number: UInt64, length: Int, bodyChecksum: UInt32, previousChecksum: UInt32,
+    kind: Kind = .records
   ) {
     self.kind = kind
     self.nonce = nonce
     self.number = number
     self.length = length
-    self.bodySum = bodySum
-    self.previousSum = previousSum
+    self.bodyChecksum = bodyChecksum
+    self.previousChecksum = previousChecksum
   }
 
   package func encode(into bytes: UnsafeMutableRawBufferPointer) {
@@ -45,11 +46,11 @@ package struct BatchHeader: Hashable, Sendable {
     bytes.storeBytes(of: nonce.littleEndian, toByteOffset: 8, as: UInt64.self)
     bytes.storeBytes(of: number.littleEndian, toByteOffset: 16, as: UInt64.self)
     bytes.storeBytes(of: UInt32(length).littleEndian, toByteOffset: 24, as: UInt32.self)
-    bytes.storeBytes(of: bodySum.littleEndian, toByteOffset: 28, as: UInt32.self)
-    bytes.storeBytes(of: previousSum.littleEndian, toByteOffset: 32, as: UInt32.self)
+    bytes.storeBytes(of: bodyChecksum.littleEndian, toByteOffset: 28, as: UInt32.self)
+    bytes.storeBytes(of: previousChecksum.littleEndian, toByteOffset: 32, as: UInt32.self)
     bytes.storeBytes(of: kind.rawValue.littleEndian, toByteOffset: 36, as: UInt32.self)
-    let sum = CRC32C.sum(UnsafeRawBufferPointer(rebasing: bytes[8..<Self.encodedBytes]))
-    bytes.storeBytes(of: sum.littleEndian, toByteOffset: 4, as: UInt32.self)
+    let checksum = CRC32C.sum(UnsafeRawBufferPointer(rebasing: bytes[8..<Self.encodedBytes]))
+    bytes.storeBytes(of: checksum.littleEndian, toByteOffset: 4, as: UInt32.self)
   }
 
   /// nil when no batch of the segment with this nonce starts here.
@@ -65,16 +66,16 @@ package struct BatchHeader: Hashable, Sendable {
     self.nonce = nonce
     number = bytes.integer(at: 16)
     length = Int(bytes.integer(at: 24, as: UInt32.self))
-    bodySum = bytes.integer(at: 28)
-    previousSum = bytes.integer(at: 32)
+    bodyChecksum = bytes.integer(at: 28)
+    previousChecksum = bytes.integer(at: 32)
   }
 
-  package func sum(of body: UnsafeRawBufferPointer) -> UInt32 {
-    CRC32C.sum(body, seed: previousSum)
+  package func checksum(of body: UnsafeRawBufferPointer) -> UInt32 {
+    CRC32C.sum(body, seed: previousChecksum)
   }
 
   package func covers(_ body: UnsafeRawBufferPointer) -> Bool {
-    body.count == length && sum(of: body) == bodySum
+    body.count == length && checksum(of: body) == bodyChecksum
   }
 }
 

@@ -25,7 +25,7 @@ package struct LogState: Hashable, Sendable {
   }
 
   package mutating func append(_ position: LogPosition) {
-    precondition(admits(position.index), "an entry that leaves a gap or replaces what was cut")
+    precondition(admits(position.index), "the entry leaves a gap or replaces a compacted entry")
     commit = min(commit, position.index - 1)
     last = position
   }
@@ -35,7 +35,7 @@ package struct LogState: Hashable, Sendable {
   }
 
   package mutating func cut(through position: LogPosition) {
-    precondition(position.index <= last.index, "a cut behind the last entry")
+    precondition(position.index <= last.index, "cannot compact beyond the last entry")
     if position.index > cut.index { cut = position }
   }
 

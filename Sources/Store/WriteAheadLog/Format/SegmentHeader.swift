@@ -18,7 +18,7 @@ package struct SegmentHeader: Hashable, Sendable {
   /// The number that the segment's first batch has.
   package var firstBatch: UInt64
   /// The body sum of the batch before that one.
-  package var previousSum: UInt32
+  package var previousChecksum: UInt32
   /// As of the end of the segment before.
   package var state: LogState
 
@@ -29,7 +29,7 @@ package struct SegmentHeader: Hashable, Sendable {
 
   package init(
     logID: UInt64, sequence: UInt64, nonce: UInt64, segmentBytes: Int, blockBytes: Int, firstBatch: UInt64,
-    previousSum: UInt32, state: LogState
+    previousChecksum: UInt32, state: LogState
   ) {
     self.logID = logID
     self.sequence = sequence
@@ -37,7 +37,7 @@ package struct SegmentHeader: Hashable, Sendable {
     self.segmentBytes = segmentBytes
     self.blockBytes = blockBytes
     self.firstBatch = firstBatch
-    self.previousSum = previousSum
+    self.previousChecksum = previousChecksum
     self.state = state
   }
 
@@ -54,7 +54,7 @@ package struct SegmentHeader: Hashable, Sendable {
     writer.fixed(nonce)
     writer.fixed(UInt64(segmentBytes))
     writer.fixed(UInt32(blockBytes))
-    writer.fixed(previousSum)
+    writer.fixed(previousChecksum)
     writer.fixed(firstBatch)
     writer.fixed(state.hardState.term)
     writer.fixed(UInt64(state.hardState.votedFor == nil ? 0 : 1))
@@ -75,18 +75,18 @@ package struct SegmentHeader: Hashable, Sendable {
       return try decode(bytes)
     } catch {
       if case .invalid(otherVersion) = error { throw .incompatible(segment: name, detail: otherVersion) }
-      throw .corrupted(segment: name, offset: 0, detail: "the segment's header is damaged (\(error))")
+      throw .corrupted(segment: name, offset: 0, detail: "invalid segment header (\(error))")
     }
   }
 
-  private static let otherVersion = "it has another format than this program's"
+  private static let otherVersion = "unsupported format version"
 
   private static func decode(_ bytes: [UInt8]) throws(ByteReaderError) -> SegmentHeader {
     var reader = ByteReader(bytes)
-    guard try reader.fixed(UInt64.self) == magic else { throw .invalid("no log segment's mark") }
-    let sum: UInt32 = try reader.fixed()
-    guard bytes.count >= encodedBytes, CRC32C.sum(bytes[12..<encodedBytes]) == sum else {
-      throw .invalid("wrong checksum")
+    guard try reader.fixed(UInt64.self) == magic else { throw .invalid("wrong magic number") }
+    let checksum: UInt32 = try reader.fixed()
+    guard bytes.count >= encodedBytes, CRC32C.sum(bytes[12..<encodedBytes]) == checksum else {
+      throw .invalid("checksum mismatch")
     }
     let version: UInt32 = try reader.fixed()
     guard version == Self.version else { throw .invalid(otherVersion) }
@@ -95,7 +95,7 @@ package struct SegmentHeader: Hashable, Sendable {
     let nonce: UInt64 = try reader.fixed()
     let segmentBytes: UInt64 = try reader.fixed()
     let blockBytes: UInt32 = try reader.fixed()
-    let previousSum: UInt32 = try reader.fixed()
+    let previousChecksum: UInt32 = try reader.fixed()
     let firstBatch: UInt64 = try reader.fixed()
     let term: UInt64 = try reader.fixed()
     let voted: UInt64 = try reader.fixed()
@@ -104,16 +104,20 @@ package struct SegmentHeader: Hashable, Sendable {
     let cut = LogPosition(index: try reader.fixed(), term: try reader.fixed())
     let last = LogPosition(index: try reader.fixed(), term: try reader.fixed())
     guard LogOptions.isLayout(segmentBytes: segmentBytes, blockBytes: UInt64(blockBytes)) else {
-      throw .invalid("segments of \(segmentBytes) bytes in blocks of \(blockBytes)")
+      throw .invalid("invalid segment size \(segmentBytes) or block size \(blockBytes)")
     }
     guard cut.index <= last.index, commit <= last.index else {
-      throw .invalid("a last entry \(last.index) before the cut \(cut.index) or the commit \(commit)")
+      throw .invalid(
+        """
+        last index \(last.index) is before the compaction point \(cut.index) or the commit index \
+        \(commit)
+        """)
     }
     let hardState = HardState(term: term, votedFor: voted == 1 ? MemberID(vote) : nil)
     return SegmentHeader(
       logID: logID, sequence: sequence, nonce: nonce, segmentBytes: Int(segmentBytes),
       blockBytes: Int(blockBytes),
-      firstBatch: firstBatch, previousSum: previousSum,
+      firstBatch: firstBatch, previousChecksum: previousChecksum,
       state: LogState(hardState: hardState, commit: commit, cut: cut, last: last))
   }
 }

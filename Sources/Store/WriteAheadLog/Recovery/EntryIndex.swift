@@ -29,7 +29,7 @@ package struct EntryIndex: Sendable {
     truncate(from: run.first)
     if let last = runs.last {
       precondition(
-        last.end == run.first && last.segment <= run.segment, "entries that do not follow the last")
+        last.end == run.first && last.segment <= run.segment, "entries are not contiguous")
     }
     runs.append(run)
   }

@@ -11,7 +11,7 @@ package struct Recovery: Sendable {
   package private(set) var terms: [TermRun] = []
   package private(set) var memberships: [Entry] = []
   package private(set) var nextBatch: UInt64
-  package private(set) var previousSum: UInt32
+  package private(set) var previousChecksum: UInt32
   package private(set) var segment: SegmentHeader
   package private(set) var name: String
   /// Where the current segment's next batch is to stand.
@@ -28,7 +28,7 @@ package struct Recovery: Sendable {
     state = header.state
     missing = header.state.last.index
     nextBatch = header.firstBatch
-    previousSum = header.previousSum
+    previousChecksum = header.previousChecksum
     segment = header
     self.name = name
     end = header.blockBytes
@@ -37,13 +37,16 @@ package struct Recovery: Sendable {
   /// Goes on with the segment after; it exists only if the one before was durable to its end.
   package mutating func begin(_ header: SegmentHeader, name: String) throws(LogError) {
     guard header.logID == segment.logID else {
-      throw .corrupted(segment: name, offset: 0, detail: "the segment belongs to another log")
+      throw .corrupted(segment: name, offset: 0, detail: "the segment belongs to a different WAL")
     }
-    guard header.firstBatch == nextBatch, header.previousSum == previousSum, header.state == state else {
+    guard header.firstBatch == nextBatch, header.previousChecksum == previousChecksum, header.state == state
+    else {
       throw .corrupted(
         segment: self.name, offset: end,
-        detail: "batch \(nextBatch) is damaged or missing, though \(name) shows that everything up to batch "
-          + "\(header.firstBatch) was durable")
+        detail: """
+          batch \(nextBatch) is corrupt or missing, although \(name) shows that everything up to batch \
+          \(header.firstBatch) was durable
+          """)
     }
     segment = header
     self.name = name
@@ -55,8 +58,8 @@ package struct Recovery: Sendable {
 
   /// Takes in the batch at `end`, whose sum has been checked.
   package mutating func take(_ batch: BatchHeader, _ body: UnsafeRawBufferPointer) throws(LogError) {
-    guard batch.previousSum == previousSum else {
-      throw damage(0, "batch \(batch.number) does not follow the batch before it")
+    guard batch.previousChecksum == previousChecksum else {
+      throw corruption(0, "batch \(batch.number) does not follow the previous batch")
     }
     var cursor = RecordCursor(body)
     var entryFollows = false
@@ -69,7 +72,7 @@ package struct Recovery: Sendable {
       } catch {
         // The batch's sum is right: it is what somebody wrote.
         let at = end + BatchHeader.encodedBytes + error.offset
-        throw .incompatible(segment: name, detail: "at offset \(at) stands a record of an unknown kind")
+        throw .incompatible(segment: name, detail: "unknown record type at offset \(at)")
       }
       guard let record else { break }
       if case .commit = record {} else { isProven = false }
@@ -89,7 +92,7 @@ package struct Recovery: Sendable {
     lastBatch = end..<end + size
     end += size
     nextBatch &+= 1
-    previousSum = batch.bodySum
+    previousChecksum = batch.bodyChecksum
   }
 
   /// Call after the last batch.
@@ -114,7 +117,7 @@ package struct Recovery: Sendable {
     _ offset: Int, _ follows: Bool
   ) throws(LogError) {
     guard state.admits(position.index) else {
-      throw damage(offset, "entry \(position.index) where entry \(state.last.index &+ 1) is due")
+      throw corruption(offset, "found entry \(position.index), expected entry \(state.last.index &+ 1)")
     }
     if position.index <= state.last.index {
       missing = min(missing, position.index - 1)
@@ -141,7 +144,8 @@ package struct Recovery: Sendable {
 
   private mutating func cut(_ position: LogPosition, _ offset: Int) throws(LogError) {
     guard position.index <= state.last.index else {
-      throw damage(offset, "a cut at \(position.index) behind the last entry \(state.last.index)")
+      throw corruption(
+        offset, "compaction point \(position.index) is beyond the last entry \(state.last.index)")
     }
     state.cut(through: position)
   }
@@ -154,7 +158,7 @@ package struct Recovery: Sendable {
     memberships.removeAll()
   }
 
-  private func damage(_ offset: Int, _ detail: String) -> LogError {
+  private func corruption(_ offset: Int, _ detail: String) -> LogError {
     .corrupted(segment: name, offset: end + BatchHeader.encodedBytes + offset, detail: detail)
   }
 

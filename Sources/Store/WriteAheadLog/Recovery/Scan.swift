@@ -15,7 +15,8 @@ extension Recovery {
     let size = try bytes.count
     guard size >= segment.segmentBytes else {
       throw .corrupted(
-        segment: name, offset: size, detail: "the file is shorter than its \(segment.segmentBytes) bytes")
+        segment: name, offset: size,
+        detail: "the file is shorter than the segment size of \(segment.segmentBytes) bytes")
     }
     var window = ScanWindow(bytes, end: segment.segmentBytes)
     while end < segment.segmentBytes, let batch = try window.header(at: end, segment.nonce) {
@@ -28,18 +29,18 @@ extension Recovery {
         break
       }
       let body = try window.body(at: end + BatchHeader.encodedBytes, batch.length)
-      let isWhole = try body.withRawBytes { (body) throws(LogError) -> Bool in
+      let isIntact = try body.withRawBytes { (body) throws(LogError) -> Bool in
         guard batch.covers(body) || Planted.has(.acceptsTornBatch) else { return false }
         try take(batch, body)
         return true
       }
-      guard isWhole else { break }
+      guard isIntact else { break }
     }
     guard isLast else { return .clean }
     guard !isContinued else {
       throw .corrupted(
         segment: name, offset: end,
-        detail: "the log went on in segment \(Segment.name(segment.sequence &+ 1)), which is missing")
+        detail: "the WAL continues in segment \(Segment.name(segment.sequence &+ 1)), which is missing")
     }
     return try checkBehindEnd(&window)
   }
@@ -53,8 +54,10 @@ extension Recovery {
         throw .corrupted(
           segment: name, offset: end,
           detail:
-            "batch \(nextBatch) is damaged, though batch \(later.number) at offset \(offset) shows that it "
-            + "was durable")
+            """
+            batch \(nextBatch) is corrupt, although batch \(later.number) at offset \(offset) shows that \
+            it was durable
+            """)
       }
       offset += segment.blockBytes
     }
@@ -94,7 +97,7 @@ private struct ScanWindow<Bytes: SegmentBytes> {
       window = try bytes.bytes(at: offset, min(max(length, Self.pieceBytes), end - offset))
       start = offset
       guard window.count >= length else {
-        throw .io(operation: "read", path: "a log segment that became shorter", code: 5)
+        throw .io(operation: "read", path: "a truncated WAL segment", code: 5)
       }
     }
     return offset - start

@@ -64,14 +64,14 @@ final class SegmentSupply: Sendable {
   func recycle(_ segments: [Spare]) throws(LogError) {
     guard !segments.isEmpty else { return }
     var recycled: [Spare] = []
-    var room = wanted - readyCount
+    var missing = wanted - readyCount
     for segment in segments {
-      if room > 0, try segment.file.count == segmentBytes {
+      if missing > 0, try segment.file.count == segmentBytes {
         let name = nextName()
         try storage.rename(segment.name, to: name)
         Failpoints.reach(.logSegmentRecycled)
         recycled.append(Spare(name: name, file: segment.file))
-        room -= 1
+        missing -= 1
       } else {
         try storage.remove(segment.name)
       }

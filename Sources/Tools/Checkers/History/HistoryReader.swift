@@ -5,7 +5,7 @@ package struct HistoryError: Error, Hashable, Sendable, CustomStringConvertible 
   package var message: String
 
   package var description: String {
-    "line \(line) of the history: \(message); HistoryWriter says what may stand there"
+    "history line \(line): \(message); see HistoryWriter for the format"
   }
 }
 
@@ -58,14 +58,14 @@ package struct HistoryReader {
     case "watch":
       let watch = try members.watch()
       guard watches.updateValue(history.watches.count, forKey: watch.id) == nil else {
-        throw members.error("a second watch \(watch.id)")
+        throw members.error("duplicate watch \(watch.id)")
       }
       history.watches.append(watch)
     case "msg":
       let id = try members.number("watch")
-      guard let place = watches[id] else { throw members.error("a message of the unknown watch \(id)") }
+      guard let place = watches[id] else { throw members.error("message for unknown watch \(id)") }
       history.watches[place].messages.append(try members.message())
-    case let other: throw members.error("an unknown kind of line: \(other)")
+    case let other: throw members.error("unknown line type: \(other)")
     }
   }
 }
@@ -87,13 +87,13 @@ private struct Members {
 
   func number(_ name: String, default missing: Int64? = nil) throws(JSONError) -> Int64 {
     if case .number(let value)? = all[name] { return value }
-    guard all[name] == nil, let missing else { throw error("\(name) should be a number") }
+    guard all[name] == nil, let missing else { throw error("\(name) must be a number") }
     return missing
   }
 
   func bytes(_ name: String) throws(JSONError) -> [UInt8] {
     if case .bytes(let value)? = all[name] { return value }
-    guard all[name] == nil else { throw error("\(name) should be a string") }
+    guard all[name] == nil else { throw error("\(name) must be a string") }
     return []
   }
 
@@ -103,7 +103,7 @@ private struct Members {
 
   func flag(_ name: String) throws(JSONError) -> Bool {
     if case .bool(let value)? = all[name] { return value }
-    guard all[name] == nil else { throw error("\(name) should be true or false") }
+    guard all[name] == nil else { throw error("\(name) must be true or false") }
     return false
   }
 
@@ -116,7 +116,7 @@ private struct Members {
     _ name: String, _ element: (JSON) throws(JSONError) -> Element
   ) throws(JSONError) -> [Element] {
     guard let value = all[name] else { return [] }
-    guard case .array(let values) = value else { throw error("\(name) should be a list") }
+    guard case .array(let values) = value else { throw error("\(name) must be an array") }
     var elements: [Element] = []
     elements.reserveCapacity(values.count)
     for value in values { elements.append(try element(value)) }
@@ -164,7 +164,7 @@ private struct Members {
 extension Members {
   func operation() throws(JSONError) -> History.Operation {
     guard let client = Int32(exactly: try number("client", default: 0)) else {
-      throw error("client should be below 2^31")
+      throw error("client must be less than 2^31")
     }
     var outcome = History.Outcome.unknown
     if has("ok") {
@@ -172,7 +172,7 @@ extension Members {
       outcome = .ok(History.Response(revision: try response.number("rev"), try response.body()))
     } else if has("refused") {
       guard let refusal = History.Refusal(rawValue: try text("refused")) else {
-        throw error("\(try text("refused")) is no refusal")
+        throw error("unknown rejection reason \(try text("refused"))")
       }
       outcome = .refused(refusal)
     }
@@ -183,13 +183,13 @@ extension Members {
 
   func watch() throws(JSONError) -> History.Watch {
     guard let client = Int32(exactly: try number("client", default: 0)) else {
-      throw error("client should be below 2^31")
+      throw error("client must be less than 2^31")
     }
     var options: History.WatchOptions = []
     for value in try list("options", { (value) throws(JSONError) in value }) {
       guard case .bytes(let name) = value,
         let known = History.WatchOptions.names.first(where: { Array($0.name.utf8) == name })
-      else { throw error("an unknown option of a watch") }
+      else { throw error("unknown watch option") }
       options.insert(known.option)
     }
     return History.Watch(
@@ -248,14 +248,14 @@ extension Members {
     if has("order") {
       let name = try text("order")
       guard let known = History.Range.Order.names.first(where: { $0.name == name }) else {
-        throw error("\(name) is no order")
+        throw error("unknown sort order \(name)")
       }
       range.order = known.order
     }
     if has("by") {
       let name = try text("by")
       guard let known = History.Range.Target.names.first(where: { $0.name == name }) else {
-        throw error("nothing can be sorted by \(name)")
+        throw error("unknown sort target \(name)")
       }
       range.target = known.target
     }
@@ -298,7 +298,7 @@ extension Members {
   private func compare() throws(JSONError) -> History.Compare {
     let name = try text("is")
     guard let result = History.Compare.Result.names.first(where: { $0.name == name })?.result else {
-      throw error("\(name) is no comparison")
+      throw error("unknown comparison \(name)")
     }
     let kind = try kind(["version", "create", "mod", "value", "lease"])
     let target: History.Compare.Target =
@@ -329,7 +329,7 @@ extension Members {
     case "keepalive": return .leaseKeepAlive(ttl: try members.number("ttl"))
     default:
       let keys = try members.list("keys") { (value) throws(JSONError) in
-        guard case .bytes(let key) = value else { throw members.error("a key should be a string") }
+        guard case .bytes(let key) = value else { throw members.error("a key must be a string") }
         return key
       }
       return .leaseTimeToLive(

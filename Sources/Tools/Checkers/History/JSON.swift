@@ -27,7 +27,7 @@ struct JSONReader {
     var reader = JSONReader(bytes)
     let value = try reader.value(depth: 0)
     reader.skipSpace()
-    guard reader.place == bytes.count else { throw reader.error("more after the value's end") }
+    guard reader.place == bytes.count else { throw reader.error("unexpected data after the value") }
     return value
   }
 
@@ -53,7 +53,7 @@ struct JSONReader {
   }
 
   private mutating func value(depth: Int) throws(JSONError) -> JSON {
-    guard depth < Self.maxDepth else { throw error("nested more than \(Self.maxDepth) deep") }
+    guard depth < Self.maxDepth else { throw error("nested more than \(Self.maxDepth) levels deep") }
     skipSpace()
     switch peek {
     case UInt8(ascii: "{"): return try object(depth)
@@ -82,12 +82,12 @@ struct JSONReader {
     }
     while true {
       skipSpace()
-      guard peek == UInt8(ascii: "\"") else { throw error("expected a member's name") }
+      guard peek == UInt8(ascii: "\"") else { throw error("expected a field name") }
       let name = String(decoding: try string(), as: UTF8.self)
       skipSpace()
       try expect(":")
       guard members.updateValue(try value(depth: depth + 1), forKey: name) == nil else {
-        throw error("a second member \(name)")
+        throw error("duplicate field \(name)")
       }
       skipSpace()
       if peek == UInt8(ascii: "}") {
@@ -123,13 +123,13 @@ struct JSONReader {
     var value: Int64 = 0
     let start = place
     while let byte = peek, byte >= UInt8(ascii: "0"), byte <= UInt8(ascii: "9") {
-      guard value < Self.maxNumber / 10 else { throw error("a number above 2^60") }
+      guard value < Self.maxNumber / 10 else { throw error("number exceeds 2^60") }
       value = value * 10 + Int64(byte - UInt8(ascii: "0"))
       place += 1
     }
     guard place > start else { throw error("expected a value") }
     if let byte = peek, byte == UInt8(ascii: ".") || byte == UInt8(ascii: "e") || byte == UInt8(ascii: "E") {
-      throw error("a number that isn't whole")
+      throw error("expected an integer")
     }
     return isNegative ? -value : value
   }
@@ -145,17 +145,19 @@ struct JSONReader {
       case 0x20..<0x80: text.append(byte)
       // U+0080 to U+00FF as UTF-8.
       case 0xC2, 0xC3:
-        guard let low = peek, low & 0xC0 == 0x80 else { throw error("a string that isn't UTF-8") }
+        guard let low = peek, low & 0xC0 == 0x80 else { throw error("invalid UTF-8 in string") }
         place += 1
         text.append((byte & 0x03) << 6 | (low & 0x3F))
-      default: throw error("a character that stands for no byte: a control character, or one above U+00FF")
+      default:
+        throw error(
+          "invalid character in byte string: control characters and characters above U+00FF are not allowed")
       }
     }
-    throw error("a string without an end")
+    throw error("unterminated string")
   }
 
   private mutating func escaped() throws(JSONError) -> UInt8 {
-    guard let byte = peek else { throw error("a string without an end") }
+    guard let byte = peek else { throw error("unterminated string") }
     place += 1
     switch byte {
     case UInt8(ascii: "\""), UInt8(ascii: "\\"), UInt8(ascii: "/"): return byte
@@ -168,10 +170,10 @@ struct JSONReader {
       guard bytes.count - place >= 4, bytes[place] == UInt8(ascii: "0"),
         bytes[place + 1] == UInt8(ascii: "0"),
         let high = Self.digit(bytes[place + 2]), let low = Self.digit(bytes[place + 3])
-      else { throw error("an escape that stands for no byte") }
+      else { throw error("the escape sequence does not represent a byte") }
       place += 4
       return high << 4 | low
-    default: throw error("an unknown escape")
+    default: throw error("unknown escape sequence")
     }
   }
 

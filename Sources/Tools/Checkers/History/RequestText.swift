@@ -10,9 +10,9 @@ extension History.Put: CustomStringConvertible {
   package var description: String {
     var text = "put \(ByteText.quote(key))=\(ByteText.quote(value))"
     if lease != 0 { text += " lease \(lease)" }
-    if options.contains(.previous) { text += ", with the previous" }
-    if options.contains(.ignoresValue) { text += ", value as it is" }
-    if options.contains(.ignoresLease) { text += ", lease as it is" }
+    if options.contains(.previous) { text += ", prev_kv" }
+    if options.contains(.ignoresValue) { text += ", ignore_value" }
+    if options.contains(.ignoresLease) { text += ", ignore_lease" }
     return text
   }
 }
@@ -32,7 +32,7 @@ extension History.Range: CustomStringConvertible {
 }
 
 extension History.DeleteRange: CustomStringConvertible {
-  package var description: String { "delete \(keys)\(wantsPrevious ? ", with the previous" : "")" }
+  package var description: String { "delete \(keys)\(wantsPrevious ? ", prev_kv" : "")" }
 }
 
 extension History.Compare: CustomStringConvertible {

@@ -85,9 +85,11 @@ package struct LeaseChecker {
       guard let due, sight.returned < due.at else { continue }
       violations.add(
         "Lease.NeverEarly", operations: [due.renewal.operation] + [sight.operation].compactMap(\.self),
-        "lease \(record.id) was acknowledged for \(due.renewal.ttl) s by a call at \(due.renewal.invoked) "
-          + "ns, "
-          + "so it could not end before \(due.at) ns, but at \(sight.returned) ns \(sight.what)")
+        """
+        lease \(record.id) was acknowledged with a TTL of \(due.renewal.ttl) s by a call at \
+        \(due.renewal.invoked) ns, so it could not expire before \(due.at) ns, but at \(sight.returned) \
+        ns \(sight.what)
+        """)
     }
   }
 
@@ -109,8 +111,10 @@ package struct LeaseChecker {
     guard let operation = renewed?.operation ?? used?.operation else { return }
     violations.add(
       "Lease.GoneForGood", operations: [operation] + [gone.operation].compactMap(\.self),
-      "lease \(record.id) was gone at \(gone.returned) ns (\(gone.what)), but operation \(operation), "
-        + "which began later, was acknowledged as if it were there")
+      """
+      lease \(record.id) was gone at \(gone.returned) ns (\(gone.what)), but operation \(operation), \
+      which started later, succeeded as if the lease existed
+      """)
   }
 
   private static func checkEventuallyExpired(
@@ -126,8 +130,10 @@ package struct LeaseChecker {
     guard due < Double(peace.until) else { return }
     violations.add(
       "Lease.EventuallyExpired", operations: all.map(\.operation).suffix(1),
-      "lease \(record.id) with \(ttl) s, last renewed by \(last) ns, is still there at \(peace.until) ns; "
-        + "it should have ended by \(Int64(due)) ns")
+      """
+      lease \(record.id) with a TTL of \(ttl) s, last renewed by \(last) ns, still exists at \
+      \(peace.until) ns; it should have expired by \(Int64(due)) ns
+      """)
   }
 }
 

@@ -49,7 +49,8 @@ package struct LeaseRecord: Sendable {
       records[end.lease, default: LeaseRecord(id: end.lease)].gone.append(
         Sight(
           operation: sightings.witness(end.revision), invoked: known, returned: known,
-          what: "its keys were deleted at revision \(end.revision), which a client knew of at \(known) ns"))
+          what:
+            "its keys were deleted at revision \(end.revision), which a client had observed at \(known) ns"))
     }
     return records
   }
@@ -80,7 +81,7 @@ package struct LeaseRecord: Sendable {
       with(id) { record in
         let sight = Sight(
           operation: operation.id, invoked: operation.invoked, returned: returned,
-          what: "leaseTimeToLive said \(remaining) s", isFinal: false)
+          what: "leaseTimeToLive returned \(remaining) s", isFinal: false)
         if remaining < 0 { record.gone.append(sight) } else { record.alive.append(sight) }
       }
     case .put(let put) where put.lease != 0: with(put.lease) { $0.noteUse(operation) }
@@ -99,7 +100,7 @@ package struct LeaseRecord: Sendable {
         gone.append(
           Sight(
             operation: operation.id, invoked: operation.invoked, returned: returned,
-            what: "a keep-alive was answered with TTL \(ttl)", isFinal: false))
+            what: "a keep-alive returned TTL \(ttl)", isFinal: false))
       }
     case .refused(let refusal): noteRefusal(operation, refusal)
     }
@@ -124,7 +125,7 @@ package struct LeaseRecord: Sendable {
       alive.append(
         Sight(
           operation: operation.id, invoked: operation.invoked, returned: returned,
-          what: "a put with it was acknowledged"))
+          what: "a put with the lease was acknowledged"))
     case .refused(let refusal): noteRefusal(operation, refusal)
     case .unknown: break
     }
@@ -135,7 +136,7 @@ package struct LeaseRecord: Sendable {
     gone.append(
       Sight(
         operation: operation.id, invoked: operation.invoked, returned: returned,
-        what: "the store said that there is no such lease"))
+        what: "the store returned lease not found"))
   }
 }
 

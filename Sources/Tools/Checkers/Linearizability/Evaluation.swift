@@ -9,18 +9,18 @@ struct Evaluation {
   private let revision: Int64
 
   /// `answer` nil: only the changes are wanted.
-  init(_ request: History.Request, answer: History.Body?, on moment: borrowing Moment) {
+  init(_ request: History.Request, response: History.Body?, on moment: borrowing Moment) {
     revision = moment.revision + 1
-    switch (request, answer) {
-    case (.put(let put), .put(let previous)): run(put, moment, previous, isAnswered: true)
-    case (.put(let put), nil): run(put, moment, nil, isAnswered: false)
+    switch (request, response) {
+    case (.put(let put), .put(let previous)): run(put, moment, previous, hasResponse: true)
+    case (.put(let put), nil): run(put, moment, nil, hasResponse: false)
     case (.deleteRange(let delete), .deleteRange(let result)): run(delete, moment, result)
     case (.deleteRange(let delete), nil): run(delete, moment, nil)
     case (.txn(let txn), .txn(let result)): run(txn, moment, result)
     case (.txn(let txn), nil): run(txn, moment, nil)
     case (.range(let range), .range(let result)): run(range, moment, result)
     case (_, nil): break
-    default: mismatch = "the answer is of another kind than the request"
+    default: mismatch = "the response type does not match the request"
     }
   }
 
@@ -49,18 +49,22 @@ struct Evaluation {
   }
 
   private mutating func run(
-    _ put: History.Put, _ moment: borrowing Moment, _ previous: History.KeyValue?, isAnswered: Bool
+    _ put: History.Put, _ moment: borrowing Moment, _ previous: History.KeyValue?, hasResponse: Bool
   ) {
     let before = overlay.live(put.key, in: moment)
     if before == nil, put.options.contains(.ignoresValue) || put.options.contains(.ignoresLease) {
       refusal = .keyNotFound
-      differ("a put that keeps what was there was done though \(ByteText.quote(put.key)) did not exist")
+      differ(
+        """
+        a put with ignore_value or ignore_lease succeeded although \(ByteText.quote(put.key)) did not \
+        exist
+        """)
       return
     }
-    if isAnswered {
+    if hasResponse {
       let expected = put.options.contains(.previous) ? before : nil
       if previous != expected {
-        differ("prev_kv is \(Self.text(previous)) and should be \(Self.text(expected))")
+        differ("prev_kv is \(Self.text(previous)), expected \(Self.text(expected))")
       }
     }
     let value = put.options.contains(.ignoresValue) ? before?.value ?? [] : put.value
@@ -84,11 +88,11 @@ struct Evaluation {
     for keyValue in gone { overlay.append(.delete(keyValue.key, mod: revision)) }
     guard let result else { return }
     if result.deleted != Int64(gone.count) {
-      differ("deleted is \(result.deleted) and should be \(gone.count)")
+      differ("deleted is \(result.deleted), expected \(gone.count)")
     }
     let expected = delete.wantsPrevious ? gone : []
     if result.previous != expected {
-      differ("prev_kvs are \(Self.text(result.previous)) and should be \(Self.text(expected))")
+      differ("prev_kvs are \(Self.text(result.previous)), expected \(Self.text(expected))")
     }
   }
 
@@ -108,7 +112,7 @@ struct Evaluation {
       }
     let expected = range.select(all)
     if result != expected {
-      differ("the range has \(Self.text(result)) and should have \(Self.text(expected))")
+      differ("the range returned \(Self.text(result)), expected \(Self.text(expected))")
     }
   }
 
@@ -122,23 +126,23 @@ struct Evaluation {
     let steps = succeeded ? txn.success : txn.failure
     if let result {
       guard result.succeeded == succeeded else {
-        return differ("the transaction says succeeded=\(result.succeeded) and should say \(succeeded)")
+        return differ("the transaction returned succeeded=\(result.succeeded), expected \(succeeded)")
       }
       guard result.steps.count == steps.count else {
-        return differ("the transaction has \(result.steps.count) answers and should have \(steps.count)")
+        return differ("the transaction returned \(result.steps.count) responses, expected \(steps.count)")
       }
     }
     for (index, step) in steps.enumerated() {
       switch (step, result?.steps[index]) {
-      case (.put(let put), .put(let previous)): run(put, moment, previous, isAnswered: true)
-      case (.put(let put), nil): run(put, moment, nil, isAnswered: false)
+      case (.put(let put), .put(let previous)): run(put, moment, previous, hasResponse: true)
+      case (.put(let put), nil): run(put, moment, nil, hasResponse: false)
       case (.range(let range), .range(let result)): run(range, moment, result)
       case (.range, nil): break
       case (.deleteRange(let delete), .deleteRange(let result)): run(delete, moment, result)
       case (.deleteRange(let delete), nil): run(delete, moment, nil)
       case (.txn(let nested), .txn(let result)): run(nested, moment, result)
       case (.txn(let nested), nil): run(nested, moment, nil)
-      default: differ("answer \(index) of the transaction is of another kind than its operation")
+      default: differ("the type of transaction response \(index) does not match its operation")
       }
     }
   }
@@ -168,21 +172,23 @@ extension Moment {
       guard change >= 0 else { continue }
       if count < limit {
         guard count < result.keyValues.count else {
-          return "the range lacks \(timeline.changes[Int(change)].keyValue)"
+          return "the range is missing \(timeline.changes[Int(change)].keyValue)"
         }
         if !isSame(result.keyValues[count], Int(change), keysOnly: keysOnly) {
-          return "the range has \(result.keyValues[count]) where "
-            + "\(timeline.changes[Int(change)].keyValue) should stand"
+          return """
+            the range returned \(result.keyValues[count]), expected \
+            \(timeline.changes[Int(change)].keyValue)
+            """
         }
       }
       count += 1
     }
     if result.keyValues.count > min(count, limit) {
-      return "the range has \(result.keyValues[min(count, limit)]), which should not be in it"
+      return "the range returned unexpected \(result.keyValues[min(count, limit)])"
     }
     let more = !range.options.contains(.countOnly) && count > limit
-    if result.more != more { return "the range says more=\(result.more) and should say \(more)" }
-    return result.count == Int64(count) ? nil : "the range's count is \(result.count) and should be \(count)"
+    if result.more != more { return "the range returned more=\(result.more), expected \(more)" }
+    return result.count == Int64(count) ? nil : "the range returned count \(result.count), expected \(count)"
   }
 
   private func isSame(_ seen: History.KeyValue, _ change: Int, keysOnly: Bool) -> Bool {

@@ -76,9 +76,12 @@ extension KeyRegister {
       case .violated(let order, let stuck):
         violations.add(
           "Linearizability.Register", operations: [stuck],
-          "no order of the operations on \(ByteText.quote(key.bytes)) explains their answers; after the "
-            + "best one, "
-            + "\(order.suffix(8).map(String.init).joined(separator: ", ")), operation \(stuck) fits nowhere")
+          """
+          no linearization of the operations on \(ByteText.quote(key.bytes)) explains their responses; \
+          after the longest valid prefix, ending in \
+          \(order.suffix(8).map(String.init).joined(separator: ", ")), operation \(stuck) cannot be \
+          placed
+          """)
       }
     }
     return Result(violations: violations.found, skipped: skipped)

@@ -21,7 +21,7 @@ package struct OrderSearch<Model: SequentialModel> {
   private var next: [Int]
   private var previous: [Int]
   private var head: Int { 2 * calls.count }
-  private var isAnswered: [Bool]
+  private var hasResponse: [Bool]
 
   private var state: Model.State
   private var ordered: [UInt64]
@@ -42,10 +42,10 @@ package struct OrderSearch<Model: SequentialModel> {
     self.calls = calls
     state = model.initial()
     ordered = Array(repeating: 0, count: (calls.count + 63) / 64)
-    isAnswered = calls.map { $0.returned != nil }
+    hasResponse = calls.map { $0.returned != nil }
     next = Array(repeating: 0, count: 2 * calls.count + 1)
     previous = next
-    answeredLeft = isAnswered.count { $0 }
+    answeredLeft = hasResponse.count { $0 }
     // At the same time calls begin before others return: they count as concurrent.
     var nodes: [(at: Int64, isReturn: Bool, node: Int)] = []
     for (index, call) in calls.enumerated() {
@@ -101,7 +101,7 @@ package struct OrderSearch<Model: SequentialModel> {
     stack.append((call, state))
     state = after
     unlink(2 * call)
-    if isAnswered[call] {
+    if hasResponse[call] {
       unlink(2 * call + 1)
       answeredLeft -= 1
     }
@@ -109,7 +109,7 @@ package struct OrderSearch<Model: SequentialModel> {
   }
 
   private mutating func restore(_ call: Int) {
-    if isAnswered[call] {
+    if hasResponse[call] {
       relink(2 * call + 1)
       answeredLeft += 1
     }

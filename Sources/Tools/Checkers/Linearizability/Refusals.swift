@@ -29,13 +29,15 @@ extension RevisionChecker {
     guard let wanted else {
       return violations.add(
         "Linearizability.Refusal", operations: [operation.id],
-        "refused as compacted, though it names no revision")
+        "rejected as compacted, although it specifies no revision")
     }
     guard compacted < wanted, history.start.revision < wanted else { return }
     violations.add(
       "Linearizability.Refusal", operations: [operation.id],
-      "refused as compacted, but nobody had begun a compaction to \(wanted) or later; the highest was "
-        + "\(compacted)")
+      """
+      rejected as compacted, but no compaction to \(wanted) or later had started; the highest was \
+      \(compacted)
+      """)
   }
 
   private mutating func checkFutureRefusal(_ operation: History.Operation) {
@@ -52,8 +54,10 @@ extension RevisionChecker {
     violations.add(
       "Linearizability.Refusal",
       operations: [operation.id] + [sightings.witness(wanted)].compactMap(\.self),
-      "refused because revision \(wanted) lay in the future, but a client had been told of it before this "
-        + "began"
+      """
+      rejected because revision \(wanted) was in the future, but a client had observed it before this \
+      operation started
+      """
     )
   }
 
@@ -63,7 +67,7 @@ extension RevisionChecker {
     guard !put.options.isDisjoint(with: [.ignoresValue, .ignoresLease]) else {
       return violations.add(
         "Linearizability.Refusal", operations: [operation.id],
-        "refused because its key was missing, but a plain put needs none")
+        "rejected with key not found, but a plain put does not require an existing key")
     }
     // The moment is at its end by now, so `newest` is the last version of all.
     guard let place = timeline.id(put.key) else { return }
@@ -76,8 +80,10 @@ extension RevisionChecker {
     guard change >= 0, !timeline.changes[Int(change)].isDelete else { return }
     violations.add(
       "Linearizability.Refusal", operations: [operation.id],
-      "refused because \(ByteText.quote(put.key)) was missing, but it had been there since revision "
-        + "\(timeline.changes[Int(change)].keyValue.mod), and nobody deleted it before this returned")
+      """
+      rejected because \(ByteText.quote(put.key)) was not found, but the key had existed since revision \
+      \(timeline.changes[Int(change)].keyValue.mod) and was not deleted before this operation returned
+      """)
   }
 
   private func couldPrecede(_ change: Int32, _ time: Int64) -> Bool {
@@ -94,7 +100,10 @@ extension RevisionChecker {
       if let other = acknowledged.updateValue(operation.id, forKey: revision) {
         violations.add(
           "Linearizability.Compaction", operations: [other, operation.id],
-          "two compactions to \(revision) were acknowledged; the second should be refused as compacted")
+          """
+          two compactions to \(revision) were acknowledged; the second should have been rejected as \
+          compacted
+          """)
       }
       if revision > timeline.lastRevision {
         violations.add(

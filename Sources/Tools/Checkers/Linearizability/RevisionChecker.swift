@@ -26,8 +26,8 @@ package struct RevisionChecker {
   /// The operation, as a place in `history.operations`, that made each commit; negative: see `Origin`.
   var origins: [Int32]
   /// Answers to check at each revision from the start's on: the first, and after each operation the next.
-  private var firstAnswer: [Int32]
-  private var nextAnswer: [Int32]
+  private var firstResponse: [Int32]
+  private var nextResponse: [Int32]
   var unknowns: UnknownWrites
   var leaseEnds: [LeaseEnd] = []
 
@@ -66,7 +66,7 @@ package struct RevisionChecker {
     _ history: History, _ timeline: Timeline, _ outline: Outline, _ sightings: Sightings
   ) -> Result {
     var checker = RevisionChecker(history, timeline, outline, sightings)
-    checker.sortAnswers()
+    checker.sortResponses()
     checker.replay()
     checker.checkRealTime()
     checker.checkRefusals()
@@ -87,14 +87,14 @@ package struct RevisionChecker {
     violations.add(timeline.violations.found)
     moment = Moment(timeline)
     origins = Array(repeating: Origin.unknown, count: timeline.commitCount)
-    firstAnswer = Array(repeating: -1, count: timeline.commitCount + 1)
-    nextAnswer = Array(repeating: -1, count: history.operations.count)
+    firstResponse = Array(repeating: -1, count: timeline.commitCount + 1)
+    nextResponse = Array(repeating: -1, count: history.operations.count)
     unknowns = UnknownWrites(history, outline)
   }
 
   // MARK: What is to be checked where
 
-  private mutating func sortAnswers() {
+  private mutating func sortResponses() {
     // Backwards, so that each list comes out in the order of the operations.
     for index in outline.entries.indices.reversed() {
       let entry = outline.entries[index]
@@ -106,7 +106,7 @@ package struct RevisionChecker {
         if entry.shows > entry.revision {
           violations.add(
             "Linearizability.Response", operations: [history.operations[index].id],
-            "a read at revision \(entry.shows) was answered when the newest was \(entry.revision)")
+            "a read at revision \(entry.shows) succeeded when the latest revision was \(entry.revision)")
         } else if entry.shows == entry.revision || entry.shows >= timeline.startRevision {
           // What was there before the history began is not known.
           queue(entry.shows, index)
@@ -119,8 +119,10 @@ package struct RevisionChecker {
     guard let commit = timeline.commit(of: revision) else {
       violations.add(
         "Linearizability.LostWrite", operations: [history.operations[index].id],
-        "a write was acknowledged at revision \(revision), which is not in the log; it has "
-          + "\(timeline.startRevision + 1) to \(timeline.lastRevision)")
+        """
+        a write was acknowledged at revision \(revision), which is outside the log's range of \
+        \(timeline.startRevision + 1) to \(timeline.lastRevision)
+        """)
       return
     }
     let other = origins[commit]
@@ -136,37 +138,39 @@ package struct RevisionChecker {
 
   private mutating func queue(_ revision: Int64, _ index: Int) {
     let slot = revision - timeline.startRevision
-    guard slot >= 0, slot < Int64(firstAnswer.count) else {
+    guard slot >= 0, slot < Int64(firstResponse.count) else {
       violations.add(
         "Linearizability.Response", operations: [history.operations[index].id],
-        "an answer names revision \(revision), which is not in the log; it has \(timeline.startRevision) "
-          + "to \(timeline.lastRevision)")
+        """
+        a response has revision \(revision), which is outside the log's range of \
+        \(timeline.startRevision) to \(timeline.lastRevision)
+        """)
       return
     }
-    nextAnswer[index] = firstAnswer[Int(slot)]
-    firstAnswer[Int(slot)] = Int32(index)
+    nextResponse[index] = firstResponse[Int(slot)]
+    firstResponse[Int(slot)] = Int32(index)
   }
 
   // MARK: Replay
 
   private mutating func replay() {
-    checkAnswers(slot: 0)
+    checkResponses(slot: 0)
     for commit in 0..<timeline.commitCount {
       if origins[commit] >= 0 { checkClaim(commit) } else { explain(commit) }
       moment.advance()
-      checkAnswers(slot: commit + 1)
+      checkResponses(slot: commit + 1)
     }
   }
 
-  private mutating func checkAnswers(slot: Int) {
-    var index = firstAnswer[slot]
+  private mutating func checkResponses(slot: Int) {
+    var index = firstResponse[slot]
     while index >= 0 {
-      checkAnswer(Int(index))
-      index = nextAnswer[Int(index)]
+      checkResponse(Int(index))
+      index = nextResponse[Int(index)]
     }
   }
 
-  private mutating func checkAnswer(_ index: Int) {
+  private mutating func checkResponse(_ index: Int) {
     let id = history.operations[index].id
     guard case .ok(let response) = history.operations[index].outcome else { return }
     switch (history.operations[index].request, response.body) {
@@ -181,18 +185,22 @@ package struct RevisionChecker {
       }
       violations.add(
         "Linearizability.Effect", operations: [id],
-        "lease \(lease) was revoked, and at revision \(moment.revision), which its answer names, it still "
-          + "has \(keys.count) keys, such as \(ByteText.quote(timeline.keys[Int(key)]))")
+        """
+        lease \(lease) was revoked, but at the response's revision \(moment.revision) it still has \
+        \(keys.count) keys, such as \(ByteText.quote(timeline.keys[Int(key)]))
+        """)
     default:
-      let evaluation = Evaluation(history.operations[index].request, answer: response.body, on: moment)
+      let evaluation = Evaluation(history.operations[index].request, response: response.body, on: moment)
       if let wrong = evaluation.mismatch {
         violations.add(
           "Linearizability.Response", operations: [id], "at revision \(moment.revision) \(wrong)")
       } else if !evaluation.events.isEmpty {
         violations.add(
           "Linearizability.Response", operations: [id],
-          "the answer says that nothing changed, but on revision \(moment.revision) it would have changed "
-            + "\(evaluation.events[0])")
+          """
+          the response reports no change, but at revision \(moment.revision) the operation would have \
+          changed \(evaluation.events[0])
+          """)
       }
     }
   }
@@ -208,7 +216,7 @@ package struct RevisionChecker {
     {
       return
     }
-    let evaluation = Evaluation(request, answer: response.body, on: moment)
+    let evaluation = Evaluation(request, response: response.body, on: moment)
     let revision = timeline.revision(ofCommit: commit)
     if !evaluation.isCommit(changes, of: timeline) {
       origins[commit] = Origin.unknown
@@ -216,7 +224,10 @@ package struct RevisionChecker {
       violations.add(
         isOwn ? "Linearizability.Effect" : "Linearizability.LostWrite",
         operations: [history.operations[index].id],
-        "acknowledged at revision \(revision) with \(text(evaluation.events)) to do, but the log has there "
+        """
+        acknowledged at revision \(revision) with expected changes \(text(evaluation.events)), but the \
+        log has 
+        """
           + text(changes))
       if !isOwn { explain(commit) }
     } else if let wrong = evaluation.mismatch {

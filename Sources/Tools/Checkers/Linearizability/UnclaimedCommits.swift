@@ -9,8 +9,10 @@ extension RevisionChecker {
       guard leaseEnded(changes) != timeline.endedLeases[commit] else { return }
       violations.add(
         "Linearizability.Effect",
-        "at revision \(revision) lease \(timeline.endedLeases[commit]) ended with \(text(changes)), but "
-          + "its keys were \(text(moment.leased[timeline.endedLeases[commit]] ?? []))")
+        """
+        at revision \(revision) lease \(timeline.endedLeases[commit]) ended with \(text(changes)), but \
+        its keys were \(text(moment.leased[timeline.endedLeases[commit]] ?? []))
+        """)
       return
     }
     let able = candidates(changes)
@@ -49,7 +51,7 @@ extension RevisionChecker {
   }
 
   private func fits(_ operation: Int, _ changes: Range<Int>) -> Bool {
-    let evaluation = Evaluation(history.operations[operation].request, answer: nil, on: moment)
+    let evaluation = Evaluation(history.operations[operation].request, response: nil, on: moment)
     return evaluation.refusal == nil && evaluation.isCommit(changes, of: timeline)
   }
 
@@ -76,32 +78,35 @@ extension RevisionChecker {
   /// Says which operation a commit that can't be explained looks like, and so what went wrong.
   private mutating func blame(_ changes: Range<Int>, _ revision: Int64) {
     guard violations.count < 32 else {
-      return violations.add("Linearizability.UnknownOrigin", "nobody asked for revision \(revision)")
+      return violations.add("Linearizability.UnknownOrigin", "no operation requested revision \(revision)")
     }
     guard let index = history.operations.indices.first(where: { resembles($0, changes) }) else {
       return violations.add(
         "Linearizability.UnknownOrigin",
-        "revision \(revision) has \(text(changes)), which no operation asked for and no lease's end explains")
+        "revision \(revision) has \(text(changes)), which no operation or lease expiry explains")
     }
     let operation = history.operations[index]
     switch operation.outcome {
     case .refused(let refusal):
       violations.add(
         "Linearizability.RefusedWrite", operations: [operation.id],
-        "refused as \(refusal.rawValue), but done at revision \(revision): \(text(changes))")
+        "rejected as \(refusal.rawValue), but applied at revision \(revision): \(text(changes))")
     case .ok(let response):
       violations.add(
         "Linearizability.AppliedTwice", operations: [operation.id],
-        "acknowledged at revision \(response.revision), but the log has it at revision \(revision) as well: "
+        "acknowledged at revision \(response.revision), but also applied at revision \(revision): "
           + text(changes))
     case .unknown:
       if let owner = unknowns.owners[Int32(index)] {
         violations.add(
           "Linearizability.AppliedTwice", operations: [operation.id],
-          "done at revision \(timeline.revision(ofCommit: owner)), and again at \(revision): \(text(changes))"
+          """
+          applied at revision \(timeline.revision(ofCommit: owner)), and again at \(revision): \
+          \(text(changes))
+          """
         )
       } else {
-        let meant = Evaluation(operation.request, answer: nil, on: moment).events
+        let meant = Evaluation(operation.request, response: nil, on: moment).events
         violations.add(
           "Linearizability.Effect", operations: [operation.id],
           "at revision \(revision) it should have changed \(text(meant)), but the log has \(text(changes))")

@@ -93,7 +93,7 @@ package struct WatchChecker {
         if start == nil { begin(at: message.revision + 1) }
       case .events(let events, let isFragment):
         if isFragment && !watch.options.contains(.fragments) {
-          add("Atomic", "a response came in fragments, which the client had not asked for")
+          add("Atomic", "received a fragmented response without requesting fragments")
         }
         parts += events
         guard !isFragment else { continue }
@@ -116,7 +116,7 @@ package struct WatchChecker {
 
   private mutating func receive(_ events: [History.Event], _ message: History.WatchMessage) {
     guard start != nil else {
-      return add("Filter", "events came before the response that says that the watch exists")
+      return add("Filter", "received events before the watch creation response")
     }
     asked = nil
     let lastBefore = lastRevision
@@ -128,7 +128,7 @@ package struct WatchChecker {
       isFreshlyResumed = false
       let revision = event.keyValue.mod
       if revision == lastBefore {
-        add("Atomic", "\(event) came in another response than the events of its revision before it")
+        add("Atomic", "\(event) arrived in a different response than earlier events of its revision")
       }
       lastRevision = max(lastRevision, revision)
     }
@@ -142,17 +142,17 @@ package struct WatchChecker {
         if change.isDelete == event.isDelete, change.keyValue.key.isSame(event.keyValue.key) { return index }
       }
     }
-    add("Phantom", "it was given \(event), which the log doesn't have at that revision")
+    add("Phantom", "received \(event), which is not in the log at that revision")
     return nil
   }
 
   private mutating func checkFilter(_ event: History.Event, _ index: Int) -> Bool {
     guard isWanted(index) else {
-      add("Filter", "it was given \(event), which its range or filters leave out")
+      add("Filter", "received \(event), which the watch's range or filters exclude")
       return false
     }
     guard index >= startCursor else {
-      add("Filter", "it was given \(event), from before its start revision \(start ?? 0)")
+      add("Filter", "received \(event), which precedes the start revision \(start ?? 0)")
       return false
     }
     return true
@@ -167,9 +167,9 @@ package struct WatchChecker {
       let isCreate = direct < 0
       if says != isCreate {
         add(
-          "IsCreate", "\(event) \(says ? "says" : "doesn't say") that it creates, but \(truth) is in the log")
+          "IsCreate", "\(event) \(says ? "is" : "is not") marked as a create, but the log has \(truth)")
       } else if event.keyValue != truth {
-        add("Phantom", "it was given \(event), but the log has put \(truth)")
+        add("Phantom", "received \(event), but the log has put \(truth)")
       }
     }
     checkPrevious(event, before, direct, message.at)
@@ -182,7 +182,7 @@ package struct WatchChecker {
   ) {
     guard watch.options.contains(.previous) else {
       if let previous = event.previous {
-        add("PrevKV", "\(event) came with \(previous) before it, which it had not asked for")
+        add("PrevKV", "\(event) has prev_kv \(previous), which was not requested")
       }
       return
     }
@@ -192,7 +192,7 @@ package struct WatchChecker {
     if event.previous == nil, compactions.revision(before: time) >= event.keyValue.mod { return }
     add(
       "PrevKV",
-      "\(event) came with \(Evaluation.text(event.previous)) before it and should have come with "
+      "\(event) has prev_kv \(Evaluation.text(event.previous)), expected "
         + Evaluation.text(expected))
   }
 
@@ -206,32 +206,40 @@ package struct WatchChecker {
       }
       cursor = index + 1
     } else if missing.removeValue(forKey: index) != nil {
-      add("Ordered", "\(event(index)) came after later ones")
+      add("Ordered", "\(event(index)) arrived after later events")
     } else if index < resumeCursor {
-      add("Resumable", "\(event(index)) came again after a resumption")
+      add("Resumable", "\(event(index)) was delivered again after the watch resumed")
     } else {
-      add("Unique", "\(event(index)) came twice")
+      add("Unique", "\(event(index)) was delivered twice")
     }
   }
 
   private mutating func progress(_ revision: Int64) {
     asked = nil
-    if !parts.isEmpty { add("Atomic", "a progress response came between the fragments of a response") }
+    if !parts.isEmpty { add("Atomic", "a progress notification arrived between the fragments of a response") }
     if let start, revision + 1 < start {
-      add("Bookmarkable", "told that all up to \(revision) was given, though it begins only at \(start)")
+      add(
+        "Bookmarkable",
+        "a progress notification reports revision \(revision), but the watch starts at \(start)")
     }
-    reach(revision, "a progress response")
+    reach(revision, "a progress notification")
   }
 
   private mutating func reach(_ revision: Int64, _ what: String) {
     guard start != nil else { return }
     if revision > timeline.lastRevision {
-      add("Bookmarkable", "\(what) names revision \(revision); the log ends at \(timeline.lastRevision)")
+      add(
+        "Bookmarkable", "\(what) reports revision \(revision), but the log ends at \(timeline.lastRevision)")
     }
     bookmark = max(bookmark, revision)
     let first = ([nextWanted(from: cursor)].compactMap(\.self) + missing.keys).min()
     guard let first, timeline.changes[first].keyValue.mod <= revision else { return }
-    add("Bookmarkable", "\(what) says that all up to revision \(revision) was given, but not \(event(first))")
+    add(
+      "Bookmarkable",
+      """
+      \(what) reports that all events up to revision \(revision) were delivered, but \(event(first)) was \
+      not
+      """)
   }
 
   private mutating func compacted(_ compactRevision: Int64, _ message: History.WatchMessage) {
@@ -239,9 +247,12 @@ package struct WatchChecker {
     if next >= compactRevision {
       add(
         "Reliable",
-        "cancelled because of the compaction to \(compactRevision), though it needed only \(next) and later")
+        """
+        cancelled by the compaction to \(compactRevision), although the watch needed only revision \
+        \(next) and later
+        """)
     } else if compactions.revision(before: message.at) < compactRevision {
-      add("Reliable", "cancelled because of a compaction to \(compactRevision) that nobody had begun")
+      add("Reliable", "cancelled by a compaction to \(compactRevision) that was never requested")
     }
     // Whoever goes on at the compacted revision has been told of the gap.
     cursor = max(cursor, place(of: compactRevision))
@@ -253,7 +264,7 @@ package struct WatchChecker {
     asked = from
     guard start != nil else { return }
     if let next = nextWanted(from: cursor), timeline.changes[next].keyValue.mod < from {
-      add("Resumable", "it went on at \(from) and so passed over \(event(next))")
+      add("Resumable", "resumed at \(from) and skipped \(event(next))")
       cursor = max(cursor, place(of: from))
     }
     resumeCursor = cursor
@@ -276,7 +287,7 @@ package struct WatchChecker {
       let revision = timeline.changes[index].keyValue.mod
       let promise = wasGiven(revision) ? "Atomic" : missing[index] == true ? "Resumable" : "Reliable"
       guard reported.insert(promise).inserted else { continue }
-      add(promise, "\(event(index)) was never given, one of \(missing.count)")
+      add(promise, "\(event(index)) was never delivered (\(missing.count) missing in total)")
     }
   }
 

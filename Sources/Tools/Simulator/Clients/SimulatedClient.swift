@@ -71,7 +71,7 @@ final class SimulatedClient {
 
   private func begin(_ request: History.Request) {
     let operation = world.recorder.begin(client: number, request, at: world.now)
-    world.tell("client \(number)", "asks \(operation): \(request)")
+    world.tell("client \(number)", "request \(operation): \(request)")
     underWay = world.now
     let attempt = Attempt(operation, request, deadline: world.now + Self.timeout)
     world.timeline.plan(at: attempt.deadline) { [self] in
@@ -147,7 +147,7 @@ final class SimulatedClient {
 
   private func finish(_ attempt: Attempt, _ outcome: History.Outcome) {
     attempt.isDone = true
-    world.tell("client \(number)", "hears \(attempt.operation): \(outcome)")
+    world.tell("client \(number)", "response \(attempt.operation): \(outcome)")
     underWay = nil
     world.recorder.end(attempt.operation, outcome, at: world.now)
     workload.learn(attempt.request, outcome)

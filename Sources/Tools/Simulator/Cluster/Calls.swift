@@ -16,17 +16,17 @@ enum CallResult {
 final class Calls {
   private final class Call {
     let machine: Int
-    var answer: ((CallResult) -> Void)?
+    var respond: ((CallResult) -> Void)?
 
-    init(_ machine: Int, _ answer: @escaping (CallResult) -> Void) {
+    init(_ machine: Int, _ respond: @escaping (CallResult) -> Void) {
       self.machine = machine
-      self.answer = answer
+      self.respond = respond
     }
 
     func end(_ result: CallResult) {
-      let answer = answer
-      self.answer = nil
-      answer?(result)
+      let respond = respond
+      self.respond = nil
+      respond?(result)
     }
   }
 
@@ -44,9 +44,9 @@ final class Calls {
   /// `answer` may never be called.
   func call(
     from machine: Int, to index: Int, _ request: History.Request,
-    answer: @escaping (CallResult) -> Void
+    respond: @escaping (CallResult) -> Void
   ) {
-    let call = Call(machine, answer)
+    let call = Call(machine, respond)
     let network = world.network
     world.timeline.plan(after: network.delay(machine, index)) { [self] in
       let member = world.members[index]

@@ -10,42 +10,42 @@ struct Serving {
   let member: Member
   let timeout: TimeAmount
 
-  func serve(_ request: History.Request, answer: @escaping (CallResult) -> Void) {
+  func serve(_ request: History.Request, respond: @escaping (CallResult) -> Void) {
     switch request {
-    case .put(let put): propose(.put(put.request), answer)
-    case .deleteRange(let delete): propose(.delete(delete.request), answer)
-    case .txn(let txn): propose(.txn(txn.request), answer)
-    case .compact(let revision): propose(.compact(revision: revision), answer)
-    case .leaseGrant(let id, let ttl): propose(.leaseGrant(id: id, ttl: ttl), answer)
-    case .leaseRevoke(let id): propose(.leaseRevoke(id: id), answer)
-    case .range(let range): read(range, answer)
-    case .leaseKeepAlive(let id): renew(id, answer)
-    case .leaseTimeToLive(let id, let keys): timeToLive(id, keys: keys, answer)
+    case .put(let put): propose(.put(put.request), respond)
+    case .deleteRange(let delete): propose(.delete(delete.request), respond)
+    case .txn(let txn): propose(.txn(txn.request), respond)
+    case .compact(let revision): propose(.compact(revision: revision), respond)
+    case .leaseGrant(let id, let ttl): propose(.leaseGrant(id: id, ttl: ttl), respond)
+    case .leaseRevoke(let id): propose(.leaseRevoke(id: id), respond)
+    case .range(let range): read(range, respond)
+    case .leaseKeepAlive(let id): renew(id, respond)
+    case .leaseTimeToLive(let id, let keys): timeToLive(id, keys: keys, respond)
     }
   }
 
-  private func propose(_ command: Command, _ answer: @escaping (CallResult) -> Void) {
-    let answer = Unchecked(answer)
+  private func propose(_ command: Command, _ respond: @escaping (CallResult) -> Void) {
+    let respond = Unchecked(respond)
     member.propose(command, timeout: timeout, on: member.eventLoop) { result in
       switch result {
-      case .failure(let error): answer.value(CallResult(error))
+      case .failure(let error): respond.value(CallResult(error))
       case .success(let outcome):
         switch outcome.result {
-        case .failure(let error): answer.value(CallResult(error))
+        case .failure(let error): respond.value(CallResult(error))
         case .success(let done):
-          answer.value(.answered(.ok(History.Response(revision: outcome.revision, History.Body(done)))))
+          respond.value(.answered(.ok(History.Response(revision: outcome.revision, History.Body(done)))))
         }
       }
     }
   }
 
-  private func read(_ range: History.Range, _ answer: @escaping (CallResult) -> Void) {
-    guard !range.options.contains(.serializable) else { return answer(read(range)) }
-    let answer = Unchecked(answer)
+  private func read(_ range: History.Range, _ respond: @escaping (CallResult) -> Void) {
+    guard !range.options.contains(.serializable) else { return respond(read(range)) }
+    let respond = Unchecked(respond)
     member.confirmRead(timeout: timeout, on: member.eventLoop) { result in
       switch result {
-      case .failure(let error): answer.value(CallResult(error))
-      case .success: answer.value(read(range))
+      case .failure(let error): respond.value(CallResult(error))
+      case .success: respond.value(read(range))
       }
     }
   }
@@ -59,23 +59,23 @@ struct Serving {
     }
   }
 
-  private func renew(_ id: LeaseID, _ answer: @escaping (CallResult) -> Void) {
-    let answer = Unchecked(answer)
+  private func renew(_ id: LeaseID, _ respond: @escaping (CallResult) -> Void) {
+    let respond = Unchecked(respond)
     member.renewLease(id, timeout: timeout, on: member.eventLoop) { [member] result in
       func renewed(_ ttl: Int64) -> CallResult {
         .answered(
           .ok(History.Response(revision: member.keyspace.position.revision, .leaseKeepAlive(ttl: ttl))))
       }
       switch result {
-      case .success(let ttl): answer.value(renewed(ttl))
-      case .failure(.keyspace(.leaseNotFound)): answer.value(renewed(0))
-      case .failure(let error): answer.value(CallResult(error))
+      case .success(let ttl): respond.value(renewed(ttl))
+      case .failure(.keyspace(.leaseNotFound)): respond.value(renewed(0))
+      case .failure(let error): respond.value(CallResult(error))
       }
     }
   }
 
-  private func timeToLive(_ id: LeaseID, keys: Bool, _ answer: @escaping (CallResult) -> Void) {
-    let answer = Unchecked(answer)
+  private func timeToLive(_ id: LeaseID, keys: Bool, _ respond: @escaping (CallResult) -> Void) {
+    let respond = Unchecked(respond)
     member.leaseTimeToLive(id, timeout: timeout, on: member.eventLoop) { [member] result in
       func time(_ remaining: Int64, _ granted: Int64, _ keys: [[UInt8]]) -> CallResult {
         .answered(
@@ -87,9 +87,9 @@ struct Serving {
       switch result {
       case .success(let left):
         let attached = keys ? (try? member.keyspace.keys(of: id)) ?? [] : []
-        answer.value(time(left.remaining, left.granted, attached))
-      case .failure(.keyspace(.leaseNotFound)): answer.value(time(-1, 0, []))
-      case .failure(let error): answer.value(CallResult(error))
+        respond.value(time(left.remaining, left.granted, attached))
+      case .failure(.keyspace(.leaseNotFound)): respond.value(time(-1, 0, []))
+      case .failure(let error): respond.value(CallResult(error))
       }
     }
   }
@@ -117,7 +117,7 @@ extension CallResult {
     case .leaseNotFound: self = .answered(.refused(.leaseNotFound))
     case .leaseExists: self = .answered(.refused(.leaseExists))
     case .leaseTTLTooLarge: self = .answered(.refused(.leaseTTLTooLarge))
-    case .valueProvided, .leaseProvided, .emptyKey, .duplicateKey, .tooManyOperations, .answerTooLarge:
+    case .valueProvided, .leaseProvided, .emptyKey, .duplicateKey, .tooManyOperations, .responseTooLarge:
       self = .answered(.refused(.invalid))
     case .corrupt, .unreadable: self = .failed(GRPCStatus(error))
     }

@@ -83,21 +83,21 @@ final class SimulatedMember {
 
   /// As `Member.start` does it.
   private func open(
-    _ options: Member.Options, on platform: SimulatedPlatform, settingAside found: DamageToSetAside? = nil
+    _ options: Member.Options, on platform: SimulatedPlatform, quarantining found: PendingQuarantine? = nil
   ) {
     do {
-      let made = try Member(options, on: platform, settingAside: found)
+      let made = try Member(options, on: platform, quarantining: found)
       member = made
       world.invariants.started(self, made)
       if let recovered = platform.recovered { world.promises.restarted(self, made, recovered) }
       _ = made.startPeers()
       watches = WatchService(world, self, made, platform.eventLoop)
-    } catch let damage as DamageToSetAside {
-      world.tell(name, "asks the others: \(damage)")
-      world.coverage.reach(.damageWaited)
-      if case StoreError.corrupt = damage.cause { world.coverage.reach(.keyspaceRotAtStart) }
-      PeerInquiry(options, damage, on: platform).start { [unowned self] isEnough in
-        if isEnough { open(options, on: platform, settingAside: damage) }
+    } catch let corruption as PendingQuarantine {
+      world.tell(name, "detected corruption, querying peers: \(corruption)")
+      world.coverage.reach(.quarantineDeferred)
+      if case StoreError.corrupt = corruption.cause { world.coverage.reach(.keyspaceRotAtStart) }
+      PeerInquiry(options, corruption, on: platform).start { [unowned self] isEnough in
+        if isEnough { open(options, on: platform, quarantining: corruption) }
       }
     } catch {
       failed(error)
@@ -106,36 +106,34 @@ final class SimulatedMember {
 
   /// It ended by its own decision, or could not start.
   private func failed(_ error: any Error) {
-    world.tell(name, "ends: \(error)")
-    if error is DamagedInUse {
-      explain("it ended by itself: \(error)", by: Fault.damaging)
-      if "\(error)".hasPrefix("the keyspace on disk is damaged") {
-        world.coverage.reach(.keyspaceRotInUse)
-      }
+    world.tell(name, "exits: \(error)")
+    if let corruption = error as? CorruptionInUse {
+      explain("exited: \(error)", by: Fault.corrupting)
+      if case StoreError.corrupt = corruption.cause { world.coverage.reach(.keyspaceRotInUse) }
       // Whoever watches over the process starts it again, which nothing else may be about to do.
       world.timeline.plan(after: 2_000_000_000) { [self] in start() }
     } else if let log = error as? LogError {
       failed(log)
     } else {
-      world.violated("UnexpectedEnd", "\(name) ended by itself: \(error)")
+      world.violated("UnexpectedEnd", "\(name) exited unexpectedly: \(error)")
     }
     end(silently: false)
   }
 
   private func failed(_ error: LogError) {
     switch error {
-    case .incompatible: explain("it ended by itself: \(error)", by: Fault.damaging)
+    case .incompatible: explain("exited: \(error)", by: Fault.corrupting)
     case .io, .outOfSpace:
       world.coverage.reach(.failedSync)
-      explain("it ended by itself: \(error)", by: [.syncFailure, .diskFull])
-    default: world.violated("UnexpectedEnd", "\(name) ended by itself: \(error)")
+      explain("exited: \(error)", by: [.syncFailure, .diskFull])
+    default: world.violated("UnexpectedEnd", "\(name) exited unexpectedly: \(error)")
     }
   }
 
   /// What must not happen to a member that no fault has cost anything.
   func explain(_ what: String, by faults: Set<Fault>) {
     guard mayFail.isDisjoint(with: faults) else { return }
-    world.violated("UnexpectedEnd", "\(name): \(what), and no fault explains it")
+    world.violated("UnexpectedEnd", "\(name) \(what), but no injected fault explains it")
   }
 
   /// kill -9: the kernel lives, and closes the connections.

@@ -120,7 +120,7 @@ extension History.Body {
     case .compact: self = .compact
     case .leaseGrant(let id, let ttl): self = .leaseGrant(id: id, ttl: ttl)
     case .leaseRevoke: self = .leaseRevoke
-    case .leaseCheckpoint: preconditionFailure("no client proposes a lease checkpoint")
+    case .leaseCheckpoint: preconditionFailure("clients cannot propose a lease checkpoint")
     }
   }
 }

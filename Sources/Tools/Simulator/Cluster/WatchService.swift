@@ -98,7 +98,7 @@ final class WatchService {
     body(&shard)
     if shard.previousCount != previous { member?.changePreviousWanted(by: shard.previousCount - previous) }
     for output in shard.takeOutputs() { send(output) }
-    for id in streams.keys.sorted() { shard.streamRoom(id, bytes: 1 << 20) }
+    for id in streams.keys.sorted() { shard.setStreamCapacity(id, bytes: 1 << 20) }
     catchUp()
   }
 
@@ -136,7 +136,7 @@ final class WatchService {
       change { $0.history(read, changes, next: next) }
     } catch {
       switch error {
-      case .answerTooLarge: change { $0.historyTooLarge(read) }
+      case .responseTooLarge: change { $0.historyTooLarge(read) }
       case .compacted(let revision): change { $0.historyCompacted(read, compactRevision: revision) }
       case .corrupt where owner.mayFail.contains(.bitRot):
         // As the real service: the streams end, and their clients go on at another member.
@@ -144,7 +144,7 @@ final class WatchService {
           tellEnd(stream)
           close(id)
         }
-      default: world.violated("WatchHistory", "history cannot be read for watches: \(error)")
+      default: world.violated("WatchHistory", "failed to read history for watches: \(error)")
       }
     }
   }

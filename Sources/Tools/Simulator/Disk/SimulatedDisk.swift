@@ -46,7 +46,7 @@ final class SimulatedDisk: LogStorage, @unchecked Sendable {
   func operate() throws(LogError) {
     operations += 1
     guard let left = fuse else { return }
-    guard left > 0 else { throw Self.failure("anything after the crash") }
+    guard left > 0 else { throw Self.failure("I/O after the crash") }
     fuse = left - 1
   }
 

@@ -10,5 +10,5 @@ package enum Fault: String, CaseIterable, Sendable {
   case ambush
 
   /// After these, what a disk holds is not what was written there.
-  static let damaging: Set<Fault> = [.bitRot, .misdirectedWrite]
+  static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite]
 }

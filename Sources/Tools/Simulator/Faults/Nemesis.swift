@@ -108,7 +108,7 @@ final class Nemesis {
       after(3 * Self.second, &random) { [world] in world.network.slow(path, by: 0) }
     case .lossyNetwork, .narrowNetwork, .clockDrift, .mixedConfiguration: return false
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
-    case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return damage(fault, &random)
+    case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)
     case .diskFull: fillDisk(&random)
     case .clockJump:
       world.coverage.reach(.clockJumped)
@@ -129,7 +129,7 @@ final class Nemesis {
       world.coverage.reach(.diskFull)
     }
     if choice != 0 { victim.disk.isKeyspaceFull = true }
-    world.tell(victim.name, "has a full disk (\(["the log's", "the keyspace's", "both"][choice]))")
+    world.tell(victim.name, "has a full disk (\(["WAL", "keyspace", "both"][choice]))")
     // A leader whose keyspace waits hands over after two seconds; its Delta must have filled before.
     after((choice == 0 ? 4 : 8) * Self.second, &random) {
       victim.disk.log.space = .max
@@ -179,7 +179,7 @@ final class Nemesis {
   }
 
   private func flap(_ paths: [Network.Path], _ times: Int, _ random: inout SplitMix64) {
-    world.tell("network", "cut: \(paths.map { "\($0.from)→\($0.to)" }.joined(separator: " "))")
+    world.tell("network", "partition: \(paths.map { "\($0.from)→\($0.to)" }.joined(separator: " "))")
     for path in paths { world.network.cut(path) }
     var own = random.split()
     after(times > 1 ? Self.second / 5 : 3 * Self.second, &random) { [self] in
@@ -199,12 +199,12 @@ final class Nemesis {
       guard let id = owner.member?.identity.memberID, !before.contains(id), owner.isVoter else { continue }
       world.coverage.reach(.lostMemberReplaced)
       endangered[index] = nil
-      owner.mayFail.subtract(Fault.damaging.union([.loseData]))
+      owner.mayFail.subtract(Fault.corrupting.union([.loseData]))
     }
   }
 
   /// What may cost a member its data.
-  private func damage(_ fault: Fault, _ random: inout SplitMix64) -> Bool {
+  private func corrupt(_ fault: Fault, _ random: inout SplitMix64) -> Bool {
     noteReplaced()
     let victim = member(&random)
     let index = victim.process.machine
@@ -219,7 +219,7 @@ final class Nemesis {
       victim.disk.log.failsNextSync = true
     case .bitRot: rot(victim, &random)
     case .misdirectedWrite:
-      world.tell(victim.name, "finds a write in the wrong place")
+      world.tell(victim.name, "suffers a misdirected write")
       victim.kill()
       world.promises.forget(victim)
       victim.disk.log.misdirect(&random)
@@ -236,7 +236,7 @@ final class Nemesis {
   private func rot(_ victim: SimulatedMember, _ random: inout SplitMix64) {
     let isLog = random.chance(0.5)
     let isInUse = !isLog && random.chance(0.3)
-    world.tell(victim.name, isLog ? "rots" : "rots in its keyspace")
+    world.tell(victim.name, isLog ? "suffers bit rot in its WAL" : "suffers bit rot in its keyspace")
     if !isInUse { victim.kill() }
     if isLog {
       world.promises.forget(victim)

@@ -53,7 +53,7 @@ final class Invariants {
       seen[index].role = status.raft.role
     }
     if status.commitIndex < seen[index].commit {
-      world.violated("CommitMonotonic", "\(owner.name)'s commit fell to \(status.commitIndex)")
+      world.violated("CommitMonotonic", "\(owner.name)'s commit index decreased to \(status.commitIndex)")
     }
     if status.raft.role == .leader, status.commitIndex > seen[index].commit {
       checkCommit(owner, member, status)
@@ -66,7 +66,10 @@ final class Invariants {
     if position.appliedIndex < seen[index].applied || position.revision < seen[index].revision {
       world.violated(
         "RevisionMonotonic",
-        "\(owner.name) went back to index \(position.appliedIndex), revision \(position.revision)")
+        """
+        \(owner.name)'s applied state moved back to index \(position.appliedIndex), revision \
+        \(position.revision)
+        """)
     }
     seen[index].applied = position.appliedIndex
     seen[index].revision = position.revision
@@ -79,14 +82,19 @@ final class Invariants {
       guard let term = termAt(status.commitIndex), term != status.raft.term else { return }
       world.violated(
         "CommittedInOwnTerm",
-        "\(owner.name) leads term \(status.raft.term) and commits \(status.commitIndex), of term \(term)")
+        """
+        \(owner.name), leader of term \(status.raft.term), committed index \(status.commitIndex) from \
+        term \(term)
+        """)
     }
   }
 
   private func statusChanged(
     _ owner: SimulatedMember, _ member: Member, from old: Seen, to new: Status
   ) {
-    if new.term < old.term { world.violated("TermMonotonic", "\(owner.name)'s term fell to \(new.term)") }
+    if new.term < old.term {
+      world.violated("TermMonotonic", "\(owner.name)'s term decreased to \(new.term)")
+    }
     if new.role != old.role { world.nemesis.ambush.noticed(.election, owner) }
     // One whose peers don't answer leaves in the same way: the delay tells the two apart, mostly.
     world.coverage.reach(
@@ -99,7 +107,8 @@ final class Invariants {
     // By its ID: a member that lost its data is another one when it is back.
     let id = member.identity.memberID
     if let other = leaders[new.term], other != id {
-      world.violated("ElectionSafety", "\(owner.name) (\(id)) and \(other) both lead in term \(new.term)")
+      world.violated(
+        "ElectionSafety", "\(owner.name) (\(id)) and \(other) are both leaders of term \(new.term)")
     }
     if leaders[new.term] == nil { world.coverage.reach(.leaderReplaced, when: !leaders.isEmpty) }
     leaders[new.term] = id
@@ -114,14 +123,20 @@ final class Invariants {
       guard last >= due else {
         return world.violated(
           "LeaderCompleteness",
-          "\(owner.name) leads term \(term) with a log that ends at \(last), and \(due) is committed")
+          """
+          \(owner.name) is leader of term \(term) with a log that ends at \(last), but \(due) is \
+          committed
+          """)
       }
       var index = max(first, 1)
       while index <= due {
         if committedTerms[Int(index) - 1] != 0, termAt(index) != committedTerms[Int(index) - 1] {
           return world.violated(
             "LeaderCompleteness",
-            "\(owner.name) leads term \(term) with another entry than the committed one at \(index)")
+            """
+            \(owner.name) is leader of term \(term), but its entry at index \(index) differs from the \
+            committed one
+            """)
         }
         index += 1
       }
@@ -143,7 +158,8 @@ final class Invariants {
         committedTerms[place] = entry.term
         committedBy[place] = owner.member?.status.raft.term ?? .max
       } else if committed[place] != hash {
-        world.violated("StateMachineSafety", "\(owner.name) applies another entry at \(entry.index)")
+        world.violated(
+          "StateMachineSafety", "\(owner.name) applied a different entry at index \(entry.index)")
       }
     }
   }

@@ -33,7 +33,7 @@ enum Liveness {
     Simulation.run(world, for: 8 * second)
     for client in world.clients {
       if let since = client.underWay {
-        world.violated("Liveness", "a call from \(since / 1_000_000) ms on has not ended")
+        world.violated("Liveness", "a call started at \(since / 1_000_000) ms has not completed")
       }
     }
     converge(world)
@@ -56,7 +56,7 @@ enum Liveness {
     let outsiders = world.members.filter { !$0.isVoter }.map(\.name)
     world.violated(
       "Liveness",
-      "members stay apart at the applied indexes \(applied().sorted()); no voters are \(outsiders)")
+      "members did not converge: applied indexes \(applied().sorted()); non-voters \(outsiders)")
   }
 
   static func finish(_ world: World) -> [History.Watch] {

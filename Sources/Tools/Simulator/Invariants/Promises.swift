@@ -42,7 +42,7 @@ final class Promises {
   private func votes(_ member: SimulatedMember, for candidate: MemberID, term: Term) {
     let place = place(member)
     if let other = promised[place].votes[term], other != candidate {
-      world.violated("OneDurableVotePerTerm", "\(member.name) votes for two candidates in term \(term)")
+      world.violated("OneDurableVotePerTerm", "\(member.name) voted for two candidates in term \(term)")
     }
     promised[place].votes[term] = candidate
     promised[place].lastVote = max(promised[place].lastVote, term)
@@ -55,14 +55,16 @@ final class Promises {
       term < promised.lastVote || (term == promised.lastVote && log.hardState.votedFor != candidate)
     {
       world.violated(
-        "OneDurableVotePerTerm", "\(member.name) has forgotten its vote in term \(promised.lastVote)")
+        "OneDurableVotePerTerm", "\(member.name) lost its vote of term \(promised.lastVote)")
     }
     let held = max(log.last.index, started.keyspace.position.appliedIndex)
     if term < promised.durable.term || (term == promised.durable.term && held < promised.durable.index) {
       world.violated(
         "AcknowledgedIsDurable",
-        "\(member.name) comes back in term \(term) with a log up to \(held), after acknowledging "
-          + "\(promised.durable.index) in term \(promised.durable.term)")
+        """
+        \(member.name) restarted in term \(term) with a log up to \(held), after acknowledging index \
+        \(promised.durable.index) in term \(promised.durable.term)
+        """)
     }
     // A leader of that term may have shortened it since. So may one of a term before, where the campaign's term
     // was not durable yet: a log that ends in a later term is more up to date, however short (§5.4.1).
@@ -72,8 +74,10 @@ final class Promises {
     {
       world.violated(
         "AcknowledgedIsDurable",
-        "\(member.name) comes back with a log up to \(held), after campaigning in term \(promised.asked.term) "
-          + "with one up to \(promised.asked.position.index)")
+        """
+        \(member.name) restarted with a log up to \(held), after campaigning in term \
+        \(promised.asked.term) with a log up to \(promised.asked.position.index)
+        """)
     }
   }
 

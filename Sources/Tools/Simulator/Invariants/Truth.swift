@@ -20,14 +20,15 @@ final class Truth {
       let known = lastRevision
       if change.revision == known + 1 {
         let events = change.events.map { History.Event($0, withPrevious: false) }
-        world.tell(name, "makes revision \(change.revision): \(events)")
+        world.tell(name, "creates revision \(change.revision): \(events)")
         commits.append(
           History.Commit(
             revision: change.revision, events: events,
             endedLease: lease(endedAt: change.revision, entries, batch)))
       } else if change.revision > known {
         world.violated(
-          "StateMachineSafety", "\(name) made revision \(change.revision) when \(known) was the last")
+          "StateMachineSafety",
+          "\(name) created revision \(change.revision), but the previous revision was \(known)")
       } else {
         compare(change, name)
       }
@@ -51,7 +52,8 @@ final class Truth {
       zip(known, change.events).allSatisfy({ $0 == History.Event($1, withPrevious: false) })
     else {
       return world.violated(
-        "StateMachineSafety", "\(name)'s revision \(change.revision) differs from the first member's")
+        "StateMachineSafety",
+        "\(name)'s revision \(change.revision) differs from that of the first member to apply it")
     }
   }
 }

@@ -138,9 +138,9 @@ final class SimulatedConnection: PeerConnection {
 
   private func transmit(_ bytes: ByteBuffer) {
     let delay = network.delay(path.from, path.to, bytes: bytes.readableBytes)
-    // The greeting is left alone: it begins the connection.
-    let isGreeting = writes <= 1
-    if !isGreeting, !isFaithful, peer?.isFaithful != true {
+    // The handshake is left alone: it begins the connection.
+    let isHandshake = writes <= 1
+    if !isHandshake, !isFaithful, peer?.isFaithful != true {
       if network.chance(network.options.loss) { return }
       if network.chance(network.options.duplication) {
         arrive(bytes, at: world.now + delay + network.number(below: 10_000_000))

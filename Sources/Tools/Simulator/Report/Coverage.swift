@@ -1,6 +1,7 @@
 /// Situations that are rare in life and that a run of many seeds must have been in, each at least once:
 /// "sometimes" assertions. A fault that is never injected, or code that is never reached, proves nothing.
 package struct Coverage: Sendable {
+  /// The raw values appear in JSON reports and must not change. Text reports use `description`.
   package enum Situation: String, CaseIterable, Sendable {
     case leaderElected = "a leader was elected"
     case leaderReplaced = "a leader was replaced by another"
@@ -12,8 +13,8 @@ package struct Coverage: Sendable {
     case restartTornTail = "a restart dropped a torn tail"
     case crashInWrite = "a crash came in the middle of a write"
     case ownIdentity = "a member without its data took a new identity"
-    case damageWaited = "a damaged member asked the others for theirs"
-    case damageSetAside = "a member set damaged data aside"
+    case quarantineDeferred = "a damaged member asked the others for theirs"
+    case dataQuarantined = "a member set damaged data aside"
     case keyspaceRotAtStart = "a start found the keyspace damaged"
     case keyspaceRotInUse = "the keyspace was found damaged in use"
     case lostMemberReplaced = "a lost member is replaced"
@@ -21,7 +22,7 @@ package struct Coverage: Sendable {
     case diskFull = "a full disk held up the log"
     case applyBlocked = "a full disk held up applying"
     case blockedLeaderLeft = "a leader that could not apply handed over"
-    case roomAgain = "checkpoints found room again"
+    case diskSpaceRecovered = "checkpoints found room again"
     case proposalRetried = "a proposal outlived its leader"
     case callUnknown = "a client never learned what became of its call"
     case callRetried = "a client tried its call elsewhere"
@@ -56,4 +57,34 @@ package struct Coverage: Sendable {
   }
 
   package var missed: [Situation] { Situation.allCases.filter { counts[$0] == nil } }
+}
+
+extension Coverage.Situation: CustomStringConvertible {
+  package var description: String {
+    switch self {
+    case .restartTornTail: "a restart discarded a torn write"
+    case .crashInWrite: "a member crashed during a write"
+    case .ownIdentity: "a member that lost its data took a new member ID"
+    case .quarantineDeferred: "a member with corrupt data queried its peers"
+    case .dataQuarantined: "a member quarantined corrupt data"
+    case .keyspaceRotAtStart: "keyspace corruption was detected at startup"
+    case .keyspaceRotInUse: "keyspace corruption was detected while running"
+    case .lostMemberReplaced: "a lost member was replaced"
+    case .diskFull: "a full disk blocked the WAL"
+    case .applyBlocked: "a full disk blocked applying"
+    case .blockedLeaderLeft: "a leader that could not apply transferred leadership"
+    case .diskSpaceRecovered: "checkpoints resumed after disk space was freed"
+    case .proposalRetried: "a proposal was retried after a leader change"
+    case .callUnknown: "the outcome of a client call stayed unknown"
+    case .callRetried: "a client retried a call on another member"
+    case .watchResumed: "a watch resumed on another member"
+    case .watchCompacted: "a watch was cancelled by a compaction"
+    case .readCompacted: "a request for a compacted revision was rejected"
+    case .configurationChanged: "a member restarted with different settings"
+    case .connectionReset: "a connection was reset while the leader was running"
+    case .ambushed: "a targeted fault was injected"
+    case .leadershipTransferred: "leadership was transferred"
+    default: rawValue
+    }
+  }
 }

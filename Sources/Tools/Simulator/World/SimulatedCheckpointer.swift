@@ -40,8 +40,8 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
   var waits: Bool { disk.isKeyspaceFull || lacksSpace || blockedSince != nil }
 
   /// Whether the Delta takes more; else the apply worker is to ask again a little later.
-  func hasRoom() -> Bool {
-    makeRoom()
+  func hasCapacity() -> Bool {
+    reserveSpace()
     guard checkpointing.isDeltaFull, lacksSpace else {
       if blockedSince != nil {
         blockedSince = nil
@@ -52,21 +52,21 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
     if blockedSince == nil {
       blockedSince = process.world.now
       process.world.coverage.reach(.applyBlocked)
-      process.world.tell(process.name, "waits for room before it applies more")
+      process.world.tell(process.name, "pauses applying until disk space is available")
       checkpointing.sinks.blocksApply(true)
     }
     return false
   }
 
-  /// A call of the simulation's can't wait. Where the disk is full, the worker has asked `hasRoom` before, and gets
+  /// A call of the simulation's can't wait. Where the disk is full, the worker has asked `hasCapacity` before, and gets
   /// through with what it was given then.
-  func awaitRoom() -> Bool {
-    makeRoom()
+  func awaitCapacity() -> Bool {
+    reserveSpace()
     return true
   }
 
   /// The apply thread would wait for the checkpoint under way: it is done at once.
-  private func makeRoom() {
+  private func reserveSpace() {
     if checkpointing.isDeltaFull, !lacksSpace { attempt() }
   }
 
@@ -121,7 +121,7 @@ final class SimulatedCheckpointer: Checkpointer, @unchecked Sendable {
       let result = try body()
       if lacksSpace {
         lacksSpace = false
-        process.world.coverage.reach(.roomAgain)
+        process.world.coverage.reach(.diskSpaceRecovered)
         checkpointing.waitsForSpace(nil)
       }
       return result

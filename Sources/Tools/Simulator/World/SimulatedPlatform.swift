@@ -59,7 +59,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
       }, isHeldUp: name == "apply" ? { [unowned self] in checkpointer?.waits ?? false } : nil,
       mayHandle: { [unowned self] job in
         guard let job = job as? Applier.Job, case .entries = job else { return true }
-        return checkpointer?.hasRoom() ?? true
+        return checkpointer?.hasCapacity() ?? true
       }, handle: handle)
     if isLog { crashLog = { worker.crash() } }
     return worker

@@ -35,7 +35,7 @@ final class SimulatedProcess: @unchecked Sendable {
   }
 
   func begin() {
-    precondition(!isRunning, "\(name) lives already")
+    precondition(!isRunning, "\(name) is already running")
     life += 1
     isPaused = false
   }
@@ -46,7 +46,7 @@ final class SimulatedProcess: @unchecked Sendable {
   }
 
   func die() {
-    precondition(isRunning, "\(name) is dead already")
+    precondition(isRunning, "\(name) is not running")
     world.timeline.forget(self, life: life)
     life += 1
     isPaused = false

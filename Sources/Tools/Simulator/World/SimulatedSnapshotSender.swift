@@ -36,7 +36,7 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
       ) { rest.popFirst() }
       Stream(eventLoop, network, order.target, delivery, completion).dial()
     } catch {
-      source.logger.warning("snapshot not delivered: \(error)")
+      source.logger.warning("failed to send snapshot: \(error)")
       completion(false)
     }
   }
@@ -84,7 +84,7 @@ final class SimulatedSnapshotSender: SnapshotSender, @unchecked Sendable {
 
     private func goOn() {
       silence?.cancel()
-      silence = eventLoop.scheduleTask(in: .seconds(Int64(SnapshotOrder.patienceSeconds))) {
+      silence = eventLoop.scheduleTask(in: .seconds(Int64(SnapshotOrder.timeoutSeconds))) {
         self.connection?.close()
       }
       do {

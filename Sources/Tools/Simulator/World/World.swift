@@ -108,7 +108,7 @@ final class World {
       second = now / 1_000_000_000
       eventsBefore = timeline.eventCount
     } else if timeline.eventCount - eventsBefore > Self.maxEventsPerSecond {
-      violated("NoStorm", "more than \(Self.maxEventsPerSecond) events within a second")
+      violated("NoStorm", "more than \(Self.maxEventsPerSecond) events in one second")
     }
     return true
   }
@@ -131,26 +131,25 @@ final class World {
     return Logger(label: name) { _ in
       StoryLog(
         name: name, story: story, now: { timeline.now },
-        heard: { [unowned self, unowned member] message in heard(message, from: member) })
+        onEvent: { [unowned self, unowned member] event in observe(event, from: member) })
     }
   }
 
-  /// Situations that only the member's own log tells of.
-  private func heard(_ message: String, from member: SimulatedMember) {
-    switch message {
-    case "snapshot installed":
+  /// Records the coverage points that only the member's log reports.
+  private func observe(_ event: MemberEvent, from member: SimulatedMember) {
+    switch event {
+    case .snapshotInstalled:
       coverage.reach(.snapshotInstalled)
       nemesis.ambush.noticed(.snapshot, member)
-    case "the last write before the crash was not whole, and is dropped": coverage.reach(.restartTornTail)
-    case "proposing again what was lost with its leader": coverage.reach(.proposalRetried)
-    case let message where message.hasPrefix("this member's data is damaged and was set aside"):
-      coverage.reach(.damageSetAside)
-      member.explain("it set its data aside", by: Fault.damaging)
+    case .tornWriteDiscarded: coverage.reach(.restartTornTail)
+    case .proposalsRetried: coverage.reach(.proposalRetried)
+    case .dataQuarantined:
+      coverage.reach(.dataQuarantined)
+      member.explain("quarantined its data", by: Fault.corrupting)
       promises.forget(member)
-    case let message where message.hasPrefix("this data directory is new, and a peer knows an earlier one"):
+    case .memberIDChanged:
       coverage.reach(.ownIdentity)
-      member.explain("it found itself without its data", by: [.loseData])
-    default: break
+      member.explain("started without its data", by: [.loseData])
     }
   }
 
@@ -202,7 +201,7 @@ final class World {
     let target = members[Int(choice % UInt64(members.count))]
     guard target !== leader else { return false }
     coverage.reach(.leadershipTransferred)
-    tell(leader.name, "is to hand over to \(target.name)")
+    tell(leader.name, "transfers leadership to \(target.name)")
     let id = MemberID(configuration.memberID(of: target.configuration))
     timeline.plan(at: now, for: leader.process) {
       member.transferLeadership(to: id, timeout: .seconds(2), on: member.eventLoop) { _ in }
@@ -217,15 +216,15 @@ private struct StoryLog: LogHandler, @unchecked Sendable {
   let name: String
   let story: Story
   let now: () -> UInt64
-  let heard: (String) -> Void
+  let onEvent: (MemberEvent) -> Void
   var metadata: Logger.Metadata = [:]
   var logLevel = Logger.Level.info
 
-  init(name: String, story: Story, now: @escaping () -> UInt64, heard: @escaping (String) -> Void) {
+  init(name: String, story: Story, now: @escaping () -> UInt64, onEvent: @escaping (MemberEvent) -> Void) {
     self.name = name
     self.story = story
     self.now = now
-    self.heard = heard
+    self.onEvent = onEvent
   }
 
   subscript(metadataKey key: String) -> Logger.Metadata.Value? {
@@ -234,7 +233,7 @@ private struct StoryLog: LogHandler, @unchecked Sendable {
   }
 
   func log(event: LogEvent) {
-    heard("\(event.message)")
+    if let event = MemberEvent(metadata: event.metadata) { onEvent(event) }
     story.tell(
       now(), name,
       "\(event.message)"

@@ -146,7 +146,7 @@ struct ApplyTests {
   }
 
   @Test("refuses what would answer more than a message may have, before anything is written")
-  func largeAnswers() throws {
+  func largeResponses() throws {
     var store = ModelStore()
     for number: Int64 in 1...2 {
       try store.append(
@@ -156,18 +156,18 @@ struct ApplyTests {
     }
     store.setPosition(StorePosition(revision: 3))
     var query = RangeQuery(range: .all)
-    #expect(throws: KeyspaceError.answerTooLarge) { try RangeScan.evaluate(query, in: store) }
+    #expect(throws: KeyspaceError.responseTooLarge) { try RangeScan.evaluate(query, in: store) }
     var delete = DeleteRequest(range: .all)
     delete.wantsPrevious = true
     let put = PutRequest(key: [1], value: [])
     for operation in [TxnRequest.Operation.range(query), .delete(delete)] {
       let txn = TxnRequest(compares: [], success: [.put(put), operation], failure: [])
       let refused = try Apply.apply(.txn(txn), to: &store, collectsPrevious: false)
-      #expect(refused.result == .failure(.answerTooLarge))
+      #expect(refused.result == .failure(.responseTooLarge))
     }
     #expect(
       try Apply.apply(.delete(delete), to: &store, collectsPrevious: false).result
-        == .failure(.answerTooLarge))
+        == .failure(.responseTooLarge))
     #expect(store.position.revision == 3)
     query.limit = 1
     #expect(try RangeScan.evaluate(query, in: store).keyValues.count == 1)

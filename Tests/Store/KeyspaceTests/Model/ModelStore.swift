@@ -78,7 +78,7 @@ struct ModelStore: VersionWriting {
       if !changes.isEmpty && bytes >= maxBytes { return (changes, revision) }
       let size = events.reduce(0) { $0 + $1.keyValue.value.count + ($1.previous?.value.count ?? 0) }
       if size > maxRevisionBytes {
-        if changes.isEmpty { throw .answerTooLarge }
+        if changes.isEmpty { throw .responseTooLarge }
         return (changes, revision)
       }
       changes.append(RevisionEvents(revision: revision, events: events))

@@ -65,7 +65,7 @@ struct LongReadTests {
     if isStored { _ = try world.keyspace.store.checkpoint() }
     let (changes, next) = try world.changes(from: 2000, maxRevisionBytes: 100_000)
     #expect(changes.map(\.revision) == [2000, 2001] && next == 2002)
-    #expect(throws: KeyspaceError.answerTooLarge) {
+    #expect(throws: KeyspaceError.responseTooLarge) {
       try world.changes(from: 2002, maxRevisionBytes: 100_000)
     }
     let whole = try world.changes(from: 2002)
@@ -134,8 +134,8 @@ struct LongReadTests {
       }.keyValues.map(\.value.count)
     }
     #expect(try sorted(limit: 3, keysOnly: false) == [1099, 1098, 1097])
-    #expect(throws: KeyspaceError.answerTooLarge) { try sorted(limit: 50, keysOnly: false) }
-    #expect(throws: KeyspaceError.answerTooLarge) { try sorted(limit: 50, keysOnly: true) }
-    #expect(throws: KeyspaceError.answerTooLarge) { try sorted(limit: 0, keysOnly: true) }
+    #expect(throws: KeyspaceError.responseTooLarge) { try sorted(limit: 50, keysOnly: false) }
+    #expect(throws: KeyspaceError.responseTooLarge) { try sorted(limit: 50, keysOnly: true) }
+    #expect(throws: KeyspaceError.responseTooLarge) { try sorted(limit: 0, keysOnly: true) }
   }
 }

@@ -37,14 +37,14 @@ import Testing
     let read = try decode(key, body.bytes).info(key: [1])
     #expect(read == version.info)
     for at in body.bytes.indices {
-      var damaged = body.bytes
-      damaged[at] ^= 0x10
-      #expect(throws: (any Error).self) { try decode(key, damaged) }
+      var corrupt = body.bytes
+      corrupt[at] ^= 0x10
+      #expect(throws: (any Error).self) { try decode(key, corrupt) }
     }
     for at in key.indices {
-      var damaged = key
-      damaged[at] ^= 1
-      #expect(throws: (any Error).self) { try decode(damaged, body.bytes) }
+      var corrupt = key
+      corrupt[at] ^= 1
+      #expect(throws: (any Error).self) { try decode(corrupt, body.bytes) }
     }
   }
 

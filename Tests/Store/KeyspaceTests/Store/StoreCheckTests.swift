@@ -34,16 +34,16 @@ import Testing
     try #require(!leaves.isEmpty)
     var found = 0
     for leaf in leaves {
-      var damaged = whole
-      damaged[leaf + 12] ^= 2
-      directory.write("data.mdb", damaged)
+      var corrupt = whole
+      corrupt[leaf + 12] ^= 2
+      directory.write("data.mdb", corrupt)
       // A page that is free has nothing to lose.
       let isInUse = (try? VersionStore.check(directory: directory.path)) == nil
       guard isInUse else { continue }
       found += 1
       guard let store = try? VersionStore.open(directory: directory.path, options: options) else { continue }
       let told = Told()
-      store.whenDamaged { _ in told.count.wrappingAdd(1, ordering: .relaxed) }
+      store.onCorruption { _ in told.count.wrappingAdd(1, ordering: .relaxed) }
       #expect(throws: StoreError.self) { while try !store.verifyStep() {} }
       #expect(told.count.load(ordering: .relaxed) == 1)
       // No other answer.
@@ -98,10 +98,10 @@ import Testing
     let whole = directory.read("data.mdb")
     var refused = 0
     for place in branchKeys(whole) {
-      var damaged = whole
+      var corrupt = whole
       // A digit of the key in the index, and the revision in the history.
-      damaged[place.lowerBound + min(place.count - 1, 19)] ^= 4
-      directory.write("data.mdb", damaged)
+      corrupt[place.lowerBound + min(place.count - 1, 19)] ^= 4
+      directory.write("data.mdb", corrupt)
       guard (try? VersionStore.check(directory: directory.path)) != nil else {
         refused += 1
         continue

@@ -69,9 +69,9 @@ import Testing
         at += 1
       }
     }
-    let damaged = StoreDirectory()
-    damaged.write("data.mdb", file)
-    let reopened = try VersionStore.open(directory: damaged.path, options: options)
+    let corrupt = StoreDirectory()
+    corrupt.write("data.mdb", file)
+    let reopened = try VersionStore.open(directory: corrupt.path, options: options)
     #expect {
       try reopened.read { (reader) throws(KeyspaceError) in
         try reader.visit(KeyRange(start: [], end: .unbounded), at: 100) { (info) throws(KeyspaceError) in

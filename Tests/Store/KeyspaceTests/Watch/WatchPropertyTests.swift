@@ -6,7 +6,7 @@ struct WatchPropertyTests {
   @Test("whatever clients, writers, slow connections and compactions do", arguments: 1...80)
   func promises(seed: UInt64) throws {
     var limits = WatchLimits()
-    limits.initialRoom = 2_000
+    limits.initialCapacity = 2_000
     limits.catchUpBytes = 20
     limits.catchUpRevisions = 7
     limits.catchUpWatches = 3

@@ -193,7 +193,7 @@ struct WatchShardTests {
   func tooLarge() throws {
     var limits = WatchLimits()
     limits.fragmentBytes = 200
-    limits.answerBytes = 400
+    limits.responseBytes = 400
     var world = WatchWorld(limits: limits)
     var fragmented = request(.prefix("a"))
     fragmented.allowsFragments = true
@@ -222,7 +222,7 @@ struct WatchShardTests {
   @Test("ends only the watch that wants too much when a read for several finds too much")
   func historyTooLarge() throws {
     var limits = WatchLimits()
-    limits.answerBytes = 400
+    limits.responseBytes = 400
     var world = WatchWorld(limits: limits)
     try world.apply(
       .txn(

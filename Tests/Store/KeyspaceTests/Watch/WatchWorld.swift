@@ -55,7 +55,7 @@ struct WatchWorld {
   }
 
   mutating func room(_ stream: WatchStreamID, _ bytes: Int) {
-    shard.streamRoom(stream, bytes: bytes)
+    shard.setStreamCapacity(stream, bytes: bytes)
     collect()
   }
 
@@ -77,7 +77,7 @@ struct WatchWorld {
       shard.history(read, changes, next: next)
     } catch .compacted(let revision) {
       shard.historyCompacted(read, compactRevision: revision)
-    } catch .answerTooLarge {
+    } catch .responseTooLarge {
       shard.historyTooLarge(read)
     }
     collect()

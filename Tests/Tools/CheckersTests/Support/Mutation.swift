@@ -15,7 +15,7 @@ enum Mutation: String, CaseIterable {
     case .refusedWrite, .staleRead, .lateWrite, .sharedRevision, .unjustifiedCompacted, .earlyExpiry:
       applyToOperations(&history, &random)
     case .wrongPrevious, .wrongCount, .wrongMore, .wrongKeyValue, .lostKeyValue, .wrongBranch, .wrongDeleted:
-      applyToAnswers(&history, &random)
+      applyToResponses(&history, &random)
     case .watchGap, .watchDouble, .watchSwap, .watchSplit, .watchProgress, .watchPrevious, .watchForeign,
       .watchCreate:
       applyToWatches(&history, &random)
@@ -134,7 +134,7 @@ enum Mutation: String, CaseIterable {
 
   // MARK: Answers
 
-  private func applyToAnswers(_ history: inout History, _ random: inout SeededGenerator) -> Set<String>? {
+  private func applyToResponses(_ history: inout History, _ random: inout SeededGenerator) -> Set<String>? {
     for place in history.operations.indices.shuffled(using: &random) {
       guard case .ok(var response) = history.operations[place].outcome,
         let body = changed(history.operations[place].request, response.body)

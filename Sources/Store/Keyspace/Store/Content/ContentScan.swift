@@ -12,9 +12,9 @@ internal import LMDB
 /// between two steps to where the scan has been goes into its sums as well (`ContentTally`). Writers and steps
 /// keep out of each other's way by the store's `maintenance` lock.
 ///
-/// Invariant: between two steps `sums` are those of the records before `place`, as they are now.
+/// Invariant: between two steps `checksums` are those of the records before `place`, as they are now.
 struct ContentScan: Sendable {
-  var sums = ContentSums()
+  var checksums = ContentChecksums()
   private var part = ContentPart.index
   /// The last record of `part` that was read; nil: none.
   private var last: [UInt8]?
@@ -32,7 +32,7 @@ struct ContentScan: Sendable {
 
   /// Throws when a record is damaged, or when at the end something is missing or there that shouldn't be.
   mutating func step(
-    _ handle: TransactionHandle, _ databases: Databases, expecting expected: ContentSums
+    _ handle: TransactionHandle, _ databases: Databases, expecting expected: ContentChecksums
   ) throws(LMDBError) {
     var rest = (records: Self.stepRecords, bytes: Self.stepBytes)
     while !isDone, rest.records > 0, rest.bytes > 0 {
@@ -41,7 +41,7 @@ struct ContentScan: Sendable {
       var before: UnsafeRawBufferPointer?
       while found, rest.records > 0, rest.bytes > 0 {
         let key = cursor.key
-        guard follows(key, before) else { throw .corrupt("\(part.name) is out of order") }
+        guard follows(key, before) else { throw .corrupt("records are out of order in \(part.name)") }
         if before.map({ Self.pageNumber($0) != Self.pageNumber(key) }) ?? true {
           if let before { try checkWay(to: before, handle, databases) }
           try checkWay(to: key, handle, databases)
@@ -77,7 +77,7 @@ struct ContentScan: Sendable {
     // A cursor that has been somewhere looks there first, and not from the top.
     var fresh = try Cursor(handle, databases[part])
     guard !key.isEmpty, try fresh.find(key) else {
-      throw .corrupt("\(part.name) has a record that a search does not find")
+      throw .corrupt("\(part.name) contains a record that lookups cannot find")
     }
   }
 
@@ -95,16 +95,16 @@ struct ContentScan: Sendable {
     _ key: UnsafeRawBufferPointer, _ record: UnsafeRawBufferPointer
   ) throws(LMDBError) {
     _ = try RecordChecksum.verified(key: key, record: record, part.recordName)
-    if part != .blobs || BlobRecord.isBlob(key) { sums.add(ContentSums.hash(of: record), to: part) }
+    if part != .blobs || BlobRecord.isBlob(key) { checksums.add(ContentChecksums.hash(of: record), to: part) }
   }
 
-  private mutating func endPart(_ expected: ContentSums) throws(LMDBError) {
-    let (found, wanted) = (sums[part], expected[part])
+  private mutating func endPart(_ expected: ContentChecksums) throws(LMDBError) {
+    let (found, wanted) = (checksums[part], expected[part])
     guard found == wanted else {
       throw .corrupt(
         found.count == wanted.count
-          ? "\(part.name) has \(wanted.count) records, but not those that were written"
-          : "\(part.name) has \(found.count) records of \(wanted.count)")
+          ? "checksum mismatch over the \(wanted.count) records of \(part.name)"
+          : "\(part.name) has \(found.count) records, expected \(wanted.count)")
     }
     last = nil
     if let next = ContentPart(rawValue: part.rawValue + 1) { part = next } else { isDone = true }

@@ -29,7 +29,7 @@ final class Generation: @unchecked Sendable {
   /// Versions are appended in the order of their revisions; revisions and depths are the log's to keep.
   func append(_ version: consuming DeltaVersion) {
     precondition(
-      log.isEmpty || log.revision(log.count - 1) < version.revision, "versions appended out of their order")
+      log.isEmpty || log.revision(log.count - 1) < version.revision, "versions appended out of order")
     bytes += version.key.count + version.value.count + Generation.versionOverhead
     let previous = tree.exchange(version.key, head: log.nextIndex)
     log.append(version, previous: previous)

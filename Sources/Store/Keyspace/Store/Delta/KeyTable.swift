@@ -41,7 +41,7 @@ struct KeyTable {
       grow()
       insert(held)
     } else {
-      precondition(places[place] == 0, "a key's place in the table is taken")
+      precondition(places[place] == 0, "the key's slot in the table is already occupied")
       places[place] = held
     }
   }

@@ -81,10 +81,10 @@ final class IndexCursor {
     if path.isEmpty {
       isKey = KeyEncoding.decode(piece, into: &key)
     } else {
-      let whole = path + piece
-      isKey = whole.withUnsafeBytes { KeyEncoding.decode($0, into: &key) }
+      let fullKey = path + piece
+      isKey = fullKey.withUnsafeBytes { KeyEncoding.decode($0, into: &key) }
     }
-    if !isKey { throw .corrupt("a key in the index that is none") }
+    if !isKey { throw .corrupt("invalid key in the index") }
   }
 
   // MARK: Moves
@@ -107,14 +107,14 @@ final class IndexCursor {
     var offset = 0
     while true {
       let limit = stack.isEmpty ? KeyEncoding.trunkLimit : KeyEncoding.branchLimit
-      let isWhole = encoded.count - offset <= limit
-      let end = isWhole ? encoded.count : offset + limit
+      let isComplete = encoded.count - offset <= limit
+      let end = isComplete ? encoded.count : offset + limit
       scratch.removeAll(keepingCapacity: true)
       if let branch = stack.last { scratch.appendBigEndian(branch.number) }
       scratch.append(contentsOf: encoded[offset..<end])
-      if isWhole { appendSuffix(&scratch) }
+      if isComplete { appendSuffix(&scratch) }
       let found = try seekRecord()
-      let leadsOn = found && !isWhole && scratch.withUnsafeBytes { equal($0, recordKey) }
+      let leadsOn = found && !isComplete && scratch.withUnsafeBytes { equal($0, recordKey) }
       if !leadsOn { return try settle(found) }
       try descend()
       offset = end
@@ -143,7 +143,7 @@ final class IndexCursor {
     let number = try IndexRecord.branch(key: key, record: recordValue)
     let piece = key[levelPrefix...]
     // A branch is made after the one that leads to it, so a damaged file cannot lead in a circle.
-    if let above = stack.last, above.number >= number { throw .corrupt("a branch that leads back") }
+    if let above = stack.last, above.number >= number { throw .corrupt("cycle in the index branches") }
     path.append(contentsOf: piece)
     stack.append(Branch(number: number, parent: [UInt8](key), piece: piece.count))
   }
@@ -157,7 +157,7 @@ final class IndexCursor {
         if !IndexRecord.isBranch(recordValue) {
           // The cut may have gone between the two bytes that end a key.
           guard recordKey.count > levelPrefix + KeyEncoding.suffixLength else {
-            throw .corrupt("a key of \(recordKey.count) bytes in the index")
+            throw .corrupt("invalid index key length \(recordKey.count)")
           }
           isValid = true
           return true
@@ -174,7 +174,7 @@ final class IndexCursor {
         path.removeLast(branch.piece)
         if !stack.isEmpty {
           let parent = try withBytes(branch.parent) { (key) throws(LMDBError) in try branches.find(key) }
-          guard parent else { throw .corrupt("a branch of the index without its beginning") }
+          guard parent else { throw .corrupt("an index branch has no parent entry") }
         }
         found = try nextRecord()
       }
@@ -190,7 +190,7 @@ final class IndexCursor {
   /// To the next entry: an older version of the same key, or the newest of the next.
   @discardableResult
   func next() throws(LMDBError) -> Bool {
-    precondition(isValid, "a step from no entry")
+    precondition(isValid, "cannot advance an invalid cursor")
     return try settle(try nextRecord())
   }
 

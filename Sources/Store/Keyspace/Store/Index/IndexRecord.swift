@@ -20,7 +20,7 @@ struct IndexRecord {
     let body = try RecordChecksum.verified(key: key, record: record, "an index entry")
     var reader = RawReader(body)
     let kind = try reader.byte()
-    guard kind <= IndexRecord.deletion else { throw .corrupt("an index entry of the unknown kind \(kind)") }
+    guard kind <= IndexRecord.deletion else { throw .corrupt("unknown index entry type \(kind)") }
     revision = KeyEncoding.revision(key)
     isDeletion = kind == IndexRecord.deletion
     createRevision = revision.main &- Int64(bitPattern: try reader.varint())
@@ -65,8 +65,10 @@ struct IndexRecord {
   static func branch(
     key: UnsafeRawBufferPointer, record: UnsafeRawBufferPointer
   ) throws(LMDBError) -> UInt64 {
-    let body = try RecordChecksum.verified(key: key, record: record, "a branch of the index")
-    guard body.count == 9, body[0] == branch else { throw .corrupt("a branch of \(body.count) bytes") }
+    let body = try RecordChecksum.verified(key: key, record: record, "an index branch")
+    guard body.count == 9, body[0] == branch else {
+      throw .corrupt("invalid index branch record of \(body.count) bytes")
+    }
     return body.bigEndian(at: 1, as: UInt64.self)
   }
 

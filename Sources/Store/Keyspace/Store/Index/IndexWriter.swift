@@ -69,9 +69,11 @@ struct IndexWriter: ~Copyable {
   private func firstFreeBranch(_ handle: TransactionHandle) throws(LMDBError) -> UInt64 {
     var cursor = try Cursor(handle, databases.branches)
     guard try cursor.last() else { return 1 }
-    guard cursor.key.count >= KeyEncoding.branchPrefix else { throw .corrupt("a branch without a number") }
+    guard cursor.key.count >= KeyEncoding.branchPrefix else {
+      throw .corrupt("an index branch has no number")
+    }
     let last = cursor.key.bigEndian(at: 0, as: UInt64.self)
-    guard last < UInt64.max / 2 else { throw .corrupt("a branch of the number \(last)") }
+    guard last < UInt64.max / 2 else { throw .corrupt("invalid index branch number \(last)") }
     return last + 1
   }
 

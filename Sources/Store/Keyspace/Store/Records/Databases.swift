@@ -27,7 +27,7 @@ struct Databases: Sendable {
         do throws(LMDBError) {
           opened.append(try transaction.database(name, creates: creates))
         } catch  where error.isNotFound {
-          throw .corrupt("the file has no \(name)")
+          throw .corrupt("database \(name) is missing from the file")
         }
       }
       return opened
@@ -39,7 +39,9 @@ struct Databases: Sendable {
     if let meta = try transaction.database("meta") { try Databases.checkFormat(transaction.handle, meta) }
     var opened: [Database] = []
     for name in Databases.names {
-      guard let database = try transaction.database(name) else { throw .corrupt("the file has no \(name)") }
+      guard let database = try transaction.database(name) else {
+        throw .corrupt("database \(name) is missing from the file")
+      }
       opened.append(database)
     }
     self.init(opened)

@@ -41,7 +41,7 @@ enum LeaseRecord {
   static func decode(
     key: UnsafeRawBufferPointer, _ record: UnsafeRawBufferPointer
   ) throws(LMDBError) -> StoredLease {
-    guard key.count == 8 else { throw .corrupt("a lease under a key of \(key.count) bytes") }
+    guard key.count == 8 else { throw .corrupt("invalid lease record key length \(key.count)") }
     let id = LeaseID(bitPattern: key.bigEndian(at: 0, as: UInt64.self))
     var reader = ByteReader([UInt8](try RecordChecksum.verified(key: key, record: record, "a lease")))
     do throws(ByteReaderError) {
@@ -49,7 +49,7 @@ enum LeaseRecord {
       try reader.finish()
       return lease
     } catch {
-      throw .corrupt("lease \(id) does not decode: \(error)")
+      throw .corrupt("cannot decode lease \(id): \(error)")
     }
   }
 
@@ -86,8 +86,10 @@ enum LeaseRecord {
     var found = try withBytes(start) { (start) throws(LMDBError) in try cursor.seek(start) }
     var result: [Revision] = []
     while found, cursor.key.starts(with: start) {
-      guard cursor.key.count == 20 else { throw .corrupt("an attachment under \(cursor.key.count) bytes") }
-      _ = try RecordChecksum.verified(key: cursor.key, record: cursor.value, "an attachment")
+      guard cursor.key.count == 20 else {
+        throw .corrupt("invalid key length \(cursor.key.count) in the lease key table")
+      }
+      _ = try RecordChecksum.verified(key: cursor.key, record: cursor.value, "a lease key")
       result.append(
         Revision(
           main: Int64(bitPattern: cursor.key.bigEndian(at: 8, as: UInt64.self)),

@@ -12,20 +12,20 @@ struct MetaRecord: Equatable {
   /// The first revision that background compaction has not treated yet.
   var compactedBefore = Revision(main: 0)
   /// Of all other records.
-  var content = ContentSums()
+  var content = ContentChecksums()
 
   static func read(_ handle: TransactionHandle, _ meta: Database) throws(LMDBError) -> MetaRecord? {
     try withBytes(key) { (key) throws(LMDBError) in
       guard let record = try handle.get(key, from: meta) else { return nil }
-      let body = try RecordChecksum.verified(key: key, record: record, "the position")
+      let body = try RecordChecksum.verified(key: key, record: record, "the metadata record")
       var reader = ByteReader([UInt8](body))
       do throws(ByteReaderError) {
         try checkFormat(&reader)
         return try MetaRecord(&reader)
       } catch .invalid(otherFormat) {
-        throw .incompatible("the file has another format than \(MetaRecord.format)")
+        throw .incompatible("unsupported file format: expected version \(MetaRecord.format)")
       } catch {
-        throw .corrupt("the position does not decode: \(error)")
+        throw .corrupt("cannot decode the metadata record: \(error)")
       }
     }
   }
@@ -33,15 +33,15 @@ struct MetaRecord: Equatable {
   /// Of a file that has been made.
   static func written(_ handle: TransactionHandle, _ meta: Database) throws(LMDBError) -> MetaRecord {
     guard let found = try read(handle, meta) else {
-      throw .corrupt("the file does not say what it stands for")
+      throw .corrupt("the metadata record is missing")
     }
     return found
   }
 
-  private static let otherFormat = "another format"
+  private static let otherFormat = "unsupported format"
 
   private static func checkFormat(_ reader: inout ByteReader) throws(ByteReaderError) {
-    guard try reader.fixed(UInt32.self) == magic else { throw .invalid("no keyspace of Tern's") }
+    guard try reader.fixed(UInt32.self) == magic else { throw .invalid("not a Tern keyspace") }
     guard try reader.fixed(UInt32.self) == format else { throw .invalid(otherFormat) }
   }
 
@@ -54,11 +54,11 @@ struct MetaRecord: Equatable {
     compactedBefore.main = try reader.fixed()
     compactedBefore.sub = try reader.fixed()
     for part in ContentPart.allCases {
-      content[part] = ContentSums.Part(count: try reader.fixed(), sum: try reader.fixed())
+      content[part] = ContentChecksums.Part(count: try reader.fixed(), checksum: try reader.fixed())
     }
     try reader.finish()
     guard compactedBefore.sub >= 0, compactedBefore.sub <= Int64(UInt32.max) else {
-      throw .invalid("a compaction that stands at sub revision \(compactedBefore.sub)")
+      throw .invalid("invalid compaction sub-revision \(compactedBefore.sub)")
     }
   }
 
@@ -78,7 +78,7 @@ struct MetaRecord: Equatable {
     body.fixed(compactedBefore.sub)
     for part in content.parts {
       body.fixed(part.count)
-      body.fixed(part.sum)
+      body.fixed(part.checksum)
     }
     RecordChecksum.append(key: MetaRecord.key, to: &body)
     try transaction.put(MetaRecord.key, body.bytes, meta)

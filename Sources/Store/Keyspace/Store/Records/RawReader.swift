@@ -14,7 +14,7 @@ struct RawReader {
   var remaining: Int { bytes.count - offset }
 
   mutating func byte() throws(LMDBError) -> UInt8 {
-    guard offset < bytes.count else { throw .corrupt("a record that ends early") }
+    guard offset < bytes.count else { throw .corrupt("truncated record") }
     defer { offset += 1 }
     return bytes[offset]
   }
@@ -28,24 +28,24 @@ struct RawReader {
       if next < 0x80 { return result }
       shift += 7
     }
-    throw .corrupt("a number in a record that does not end")
+    throw .corrupt("unterminated varint in a record")
   }
 
   /// A length of something in memory.
   mutating func length() throws(LMDBError) -> Int {
     let value = try varint()
-    guard value <= UInt64(Int32.max) else { throw .corrupt("a length of \(value) in a record") }
+    guard value <= UInt64(Int32.max) else { throw .corrupt("invalid length \(value) in a record") }
     return Int(value)
   }
 
   mutating func fixed32() throws(LMDBError) -> UInt32 {
-    guard remaining >= 4 else { throw .corrupt("a record that ends early") }
+    guard remaining >= 4 else { throw .corrupt("truncated record") }
     defer { offset += 4 }
     return UInt32(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt32.self))
   }
 
   mutating func raw(_ count: Int) throws(LMDBError) -> UnsafeRawBufferPointer {
-    guard count >= 0, remaining >= count else { throw .corrupt("a record that ends early") }
+    guard count >= 0, remaining >= count else { throw .corrupt("truncated record") }
     defer { offset += count }
     return UnsafeRawBufferPointer(rebasing: bytes[offset..<offset + count])
   }
@@ -56,7 +56,7 @@ struct RawReader {
 enum RecordChecksum {
   static let size = 4
 
-  static func sum(key: UnsafeRawBufferPointer, body: UnsafeRawBufferPointer) -> UInt32 {
+  static func checksum(key: UnsafeRawBufferPointer, body: UnsafeRawBufferPointer) -> UInt32 {
     CRC32C.sum(body, seed: CRC32C.sum(key))
   }
 
@@ -64,20 +64,20 @@ enum RecordChecksum {
   static func verified(
     key: UnsafeRawBufferPointer, record: UnsafeRawBufferPointer, _ what: StaticString
   ) throws(LMDBError) -> UnsafeRawBufferPointer {
-    guard record.count >= size else { throw .corrupt("\(what) of \(record.count) bytes") }
+    guard record.count >= size else { throw .corrupt("\(what) is truncated to \(record.count) bytes") }
     let body = UnsafeRawBufferPointer(rebasing: record[..<(record.count - size)])
     let stored = UInt32(littleEndian: record.loadUnaligned(fromByteOffset: body.count, as: UInt32.self))
-    guard stored == sum(key: key, body: body) else {
-      throw .corrupt("\(what) under the key \(hex(key)) fails its checksum")
+    guard stored == checksum(key: key, body: body) else {
+      throw .corrupt("checksum mismatch in \(what) with key \(hex(key))")
     }
     return body
   }
 
   static func append(key: [UInt8], to record: inout ByteWriter) {
-    let sum = key.withUnsafeBytes { key in
-      record.bytes.withUnsafeBytes { RecordChecksum.sum(key: key, body: $0) }
+    let checksum = key.withUnsafeBytes { key in
+      record.bytes.withUnsafeBytes { RecordChecksum.checksum(key: key, body: $0) }
     }
-    record.fixed(sum)
+    record.fixed(checksum)
   }
 
   private static func hex(_ bytes: UnsafeRawBufferPointer) -> String {
@@ -102,7 +102,8 @@ extension UnsafeRawBufferPointer {
   /// The caller has checked that the bytes are there.
   func bigEndian<Integer: FixedWidthInteger>(at offset: Int, as type: Integer.Type) -> Integer {
     precondition(
-      offset >= 0 && offset + MemoryLayout<Integer>.size <= count, "a key shorter than its numbers")
+      offset >= 0 && offset + MemoryLayout<Integer>.size <= count,
+      "the key is too short for its integer fields")
     return Integer(bigEndian: loadUnaligned(fromByteOffset: offset, as: Integer.self))
   }
 }

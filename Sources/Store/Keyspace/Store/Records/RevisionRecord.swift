@@ -18,8 +18,9 @@ struct RevisionRecord {
   var value: [UInt8]
 
   static func key(_ revision: Revision, chunk: Int, into key: inout [UInt8]) {
-    precondition((0..<maximumChunks).contains(chunk), "a version longer than \(maximumChunks) chunks")
-    precondition(revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "a sub revision of \(revision.sub)")
+    precondition((0..<maximumChunks).contains(chunk), "a version exceeds \(maximumChunks) chunks")
+    precondition(
+      revision.sub >= 0 && revision.sub <= Int64(UInt32.max), "invalid sub-revision \(revision.sub)")
     key.removeAll(keepingCapacity: true)
     key.appendBigEndian(UInt64(bitPattern: revision.main))
     key.appendBigEndian(UInt32(truncatingIfNeeded: revision.sub))
@@ -28,7 +29,7 @@ struct RevisionRecord {
 
   /// The revision and chunk of a key of `revisions`.
   static func place(_ key: UnsafeRawBufferPointer) throws(LMDBError) -> (revision: Revision, chunk: Int) {
-    guard key.count == keyLength else { throw .corrupt("a key of \(key.count) bytes in the history") }
+    guard key.count == keyLength else { throw .corrupt("invalid history key length \(key.count)") }
     let main = Int64(bitPattern: key.bigEndian(at: 0, as: UInt64.self))
     let sub = Int64(key.bigEndian(at: 8, as: UInt32.self))
     return (Revision(main: main, sub: sub), Int(key.bigEndian(at: 12, as: UInt16.self)))
@@ -52,7 +53,7 @@ struct RevisionRecord {
     init(_ bytes: UnsafeRawBufferPointer, main: Int64) throws(LMDBError) {
       var reader = RawReader(bytes)
       let kind = try reader.byte()
-      guard kind <= deletion else { throw .corrupt("a version of the unknown kind \(kind)") }
+      guard kind <= deletion else { throw .corrupt("unknown version type \(kind)") }
       isDeletion = kind == deletion
       keyLength = try reader.length()
       valueLength = try reader.length()
@@ -157,8 +158,10 @@ struct RevisionRecord {
     let found = try read(version.revision, wants: [.value], handle, databases)
     guard found.value.count == version.valueLength else {
       throw .corrupt(
-        "revision \(version.revision.main).\(version.revision.sub) has a value of \(found.value.count) bytes, "
-          + "the index says \(version.valueLength)")
+        """
+        revision \(version.revision.main).\(version.revision.sub) has a value of \(found.value.count) \
+        bytes, but the index records \(version.valueLength)
+        """)
     }
     return found.value
   }
@@ -169,7 +172,7 @@ struct RevisionRecord {
   ) throws(LMDBError) -> RevisionRecord {
     guard let first = try record(revision, chunk: 0, handle, databases) else {
       throw .corrupt(
-        "the version of revision \(revision.main).\(revision.sub) is in the index but not in history")
+        "revision \(revision.main).\(revision.sub) is in the index but not in the history")
     }
     return try decode(revision, first: first, wants: wants, handle, databases)
   }
@@ -208,13 +211,14 @@ struct RevisionRecord {
     var chunk = 1
     while all.count < header.total, chunk < maximumChunks {
       guard let piece = try record(revision, chunk: chunk, handle, databases), !piece.isEmpty else {
-        throw .corrupt("piece \(chunk) of revision \(revision.main).\(revision.sub) is missing")
+        throw .corrupt("chunk \(chunk) of revision \(revision.main).\(revision.sub) is missing")
       }
       all.append(contentsOf: piece)
       chunk += 1
     }
     guard all.count == header.total else {
-      throw .corrupt("revision \(revision.main).\(revision.sub) has \(all.count) bytes of \(header.total)")
+      throw .corrupt(
+        "revision \(revision.main).\(revision.sub) has \(all.count) bytes, expected \(header.total)")
     }
     return all
   }

@@ -122,7 +122,9 @@ extension ConsensusLoop {
   func retryVoid(before term: Term) {
     let void = parts.pending.takeVoid(before: term)
     guard !void.isEmpty else { return }
-    logger.info("proposing again what was lost with its leader", metadata: ["count": "\(void.count)"])
+    logger.info(
+      "retrying proposals lost in a leader change",
+      metadata: MemberEvent.proposalsRetried.metadata(["count": "\(void.count)"]))
     waitingProposals.append(
       contentsOf: void.map {
         var proposal = $0

@@ -2,7 +2,7 @@
 ///
 /// What it counts is at least what the answer takes: each read within a transaction might also see all that
 /// the transaction puts.
-struct AnswerMeasure {
+struct ResponseMeasure {
   /// So many operations on single keys stay below the bound, whatever they read: no request, and so no value,
   /// is larger than 64 MiB (`max-request-bytes` can't be).
   private static let smallCount = 7
@@ -10,17 +10,17 @@ struct AnswerMeasure {
   private var bytes = 0
   private let putBytes: Int
 
-  /// Throws `answerTooLarge`.
+  /// Throws `responseTooLarge`.
   static func check(_ branch: TxnBranch, in reader: some VersionReading) throws(KeyspaceError) {
     if let count = branch.singleKeyCount, count <= smallCount { return }
-    var measure = AnswerMeasure(putBytes: branch.putBytes)
+    var measure = ResponseMeasure(putBytes: branch.putBytes)
     try measure.add(branch, reader)
   }
 
-  /// Throws `answerTooLarge`.
+  /// Throws `responseTooLarge`.
   static func check(_ delete: DeleteRequest, in reader: some VersionReading) throws(KeyspaceError) {
     if case .single = delete.range.end { return }
-    var measure = AnswerMeasure(putBytes: 0)
+    var measure = ResponseMeasure(putBytes: 0)
     try measure.add(delete, reader)
   }
 
@@ -30,7 +30,7 @@ struct AnswerMeasure {
 
   private mutating func add(_ more: Int) throws(KeyspaceError) {
     bytes += more
-    guard bytes <= RangeScan.maxAnswerBytes else { throw .answerTooLarge }
+    guard bytes <= RangeScan.maxResponseBytes else { throw .responseTooLarge }
   }
 
   private mutating func add(_ branch: TxnBranch, _ reader: some VersionReading) throws(KeyspaceError) {

@@ -4,41 +4,42 @@ internal import Raft
 
 extension Member.Options {
   /// What is damaged is set aside where that is wanted, and where the others can be a quorum without this member.
-  var setsDamageAside: Bool { configuration.repair == .automatic && configuration.members.count > 2 }
+  var quarantinesCorruptData: Bool { configuration.repair == .automatic && configuration.members.count > 2 }
 
   /// Damage that is not set aside now, with what there is to do about it.
-  func explained(_ damage: any Error) -> any Error {
-    if configuration.members.count <= 2 { return DamagedAlone(cause: damage) }
-    return setsDamageAside
-      ? DamagedInUse(cause: damage) : DamagedAndKept(cause: damage, directory: dataDirectory)
+  func explained(_ corruption: any Error) -> any Error {
+    if configuration.members.count <= 2 { return CorruptionWithoutQuorum(cause: corruption) }
+    return quarantinesCorruptData
+      ? CorruptionInUse(cause: corruption)
+      : CorruptionAwaitingRepair(cause: corruption, directory: dataDirectory)
   }
 }
 
 extension OpenedData {
   /// Opens a member's data directory. One that is damaged is set aside, and the member starts with nothing, to be
-  /// taken in by its cluster again. Throws `DamageToSetAside` where the others are to be asked before; it is called with
+  /// taken in by its cluster again. Throws `PendingQuarantine` where the others are to be asked before; it is called with
   /// that once enough of them hold data.
-  static func openOrSetAside(
-    _ options: Member.Options, on platform: any Platform, settingAside damage: DamageToSetAside?
+  static func openOrQuarantine(
+    _ options: Member.Options, on platform: any Platform, quarantining corruption: PendingQuarantine?
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     // Whose data it is comes first: what is another's, or can't be read now, is no damage, whatever a note says.
-    let found = try FoundIdentity(options)
+    let found = try StoredIdentity(options)
     if found.isAdmitted == true { try DamagedData.checkMounts(options.dataDirectory) }
     do {
-      if let damage { throw damage.cause }
-      if let damage = options.knownDamage { throw NotedDamage(reason: damage) }
+      if let corruption { throw corruption.cause }
+      if let corruption = options.knownDamage { throw RecordedCorruption(reason: corruption) }
       try DamagedData.checkNote(in: options.dataDirectory)
       return try open(options, found.identity(), on: platform)
     } catch  where DamagedData.isDamage(error) {
-      guard options.setsDamageAside else { throw options.explained(error) }
+      guard options.quarantinesCorruptData else { throw options.explained(error) }
       try DamagedData.checkMovable(options.dataDirectory, error, now: options.now)
       // One that was never admitted has neither voted nor acknowledged anything.
       let hasNothingToLose = found.isAdmitted == false && !(error is LostData)
-      guard damage != nil || hasNothingToLose else { throw DamageToSetAside(cause: error) }
+      guard corruption != nil || hasNothingToLose else { throw PendingQuarantine(cause: error) }
       // Cut short, it is gone on with by the note alone, which doesn't tell that the identity isn't the data's.
       if found.isAdmitted == false, !hasNothingToLose { try replaceIdentity(options) }
-      try setAside(options, because: error, keepingIdentity: hasNothingToLose, on: platform)
-      return try open(options, FoundIdentity(options).identity(), on: platform)
+      try quarantine(options, because: error, keepingIdentity: hasNothingToLose, on: platform)
+      return try open(options, StoredIdentity(options).identity(), on: platform)
     }
   }
 
@@ -47,22 +48,22 @@ extension OpenedData {
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     let directory = options.dataDirectory
     if found == nil, try DamagedData.holdsData(directory) {
-      throw LostData("\(directory)/identity is gone, and the rest of this member's data is there")
+      throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
     }
     let identity =
       try found
       ?? DataIdentity.create(
         directory: directory, clusterID: options.configuration.clusterID,
-        memberID: options.configuration.seat(of: options.member).founding, incarnation: options.seed)
+        memberID: options.configuration.slot(of: options.member).initialID, incarnation: options.seed)
     return (identity, try OpenedData(options, identity, on: platform))
   }
 
   /// `keepingIdentity`: it may yet be needed to found the cluster.
-  private static func setAside(
+  private static func quarantine(
     _ options: Member.Options, because cause: any Error, keepingIdentity: Bool, on platform: any Platform
   ) throws {
     let directory = options.dataDirectory
-    let folder = try DamagedData.setAside(
+    let folder = try DamagedData.quarantine(
       directory: directory, because: "\(cause)", at: options.now,
       moveLog: { try platform.moveLog(directory + "/log", to: $0) },
       replaceIdentity: {
@@ -70,46 +71,46 @@ extension OpenedData {
       })
     options.logger.error(
       """
-      this member's data is damaged and was set aside; the member comes back from its peers, under a new \
-      identity. Delete the folder when it is no longer of interest
+      quarantined corrupt data; this member will recover from its peers with a new member ID. Delete the \
+      quarantine directory when you no longer need it
       """,
-      metadata: ["damage": "\(cause)", "folder": "\(folder)"])
+      metadata: MemberEvent.dataQuarantined.metadata(["damage": "\(cause)", "folder": "\(folder)"]))
   }
 
   private static func replaceIdentity(_ options: Member.Options) throws {
     try DataIdentity.replace(
       directory: options.dataDirectory, clusterID: options.configuration.clusterID,
-      memberID: options.configuration.seat(of: options.member).founding, incarnation: options.seed)
+      memberID: options.configuration.slot(of: options.member).initialID, incarnation: options.seed)
   }
 }
 
 /// What the file `identity` of a data directory holds, as it was read once.
-private enum FoundIdentity {
+private enum StoredIdentity {
   case none
-  case whole(DataIdentity)
-  case damaged(DamagedFile)
+  case intact(DataIdentity)
+  case corrupt(CorruptFile)
 
   init(_ options: Member.Options) throws {
     do {
       let identity = try DataIdentity.read(
         directory: options.dataDirectory, clusterID: options.configuration.clusterID,
-        seat: options.configuration.seat(of: options.member))
-      self = identity.map { .whole($0) } ?? .none
-    } catch let error as DamagedFile {
-      self = .damaged(error)
+        slot: options.configuration.slot(of: options.member))
+      self = identity.map { .intact($0) } ?? .none
+    } catch let error as CorruptFile {
+      self = .corrupt(error)
     }
   }
 
   /// nil: there is none, or a damaged one.
   var isAdmitted: Bool? {
-    if case .whole(let identity) = self { identity.isAdmitted } else { nil }
+    if case .intact(let identity) = self { identity.isAdmitted } else { nil }
   }
 
   func identity() throws -> DataIdentity? {
     switch self {
     case .none: nil
-    case .whole(let identity): identity
-    case .damaged(let error): throw error
+    case .intact(let identity): identity
+    case .corrupt(let error): throw error
     }
   }
 }
@@ -120,38 +121,40 @@ extension Member.Options {
 }
 
 /// Damage in a cluster of one member or two, of which none can come back from the others.
-struct DamagedAlone: Error, CustomStringConvertible {
+struct CorruptionWithoutQuorum: Error, CustomStringConvertible {
   let cause: any Error
 
   var description: String {
     """
-    \(cause). There are not enough other members to come back from: that takes a majority without this one. \
-    Nothing was changed: keep a copy of the directory, check the disk, and restore a snapshot or a backup.
+    \(cause). The cluster has too few members to recover from: the other members must form a majority \
+    without this one. Nothing was changed. Keep a copy of the data directory and check the disk. Tern \
+    cannot restore from a snapshot yet.
     """
   }
 }
 
-/// Damage that was found while the data was in use.
-package struct DamagedInUse: Error, CustomStringConvertible {
-  let cause: any Error
+/// Corruption that was detected while the data was in use.
+package struct CorruptionInUse: Error, CustomStringConvertible {
+  package let cause: any Error
 
   package var description: String {
     """
-    \(cause). Start this member again: once a majority of the others answer, it sets its data aside and gets \
-    everything from them.
+    \(cause). Restart this member: once enough peers respond to form a majority, it quarantines its data \
+    and recovers from them.
     """
   }
 }
 
 /// Damage that was found and left as it is, as cluster.conf asks.
-struct DamagedAndKept: Error, CustomStringConvertible {
+struct CorruptionAwaitingRepair: Error, CustomStringConvertible {
   let cause: any Error
   let directory: String
 
   var description: String {
     """
-    \(cause). Nothing was changed, as repair = "manual" in cluster.conf asks. To get everything from the other \
-    members again, move the contents of \(directory) away and start this member with it empty.
+    \(cause). Nothing was changed, because cluster.conf sets repair = \"manual\". To recover from the \
+    other members, move the contents of \(directory) elsewhere and start this member with the directory \
+    empty.
     """
   }
 }

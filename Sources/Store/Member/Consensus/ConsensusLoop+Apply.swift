@@ -94,7 +94,7 @@ extension ConsensusLoop {
   /// checkpoint ahead of the log, which the start knows how to take.
   func install(_ descriptor: SnapshotDescriptor) {
     guard let snapshot = pendingInstall, snapshot.descriptor == descriptor else {
-      return parts.onFatal(InternalFault("asked to install a snapshot that is not there"))
+      return parts.onFatal(InternalFault("the snapshot to install has not been received"))
     }
     pendingInstall = nil
     Failpoints.reach(.snapshotBeforeInstall)
@@ -109,7 +109,9 @@ extension ConsensusLoop {
 
   func snapshotInstalled(_ descriptor: SnapshotDescriptor) {
     Failpoints.reach(.snapshotInstalled)
-    logger.info("snapshot installed", metadata: ["index": "\(descriptor.position.index)"])
+    logger.info(
+      "snapshot installed",
+      metadata: MemberEvent.snapshotInstalled.metadata(["index": "\(descriptor.position.index)"]))
     appliedIndex = max(appliedIndex, descriptor.position.index)
     // What was proposed here may be in the snapshot or not: nobody can tell any more.
     for proposal in parts.pending.takeAll() { fail(proposal, .timedOutLeaderLost) }
@@ -124,6 +126,6 @@ struct InternalFault: Error, CustomStringConvertible {
   let description: String
 
   init(_ description: String) {
-    self.description = "internal fault: \(description); please report this"
+    self.description = "internal error: \(description); please report this as a bug"
   }
 }

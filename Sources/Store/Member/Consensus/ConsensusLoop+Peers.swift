@@ -15,9 +15,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       inspect: parts.inspectSnapshot, onFailure: parts.onFatal,
       onReceived: { [weak self] in self?.post(.snapshotReceived($0, from: $1)) })
     for member in parts.configuration.members where member.name != parts.member.name {
-      let seat = parts.configuration.seat(of: member)
-      links[seat] = PeerLink(
-        seat: seat, target: member.peerTarget, network: parts.platform.network, eventLoop: eventLoop,
+      let slot = parts.configuration.slot(of: member)
+      links[slot] = PeerLink(
+        slot: slot, target: member.peerTarget, network: parts.platform.network, eventLoop: eventLoop,
         logger: logger, owner: self)
     }
     publishMembers()
@@ -25,21 +25,21 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       .map { _ in
         for link in self.links.values { link.dial() }
         self.startVotingIfAdmitted()
-        self.tellOfWaiting()
+        self.warnIfNoLeader()
       }
   }
 
   func hello(to peer: MemberID, _ purpose: Hello.Purpose) -> Hello {
     Hello(
-      clusterID: identity.clusterID, from: myself, to: peer, standing: standing,
+      clusterID: identity.clusterID, from: myself, to: peer, membershipState: membershipState,
       incarnation: identity.incarnation, process: parts.seed, purpose: purpose)
   }
 
-  var standing: Hello.Standing {
-    if identity.isFounding, !identity.isAdmitted { return .founding }
+  var membershipState: Hello.MembershipState {
+    if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
     let applied = parts.applier.appliedMembership.withLock { $0 }
     if applied.membership.isVoter(myself) { return .member(since: applied.index) }
-    return identity.isFounding ? .member(since: 0) : .joining
+    return identity.hasInitialID ? .member(since: 0) : .joining
   }
 
   /// Starts the core once this member may vote. Until then it neither acknowledges nor votes.
@@ -47,23 +47,23 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     guard core == nil, !hasStopped else { return }
     if !identity.isAdmitted {
       let needed =
-        identity.isFounding
+        identity.hasInitialID
         ? DataIdentity.admissionsNeeded(
           members: parts.configuration.members.count, quorum: parts.configuration.quorum) : 0
       guard admittedBy.count >= needed else {
         logger.info(
-          "first start: waiting to be known by the others before voting",
+          "first start: waiting for peers to record this member's identity before voting",
           metadata: ["known by": "\(admittedBy.count)", "needed": "\(needed)"])
         return
       }
-      let founders = parts.configuration.members.map { parts.configuration.seat(of: $0).founding }
-      do { try identity.admit(founders: founders) } catch { return parts.onFatal(error) }
+      let initialVoters = parts.configuration.members.map { parts.configuration.slot(of: $0).initialID }
+      do { try identity.admit(initialVoters: initialVoters) } catch { return parts.onFatal(error) }
     }
     let raft = Raft(configuration: raftConfiguration, restoring: restored, at: now)
     core = Core(raft)
     if raft.membership == Membership.none {
       logger.notice(
-        "waiting for the cluster's leader to take this member's new data directory in",
+        "waiting for the leader to add this member's new data directory as a learner",
         metadata: ["id": "\(myself)"])
     }
     for link in links.values { if let peer = link.peer { step(.connectionOpened(peer)) } }
@@ -88,79 +88,86 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       maxUncommittedBytes: limits.maxUncommittedBytes,
       maxEntryBytes: limits.maxRequestBytes + (64 << 10) + CommandEnvelope.headerLength,
       priorities: priorities,
-      seatMask: ClusterConfiguration.seatMask,
+      slotMask: ClusterConfiguration.slotMask,
       seed: parts.seed ^ myself.rawValue)
   }
 
   // MARK: What links and the listener report
 
-  func hello(for link: PeerLink) -> Hello { hello(to: link.seat.founding, .consensus) }
+  func hello(for link: PeerLink) -> Hello { hello(to: link.slot.initialID, .consensus) }
 
   func isWelcome(
-    _ peer: MemberID, _ standing: Hello.Standing, incarnation: UInt64, over link: PeerLink
+    _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, over link: PeerLink
   ) -> Bool {
-    guard link.seat.holds(peer), judge(peer, standing, incarnation: incarnation, link.seat) == nil else {
+    guard link.slot.holds(peer),
+      verifyIdentity(peer, membershipState, incarnation: incarnation, link.slot) == nil
+    else {
       return false
     }
-    standings[link.seat] = standing
+    peerStates[link.slot] = membershipState
     return true
   }
 
   func linkOpened(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerLinkOpened)
-    if identity.isFounding { admittedBy.insert(link.seat) }
-    refusals[link.seat] = nil
-    logger.info("connected", metadata: ["peer": "\(name(of: peer))"])
+    if identity.hasInitialID { admittedBy.insert(link.slot) }
+    refusals[link.slot] = nil
+    logger.info("connected to peer", metadata: ["peer": "\(name(of: peer))"])
     startVotingIfAdmitted()
     step(.connectionOpened(peer))
     resendForwarded(to: peer)
     retryWaiting()
     publishMembers()
-    scheduleTakingIn()
+    scheduleMemberReplacement()
     endTurn()
   }
 
   func linkClosed(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerClosed)
-    logger.info("connection lost", metadata: ["peer": "\(name(of: peer))"])
+    logger.info("lost connection to peer", metadata: ["peer": "\(name(of: peer))"])
     step(.connectionClosed(peer))
     publishMembers()
     endTurn()
   }
 
   func linkRefused(_ link: PeerLink, _ refusal: Welcome) {
-    let peer = name(of: link.seat.founding)
+    let peer = name(of: link.slot.initialID)
     switch refusal {
-    case .refusedIncarnation where identity.isFounding && !identity.isAdmitted: takeOwnID(refusedBy: peer)
+    case .refusedIncarnation where identity.hasInitialID && !identity.isAdmitted: takeOwnID(refusedBy: peer)
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
     case .refusedReplaced(let successor):
       parts.onFatal(ReplacedIdentity(name: parts.member.name, id: myself, successor: successor))
     case .refused(let reason):
-      guard refusals.updateValue(reason, forKey: link.seat) != reason else { return }
-      logger.error("peer refuses us", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
+      guard refusals.updateValue(reason, forKey: link.slot) != reason else { return }
+      logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
     case .accepted: break
     }
   }
 
-  func greeted(_ hello: Hello) -> Welcome {
+  func receivedHello(_ hello: Hello) -> Welcome {
     guard hello.version == Hello.version else {
-      return .refused(reason: "protocol version \(hello.version), and \(Hello.version) is spoken here")
+      return .refused(
+        reason:
+          "unsupported peer protocol version \(hello.version); this member uses version \(Hello.version)")
     }
     guard hello.clusterID == identity.clusterID else {
-      return .refused(reason: "this is another cluster: check the cluster's name in cluster.conf")
+      return .refused(reason: "cluster ID mismatch: check the cluster name in cluster.conf")
     }
     // A snapshot is for one directory only; a consensus connection finds out which one there is.
-    let isForMe = hello.purpose == .snapshot ? hello.to == myself : identity.seat.holds(hello.to)
-    guard isForMe, let seat = linkToSeat(of: hello.from)?.seat else {
+    let isForMe = hello.purpose == .snapshot ? hello.to == myself : identity.slot.holds(hello.to)
+    guard isForMe, let slot = linkToSlot(of: hello.from)?.slot else {
       return .refused(
-        reason: "member \(hello.from) is not in this member's cluster.conf, or took it for another")
+        reason: """
+          member \(hello.from) is not in this member's cluster.conf, or dialed this address expecting a \
+          different member
+          """)
     }
     if hello.purpose != .inquiry,
-      let refusal = judge(hello.from, hello.standing, incarnation: hello.incarnation, seat)
+      let refusal = verifyIdentity(hello.from, hello.membershipState, incarnation: hello.incarnation, slot)
     {
       return refusal
     }
-    return .accepted(myself, standing, incarnation: identity.incarnation)
+    return .accepted(myself, membershipState, incarnation: identity.incarnation)
   }
 
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello) {
@@ -169,7 +176,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       if processes.updateValue(hello.process, forKey: hello.from) != hello.process {
         lastForwarded[hello.from] = nil
       }
-      let link = linkToSeat(of: hello.from)
+      let link = linkToSlot(of: hello.from)
       // A connection to the directory before this one may be dead and not known to be: nothing is sent over it that
       // could show it.
       if let peer = link?.peer, peer != hello.from { link?.drop() }
@@ -191,14 +198,15 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       do {
         step(.message(try MessageCodec.decode(bytes), from: peer))
       } catch {
-        logger.error("peer sent a message that does not decode", metadata: ["error": "\(error)"])
+        logger.error("failed to decode message from peer", metadata: ["error": "\(error)"])
       }
     case .forward(let term, let id, let payload): takeForwarded(payload, id: id, term: term, from: peer)
     case .forwardRefused(let id, let isOverload): forwardRefused(id, isOverload: isOverload)
-    case .leaseQuery(let id, let lease, let renews): answerLease(lease, id: id, renews: renews, for: peer)
-    case .leaseAnswer(let id, let answer): leaseAnswered(id, answer)
+    case .leaseQuery(let id, let lease, let renews):
+      respondToLeaseQuery(lease, id: id, renews: renews, for: peer)
+    case .leaseResponse(let id, let response): receivedLeaseResponse(id, response)
     case .hello, .welcome, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone, .snapshotAccepted:
-      logger.warning("peer sent what does not belong here", metadata: ["peer": "\(name(of: peer))"])
+      logger.warning("unexpected frame type from peer", metadata: ["peer": "\(name(of: peer))"])
     }
   }
 

@@ -13,9 +13,9 @@ struct PendingLeaseQuery: Sendable {
 }
 
 /// The leader's clock of leases, and the questions about it that are under way.
-struct LeaseKeeper {
+struct LeaseManager {
   /// When the answer to a question that was sent to the leader is given up, and the question asked again.
-  static let answerLimit = TimeAmount.milliseconds(500)
+  static let responseTimeout = TimeAmount.milliseconds(500)
 
   var clock = LeaseClock()
   /// The term for which the leases have been asked of the apply thread.
@@ -92,7 +92,7 @@ extension ConsensusLoop {
   /// Apply gets nothing done, so that what the clock knows may have changed: nobody can renew a lease of which the
   /// log holds a remaining time, and what was revoked isn't known to be.
   private var applyLags: Bool {
-    appliedIndex < handedToApply && eventLoop.now - appliedAt > LeaseKeeper.answerLimit
+    appliedIndex < handedToApply && eventLoop.now - appliedAt > LeaseManager.responseTimeout
   }
 
   /// A command of the leader's own, for which nobody waits: the clock names it again if it is lost.
@@ -117,8 +117,8 @@ extension ConsensusLoop {
     }
     if leader == myself {
       confirmed(until: query.deadline) { [self] result in
-        guard case .success = result else { return settle(query, .notLeader) }
-        lookUp(query.lease, renews: query.renews) { [self] in settle(query, $0) }
+        guard case .success = result else { return complete(query, .notLeader) }
+        lookUp(query.lease, renews: query.renews) { [self] in complete(query, $0) }
       }
       return
     }
@@ -127,30 +127,30 @@ extension ConsensusLoop {
     link(to: leader)?.send(.leaseQuery(id: id, lease: query.lease, renews: query.renews))
   }
 
-  func answerLease(_ lease: LeaseID, id: RequestID, renews: Bool, for peer: MemberID) {
+  func respondToLeaseQuery(_ lease: LeaseID, id: RequestID, renews: Bool, for peer: MemberID) {
     guard status.role == .leader else {
-      link(to: peer)?.send(.leaseAnswer(id: id, .notLeader))
+      link(to: peer)?.send(.leaseResponse(id: id, .notLeader))
       return
     }
-    let answer: @Sendable (PeerFrame.LeaseAnswer) -> Void = { [self] in
-      link(to: peer)?.send(.leaseAnswer(id: id, $0))
+    let respond: @Sendable (PeerFrame.LeaseResponse) -> Void = { [self] in
+      link(to: peer)?.send(.leaseResponse(id: id, $0))
       link(to: peer)?.flush()
     }
-    confirmed(until: eventLoop.now + LeaseKeeper.answerLimit) { [self] result in
-      guard case .success = result else { return answer(.notLeader) }
-      lookUp(lease, renews: renews, answer: answer)
+    confirmed(until: eventLoop.now + LeaseManager.responseTimeout) { [self] result in
+      guard case .success = result else { return respond(.notLeader) }
+      lookUp(lease, renews: renews, respond: respond)
     }
   }
 
-  func leaseAnswered(_ id: RequestID, _ answer: PeerFrame.LeaseAnswer) {
+  func receivedLeaseResponse(_ id: RequestID, _ response: PeerFrame.LeaseResponse) {
     guard let (query, _) = leases.asked.removeValue(forKey: id) else { return }
-    settle(query, answer)
+    complete(query, response)
   }
 
   func sweepLeaseQueries(now: NIODeadline, into completions: inout CompletionBatch) {
     var again = leases.waiting
     leases.waiting = []
-    for (id, asked) in leases.asked where now - asked.at > LeaseKeeper.answerLimit {
+    for (id, asked) in leases.asked where now - asked.at > LeaseManager.responseTimeout {
       leases.asked[id] = nil
       again.append(asked.query)
     }
@@ -164,9 +164,9 @@ extension ConsensusLoop {
     }
   }
 
-  private func settle(_ query: PendingLeaseQuery, _ answer: PeerFrame.LeaseAnswer) {
+  private func complete(_ query: PendingLeaseQuery, _ response: PeerFrame.LeaseResponse) {
     let result: Result<LeaseTime, RequestError>
-    switch answer {
+    switch response {
     case .time(let remaining, let granted):
       result = .success(LeaseTime(remaining: remaining, granted: granted))
     case .notFound: result = .failure(.keyspace(.leaseNotFound))
@@ -188,25 +188,25 @@ extension ConsensusLoop {
 
   /// `answer` is called on this loop.
   private func lookUp(
-    _ id: LeaseID, renews: Bool, answer: @escaping @Sendable (PeerFrame.LeaseAnswer) -> Void
+    _ id: LeaseID, renews: Bool, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
-    guard status.role == .leader, leases.clock.isLeading else { return answer(.notLeader) }
+    guard status.role == .leader, leases.clock.isLeading else { return respond(.notLeader) }
     if !renews {
-      guard let time = leases.clock.remaining(id, at: now.milliseconds) else { return answer(.notFound) }
-      return answer(.time(remaining: time.remaining, granted: time.granted))
+      guard let time = leases.clock.remaining(id, at: now.milliseconds) else { return respond(.notFound) }
+      return respond(.time(remaining: time.remaining, granted: time.granted))
     }
     switch leases.clock.renewed(id, at: now.millisecondsUp) {
-    case .renewed(let ttl, clearsCheckpoint: false): answer(.time(remaining: ttl, granted: ttl))
-    case .renewed(let ttl, clearsCheckpoint: true): clearCheckpoint(of: id, ttl: ttl, answer: answer)
-    case .expired, .notFound: answer(.notFound)
-    case .notLeading: answer(.notLeader)
+    case .renewed(let ttl, clearsCheckpoint: false): respond(.time(remaining: ttl, granted: ttl))
+    case .renewed(let ttl, clearsCheckpoint: true): clearCheckpoint(of: id, ttl: ttl, respond: respond)
+    case .expired, .notFound: respond(.notFound)
+    case .notLeading: respond(.notLeader)
     }
   }
 
   /// The log holds less time for the lease than the renewal promises: the promise waits until the log has
   /// forgotten it, or a new leader would end the lease too early.
   private func clearCheckpoint(
-    of id: LeaseID, ttl: Int64, answer: @escaping @Sendable (PeerFrame.LeaseAnswer) -> Void
+    of id: LeaseID, ttl: Int64, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
     let command: [UInt8]
     do {
@@ -216,13 +216,13 @@ extension ConsensusLoop {
     }
     let refusal = submit(
       PendingProposal(
-        command: command, deadline: eventLoop.now + LeaseKeeper.answerLimit, eventLoop: eventLoop,
+        command: command, deadline: eventLoop.now + LeaseManager.responseTimeout, eventLoop: eventLoop,
         completion: { result in
           switch result {
-          case .success: answer(.time(remaining: ttl, granted: ttl))
-          case .failure: answer(.notLeader)
+          case .success: respond(.time(remaining: ttl, granted: ttl))
+          case .failure: respond(.notLeader)
           }
         }))
-    if refusal != nil { answer(.notLeader) }
+    if refusal != nil { respond(.notLeader) }
   }
 }

@@ -9,10 +9,10 @@ enum ContentPart: Int, CaseIterable, Sendable {
   var name: String {
     switch self {
     case .index: "the index"
-    case .branches: "the index's branches"
+    case .branches: "the index branch table"
     case .revisions: "the history"
-    case .leases: "the leases"
-    case .leaseKeys: "the leases' keys"
+    case .leases: "the lease table"
+    case .leaseKeys: "the lease key table"
     case .blobs: "the membership"
     }
   }
@@ -22,10 +22,10 @@ extension ContentPart {
   var recordName: StaticString {
     switch self {
     case .index: "an index entry"
-    case .branches: "a branch of the index"
+    case .branches: "an index branch"
     case .revisions: "a version"
     case .leases: "a lease"
-    case .leaseKeys: "an attachment"
+    case .leaseKeys: "a lease key"
     case .blobs: "a blob"
     }
   }
@@ -50,10 +50,10 @@ extension Databases {
 /// LMDB's pages have no checksums. A record's own tells of its bytes, but not of one that is missing, or back from
 /// the past, because a page that leads to it has changed: that is what these sums are for. A record's hash is
 /// mixed from its CRC32C, which covers its key too, and its length; chance passes for the right sum once in 2^64.
-struct ContentSums: Equatable, Sendable {
+struct ContentChecksums: Equatable, Sendable {
   struct Part: Equatable, Sendable {
     var count: UInt64 = 0
-    var sum: UInt64 = 0
+    var checksum: UInt64 = 0
   }
 
   private(set) var parts = [Part](repeating: Part(), count: ContentPart.allCases.count)
@@ -73,12 +73,12 @@ struct ContentSums: Equatable, Sendable {
 
   mutating func add(_ hash: UInt64, to part: ContentPart) {
     parts[part.rawValue].count &+= 1
-    parts[part.rawValue].sum &+= hash
+    parts[part.rawValue].checksum &+= hash
   }
 
   mutating func remove(_ hash: UInt64, from part: ContentPart) {
     parts[part.rawValue].count &-= 1
-    parts[part.rawValue].sum &-= hash
+    parts[part.rawValue].checksum &-= hash
   }
 }
 
@@ -87,25 +87,25 @@ struct ContentSums: Equatable, Sendable {
 ///
 /// A class, so that those who write in turns share it; it lives as long as one run of a transaction's body.
 final class ContentTally {
-  private(set) var sums: ContentSums
+  private(set) var checksums: ContentChecksums
   private(set) var scan: ContentScan?
 
-  init(_ sums: ContentSums, scan: ContentScan?) {
-    self.sums = sums
+  init(_ checksums: ContentChecksums, scan: ContentScan?) {
+    self.checksums = checksums
     self.scan = scan
   }
 
   /// A record that was not there before.
   func added(_ record: UnsafeRawBufferPointer, under key: UnsafeRawBufferPointer, to part: ContentPart) {
-    let hash = ContentSums.hash(of: record)
-    sums.add(hash, to: part)
-    if scan?.hasPassed(key, in: part) == true { scan?.sums.add(hash, to: part) }
+    let hash = ContentChecksums.hash(of: record)
+    checksums.add(hash, to: part)
+    if scan?.hasPassed(key, in: part) == true { scan?.checksums.add(hash, to: part) }
   }
 
   func removed(_ record: UnsafeRawBufferPointer, under key: UnsafeRawBufferPointer, from part: ContentPart) {
-    let hash = ContentSums.hash(of: record)
-    sums.remove(hash, from: part)
-    if scan?.hasPassed(key, in: part) == true { scan?.sums.remove(hash, from: part) }
+    let hash = ContentChecksums.hash(of: record)
+    checksums.remove(hash, from: part)
+    if scan?.hasPassed(key, in: part) == true { scan?.checksums.remove(hash, from: part) }
   }
 
   /// Of a record that must be new.
@@ -115,7 +115,7 @@ final class ContentTally {
   ) throws(LMDBError) {
     try withBytes(key, record) { (key, record) throws(LMDBError) in
       guard try transaction.insert(key, record, into: databases[part]) else {
-        throw .corrupt("\(part.name) has a record already that is only now being written")
+        throw .corrupt("\(part.name) already contains a record that should be new")
       }
       added(record, under: key, to: part)
     }

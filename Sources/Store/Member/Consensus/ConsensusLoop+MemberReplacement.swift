@@ -11,32 +11,32 @@ extension ConsensusLoop {
   private static let interval = TimeAmount.milliseconds(100)
 
   /// To be called when there may be something to do; it then looks again until there is nothing left.
-  func scheduleTakingIn() {
-    guard takingIn == nil, !hasStopped, status.role == .leader, !seatsToFill.isEmpty else { return }
-    takingIn = eventLoop.scheduleTask(in: Self.interval) {
-      self.takingIn = nil
-      self.takeIn()
+  func scheduleMemberReplacement() {
+    guard memberReplacement == nil, !hasStopped, status.role == .leader, !slotsToFill.isEmpty else { return }
+    memberReplacement = eventLoop.scheduleTask(in: Self.interval) {
+      self.memberReplacement = nil
+      self.advanceMemberReplacement()
       self.endTurn()
-      self.scheduleTakingIn()
+      self.scheduleMemberReplacement()
     }
   }
 
   /// Where somebody else answers than the membership has as a voter, or a learner has been left over, and who is
-  /// there. This member holds its own seat.
-  private var seatsToFill: [(seat: Seat, present: MemberID)] {
+  /// there. This member holds its own slot.
+  private var slotsToFill: [(slot: MemberSlot, present: MemberID)] {
     guard let membership = core?.raft.membership else { return [] }
-    let present = links.values.compactMap { link in link.peer.map { (seat: link.seat, present: $0) } }
-    return (present + [(seat: identity.seat, present: myself)]).filter { seat, present in
-      // A seat that no voter has ever held is no part of the cluster, whatever cluster.conf says.
-      membership.voters.contains(where: seat.holds)
-        && (!membership.voters.contains(present) || membership.learners.contains(where: seat.holds))
-    }.sorted { $0.seat.founding < $1.seat.founding }
+    let present = links.values.compactMap { link in link.peer.map { (slot: link.slot, present: $0) } }
+    return (present + [(slot: identity.slot, present: myself)]).filter { slot, present in
+      // A slot that no voter has ever held is no part of the cluster, whatever cluster.conf says.
+      membership.voters.contains(where: slot.holds)
+        && (!membership.voters.contains(present) || membership.learners.contains(where: slot.holds))
+    }.sorted { $0.slot.initialID < $1.slot.initialID }
   }
 
-  private func takeIn() {
+  private func advanceMemberReplacement() {
     guard status.role == .leader, let membership = core?.raft.membership, !membership.isJoint else { return }
-    for (seat, present) in seatsToFill {
-      guard let (change, news) = change(for: present, in: seat, membership) else { continue }
+    for (slot, present) in slotsToFill {
+      guard let (change, news) = change(for: present, in: slot, membership) else { continue }
       step(.changeMembership(change, id: newRequestID()))
       if core?.raft.membership != membership {
         logger.notice(news, metadata: ["peer": "\(name(of: present))", "id": "\(present)"])
@@ -45,31 +45,31 @@ extension ConsensusLoop {
     }
   }
 
-  /// The next step for a seat at which `present` answers, and what there is to tell of it.
+  /// The next step for a slot at which `present` answers, and what there is to tell of it.
   private func change(
-    for present: MemberID, in seat: Seat, _ membership: Membership
+    for present: MemberID, in slot: MemberSlot, _ membership: Membership
   ) -> (MembershipChange, Logger.Message)? {
-    let others = membership.learners.filter { !seat.holds($0) }
-    let learners = membership.learners.filter(seat.holds)
-    guard let voter = membership.voters.first(where: seat.holds) else { return nil }
+    let others = membership.learners.filter { !slot.holds($0) }
+    let learners = membership.learners.filter(slot.holds)
+    guard let voter = membership.voters.first(where: slot.holds) else { return nil }
     if present == voter {
       guard !learners.isEmpty else { return nil }
       return (
         .set(voters: membership.voters, learners: others),
-        "a member is back with the data directory that it had"
+        "member returned with its original data directory; removing the replacement learner"
       )
     }
     if isHeard(voter) { return nil }
     guard learners == [present] else {
       return (
         .set(voters: membership.voters, learners: others + [present]),
-        "a member has come back with a new data directory, which is taken in as a learner"
+        "member returned with a new data directory; adding it as a learner"
       )
     }
     guard hasCaughtUp(present) else { return nil }
     return (
       .replace(voter, with: present),
-      "a member's new data directory has caught up, and takes the lost one's place"
+      "learner caught up; promoting it to replace the lost member"
     )
   }
 
@@ -105,12 +105,12 @@ extension ConsensusLoop {
 
   private func beginRound(for member: MemberID) {
     guard let core else { return }
-    rounds[member] = CatchingUp(goal: core.raft.lastIndex, began: now)
+    rounds[member] = CatchUpRound(goal: core.raft.lastIndex, began: now)
   }
 }
 
 /// A round of a learner's catching up.
-struct CatchingUp {
+struct CatchUpRound {
   var goal: LogIndex
   var began: MonotonicTime
 }
