@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -16,9 +16,11 @@ struct AdminAccess: AdmissionPlugin {
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
-    guard request.isCreation, let spec = object?.part("spec", "spec") ?? object?.part("spec") else { return }
-    let asking = spec.items("devices", "requests").firstIndex {
-      ($0.part("exactly") ?? $0)["adminAccess"]?.bool == true
+    guard request.isCreation,
+      let spec = object?.optionalValue(at: "spec", "spec") ?? object?.optionalValue(at: "spec")
+    else { return }
+    let asking = spec.array(at: "devices", "requests").firstIndex {
+      ($0.optionalValue(at: "exactly") ?? $0)["adminAccess"]?.bool == true
     }
     guard let asking else { return }
     let scope = request.scope

@@ -1,5 +1,5 @@
+internal import Catalog
 package import KubeAccess
-internal import KubeDiscovery
 package import KubeObject
 internal import KubeSchema
 

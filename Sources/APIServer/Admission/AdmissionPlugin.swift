@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -27,7 +27,7 @@ extension AdmissionRequest {
   /// The name that the client knows. One that the server has just made up would say nothing to anybody.
   private func shownName(_ object: JSONValue?) -> String {
     let name = scope.name.isEmpty ? object?.name ?? "" : scope.name
-    let prefix = object?.text("metadata", "generateName") ?? ""
+    let prefix = object?.string(at: "metadata", "generateName") ?? ""
     let isMadeUp = name.isEmpty || (name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 5)
     if operation == .create, !prefix.isEmpty, isMadeUp { return prefix }
     return name.isEmpty ? "Unknown" : name

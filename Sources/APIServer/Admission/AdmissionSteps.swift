@@ -1,5 +1,5 @@
+package import Catalog
 package import KubeAccess
-package import KubeDiscovery
 package import KubeObject
 
 /// What is done to a resource, as admission is told of it.

@@ -1,4 +1,4 @@
-internal import KubeDiscovery
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 
@@ -12,7 +12,7 @@ struct CertificateApproval: AdmissionPlugin {
     guard request.operation == .update, request.scope.subresource == "approval", let old = request.old else {
       return
     }
-    let signer = old.text("spec", "signerName")
+    let signer = old.string(at: "spec", "signerName")
     guard await signers.allows(request.user, "approve", signer) else {
       throw request.forbidden(
         object, "user not permitted to approve requests with signerName \(goQuoted(signer))")

@@ -1,4 +1,4 @@
-internal import KubeDiscovery
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 
@@ -13,10 +13,10 @@ struct CertificateSigning: AdmissionPlugin {
       return
     }
     let isChanged = ["certificate", "conditions"].contains {
-      !JSONValue.same(object?.part("status", $0), old.part("status", $0))
+      !JSONValue.areEquivalent(object?.optionalValue(at: "status", $0), old.optionalValue(at: "status", $0))
     }
     guard isChanged else { return }
-    let signer = old.text("spec", "signerName")
+    let signer = old.string(at: "spec", "signerName")
     guard await signers.allows(request.user, "sign", signer) else {
       throw request.forbidden(
         object, "user not permitted to sign requests with signerName \(goQuoted(signer))")

@@ -10,7 +10,9 @@ struct CertificateSubjectRestriction: AdmissionPlugin {
   var resources: [GroupResource]? { [.signingRequests] }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
-    guard request.isCreation, let object, object.text("spec", "signerName") == Self.signer else { return }
+    guard request.isCreation, let object, object.string(at: "spec", "signerName") == Self.signer else {
+      return
+    }
     let asked: CertificateRequest
     do throws(PKIError) {
       asked = try Self.parse(object)
@@ -25,7 +27,7 @@ struct CertificateSubjectRestriction: AdmissionPlugin {
 
   /// What a CertificateSigningRequest holds. Of several blocks, the signer might read another than we do.
   static func parse(_ object: JSONValue) throws(PKIError) -> CertificateRequest {
-    let pem = Base64.decode(object.text("spec", "request").utf8) ?? []
+    let pem = Base64.decode(object.string(at: "spec", "request").utf8) ?? []
     let blocks = String(decoding: pem, as: UTF8.self).split(
       separator: "-----BEGIN ", omittingEmptySubsequences: false)
     return try CertificateRequest(pem: blocks.count == 2 ? pem : [])

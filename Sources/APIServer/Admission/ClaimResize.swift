@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -13,7 +13,7 @@ struct ClaimResize: AdmissionPlugin {
     guard request.operation == .update, request.scope.subresource.isEmpty, let new = object,
       let old = request.old, let wanted = size(new), let held = size(old), held < wanted
     else { return }
-    if old.text("status", "phase") != "Bound" {
+    if old.string(at: "status", "phase") != "Bound" {
       throw request.forbidden(new, "Only bound persistent volume claims can be expanded")
     }
     let name = storageClass(new)
@@ -29,10 +29,11 @@ struct ClaimResize: AdmissionPlugin {
   }
 
   private func size(_ claim: JSONValue) -> Quantity? {
-    Quantity(claim.text("spec", "resources", "requests", "storage"))
+    Quantity(claim.string(at: "spec", "resources", "requests", "storage"))
   }
 
   private func storageClass(_ claim: JSONValue) -> String {
-    claim.annotations[DefaultStorageClass.oldAnnotation]?.string ?? claim.text("spec", "storageClassName")
+    claim.annotations[DefaultStorageClass.oldAnnotation]?.string
+      ?? claim.string(at: "spec", "storageClassName")
   }
 }

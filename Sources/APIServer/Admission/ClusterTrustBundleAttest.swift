@@ -11,7 +11,7 @@ struct ClusterTrustBundleAttest: AdmissionPlugin {
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.operation == .create || request.operation == .update, let object else { return }
-    let signer = object.text("spec", "signerName")
+    let signer = object.string(at: "spec", "signerName")
     guard !signer.isEmpty, await !signers.allows(request.user, "attest", signer) else { return }
     throw request.forbidden(object, "user not permitted to attest for signerName \(goQuoted(signer))")
   }

@@ -13,7 +13,7 @@ enum DefaultClass {
     }
     let newest = marked.max { one, other in
       let (mine, others) = (
-        one.text("metadata", "creationTimestamp"), other.text("metadata", "creationTimestamp")
+        one.string(at: "metadata", "creationTimestamp"), other.string(at: "metadata", "creationTimestamp")
       )
       return mine == others ? one.name > other.name : mine < others
     }

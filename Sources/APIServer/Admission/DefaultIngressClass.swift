@@ -11,7 +11,7 @@ struct DefaultIngressClass: AdmissionPlugin {
   var resources: [GroupResource]? { [GroupResource(group: Self.group, resource: "ingresses")] }
 
   func mutate(_ ingress: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
-    guard request.isCreation, !ingress.has("spec", "ingressClassName"),
+    guard request.isCreation, !ingress.hasValue(at: "spec", "ingressClassName"),
       ingress.annotations["kubernetes.io/ingress.class"] == nil
     else { return }
     let classes = GroupResource(group: Self.group, resource: "ingressclasses")

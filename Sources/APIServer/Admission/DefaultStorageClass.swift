@@ -12,7 +12,7 @@ struct DefaultStorageClass: AdmissionPlugin {
   var resources: [GroupResource]? { [.claims] }
 
   func mutate(_ claim: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
-    guard request.isCreation, !claim.has("spec", "storageClassName"),
+    guard request.isCreation, !claim.hasValue(at: "spec", "storageClassName"),
       claim.annotations[Self.oldAnnotation] == nil
     else { return }
     let marks = [

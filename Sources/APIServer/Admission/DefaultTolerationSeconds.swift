@@ -1,4 +1,4 @@
-internal import KubeDiscovery
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 
@@ -8,11 +8,12 @@ struct DefaultTolerationSeconds: AdmissionPlugin {
 
   func mutate(_ pod: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.scope.subresource.isEmpty else { return }
-    var tolerations = pod.items("spec", "tolerations")
+    var tolerations = pod.array(at: "spec", "tolerations")
     let given = tolerations.count
     for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
       let isTolerated = tolerations[..<given].contains { toleration in
-        ["", key].contains(toleration.text("key")) && ["", "NoExecute"].contains(toleration.text("effect"))
+        ["", key].contains(toleration.string(at: "key"))
+          && ["", "NoExecute"].contains(toleration.string(at: "effect"))
       }
       guard !isTolerated else { continue }
       tolerations.append([

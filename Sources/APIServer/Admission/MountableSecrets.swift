@@ -9,30 +9,30 @@ enum MountableSecrets {
 
   /// Why a pod may not run under the account; nil where it may.
   static func obstacle(_ pod: JSONValue, _ account: JSONValue, onlyEphemeral: Bool) -> String? {
-    let allowed = Set(account.items("secrets").map { ExactText($0.text("name")) })
+    let allowed = Set(account.array(at: "secrets").map { ExactText($0.string(at: "name")) })
     func isForbidden(_ name: String) -> Bool { !allowed.contains(ExactText(name)) }
     func refusal(_ what: String, _ secret: String) -> String {
       "\(what)secret.secretName=\"\(secret)\" is not allowed because service account \(account.name) "
         + "does not reference that secret"
     }
     if !onlyEphemeral {
-      for volume in pod.items("spec", "volumes") where volume.has("secret") {
-        let secret = volume.text("secret", "secretName")
+      for volume in pod.array(at: "spec", "volumes") where volume.hasValue(at: "secret") {
+        let secret = volume.string(at: "secret", "secretName")
         if isForbidden(secret) { return refusal("volume with ", secret) }
       }
     }
     let lists = [("initContainers", "init container"), ("containers", "container")]
     for (list, word) in onlyEphemeral ? [("ephemeralContainers", "ephemeral container")] : lists {
-      for container in pod.items("spec", list) {
-        let who = "\(word) \(container.text("name")) with"
-        for variable in container.items("env") where variable.has("valueFrom", "secretKeyRef") {
-          let secret = variable.text("valueFrom", "secretKeyRef", "name")
+      for container in pod.array(at: "spec", list) {
+        let who = "\(word) \(container.string(at: "name")) with"
+        for variable in container.array(at: "env") where variable.hasValue(at: "valueFrom", "secretKeyRef") {
+          let secret = variable.string(at: "valueFrom", "secretKeyRef", "name")
           if isForbidden(secret) {
-            return refusal("\(who) envVar \(variable.text("name")) referencing ", secret)
+            return refusal("\(who) envVar \(variable.string(at: "name")) referencing ", secret)
           }
         }
-        for source in container.items("envFrom") where source.has("secretRef") {
-          let secret = source.text("secretRef", "name")
+        for source in container.array(at: "envFrom") where source.hasValue(at: "secretRef") {
+          let secret = source.string(at: "secretRef", "name")
           if isForbidden(secret) { return refusal("\(who) envFrom referencing ", secret) }
         }
       }
@@ -41,9 +41,9 @@ enum MountableSecrets {
   }
 
   private static func pullObstacle(_ pod: JSONValue, _ account: JSONValue) -> String? {
-    let allowed = Set(account.items("imagePullSecrets").map { ExactText($0.text("name")) })
-    for (index, secret) in pod.items("spec", "imagePullSecrets").enumerated() {
-      let name = secret.text("name")
+    let allowed = Set(account.array(at: "imagePullSecrets").map { ExactText($0.string(at: "name")) })
+    for (index, secret) in pod.array(at: "spec", "imagePullSecrets").enumerated() {
+      let name = secret.string(at: "name")
       if !allowed.contains(ExactText(name)) {
         return "imagePullSecrets[\(index)].name=\"\(name)\" is not allowed because service account "
           + "\(account.name) does not reference that imagePullSecret"

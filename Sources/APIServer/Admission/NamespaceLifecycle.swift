@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 internal import Synchronization
@@ -27,13 +27,13 @@ final class NamespaceLifecycle: AdmissionPlugin {
     let name = request.scope.namespace
     var namespace = try await reader.object(.namespaces, namespace: "", name: name, isNewest: false)
     let isSuspect = deleted.withLock { !$0.isEmpty && $0.contains(name) }
-    if namespace == nil || (isSuspect && namespace?.text("status", "phase") != "Terminating") {
+    if namespace == nil || (isSuspect && namespace?.string(at: "status", "phase") != "Terminating") {
       namespace = try await reader.object(.namespaces, namespace: "", name: name, isNewest: true)
     } else if isSuspect {
       deleted.withLock { _ = $0.remove(name) }
     }
     guard let namespace else { throw .notFound(.namespaces, name) }
-    guard namespace.text("status", "phase") == "Terminating" else { return }
+    guard namespace.string(at: "status", "phase") == "Terminating" else { return }
     var refusal = request.forbidden(
       object, "unable to create new content in namespace \(name) because it is being terminated")
     refusal.details?.causes.append(

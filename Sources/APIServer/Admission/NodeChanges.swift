@@ -1,4 +1,4 @@
-internal import KubeDiscovery
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 
@@ -19,7 +19,7 @@ enum NodeChanges {
     guard exactly(request.scope.name, node) else {
       return "\(who) is not allowed to modify node \(goQuoted(request.scope.name))"
     }
-    let source = object.part("spec", "configSource")
+    let source = object.optionalValue(at: "spec", "configSource")
     switch request.operation {
     case .create:
       if source != nil { return "\(who) is not allowed to create pods with a non-nil configSource" }
@@ -27,13 +27,17 @@ enum NodeChanges {
       return labels.isEmpty ? nil : "\(who) is not allowed to set the following labels: \(labels)"
     case .update:
       let old = request.old ?? .null
-      if source != nil, !JSONValue.same(source, old.part("spec", "configSource")) {
+      if source != nil, !JSONValue.areEquivalent(source, old.optionalValue(at: "spec", "configSource")) {
         return "\(who) is not allowed to update configSource to a new non-nil configSource"
       }
-      if !JSONValue.same(object.part("spec", "taints"), old.part("spec", "taints")) {
+      if !JSONValue.areEquivalent(
+        object.optionalValue(at: "spec", "taints"), old.optionalValue(at: "spec", "taints"))
+      {
         return "\(who) is not allowed to modify taints"
       }
-      if !JSONValue.same(object.part("metadata", "ownerReferences"), old.part("metadata", "ownerReferences"))
+      if !JSONValue.areEquivalent(
+        object.optionalValue(at: "metadata", "ownerReferences"),
+        old.optionalValue(at: "metadata", "ownerReferences"))
       {
         return "\(who) is not allowed to modify ownerReferences"
       }

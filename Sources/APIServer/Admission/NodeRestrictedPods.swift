@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -33,7 +33,7 @@ struct NodeRestrictedPods {
     }
   }
 
-  private func isHere(_ pod: JSONValue) -> Bool { exactly(pod.text("spec", "nodeName"), node) }
+  private func isHere(_ pod: JSONValue) -> Bool { exactly(pod.string(at: "spec", "nodeName"), node) }
 
   private func creationObstacle(_ pod: JSONValue) async throws(APIStatus) -> String? {
     guard pod.isMirrorPod else {
@@ -41,12 +41,12 @@ struct NodeRestrictedPods {
         "pod does not have \"\(JSONValue.mirrorAnnotation)\" annotation, \(who) can only create mirror pods"
     }
     guard isHere(pod) else { return "\(who) can only create pods with spec.nodeName set to itself" }
-    let owners = pod.items("metadata", "ownerReferences")
+    let owners = pod.array(at: "metadata", "ownerReferences")
     guard owners.count < 2 else {
       return "\(who) can only create pods with a single owner reference set to itself"
     }
     guard let owner = owners.first, owner.apiVersion == "v1", owner.kind == "Node",
-      exactly(owner.text("name"), node)
+      exactly(owner.string(at: "name"), node)
     else { return "\(who) can only create pods with an owner reference set to itself" }
     guard owner["controller"]?.bool == true else {
       return "\(who) can only create pods with a controller owner reference set to itself"
@@ -57,8 +57,8 @@ struct NodeRestrictedPods {
     var own = try await reader.object(.nodes, namespace: "", name: node, isNewest: false)
     if own == nil { own = try await reader.object(.nodes, namespace: "", name: node, isNewest: true) }
     guard let own else { throw .notFound(.nodes, node) }
-    guard exactly(owner.text("uid"), own.uid) else {
-      return "node \(node) UID mismatch: expected \(owner.text("uid")) got \(own.uid)"
+    guard exactly(owner.string(at: "uid"), own.uid) else {
+      return "node \(node) UID mismatch: expected \(owner.string(at: "uid")) got \(own.uid)"
     }
     return PodReferences.first(of: pod).map { "\(who) can not create pods that reference \($0)" }
   }
@@ -73,7 +73,9 @@ struct NodeRestrictedPods {
       ("extendedResourceClaimStatus", "extended resource claim status"),
     ]
     for (field, name) in fixed
-    where !JSONValue.same(new.part("status", field), old.part("status", field)) {
+    where !JSONValue.areEquivalent(
+      new.optionalValue(at: "status", field), old.optionalValue(at: "status", field))
+    {
       return "\(who) cannot update \(name)"
     }
     return nil

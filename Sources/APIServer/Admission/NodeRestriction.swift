@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 internal import PKI
@@ -93,7 +93,7 @@ struct NodeRestriction: AdmissionPlugin {
   /// By its certificate a kubelet is known, so it gets none for another name.
   private func signingObstacle(_ object: JSONValue, _ request: AdmissionRequest, _ node: String) -> String? {
     let signers = ["kubernetes.io/kubelet-serving", "kubernetes.io/kube-apiserver-client-kubelet"]
-    guard request.isCreation, signers.contains(object.text("spec", "signerName")) else { return nil }
+    guard request.isCreation, signers.contains(object.string(at: "spec", "signerName")) else { return nil }
     do {
       let asked = try CertificateSubjectRestriction.parse(object).subject.commonName
       return exactly(asked, "system:node:" + node)
@@ -110,7 +110,7 @@ struct NodeRestriction: AdmissionPlugin {
     case .delete: word = "delete"
     default: return nil
     }
-    return exactly(object.text("spec", "nodeName"), node)
+    return exactly(object.string(at: "spec", "nodeName"), node)
       ? nil : "can only \(word) ResourceSlice with the same NodeName as the requesting node"
   }
 }

@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -15,22 +15,22 @@ struct NodeTokens {
   /// `tokenRequest` is what is sent to `serviceaccounts/NAME/token`. Why it is refused; nil where it isn't.
   func obstacle(_ tokenRequest: JSONValue, _ request: AdmissionRequest) async throws(APIStatus) -> String? {
     guard request.operation == .create, request.scope.subresource == "token" else { return nil }
-    guard let bound = tokenRequest.part("spec", "boundObjectRef"), bound.apiVersion == "v1",
+    guard let bound = tokenRequest.optionalValue(at: "spec", "boundObjectRef"), bound.apiVersion == "v1",
       bound.kind == "Pod",
-      !bound.text("name").isEmpty
+      !bound.string(at: "name").isEmpty
     else { return "node requested token not bound to a pod" }
-    let uid = bound.text("uid")
+    let uid = bound.string(at: "uid")
     guard !uid.isEmpty else { return "node requested token with a pod binding without a uid" }
-    let pod = try await pod(bound.text("name"), uid, request.scope.namespace)
+    let pod = try await pod(bound.string(at: "name"), uid, request.scope.namespace)
     guard exactly(uid, pod.uid) else {
       return
         "the UID in the bound object reference (\(uid)) does not match the UID in record. The object might "
         + "have been deleted and then recreated"
     }
-    guard exactly(pod.text("spec", "nodeName"), node) else {
+    guard exactly(pod.string(at: "spec", "nodeName"), node) else {
       return "node requested token bound to a pod scheduled on a different node"
     }
-    let audiences = tokenRequest.texts("spec", "audiences")
+    let audiences = tokenRequest.strings(at: "spec", "audiences")
     guard audiences.count < 2 else { return "node may only request 0 or 1 audiences" }
     let audience = audiences.first ?? ""
     if try await mentions(pod, audience) { return nil }
@@ -44,7 +44,9 @@ struct NodeTokens {
   /// A kubelet asks as soon as it has heard of its pod, which may be before this replica has.
   private func pod(_ name: String, _ uid: String, _ namespace: String) async throws(APIStatus) -> JSONValue {
     let known = try await reader.object(.pods, namespace: namespace, name: name, isNewest: false)
-    if let known, exactly(known.uid, uid), exactly(known.text("spec", "nodeName"), node) { return known }
+    if let known, exactly(known.uid, uid), exactly(known.string(at: "spec", "nodeName"), node) {
+      return known
+    }
     let newest = try await reader.object(.pods, namespace: namespace, name: name, isNewest: true)
     guard let newest else { throw .notFound(.pods, name) }
     return newest
@@ -52,15 +54,18 @@ struct NodeTokens {
 
   /// Whether one of the pod's volumes needs a token for that audience.
   private func mentions(_ pod: JSONValue, _ audience: String) async throws(APIStatus) -> Bool {
-    for volume in pod.items("spec", "volumes") {
-      let projects = volume.items("projected", "sources").contains { source in
-        source.has("serviceAccountToken") && exactly(source.text("serviceAccountToken", "audience"), audience)
+    for volume in pod.array(at: "spec", "volumes") {
+      let projects = volume.array(at: "projected", "sources").contains { source in
+        source.hasValue(at: "serviceAccountToken")
+          && exactly(source.string(at: "serviceAccountToken", "audience"), audience)
       }
       if projects { return true }
       let driver = try await driver(of: volume, pod)
       guard !driver.isEmpty else { continue }
       let found = try await reader.object(Self.drivers, namespace: "", name: driver, isNewest: false)
-      let asks = found?.items("spec", "tokenRequests").contains { exactly($0.text("audience"), audience) }
+      let asks = found?.array(at: "spec", "tokenRequests").contains {
+        exactly($0.string(at: "audience"), audience)
+      }
       if asks == true { return true }
     }
     return false
@@ -68,13 +73,13 @@ struct NodeTokens {
 
   /// The CSI driver of a volume, also of one that comes by a claim; empty where there is none.
   private func driver(of volume: JSONValue, _ pod: JSONValue) async throws(APIStatus) -> String {
-    if volume.has("csi") { return volume.text("csi", "driver") }
-    var name = volume.text("persistentVolumeClaim", "claimName")
-    if volume.has("ephemeral") { name = "\(pod.name)-\(volume.text("name"))" }
+    if volume.hasValue(at: "csi") { return volume.string(at: "csi", "driver") }
+    var name = volume.string(at: "persistentVolumeClaim", "claimName")
+    if volume.hasValue(at: "ephemeral") { name = "\(pod.name)-\(volume.string(at: "name"))" }
     guard !name.isEmpty else { return "" }
     let claim = try await reader.object(.claims, namespace: pod.namespace, name: name, isNewest: false)
-    guard let bound = claim?.text("spec", "volumeName"), !bound.isEmpty else { return "" }
+    guard let bound = claim?.string(at: "spec", "volumeName"), !bound.isEmpty else { return "" }
     let there = try await reader.object(Self.volumes, namespace: "", name: bound, isNewest: false)
-    return there?.text("spec", "csi", "driver") ?? ""
+    return there?.string(at: "spec", "csi", "driver") ?? ""
   }
 }

@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -15,29 +15,29 @@ struct PodPriority: AdmissionPlugin {
     guard request.scope.resource == .pods, request.scope.subresource.isEmpty else { return }
     if request.operation == .update {
       // Clients that don't know the fields leave them out.
-      for field in ["priority", "preemptionPolicy"] where !pod.has("spec", field) {
-        if let value = request.old?.part("spec", field) { pod.set("spec", field, to: value) }
+      for field in ["priority", "preemptionPolicy"] where !pod.hasValue(at: "spec", field) {
+        if let value = request.old?.optionalValue(at: "spec", field) { pod.set("spec", field, to: value) }
       }
       return
     }
     guard request.operation == .create else { return }
-    let name = pod.text("spec", "priorityClassName")
+    let name = pod.string(at: "spec", "priorityClassName")
     let found = name.isEmpty ? try await standard() : try await named(name)
     if found == nil, !name.isEmpty {
       throw request.forbidden(pod, "no PriorityClass with name \(name) was found")
     }
     if name.isEmpty, let found { pod.set("spec", "priorityClassName", to: .string(found.name)) }
     let priority = found?["value"]?.int ?? 0
-    if let given = pod.part("spec", "priority")?.int, given != priority {
+    if let given = pod.optionalValue(at: "spec", "priority")?.int, given != priority {
       throw request.forbidden(
         pod,
         "the integer value of priority (\(given)) must not be provided in pod spec; priority admission "
           + "controller computed \(priority) from the given PriorityClass name")
     }
     pod.set("spec", "priority", to: .number(JSONNumber(priority)))
-    let policy = found.map { $0.text("preemptionPolicy") } ?? "PreemptLowerPriority"
+    let policy = found.map { $0.string(at: "preemptionPolicy") } ?? "PreemptLowerPriority"
     guard !policy.isEmpty else { return }
-    let given = pod.text("spec", "preemptionPolicy")
+    let given = pod.string(at: "spec", "preemptionPolicy")
     if !given.isEmpty, given != policy {
       throw request.forbidden(
         pod,

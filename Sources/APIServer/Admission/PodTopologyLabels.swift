@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -12,7 +12,8 @@ struct PodTopologyLabels: AdmissionPlugin {
   /// `object` is the pod, or the binding that will tell it its labels.
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.isCreation || request.scope.subresource == "binding" else { return }
-    let name = object.kind == "Binding" ? object.text("target", "name") : object.text("spec", "nodeName")
+    let name =
+      object.kind == "Binding" ? object.string(at: "target", "name") : object.string(at: "spec", "nodeName")
     guard !name.isEmpty,
       let node = try await reader.object(.nodes, namespace: "", name: name, isNewest: false)
     else { return }

@@ -12,14 +12,14 @@ struct RuntimeClassAdmission: AdmissionPlugin {
 
   func mutate(_ pod: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.isCreation, let found = try await runtimeClass(of: pod, request) else { return }
-    if found.has("overhead") {
-      let overhead = found.members("overhead", "podFixed")
+    if found.hasValue(at: "overhead") {
+      let overhead = found.object(at: "overhead", "podFixed")
       try checkOverhead(pod, overhead, request)
       if !overhead.isEmpty { pod.set("spec", "overhead", to: .object(overhead)) }
     }
-    guard let scheduling = found.part("scheduling") else { return }
-    for (key, value) in scheduling.members("nodeSelector") {
-      if let own = pod.part("spec", "nodeSelector", key), own != value {
+    guard let scheduling = found.optionalValue(at: "scheduling") else { return }
+    for (key, value) in scheduling.object(at: "nodeSelector") {
+      if let own = pod.optionalValue(at: "spec", "nodeSelector", key), own != value {
         let wanted = value.string ?? ""
         throw request.forbidden(
           pod,
@@ -29,16 +29,16 @@ struct RuntimeClassAdmission: AdmissionPlugin {
       pod.set("spec", "nodeSelector", key, to: value)
     }
     let tolerations = Toleration.merged(
-      pod.items("spec", "tolerations"), scheduling.items("tolerations"))
+      pod.array(at: "spec", "tolerations"), scheduling.array(at: "tolerations"))
     if !tolerations.isEmpty { pod.set("spec", "tolerations", to: .array(tolerations)) }
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.isCreation, let pod = object else { return }
     let found = try await runtimeClass(of: pod, request)
-    if let found, found.has("overhead") {
-      try checkOverhead(pod, found.members("overhead", "podFixed"), request)
-    } else if pod.has("spec", "overhead") {
+    if let found, found.hasValue(at: "overhead") {
+      try checkOverhead(pod, found.object(at: "overhead", "podFixed"), request)
+    } else if pod.hasValue(at: "spec", "overhead") {
       throw request.forbidden(
         pod, "pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead")
     }
@@ -47,8 +47,8 @@ struct RuntimeClassAdmission: AdmissionPlugin {
   private func checkOverhead(
     _ pod: JSONValue, _ overhead: JSONObject, _ request: AdmissionRequest
   ) throws(APIStatus) {
-    guard pod.has("spec", "overhead") else { return }
-    if !JSONValue.sameAmounts(pod.members("spec", "overhead"), overhead) {
+    guard pod.hasValue(at: "spec", "overhead") else { return }
+    if !ResourceList.areEqual(pod.object(at: "spec", "overhead"), overhead) {
       throw request.forbidden(
         pod, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead")
     }
@@ -57,7 +57,7 @@ struct RuntimeClassAdmission: AdmissionPlugin {
   private func runtimeClass(
     of pod: JSONValue, _ request: AdmissionRequest
   ) async throws(APIStatus) -> JSONValue? {
-    guard let name = pod.part("spec", "runtimeClassName")?.string else { return nil }
+    guard let name = pod.optionalValue(at: "spec", "runtimeClassName")?.string else { return nil }
     for isNewest in [false, true] {
       let found = try await reader.object(Self.classes, namespace: "", name: name, isNewest: isNewest)
       if let found { return found }

@@ -1,5 +1,5 @@
+internal import Catalog
 internal import KubeAccess
-internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 
@@ -16,17 +16,18 @@ struct ServiceAccountAdmission: AdmissionPlugin {
     guard request.isCreation else { return }
     // The kubelet deletes mirror pods that say something else than its files.
     if pod.isMirrorPod { return try checkMirror(pod, request) }
-    if pod.text("spec", "serviceAccountName").isEmpty {
+    if pod.string(at: "spec", "serviceAccountName").isEmpty {
       pod.set("spec", "serviceAccountName", to: "default")
       pod.set("spec", "serviceAccount", to: "default")
     }
     let account = try await account(of: pod, request)
     let mounts =
-      pod.part("spec", "automountServiceAccountToken")?.bool ?? account["automountServiceAccountToken"]?.bool
+      pod.optionalValue(at: "spec", "automountServiceAccountToken")?.bool
+      ?? account["automountServiceAccountToken"]?.bool
     if mounts ?? true { ServiceAccountVolume.mount(into: &pod, random: random) }
-    if pod.items("spec", "imagePullSecrets").isEmpty {
-      let secrets = account.items("imagePullSecrets").map {
-        JSONValue.object(["name": .string($0.text("name"))])
+    if pod.array(at: "spec", "imagePullSecrets").isEmpty {
+      let secrets = account.array(at: "imagePullSecrets").map {
+        JSONValue.object(["name": .string($0.string(at: "name"))])
       }
       if !secrets.isEmpty { pod.set("spec", "imagePullSecrets", to: .array(secrets)) }
     }
@@ -37,7 +38,7 @@ struct ServiceAccountAdmission: AdmissionPlugin {
     let isDebugging = request.operation == .update && request.scope.subresource == "ephemeralcontainers"
     guard request.isCreation || isDebugging else { return }
     if pod.isMirrorPod, request.isCreation { return try checkMirror(pod, request) }
-    if pod.text("spec", "serviceAccountName").isEmpty {
+    if pod.string(at: "spec", "serviceAccountName").isEmpty {
       throw request.forbidden(
         pod, "no service account specified for pod \(request.scope.namespace)/\(pod.name)")
     }
@@ -49,14 +50,14 @@ struct ServiceAccountAdmission: AdmissionPlugin {
   }
 
   private func checkMirror(_ pod: JSONValue, _ request: AdmissionRequest) throws(APIStatus) {
-    if !pod.text("spec", "serviceAccountName").isEmpty {
+    if !pod.string(at: "spec", "serviceAccountName").isEmpty {
       throw request.forbidden(pod, "a mirror pod may not reference service accounts")
     }
     if PodReferences.hasSecrets(pod) {
       throw request.forbidden(pod, "a mirror pod may not reference secrets")
     }
-    let projects = pod.items("spec", "volumes").contains { volume in
-      volume.items("projected", "sources").contains { $0.has("serviceAccountToken") }
+    let projects = pod.array(at: "spec", "volumes").contains { volume in
+      volume.array(at: "projected", "sources").contains { $0.hasValue(at: "serviceAccountToken") }
     }
     if projects {
       throw request.forbidden(pod, "a mirror pod may not use ServiceAccountToken volume projections")
@@ -67,7 +68,7 @@ struct ServiceAccountAdmission: AdmissionPlugin {
     of pod: JSONValue, _ request: AdmissionRequest
   ) async throws(APIStatus) -> JSONValue {
     let namespace = request.scope.namespace
-    let name = pod.text("spec", "serviceAccountName")
+    let name = pod.string(at: "spec", "serviceAccountName")
     let why: String
     do throws(APIStatus) {
       if let found = try await find(name, namespace) { return found }

@@ -10,17 +10,17 @@ enum ServiceAccountVolume {
 
   /// Mounts it into each container that has nothing at its place.
   static func mount(into pod: inout JSONValue, random: (Int) -> Int) {
-    let volumes = pod.items("spec", "volumes")
-    let present = volumes.lazy.map { $0.text("name") }.first { $0.hasPrefix(prefix) }
+    let volumes = pod.array(at: "spec", "volumes")
+    let present = volumes.lazy.map { $0.string(at: "name") }.first { $0.hasPrefix(prefix) }
     let name = present ?? prefix + String((0..<5).map { _ in letters[random(letters.count)] })
     let mount: JSONValue = ["name": .string(name), "readOnly": true, "mountPath": .string(path)]
     var isNeeded = false
     for list in ["initContainers", "containers"] {
-      var containers = pod.items("spec", list)
+      var containers = pod.array(at: "spec", list)
       var isChanged = false
       for index in containers.indices {
-        let mounts = containers[index].items("volumeMounts")
-        if mounts.contains(where: { $0.text("mountPath") == path }) { continue }
+        let mounts = containers[index].array(at: "volumeMounts")
+        if mounts.contains(where: { $0.string(at: "mountPath") == path }) { continue }
         containers[index]["volumeMounts"] = .array(mounts + [mount])
         isChanged = true
       }

@@ -9,8 +9,10 @@ struct TaintNodesByCondition: AdmissionPlugin {
 
   func mutate(_ node: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.isCreation else { return }
-    let taints = node.items("spec", "taints")
-    let isThere = taints.contains { $0.text("key") == Self.key && $0.text("effect") == "NoSchedule" }
+    let taints = node.array(at: "spec", "taints")
+    let isThere = taints.contains {
+      $0.string(at: "key") == Self.key && $0.string(at: "effect") == "NoSchedule"
+    }
     guard !isThere else { return }
     let taint: JSONValue = ["key": .string(Self.key), "effect": "NoSchedule"]
     node.set("spec", "taints", to: .array(taints + [taint]))

@@ -22,15 +22,16 @@ enum Toleration {
 
   private static func covers(_ wide: JSONValue, _ narrow: JSONValue) -> Bool {
     if wide == narrow { return true }
-    let exists = wide.text("operator") == "Exists"
-    let key = wide.text("key")
-    guard exactly(key, narrow.text("key")) || (key.isEmpty && exists) else { return false }
-    let effect = wide.text("effect")
-    guard effect.isEmpty || effect == narrow.text("effect") else { return false }
+    let exists = wide.string(at: "operator") == "Exists"
+    let key = wide.string(at: "key")
+    guard exactly(key, narrow.string(at: "key")) || (key.isEmpty && exists) else { return false }
+    let effect = wide.string(at: "effect")
+    guard effect.isEmpty || effect == narrow.string(at: "effect") else { return false }
     if effect == "NoExecute", let limit = wide["tolerationSeconds"]?.int64 {
       guard let seconds = narrow["tolerationSeconds"]?.int64, seconds <= limit else { return false }
     }
     if exists { return true }
-    return narrow.text("operator") == "Equal" && exactly(wide.text("value"), narrow.text("value"))
+    return narrow.string(at: "operator") == "Equal"
+      && exactly(wide.string(at: "value"), narrow.string(at: "value"))
   }
 }

@@ -9,12 +9,12 @@ package enum Unenforced {
       switch kind.kind {
       case "ResourceQuota": "quotas"
       case "LimitRange": "limit ranges"
-      case "APIService" where object.has("spec", "service"): "aggregated API servers"
+      case "APIService" where object.hasValue(at: "spec", "service"): "aggregated API servers"
       case "Namespace"
       where object.labels["pod-security.kubernetes.io/enforce"] ?? "privileged" != "privileged":
         "Pod Security levels"
       default: nil
       }
-    return feature.map { ["\($0) are not supported yet: this is stored, and has no effect"] } ?? []
+    return feature.map { ["\($0) are not supported yet: the object is stored but has no effect"] } ?? []
   }
 }

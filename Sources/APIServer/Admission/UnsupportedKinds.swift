@@ -1,4 +1,4 @@
-internal import KubeDiscovery
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 

@@ -12,7 +12,7 @@ package struct ServedCatalog: Sendable {
     package var apiVersion: String { group.isEmpty ? version : group + "/" + version }
 
     /// Whether what is said of the two is the same. Definitions that changed have made their versions anew.
-    func isLike(_ other: Version) -> Bool {
+    package func isLike(_ other: Version) -> Bool {
       resources.count == other.resources.count
         && zip(resources, other.resources).allSatisfy {
           $0.name == $1.name && $0.custom === $1.custom && $0.verbs == $1.verbs
@@ -27,11 +27,11 @@ package struct ServedCatalog: Sendable {
   }
 
   /// By which two catalogs are told apart without looking through them.
-  final class Identity: Sendable {}
+  package final class Identity: Sendable {}
 
   /// The core group, whose name is empty, first.
   package let groups: [Group]
-  let identity = Identity()
+  package let identity = Identity()
   private let byName: [GroupVersionResource: ServedResource]
   private let byKind: [GroupVersionKind: ServedResource]
 

@@ -1,12 +1,12 @@
+internal import Conversions
 package import KubeObject
-internal import Strategies
 internal import KubeSchema
 
 /// A CustomResourceDefinition as the server serves it. Made once for each state of the definition.
 package struct CustomDefinition: Sendable {
   package let uid: String
   package let group: String
-  /// The names that it has for itself; others of the group may have taken those that it wishes for.
+  /// The accepted names; other CRDs of the group may have taken those in the spec.
   package let plural: String
   package let singular: String
   package let kind: String
@@ -31,9 +31,9 @@ package struct CustomDefinition: Sendable {
   package static let isGoingAway = "create not allowed while custom resource definition is terminating"
 
   /// Of a definition in any of its versions. Throws for what is none.
-  package init(_ definition: JSONValue) throws(APIStatus) {
-    let object = try Self.v1(definition)
-    guard let spec = object["spec"] else { throw .internalError("the definition has no spec") }
+  package init(_ crd: JSONValue) throws(APIStatus) {
+    let object = try Self.v1(crd)
+    guard let spec = object["spec"] else { throw .internalError("the CustomResourceDefinition has no spec") }
     func text(_ name: String) -> String { object.at("status", "acceptedNames", name)?.string ?? "" }
     func texts(_ name: String) -> [String] {
       (object.at("status", "acceptedNames", name)?.array ?? []).compactMap(\.string)
@@ -67,22 +67,22 @@ package struct CustomDefinition: Sendable {
   }
 
   /// In the version that clients have it in; the store has an older one.
-  static func v1(_ definition: JSONValue) throws(APIStatus) -> JSONValue {
-    try converted(definition, to: "v1")
+  static func v1(_ crd: JSONValue) throws(APIStatus) -> JSONValue {
+    try converted(crd, to: "v1")
   }
 
-  static func converted(_ definition: JSONValue, to version: String) throws(APIStatus) -> JSONValue {
+  static func converted(_ crd: JSONValue, to version: String) throws(APIStatus) -> JSONValue {
     let group = "apiextensions.k8s.io"
     let kind = "CustomResourceDefinition"
-    let isOld = definition.apiVersion == group + "/v1beta1"
+    let isOld = crd.apiVersion == group + "/v1beta1"
     return try Conversion.convert(
-      definition, from: GroupVersionKind(group: group, version: isOld ? "v1beta1" : "v1", kind: kind),
+      crd, from: GroupVersionKind(group: group, version: isOld ? "v1beta1" : "v1", kind: kind),
       to: GroupVersionKind(group: group, version: version, kind: kind))
   }
 
   /// Schemas that several versions have alike are read once.
   private static func storage(of versions: [JSONValue], _ spec: JSONValue) -> CustomVersion.Storage {
-    var patterns = PatternCache()
+    var patterns = RegexCache()
     var schemas: [String: StructuralSchema] = [:]
     var known: [(source: JSONValue, schema: StructuralSchema)] = []
     for version in versions {

@@ -28,7 +28,7 @@ package struct CustomScale: Sendable {
     return value
   }
 
-  /// What is wrong with the replicas wished for.
+  /// Validates the desired number of replicas.
   func specErrors(in object: JSONValue) -> [FieldError] { Self.countErrors(at: replicas, in: object) }
 
   func statusErrors(in object: JSONValue) -> [FieldError] {
@@ -71,7 +71,7 @@ package struct CustomScale: Sendable {
 }
 
 extension CustomVersion {
-  /// The scale of an object, without replicas wished for where it has none; nil where the resource has no
+  /// The scale of an object, without desired replicas where it has none; nil where the resource has no
   /// scale.
   package func scale(of object: JSONValue) -> JSONValue? {
     guard let scale else { return nil }

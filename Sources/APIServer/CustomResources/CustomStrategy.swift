@@ -1,6 +1,6 @@
 package import KubeObject
-internal import Strategies
 internal import KubeSchema
+internal import ValidationCore
 
 /// What the rules of a kind are for built-in ones: the server's hand on custom objects, and what makes them
 /// invalid. Objects come as they are stored; only their `apiVersion` may be another than this version's.
@@ -42,7 +42,7 @@ extension CustomVersion {
 
   private static func content(_ object: JSONValue) -> JSONObject {
     var content = object.object ?? JSONObject()
-    for name in SchemaNode.embeddedMembers { content[name] = nil }
+    for name in SchemaNode.embeddedFields { content[name] = nil }
     return content
   }
 
@@ -83,7 +83,8 @@ extension CustomVersion {
     guard hasRules, old.map({ Self.content($0) != Self.content(new) }) ?? true else { return [] }
     return [
       .forbidden(
-        FieldPath("<nil>"), "the definition has x-kubernetes-validations: " + DefinitionRules.noRules)
+        FieldPath("<nil>"),
+        "the CustomResourceDefinition has x-kubernetes-validations: " + CRDStrategy.noRules)
     ]
   }
 

@@ -1,5 +1,4 @@
 package import KubeObject
-internal import Strategies
 package import KubeSchema
 
 /// A version of a custom resource, as its definition describes it. Made once for each state of a definition,
@@ -61,7 +60,7 @@ package final class CustomVersion: Sendable {
     selectableFields = (version["selectableFields"]?.array ?? []).map {
       SelectableField($0["jsonPath"]?.string ?? "")
     }
-    hasRules = DefinitionRules.hasRules(version.at("schema", "openAPIV3Schema") ?? [:])
+    hasRules = CRDStrategy.hasRules(version.at("schema", "openAPIV3Schema") ?? [:])
   }
 
   /// A version by itself, as tests have it: namespaced, stored as it is.
@@ -86,7 +85,7 @@ package final class CustomVersion: Sendable {
   /// Reads an object that a client sent: what the schema and the type of metadata don't know falls away, and
   /// is told of as strict decoding does, `unknown field "spec.foo"`. Throws 400 for metadata of another form.
   package func prune(_ object: inout JSONValue) throws(APIStatus) -> [String] {
-    if let number = CustomNumbers.settleAll(&object) {
+    if let number = CustomNumbers.normalizeAll(&object) {
       throw refusal("json: cannot unmarshal number \(number.text) into Go value of type float64")
     }
     var unknown: [String] = []
@@ -133,12 +132,12 @@ package final class CustomVersion: Sendable {
     let version = Self.version(of: object)
     let schema = storage.schemas[version] ?? schema
     if var metadata = object["metadata"] {
-      CustomMetadata.mend(&metadata)
+      CustomMetadata.dropInvalidFields(&metadata)
       if metadata["generation"] == nil { metadata["generation"] = 1 }
       object["metadata"] = metadata
     }
     if !storage.keepsUnknown { _ = SchemaPruning.prune(&object, by: schema.root) }
-    _ = try? EmbeddedResources.read(&object, by: schema.root, mends: true)
+    _ = try? EmbeddedResources.read(&object, by: schema.root, dropsInvalidFields: true)
     SchemaDefaulting.fill(&object, by: schema.root)
     try convert(&object, from: version, to: storage.version)
   }

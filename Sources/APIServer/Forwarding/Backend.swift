@@ -1,4 +1,4 @@
-internal import Glibc
+internal import KubeObject
 
 /// Where a request is passed on to.
 package struct Backend: Sendable, Equatable {
@@ -32,22 +32,8 @@ package struct Backend: Sendable, Equatable {
   /// Whether something else than this machine and its links can stand behind an address. Without this rule,
   /// who may write a pod's or a node's status could make the API server talk to itself.
   static func isProxyable(_ address: String) -> Bool {
-    // A NUL would end the text for C, and what follows it would go unseen.
-    guard address.utf8.count <= 45, !address.utf8.contains(0) else { return false }
-    var bytes = [UInt8](repeating: 0, count: 16)
-    if address.utf8.contains(UInt8(ascii: ":")) {
-      guard inet_pton(AF_INET6, address, &bytes) == 1 else { return false }
-      let mapped: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF]
-      if bytes.starts(with: mapped) { return isProxyable(ipv4: Array(bytes[12...])) }
-      let isUnspecifiedOrLoopback = bytes.dropLast().allSatisfy { $0 == 0 } && bytes[15] <= 1
-      return !isUnspecifiedOrLoopback && bytes[0] != 0xFF && !(bytes[0] == 0xFE && bytes[1] & 0xC0 == 0x80)
-    }
-    guard inet_pton(AF_INET, address, &bytes) == 1 else { return false }
-    return isProxyable(ipv4: Array(bytes[..<4]))
-  }
-
-  private static func isProxyable(ipv4 bytes: [UInt8]) -> Bool {
-    if bytes.allSatisfy({ $0 == 0 }) || bytes.allSatisfy({ $0 == 0xFF }) { return false }
-    return bytes[0] != 127 && bytes[0] & 0xF0 != 0xE0 && !(bytes[0] == 169 && bytes[1] == 254)
+    guard let address = IPAddress(address)?.unmapped else { return false }
+    return !address.isUnspecified && !address.isLoopback && !address.isLinkLocal && !address.isMulticast
+      && !address.isBroadcast
   }
 }

@@ -1,7 +1,8 @@
+package import HTTP
 package import KubeObject
 internal import KubeSchema
 package import NIOCore
-package import HTTP
+package import TLS
 
 /// Passes on what an API server can't answer itself, but a node or a pod can: logs, streams into containers,
 /// and requests to what runs in the cluster.
@@ -14,9 +15,9 @@ package final class Forwarder: Sendable {
   private let unverifiedKubelets: WebClient
   private let others: WebClient
 
-  package init(_ options: ForwardingOptions, group: any EventLoopGroup) throws(WebError) {
+  package init(_ options: ForwardingOptions, group: any EventLoopGroup) throws(TLSError) {
     self.options = options
-    func client(_ trust: TLSClientContext.Trust, _ identity: TLSIdentity?) throws(WebError) -> WebClient {
+    func client(_ trust: TLSClientContext.Trust, _ identity: TLSIdentity?) throws(TLSError) -> WebClient {
       var made = WebClient.Options(
         tls: try TLSClientContext(trust: trust, chain: identity?.chain ?? [], key: identity?.key))
       made.connectTimeout = options.connectTimeout
@@ -128,7 +129,7 @@ package final class Forwarder: Sendable {
     } catch WebError.bodyTooLarge {
       throw .requestEntityTooLarge("limit is \(options.maxRequestBytes)")
     } catch {
-      throw .badRequest("the request's body broke off")
+      throw .badRequest("failed to read the request body")
     }
     let response: WebClientResponse
     do {
@@ -139,12 +140,12 @@ package final class Forwarder: Sendable {
     } catch {
       throw .serviceUnavailable("error trying to reach service: \(DialFailure.text(error, backend))")
     }
-    var answered = ForwardedHeaders.ofResponse(response.headers)
-    if let location = answered["location"] {
-      answered["location"] = ProxyPath.rewritten(
+    var responseHeaders = ForwardedHeaders.ofResponse(response.headers)
+    if let location = responseHeaders["location"] {
+      responseHeaders["location"] = ProxyPath.rewritten(
         location, prefix: prefix, backend: backend.address, asked: request.authority)
     }
-    return Self.streamed(response, status: response.status, headers: answered)
+    return Self.streamed(response, status: response.status, headers: responseHeaders)
   }
 
   // MARK: Carrying
@@ -159,9 +160,9 @@ package final class Forwarder: Sendable {
   private func tunnel(
     _ request: WebRequest, to backend: Backend, _ target: String
   ) async throws(APIStatus) -> WebResponse {
-    let answer: (response: WebClientResponse, tunnel: WebTunnel?)
+    let upgrade: (response: WebClientResponse, tunnel: WebTunnel?)
     do {
-      answer = try await client(backend).tunnel(
+      upgrade = try await client(backend).tunnel(
         WebClientRequest(
           method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
           path: target,
@@ -169,8 +170,8 @@ package final class Forwarder: Sendable {
     } catch {
       throw .unspecified("error dialing backend: \(DialFailure.text(error, backend))")
     }
-    let response = answer.response
-    if let other = answer.tunnel {
+    let response = upgrade.response
+    if let other = upgrade.tunnel {
       return .tunnel(status: 101, headers: response.headers) { await $0.join(other) }
     }
     guard response.status >= 400 else {

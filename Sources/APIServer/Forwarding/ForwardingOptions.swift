@@ -1,6 +1,6 @@
 package import NIOCore
 package import PKI
-package import HTTP
+package import TLS
 
 /// How an API server reaches the kubelets of its nodes.
 package struct ForwardingOptions: Sendable {

@@ -21,7 +21,7 @@ enum KubeletStream {
       for list in query.all("ports") {
         for port in list.split(separator: ",", omittingEmptySubsequences: false) {
           guard let number = UInt16(port) else {
-            throw .badRequest("\(goQuoted(String(port))) is not the number of a port")
+            throw .badRequest("\(goQuoted(String(port))) is not a valid port number")
           }
           ports.append(String(number))
         }

@@ -1,3 +1,4 @@
+package import Catalog
 package import KubeObject
 internal import KubeSchema
 internal import Synchronization
@@ -8,7 +9,7 @@ package final class DiscoveryHandler: Sendable {
     /// Of which catalog the answers are.
     var catalog: ServedCatalog.Identity?
     /// By path and form. There are few, of some kilobytes each.
-    var answers: [String: DiscoveryAnswer] = [:]
+    var answers: [String: DiscoveryResponse] = [:]
   }
 
   private let state = Mutex(State())
@@ -26,9 +27,9 @@ package final class DiscoveryHandler: Sendable {
   /// - path: as requested, with its query, of which only `hash` counts.
   /// - accept: the header's value, or nothing.
   /// - ifNoneMatch: the header's value, or nothing.
-  package func answer(
+  package func response(
     path: String, accept: String, ifNoneMatch: String = "", in catalog: ServedCatalog
-  ) throws(APIStatus) -> DiscoveryAnswer? {
+  ) throws(APIStatus) -> DiscoveryResponse? {
     let halves = path.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
     let steps = (halves.first ?? "").split(separator: "/").map(String.init)
     let accepted = AcceptedTypes(accept)
@@ -37,7 +38,7 @@ package final class DiscoveryHandler: Sendable {
     case "openapi":
       let query = halves.count == 2 ? halves[1].split(separator: "&") : []
       let hash = query.first { $0.hasPrefix("hash=") }?.dropFirst(5)
-      return try openAPI.answer(
+      return try openAPI.response(
         Array(steps.dropFirst()), wantedHash: hash.map(String.init), accepted, known: ifNoneMatch, in: catalog
       )
     default: return nil
@@ -46,21 +47,21 @@ package final class DiscoveryHandler: Sendable {
 
   private func discovery(
     _ steps: [String], _ accepted: AcceptedTypes, _ catalog: ServedCatalog
-  ) throws(APIStatus) -> DiscoveryAnswer? {
+  ) throws(APIStatus) -> DiscoveryResponse? {
     let form = try DiscoveryForm(accepted, mayAggregate: steps.count == 1)
     let key = steps.joined(separator: "/") + " " + form.contentType
     let known = state.withLock { $0.catalog === catalog.identity ? $0.answers[key] : nil }
     if let known { return known }
     guard let document = document(steps, form, catalog) else { return nil }
-    let answer = try form.answer(document)
+    let response = try form.response(document)
     state.withLock { state in
       if state.catalog !== catalog.identity {
         state.catalog = catalog.identity
         state.answers = [:]
       }
-      state.answers[key] = answer
+      state.answers[key] = response
     }
-    return answer
+    return response
   }
 
   private func document(_ steps: [String], _ form: DiscoveryForm, _ catalog: ServedCatalog) -> JSONValue? {

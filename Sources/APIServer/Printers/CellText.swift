@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// The texts that several kinds' cells share.
 enum CellText {
@@ -9,46 +10,21 @@ enum CellText {
   }
 
   static func age(_ object: JSONValue, now: Timestamp) -> JSONValue {
-    .string(since(object.walk(["metadata", "creationTimestamp"]), now: now))
-  }
-
-  /// "a=b,c=d" in the order of the keys, "<none>" for no labels.
-  static func labels(_ pairs: [(key: String, value: String)]) -> String {
-    if pairs.isEmpty { return "<none>" }
-    return pairs.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
-      .map { "\($0.key)=\($0.value)" }.commaJoined()
+    .string(since(object.optionalValue(at: "metadata", "creationTimestamp"), now: now))
   }
 
   /// A label selector's text, "<none>" for one that selects all, and for none at all.
   static func selector(_ selector: JSONValue) -> String {
-    let text = bareSelector(selector)
+    let text = SelectorText.selector(selector)
     return text.isEmpty ? "<none>" : text
-  }
-
-  /// A label selector's text as `kubectl -l` takes it, its requirements in the order of their keys.
-  static func bareSelector(_ selector: JSONValue) -> String {
-    var parts: [(key: String, text: String)] = []
-    for (key, value) in selector.pairs("matchLabels") { parts.append((key, "\(key)=\(value)")) }
-    for expression in selector.items("matchExpressions") {
-      let key = expression.word("key")
-      let values = expression.words("values").sortedByBytes().commaJoined()
-      switch expression.word("operator") {
-      case "In": parts.append((key, "\(key) in (\(values))"))
-      case "NotIn": parts.append((key, "\(key) notin (\(values))"))
-      case "Exists": parts.append((key, key))
-      case "DoesNotExist": parts.append((key, "!\(key)"))
-      default: return "<error>"
-      }
-    }
-    return parts.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }.map(\.text).commaJoined()
   }
 
   /// The names and images of a pod template's containers.
   static func containers(_ podSpec: JSONValue) -> [JSONValue] {
-    let containers = podSpec.items("containers")
+    let containers = podSpec.array(at: "containers")
     return [
-      .string(containers.map { $0.word("name") }.commaJoined()),
-      .string(containers.map { $0.word("image") }.commaJoined()),
+      .string(containers.map { $0.string(at: "name") }.commaJoined()),
+      .string(containers.map { $0.string(at: "image") }.commaJoined()),
     ]
   }
 

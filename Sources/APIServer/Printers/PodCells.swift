@@ -18,35 +18,40 @@ struct PodCells {
     if row.all.count != 0, let last = row.all.last {
       restarts += " (\(HumanDuration.text(from: last, to: now)) ago)"
     }
-    let address = pod.items("status", "podIPs").first?.word("ip") ?? ""
+    let address = pod.array(at: "status", "podIPs").first?.string(at: "ip") ?? ""
     return [
-      .string(pod.word("metadata", "name")), .string("\(row.ready)/\(row.total)"), .string(row.reason),
-      .string(restarts), CellText.age(pod, now: now), orNone(address), orNone(pod.word("spec", "nodeName")),
-      orNone(pod.word("status", "nominatedNodeName")), .string(row.readinessGates),
+      .string(pod.string(at: "metadata", "name")), .string("\(row.ready)/\(row.total)"), .string(row.reason),
+      .string(restarts), CellText.age(pod, now: now), orNone(address),
+      orNone(pod.string(at: "spec", "nodeName")),
+      orNone(pod.string(at: "status", "nominatedNodeName")), .string(row.readinessGates),
     ]
   }
 
   private init(_ pod: JSONValue) {
     self.pod = pod
-    let sidecars = pod.items("spec", "initContainers").filter { $0.word("restartPolicy") == "Always" }
-    self.sidecars = Set(sidecars.map { $0.word("name") })
-    total = pod.items("spec", "containers").count + sidecars.count
-    reason = pod.word("status", "reason")
-    if reason.isEmpty { reason = pod.word("status", "phase") }
+    let sidecars = pod.array(at: "spec", "initContainers").filter {
+      $0.string(at: "restartPolicy") == "Always"
+    }
+    self.sidecars = Set(sidecars.map { $0.string(at: "name") })
+    total = pod.array(at: "spec", "containers").count + sidecars.count
+    reason = pod.string(at: "status", "reason")
+    if reason.isEmpty { reason = pod.string(at: "status", "phase") }
   }
 
   private static func orNone(_ text: String) -> JSONValue { .string(text.isEmpty ? "<none>" : text) }
 
   private mutating func readStatus() {
-    for condition in pod.items("status", "conditions")
-    where condition.word("type") == "PodScheduled" && condition.word("reason") == "SchedulingGated" {
+    for condition in pod.array(at: "status", "conditions")
+    where condition.string(at: "type") == "PodScheduled"
+      && condition.string(at: "reason") == "SchedulingGated"
+    {
       reason = "SchedulingGated"
     }
     let initializing = readInitContainers()
     if !initializing || pod.holds("Initialized") { readContainers() }
-    guard pod.has("metadata", "deletionTimestamp") else { return }
-    let phase = pod.word("status", "phase")
-    if pod.word("status", "reason") == "NodeLost" {
+    guard pod.hasValue(at: "metadata", "deletionTimestamp") else { return }
+    let phase = pod.string(at: "status", "phase")
+    if pod.string(at: "status", "reason") == "NodeLost" {
       reason = "Unknown"
     } else if phase != "Succeeded" && phase != "Failed" {
       reason = "Terminating"
@@ -55,23 +60,23 @@ struct PodCells {
 
   /// The first init container that isn't done says what the pod waits for. True while one isn't.
   private mutating func readInitContainers() -> Bool {
-    for (index, status) in pod.items("status", "initContainerStatuses").enumerated() {
-      let isSidecar = sidecars.contains(status.word("name"))
+    for (index, status) in pod.array(at: "status", "initContainerStatuses").enumerated() {
+      let isSidecar = sidecars.contains(status.string(at: "name"))
       all.add(status)
       if isSidecar { ofSidecars.add(status) }
-      let terminated = status.walk(["state", "terminated"])
-      if let terminated, terminated.integer("exitCode") == 0 { continue }
-      if isSidecar && status.flag("started") {
-        if status.flag("ready") { ready += 1 }
+      let terminated = status.optionalValue(at: "state", "terminated")
+      if let terminated, terminated.int64(at: "exitCode") == 0 { continue }
+      if isSidecar && status.bool(at: "started") {
+        if status.bool(at: "ready") { ready += 1 }
         continue
       }
-      let waiting = status.word("state", "waiting", "reason")
+      let waiting = status.string(at: "state", "waiting", "reason")
       if let terminated {
         reason = "Init:" + Self.reason(of: terminated)
       } else if !waiting.isEmpty && waiting != "PodInitializing" {
         reason = "Init:" + waiting
       } else {
-        reason = "Init:\(index)/\(pod.items("spec", "initContainers").count)"
+        reason = "Init:\(index)/\(pod.array(at: "spec", "initContainers").count)"
       }
       return true
     }
@@ -83,14 +88,14 @@ struct PodCells {
   private mutating func readContainers() {
     all = ofSidecars
     var running = false
-    for status in pod.items("status", "containerStatuses").reversed() {
+    for status in pod.array(at: "status", "containerStatuses").reversed() {
       all.add(status)
-      let waiting = status.word("state", "waiting", "reason")
+      let waiting = status.string(at: "state", "waiting", "reason")
       if !waiting.isEmpty {
         reason = waiting
-      } else if let terminated = status.walk(["state", "terminated"]) {
+      } else if let terminated = status.optionalValue(at: "state", "terminated") {
         reason = Self.reason(of: terminated)
-      } else if status.flag("ready") && status.has("state", "running") {
+      } else if status.bool(at: "ready") && status.hasValue(at: "state", "running") {
         running = true
         ready += 1
       }
@@ -99,16 +104,16 @@ struct PodCells {
   }
 
   private static func reason(of terminated: JSONValue) -> String {
-    let reason = terminated.word("reason")
+    let reason = terminated.string(at: "reason")
     if !reason.isEmpty { return reason }
-    let signal = terminated.integer("signal")
-    return signal != 0 ? "Signal:\(signal)" : "ExitCode:\(terminated.integer("exitCode"))"
+    let signal = terminated.int64(at: "signal")
+    return signal != 0 ? "Signal:\(signal)" : "ExitCode:\(terminated.int64(at: "exitCode"))"
   }
 
   private var readinessGates: String {
-    let gates = pod.items("spec", "readinessGates")
+    let gates = pod.array(at: "spec", "readinessGates")
     if gates.isEmpty { return "<none>" }
-    return "\(gates.count { pod.holds($0.word("conditionType")) })/\(gates.count)"
+    return "\(gates.count { pod.holds($0.string(at: "conditionType")) })/\(gates.count)"
   }
 
   /// How often containers were started anew, and when one last ended before that.
@@ -117,8 +122,8 @@ struct PodCells {
     var last: Timestamp?
 
     mutating func add(_ status: JSONValue) {
-      count &+= status.integer("restartCount")
-      guard let moment = Timestamp(rfc3339: status.word("lastState", "terminated", "finishedAt")) else {
+      count &+= status.int64(at: "restartCount")
+      guard let moment = Timestamp(rfc3339: status.string(at: "lastState", "terminated", "finishedAt")) else {
         return
       }
       if let last, last.seconds >= moment.seconds { return }

@@ -1,3 +1,4 @@
+internal import Conversions
 package import KubeObject
 package import KubeSchema
 
@@ -11,7 +12,8 @@ package enum Printing {
   package static func cells(of object: JSONValue, kind: GroupVersionKind, now: Timestamp) -> [JSONValue] {
     guard let printer = printers[GroupKind(group: kind.group, kind: kind.kind)] else {
       return [
-        .string(object.word("metadata", "name")), .string(object.word("metadata", "creationTimestamp")),
+        .string(object.string(at: "metadata", "name")),
+        .string(object.string(at: "metadata", "creationTimestamp")),
       ]
     }
     if kind.group == "autoscaling", kind.version == "v1", kind.kind == "HorizontalPodAutoscaler" {
@@ -51,7 +53,7 @@ package enum Printing {
   /// A row's conditions: only pods that are over have one, by which `kubectl` could leave them out.
   package static func rowConditions(of object: JSONValue, kind: GroupVersionKind) -> [JSONValue] {
     guard kind.group.isEmpty, kind.kind == "Pod" else { return [] }
-    let phase = object.word("status", "phase")
+    let phase = object.string(at: "status", "phase")
     let message: String
     switch phase {
     case "Succeeded": message = "The pod has completed successfully."

@@ -1,6 +1,6 @@
 package import KubeObject
-internal import Strategies
 internal import KubeStorage
+internal import Strategies
 internal import Synchronization
 
 /// What a replica that died between two steps left behind, and what an operator changed by hand.
@@ -27,7 +27,7 @@ extension StoredServiceAllocator {
     var services: [JSONValue] = []
     for object in try await all(servicePrefix) {
       guard let service = StoredForm.decode(object.value, StoredForm.service) else {
-        throw .internalError("\(String(decoding: object.key, as: UTF8.self)) can't be decoded")
+        throw .internalError("failed to decode \(String(decoding: object.key, as: UTF8.self))")
       }
       services.append(service)
     }
@@ -38,7 +38,7 @@ extension StoredServiceAllocator {
     do throws(StoreFailure) {
       return try await store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
     } catch {
-      throw APIStatus(error, "what services hold can't be repaired")
+      throw APIStatus(error, "failed to repair service IP and node port allocations")
     }
   }
 
@@ -73,9 +73,9 @@ extension StoredServiceAllocator {
 
   private func repairAddresses() async throws(APIStatus) {
     let marked = try await all(marks.prefix)
-    var missing: [NetworkAddress: ServiceName] = [:]
+    var missing: [IPAddress: ServiceName] = [:]
     for service in try await storedServices() {
-      for address in ServiceAllocation.held(service).addresses.compactMap({ NetworkAddress($0) }) {
+      for address in ServiceAllocation.held(service).addresses.compactMap({ IPAddress($0) }) {
         missing[address] = ServiceName(service)
       }
     }
@@ -86,7 +86,7 @@ extension StoredServiceAllocator {
       let owner = ServiceName(parentOf: object)
       if owner != nil, owner == missing[address] {
         missing[address] = nil
-      } else if object.labels[AddressMarks.managedBy]?.string == AddressMarks.manager, isOld(object) {
+      } else if object.labels[IPAllocator.managedBy]?.string == IPAllocator.manager, isOld(object) {
         _ = try? await store.delete(mark.key, at: mark.modRevision)
       }
     }

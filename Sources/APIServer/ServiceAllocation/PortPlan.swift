@@ -55,7 +55,7 @@ struct PortPicker {
 
 /// What a service asks for, by upstream's rules: those for a new one differ from those for one that is
 /// changed.
-struct PortWishes: Sendable {
+struct RequestedPorts: Sendable {
   let serviceName: String
   let requests: [ServiceAllocation.NodePortRequest]
   let healthCheck: (isNeeded: Bool, wanted: Int64?)

@@ -67,7 +67,7 @@ struct ServiceRanges: Sendable {
         found = current
       }
     } catch {
-      throw APIStatus(error, "the service network's range can't be stored")
+      throw APIStatus(error, "failed to store the default ServiceCIDR")
     }
   }
 

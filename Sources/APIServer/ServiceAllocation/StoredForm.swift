@@ -21,12 +21,12 @@ enum StoredForm {
 
   static func encode(_ object: JSONValue, _ kind: Kind) throws(APIStatus) -> [UInt8] {
     guard let type = Schema.shared.type(named: kind.type) else {
-      throw .internalError("no type \(kind.type) is known")
+      throw .internalError("unknown type \(kind.type)")
     }
     do throws(CodecError) {
       return try Protobuf.envelope(object, kind: kind.name, type: type)
     } catch {
-      throw .internalError("\(kind.name.kind) doesn't encode: \(error.message)")
+      throw .internalError("failed to encode \(kind.name.kind): \(error.message)")
     }
   }
 

@@ -1,6 +1,6 @@
 package import KubeObject
-internal import Strategies
 package import KubeStorage
+internal import Strategies
 internal import Synchronization
 
 /// The allocator over the store that all replicas share.
@@ -9,8 +9,8 @@ package final class StoredServiceAllocator: ServiceAllocator {
   let servicePrefix: [UInt8]
   let environment: AllocationEnvironment
   let ranges: ServiceRanges
-  let marks: AddressMarks
-  let ports: PortBook
+  let marks: IPAllocator
+  let ports: NodePortAllocator
   /// Ports that were marked though no service had them, and since when, in seconds.
   let suspects = Mutex<[Int: Int64]>([:])
 
@@ -26,8 +26,8 @@ package final class StoredServiceAllocator: ServiceAllocator {
     servicePrefix = key("services/specs/")
     self.ranges = ServiceRanges(
       store: store, prefix: key("servicecidrs/"), environment: environment, configured: ranges)
-    marks = AddressMarks(store: store, prefix: key("ipaddresses/"), environment: environment)
-    ports = PortBook(store, key: key("ranges/servicenodeports"), nodePorts, environment)
+    marks = IPAllocator(store: store, prefix: key("ipaddresses/"), environment: environment)
+    ports = NodePortAllocator(store, key: key("ranges/servicenodeports"), nodePorts, environment)
   }
 
   package func claim(
@@ -62,7 +62,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
 
   package func release(_ claim: ServiceClaim) async {
     for (address, mark) in zip(claim.takenAddresses, claim.marks) {
-      if let address = NetworkAddress(address) { await marks.free(address, markedAt: mark) }
+      if let address = IPAddress(address) { await marks.free(address, markedAt: mark) }
     }
     await free([], claim.takenPorts, of: claim.owner)
   }
@@ -75,7 +75,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
 
   /// What can't be freed now is found by a repair.
   private func free(_ addresses: [String], _ numbers: [Int], of owner: ServiceName) async {
-    for address in addresses.compactMap({ NetworkAddress($0) }) { await marks.free(address, of: owner) }
+    for address in addresses.compactMap({ IPAddress($0) }) { await marks.free(address, of: owner) }
     guard !numbers.isEmpty else { return }
     _ = try? await ports.carryOut { ports in
       for number in numbers { ports.free(number) }
@@ -105,13 +105,13 @@ package final class StoredServiceAllocator: ServiceAllocator {
       let candidates = (ready ?? []).filter { exactly($0.family.rawValue, family) }
       guard let wanted else {
         let (address, mark) = try await takeAny(candidates, isDryRun, claim.owner)
-        addresses.append(address.text)
+        addresses.append(address.mixedText)
         if let mark { claim.add(address, mark) }
         continue
       }
       addresses.append(wanted)
       // What is no address of its family is refused by the checks that follow.
-      guard let address = NetworkAddress(wanted), exactly(address.family.rawValue, family) else { continue }
+      guard let address = IPAddress(wanted), exactly(address.family.rawValue, family) else { continue }
       if let mark = try await take(address, candidates, service, isDryRun, claim.owner) {
         claim.add(address, mark)
       }
@@ -120,7 +120,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
   }
 
   private func take(
-    _ address: NetworkAddress, _ ranges: [AddressRange], _ service: JSONValue, _ isDryRun: Bool,
+    _ address: IPAddress, _ ranges: [AddressRange], _ service: JSONValue, _ isDryRun: Bool,
     _ owner: ServiceName
   ) async throws(APIStatus) -> Int64? {
     var why = "the provided network does not match the current range"
@@ -134,7 +134,7 @@ package final class StoredServiceAllocator: ServiceAllocator {
       [
         .invalid(
           FieldPath("spec").child("clusterIPs"), service.at("spec", "clusterIPs") ?? .null,
-          "failed to allocate IP \(address.text): \(why)")
+          "failed to allocate IP \(address.mixedText): \(why)")
       ])
   }
 
@@ -143,10 +143,10 @@ package final class StoredServiceAllocator: ServiceAllocator {
 
   private func takeAny(
     _ ranges: [AddressRange], _ isDryRun: Bool, _ owner: ServiceName
-  ) async throws(APIStatus) -> (NetworkAddress, mark: Int64?) {
+  ) async throws(APIStatus) -> (IPAddress, mark: Int64?) {
     // Upstream gives the network's own address, which nobody gets.
-    if isDryRun, let range = ranges.first { return (NetworkAddress(range.family, range.first - 1), nil) }
-    var taken: Set<NetworkAddress> = []
+    if isDryRun, let range = ranges.first { return (IPAddress(range.family, range.first - 1), nil) }
+    var taken: Set<IPAddress> = []
     var tries = 0
     for range in ranges {
       for address in range.candidates(random: environment.random()) where !taken.contains(address) {
@@ -163,13 +163,13 @@ package final class StoredServiceAllocator: ServiceAllocator {
   private func claimPorts(
     _ service: inout JSONValue, _ old: JSONValue?, _ isDryRun: Bool, _ claim: inout ServiceClaim
   ) async throws(APIStatus) {
-    let wishes = PortWishes(service, old: old)
-    if wishes.isEmpty { return }
+    let requested = RequestedPorts(service, old: old)
+    if requested.isEmpty { return }
     let random = environment.random
     let plan = try await ports.carryOut { ports in
       var picker = PortPicker(ports, isDryRun: isDryRun, random: random)
       do throws(APIStatus) {
-        let plan = try wishes.plan(&picker)
+        let plan = try requested.plan(&picker)
         ports = picker.ports
         return .success(plan)
       } catch {
@@ -185,8 +185,8 @@ package final class StoredServiceAllocator: ServiceAllocator {
 }
 
 extension ServiceClaim {
-  fileprivate mutating func add(_ address: NetworkAddress, _ mark: Int64) {
-    takenAddresses.append(address.text)
+  fileprivate mutating func add(_ address: IPAddress, _ mark: Int64) {
+    takenAddresses.append(address.mixedText)
     marks.append(mark)
   }
 }

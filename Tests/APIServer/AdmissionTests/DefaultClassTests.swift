@@ -32,7 +32,7 @@ struct DefaultClassTests {
       (storage, marked("new", mark, made: "2026-01-01T00:00:00Z")),
       (storage, ["metadata": ["name": "plain", "creationTimestamp": "2027-01-01T00:00:00Z"]]),
     ])
-    #expect(try await cluster.write(claim([:]), .claims).text("spec", "storageClassName") == "new")
+    #expect(try await cluster.write(claim([:]), .claims).string(at: "spec", "storageClassName") == "new")
     let chosen = claim(["storageClassName": ""])
     #expect(try await cluster.write(chosen, .claims) == chosen)
   }
@@ -45,7 +45,7 @@ struct DefaultClassTests {
     ])
     let ingresses = resource("networking.k8s.io", "ingresses")
     let ingress: JSONValue = ["metadata": ["name": "web", "namespace": "team"], "spec": [:]]
-    #expect(try await cluster.write(ingress, ingresses).text("spec", "ingressClassName") == "nginx")
+    #expect(try await cluster.write(ingress, ingresses).string(at: "spec", "ingressClassName") == "nginx")
   }
 
   @Test("given a bound claim, when it grows, then its storage class must allow that")

@@ -65,7 +65,10 @@ struct NodeRestrictionTests {
     var labelled = node
     labelled.set("metadata", "labels", to: ["kubernetes.io/hostname": "n1", "disk": "fast"])
     let made = try await cluster.write(labelled, .nodes, by: kubelet)
-    #expect(made.part("spec", "taints") == [["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"]])
+    #expect(
+      made.optionalValue(at: "spec", "taints") == [
+        ["key": "node.kubernetes.io/not-ready", "effect": "NoSchedule"]
+      ])
     var greedy = labelled
     greedy.set("metadata", "labels", "node-restriction.kubernetes.io/secure", to: "yes")
     greedy.set("metadata", "labels", "node-role.kubernetes.io/master", to: "")

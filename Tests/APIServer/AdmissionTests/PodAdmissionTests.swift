@@ -14,23 +14,23 @@ struct PodAdmissionTests {
   func defaults() async throws {
     let cluster = Cluster()
     let made = try await cluster.write(pod(), .pods)
-    #expect(made.text("spec", "serviceAccountName") == "default")
-    #expect(made.text("spec", "serviceAccount") == "default")
-    #expect(made.part("spec", "priority") == 0)
-    #expect(made.text("spec", "preemptionPolicy") == "PreemptLowerPriority")
+    #expect(made.string(at: "spec", "serviceAccountName") == "default")
+    #expect(made.string(at: "spec", "serviceAccount") == "default")
+    #expect(made.optionalValue(at: "spec", "priority") == 0)
+    #expect(made.string(at: "spec", "preemptionPolicy") == "PreemptLowerPriority")
     #expect(
-      made.items("spec", "tolerations").map { $0.text("key") } == [
+      made.array(at: "spec", "tolerations").map { $0.string(at: "key") } == [
         "node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable",
       ])
-    let mount = try #require(made.items("spec", "containers").first?.items("volumeMounts").first)
+    let mount = try #require(made.array(at: "spec", "containers").first?.array(at: "volumeMounts").first)
     #expect(
       mount == [
         "name": "kube-api-access-bbbbb", "readOnly": true,
         "mountPath": "/var/run/secrets/kubernetes.io/serviceaccount",
       ])
-    let volume = try #require(made.items("spec", "volumes").first)
-    #expect(volume.text("name") == "kube-api-access-bbbbb")
-    #expect(volume.items("projected", "sources").count == 3)
+    let volume = try #require(made.array(at: "spec", "volumes").first)
+    #expect(volume.string(at: "name") == "kube-api-access-bbbbb")
+    #expect(volume.array(at: "projected", "sources").count == 3)
     // A second time nothing is left to do.
     #expect(try await cluster.write(made, .pods) == made)
   }
@@ -48,11 +48,11 @@ struct PodAdmissionTests {
       )
     ])
     let made = try await cluster.write(pod("web", ["serviceAccountName": "builder"]), .pods)
-    #expect(made.part("spec", "imagePullSecrets") == [["name": "registry"]])
-    #expect(made.part("spec", "volumes") == nil)
+    #expect(made.optionalValue(at: "spec", "imagePullSecrets") == [["name": "registry"]])
+    #expect(made.optionalValue(at: "spec", "volumes") == nil)
     let eager = try await cluster.write(
       pod("web", ["serviceAccountName": "builder", "automountServiceAccountToken": true]), .pods)
-    #expect(eager.items("spec", "volumes").count == 1)
+    #expect(eager.array(at: "spec", "volumes").count == 1)
   }
 
   @Test("given a new namespace, when its default account is late, then a pod waits for it")
@@ -103,9 +103,13 @@ struct PodAdmissionTests {
       (classes, ["metadata": ["name": "high"], "value": 100, "preemptionPolicy": "Never"]),
     ])
     let usual = try await cluster.write(pod(), .pods)
-    #expect(usual.text("spec", "priorityClassName") == "usual" && usual.part("spec", "priority") == 5)
+    #expect(
+      usual.string(at: "spec", "priorityClassName") == "usual"
+        && usual.optionalValue(at: "spec", "priority") == 5)
     let high = try await cluster.write(pod("web", ["priorityClassName": "high"]), .pods)
-    #expect(high.part("spec", "priority") == 100 && high.text("spec", "preemptionPolicy") == "Never")
+    #expect(
+      high.optionalValue(at: "spec", "priority") == 100
+        && high.string(at: "spec", "preemptionPolicy") == "Never")
     let second: JSONValue = ["metadata": ["name": "other"], "value": 1, "globalDefault": true]
     #expect(
       await cluster.refusal(second, classes)
@@ -132,10 +136,10 @@ struct PodAdmissionTests {
     let made = try await cluster.write(
       pod("web", ["runtimeClassName": "sandbox", "tolerations": [narrow], "nodeSelector": ["disk": "fast"]]),
       .pods)
-    #expect(made.part("spec", "overhead") == ["cpu": "250m"])
-    #expect(made.part("spec", "nodeSelector") == ["disk": "fast", "sandbox": "yes"])
-    #expect(!made.items("spec", "tolerations").contains(narrow))
-    #expect(made.items("spec", "tolerations").contains(["operator": "Exists", "key": "sandbox"]))
+    #expect(made.optionalValue(at: "spec", "overhead") == ["cpu": "250m"])
+    #expect(made.optionalValue(at: "spec", "nodeSelector") == ["disk": "fast", "sandbox": "yes"])
+    #expect(!made.array(at: "spec", "tolerations").contains(narrow))
+    #expect(made.array(at: "spec", "tolerations").contains(["operator": "Exists", "key": "sandbox"]))
     let conflict = pod("web", ["runtimeClassName": "sandbox", "nodeSelector": ["sandbox": "no"]])
     #expect(
       await cluster.refusal(conflict, .pods)

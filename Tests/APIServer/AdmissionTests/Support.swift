@@ -1,5 +1,5 @@
+import Catalog
 import KubeAccess
-import KubeDiscovery
 import KubeObject
 import KubeSchema
 import Synchronization

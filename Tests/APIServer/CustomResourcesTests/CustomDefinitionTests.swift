@@ -7,34 +7,34 @@ import Testing
 @Suite("Definitions of custom resources")
 struct CustomDefinitionTests {
   /// With the names that it wishes for.
-  private func settled(_ definition: JSONValue) -> JSONValue {
-    var result = definition
+  private func settled(_ crd: JSONValue) -> JSONValue {
+    var result = crd
     result["status"] = [
-      "acceptedNames": definition.at("spec", "names") ?? [:],
+      "acceptedNames": crd.at("spec", "names") ?? [:],
       "conditions": [["type": "Established", "status": "True"]],
     ]
     return result
   }
 
   private func established() throws -> CustomDefinition {
-    try CustomDefinition(settled(CustomTrial.value(CredentialDefinition.text)))
+    try CustomDefinition(settled(CustomTrial.value(CredentialCRD.text)))
   }
 
   @Test("a definition is served once its names are its own, however it is stored")
   func serving() throws {
-    let object = try CustomTrial.value(CredentialDefinition.text)
+    let object = try CustomTrial.value(CredentialCRD.text)
     #expect(try CustomDefinition(object).served.isEmpty)
     let stored = try CustomDefinition.converted(settled(object), to: "v1beta1")
     #expect(stored.at("spec", "versions")?[1]?["subresources"] != nil)
     for form in [settled(object), stored] {
-      let definition = try CustomDefinition(form)
-      #expect(definition.served.map(\.kind.version) == ["v1beta1", "v1"])
-      #expect(definition.storageVersion == "v1")
-      #expect(definition.shortNames == ["cred"])
-      #expect(definition.version("v1")?.hasStatus == true)
-      #expect(definition.version("v1beta1")?.hasStatus == false)
+      let crd = try CustomDefinition(form)
+      #expect(crd.served.map(\.kind.version) == ["v1beta1", "v1"])
+      #expect(crd.storageVersion == "v1")
+      #expect(crd.shortNames == ["cred"])
+      #expect(crd.version("v1")?.hasStatus == true)
+      #expect(crd.version("v1beta1")?.hasStatus == false)
       #expect(
-        definition.version("v1beta1")?.deprecationWarning
+        crd.version("v1beta1")?.deprecationWarning
           == "pki.example.io/v1beta1 Credential is deprecated; use pki.example.io/v1 Credential")
     }
   }
@@ -42,7 +42,7 @@ struct CustomDefinitionTests {
   @Test("an object of a usual kind is read, completed, found valid, and shown")
   func usual() throws {
     let version = try #require(try established().version("v1"))
-    var object = try CustomTrial.value(CredentialDefinition.object)
+    var object = try CustomTrial.value(CredentialCRD.object)
     #expect(try version.prune(&object) == [])
     version.applyDefaults(&object)
     #expect(object.at("spec", "issuerRef", "kind") == "Issuer")
@@ -62,7 +62,7 @@ struct CustomDefinitionTests {
   @Test("a status is checked by its own schema, and named with its place")
   func status() throws {
     let version = try #require(try established().version("v1"))
-    let old = try CustomTrial.value(CredentialDefinition.object)
+    let old = try CustomTrial.value(CredentialCRD.object)
     var new = old
     new.set("status", to: ["revision": 4, "conditions": [["type": "Ready", "status": "Yes"]]])
     #expect(
@@ -73,9 +73,9 @@ struct CustomDefinitionTests {
 
   @Test("versions differ by their name and what they know")
   func conversion() throws {
-    let definition = try established()
-    let old = try #require(definition.version("v1beta1"))
-    let object = try CustomTrial.value(CredentialDefinition.object)
+    let crd = try established()
+    let old = try #require(crd.version("v1beta1"))
+    let object = try CustomTrial.value(CredentialCRD.object)
     let converted = try old.versioned(object)
     #expect(converted.apiVersion == "pki.example.io/v1beta1")
     #expect(converted["spec"] == ["secretName": "web-tls"])
@@ -87,12 +87,12 @@ struct CustomDefinitionTests {
 
   @Test("where versions need a webhook, requests for other versions than the stored one fail and say why")
   func webhooks() throws {
-    var object = try CustomTrial.value(CredentialDefinition.text)
+    var object = try CustomTrial.value(CredentialCRD.text)
     object.set("spec", "conversion", to: ["strategy": "Webhook"])
-    let definition = try CustomDefinition(settled(object))
-    let credential = try CustomTrial.value(CredentialDefinition.object)
-    #expect(try definition.version("v1")?.versioned(credential) == credential)
-    #expect { try definition.version("v1beta1")?.versioned(credential) } throws: {
+    let crd = try CustomDefinition(settled(object))
+    let credential = try CustomTrial.value(CredentialCRD.object)
+    #expect(try crd.version("v1")?.versioned(credential) == credential)
+    #expect { try crd.version("v1beta1")?.versioned(credential) } throws: {
       ($0 as? APIStatus)?.message
         == "conversion webhook for pki.example.io/v1, Kind=Credential failed: "
         + "conversion by webhook is not supported by this server yet; use version v1"
@@ -120,13 +120,13 @@ struct CustomDefinitionTests {
   @Test("patterns that are none, and defaults that the schema refuses, are found in a definition")
   func check() throws {
     func problems(_ schema: String, old: String? = nil) throws -> [String] {
-      func definition(_ schema: String) throws -> JSONValue {
+      func crd(_ schema: String) throws -> JSONValue {
         let schema = try CustomTrial.value(schema)
         return [
           "spec": ["group": "x.io", "versions": [["name": "v1", "schema": ["openAPIV3Schema": schema]]]]
         ]
       }
-      return try DefinitionCheck.errors(in: definition(schema), old: old.map(definition)).map(\.message)
+      return try DefinitionCheck.errors(in: crd(schema), old: old.map(crd)).map(\.message)
     }
     let wrong = #"{"type":"object","properties":{"a":{"type":"string","pattern":"["}}}"#
     #expect(

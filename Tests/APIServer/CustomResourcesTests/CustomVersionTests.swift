@@ -141,7 +141,7 @@ struct CustomVersionTests {
   func queries(_ path: String, _ found: String) throws {
     let object = try CustomTrial.value(
       #"{"a":{"b":1,"x.y/z":5},"l":[{"n":1,"t":"x"},{"n":2,"t":"y"},{"n":3,"m":true}]}"#)
-    let query = try #require(ObjectQuery(path))
+    let query = try #require(JSONPath(path))
     #expect(JSONValue.array(query.values(in: object)).text == found)
   }
 }

@@ -19,65 +19,65 @@ struct SchemaValidationTests {
     var testDescription: String { "\(schema) for \(spec)" }
   }
 
-  private static func member(_ schema: String) -> String {
+  private static func field(_ schema: String) -> String {
     #"{"type":"object","properties":{"a":\#(schema)}}"#
   }
 
   static let kinds = [
     Case(
-      member(#"{"type":"integer"}"#), #"{"a":"x"}"#,
+      field(#"{"type":"integer"}"#), #"{"a":"x"}"#,
       #"spec.a: Invalid value: "string": spec.a in body must be of type integer: "string""#),
     Case(
-      member(#"{"type":"integer"}"#), #"{"a":1.5}"#,
+      field(#"{"type":"integer"}"#), #"{"a":1.5}"#,
       #"spec.a: Invalid value: "number": spec.a in body must be of type integer: "number""#),
-    Case(member(#"{"type":"integer"}"#), #"{"a":3e2}"#), Case(member(#"{"type":"number"}"#), #"{"a":3}"#),
+    Case(field(#"{"type":"integer"}"#), #"{"a":3e2}"#), Case(field(#"{"type":"number"}"#), #"{"a":3}"#),
     Case(
-      member(#"{"type":"string"}"#), #"{"a":[]}"#,
+      field(#"{"type":"string"}"#), #"{"a":[]}"#,
       #"spec.a: Invalid value: "array": spec.a in body must be of type string: "array""#),
     Case(
-      member(#"{"type":"string"}"#), #"{"a":null}"#,
+      field(#"{"type":"string"}"#), #"{"a":null}"#,
       #"spec.a: Invalid value: "null": spec.a in body must be of type string: "null""#),
-    Case(member(#"{"type":"string","nullable":true}"#), #"{"a":null}"#),
-    Case(member(#"{"x-kubernetes-int-or-string":true}"#), #"{"a":"50%"}"#),
+    Case(field(#"{"type":"string","nullable":true}"#), #"{"a":null}"#),
+    Case(field(#"{"x-kubernetes-int-or-string":true}"#), #"{"a":"50%"}"#),
     Case(
-      member(#"{"x-kubernetes-int-or-string":true}"#), #"{"a":true}"#,
+      field(#"{"x-kubernetes-int-or-string":true}"#), #"{"a":true}"#,
       #"spec.a: Invalid value: "boolean": spec.a in body must be of type integer,string: "boolean""#),
     Case(
-      member(#"{"type":"string","format":"date-time"}"#), #"{"a":"today"}"#,
+      field(#"{"type":"string","format":"date-time"}"#), #"{"a":"today"}"#,
       #"spec.a: Invalid value: "today": spec.a in body must be of type date-time: "today""#),
-    Case(member(#"{"type":"string","format":"date-time"}"#), #"{"a":"2026-01-02T03:04:05.6+01:00"}"#),
-    Case(member(#"{"type":"string","format":"of-ours"}"#), #"{"a":"anything"}"#),
+    Case(field(#"{"type":"string","format":"date-time"}"#), #"{"a":"2026-01-02T03:04:05.6+01:00"}"#),
+    Case(field(#"{"type":"string","format":"of-ours"}"#), #"{"a":"anything"}"#),
   ]
 
   static let bounds = [
     Case(
-      member(#"{"type":"integer","minimum":1,"maximum":5,"multipleOf":2}"#), #"{"a":7}"#,
+      field(#"{"type":"integer","minimum":1,"maximum":5,"multipleOf":2}"#), #"{"a":7}"#,
       "spec.a: Invalid value: 7: spec.a in body should be a multiple of 2",
       "spec.a: Invalid value: 7: spec.a in body should be less than or equal to 5"),
     Case(
-      member(#"{"type":"number","minimum":0.5,"exclusiveMinimum":true}"#), #"{"a":0.5}"#,
+      field(#"{"type":"number","minimum":0.5,"exclusiveMinimum":true}"#), #"{"a":0.5}"#,
       "spec.a: Invalid value: 0.5: spec.a in body should be greater than 0.5"),
     Case(
-      member(#"{"type":"string","maxLength":2}"#), #"{"a":"äöü"}"#,
+      field(#"{"type":"string","maxLength":2}"#), #"{"a":"äöü"}"#,
       "spec.a: Too long: may not be more than 2 bytes"),
-    Case(member(#"{"type":"string","maxLength":3,"minLength":3}"#), #"{"a":"äöü"}"#),
+    Case(field(#"{"type":"string","maxLength":3,"minLength":3}"#), #"{"a":"äöü"}"#),
     Case(
-      member(#"{"type":"string","minLength":1}"#), #"{"a":""}"#,
+      field(#"{"type":"string","minLength":1}"#), #"{"a":""}"#,
       #"spec.a: Invalid value: "": spec.a in body should be at least 1 chars long"#),
     Case(
-      member(#"{"type":"string","pattern":"^[a-z]+$"}"#), #"{"a":"A"}"#,
+      field(#"{"type":"string","pattern":"^[a-z]+$"}"#), #"{"a":"A"}"#,
       #"spec.a: Invalid value: "A": spec.a in body should match '^[a-z]+$'"#),
     Case(
-      member(#"{"type":"string","enum":["x","y"]}"#), #"{"a":"z"}"#,
+      field(#"{"type":"string","enum":["x","y"]}"#), #"{"a":"z"}"#,
       #"spec.a: Unsupported value: "z": supported values: "x", "y""#),
     Case(
-      member(#"{"type":"array","items":{"type":"string"},"minItems":1}"#), #"{"a":[]}"#,
+      field(#"{"type":"array","items":{"type":"string"},"minItems":1}"#), #"{"a":[]}"#,
       "spec.a: Invalid value: 0: spec.a in body should have at least 1 items"),
     Case(
-      member(#"{"type":"array","items":{"type":"string"},"maxItems":1}"#), #"{"a":["b","c"]}"#,
+      field(#"{"type":"array","items":{"type":"string"},"maxItems":1}"#), #"{"a":["b","c"]}"#,
       "spec.a: Too many: 2: must have at most 1 item"),
     Case(
-      member(#"{"type":"object","additionalProperties":{"type":"string"},"minProperties":2}"#),
+      field(#"{"type":"object","additionalProperties":{"type":"string"},"minProperties":2}"#),
       #"{"a":{"b":"c"}}"#,
       "spec.a: Invalid value: 1: spec.a in body should have at least 2 properties"),
     Case(
@@ -85,7 +85,7 @@ struct SchemaValidationTests {
       #"{"a":{}}"#,
       "spec.a.c: Required value", "spec.b: Required value"),
     Case(
-      member(#"{"type":"array","items":{"type":"object","properties":{"n":{"type":"integer"}}}}"#),
+      field(#"{"type":"array","items":{"type":"object","properties":{"n":{"type":"integer"}}}}"#),
       #"{"a":[{"n":1},{"n":"2"}]}"#,
       #"spec.a[1].n: Invalid value: "string": spec.a[1].n in body must be of type integer: "string""#),
   ]
@@ -102,29 +102,29 @@ struct SchemaValidationTests {
       #"<nil>: Invalid value: "": "spec" must validate one and only one schema (oneOf). Found 2 valid alternatives"#
     ),
     Case(
-      member(#"{"type":"integer","anyOf":[{"minimum":10},{"maximum":2}]}"#), #"{"a":5}"#,
+      field(#"{"type":"integer","anyOf":[{"minimum":10},{"maximum":2}]}"#), #"{"a":5}"#,
       #"<nil>: Invalid value: "": "spec.a" must validate at least one schema (anyOf)"#,
       "spec.a: Invalid value: 5: spec.a in body should be greater than or equal to 10"),
     Case(
-      member(#"{"type":"integer","allOf":[{"minimum":10},{"maximum":20}]}"#), #"{"a":5}"#,
+      field(#"{"type":"integer","allOf":[{"minimum":10},{"maximum":20}]}"#), #"{"a":5}"#,
       "spec.a: Invalid value: 5: spec.a in body should be greater than or equal to 10",
       #"<nil>: Invalid value: "": "spec.a" must validate all the schemas (allOf)"#),
     Case(
-      member(#"{"type":"string","not":{"pattern":"^x"}}"#), #"{"a":"xy"}"#,
+      field(#"{"type":"string","not":{"pattern":"^x"}}"#), #"{"a":"xy"}"#,
       #"<nil>: Invalid value: "": "spec.a" must not validate the schema (not)"#),
   ]
 
   static let lists = [
     Case(
-      member(#"{"type":"array","x-kubernetes-list-type":"set","items":{"type":"string"}}"#),
+      field(#"{"type":"array","x-kubernetes-list-type":"set","items":{"type":"string"}}"#),
       #"{"a":["x","y","x","x"]}"#, #"spec.a[2]: Duplicate value: "x""#),
     Case(
-      member(
+      field(
         #"{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["n","p"],"items":{"type":"object","properties":{"n":{"type":"string"},"p":{"type":"integer"}}}}"#
       ), #"{"a":[{"n":"x","p":1},{"n":"x","p":2},{"n":"x","p":1}]}"#,
       #"spec.a[2]: Duplicate value: {"n":"x","p":1}"#),
     Case(
-      member(
+      field(
         #"{"type":"object","x-kubernetes-embedded-resource":true,"x-kubernetes-preserve-unknown-fields":true}"#
       ),
       #"{"a":{"apiVersion":"a/b/c","metadata":{"name":"a/b"}}}"#, "spec.a.kind: Required value",

@@ -1,10 +1,11 @@
 import Glibc
+import HTTP
 import KubeObject
 import NIOCore
 import NIOPosix
 import PKI
 import Synchronization
-import HTTP
+import TLS
 
 @testable import Forwarding
 
@@ -43,7 +44,7 @@ final class Kubelet: Sendable {
   let headers = Mutex(WebHeaders())
   let mayGoOn = Mutex(false)
 
-  func answer(_ request: WebRequest) async -> WebResponse {
+  func response(_ request: WebRequest) async -> WebResponse {
     let client =
       request.clientCertificates.first.flatMap { try? Certificate(der: $0).subject.commonName } ?? ""
     asked.withLock {
@@ -91,7 +92,7 @@ struct World {
       host: "127.0.0.1", port: 0, group: group,
       tls: try TLSServerContext(
         chain: trust.kubelet.chain, key: trust.kubelet.key, clientAuthorities: [trust.authority.certificate]),
-      handler: { await kubelet.answer($0) })
+      handler: { await kubelet.response($0) })
     let nodePort = node.port
     if !kubeletIsAlive { await node.drain(deadline: .now()) }
     var options = ForwardingOptions()

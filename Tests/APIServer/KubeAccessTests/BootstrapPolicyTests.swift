@@ -3,6 +3,7 @@ import KubeObject
 import KubeSchema
 import Testing
 
+@testable import CoreControllers
 @testable import KubeAccess
 
 /// Upstream's own listing of the policy. It lies beside the repository, where it is developed.
@@ -60,10 +61,10 @@ struct BootstrapPolicyTests {
     view["aggregationRule"] = ["clusterRoleSelectors": [["matchLabels": ["to-view": "true"]]]]
     var more = Policy.role("more", [["verbs": ["get"], "apiGroups": ["x"], "resources": ["y"]]])
     more.set("metadata", "labels", to: ["to-view": "true"])
-    let rules = try #require(RoleAggregation.rules(of: view, among: [view, more, Policy.role("z", [])]))
+    let rules = try #require(AggregatedRules.rules(of: view, among: [view, more, Policy.role("z", [])]))
     #expect(rules == more["rules"]?.array)
     view["rules"] = .array(rules)
-    #expect(RoleAggregation.rules(of: view, among: [view, more]) == nil)
+    #expect(AggregatedRules.rules(of: view, among: [view, more]) == rules)
   }
 
   @Test("a start adds what is missing, keeps what was added, and leaves alone what is marked so")

@@ -86,9 +86,9 @@ struct EscalationTests {
 
   @Test("a short rule that means a billion permissions is refused at once")
   func huge() {
-    let many = JSONValue.texts((0..<1000).map { "x\($0)" })
+    let many = JSONValue.strings((0..<1000).map { "x\($0)" })
     let wanted = PolicyRule(["verbs": many, "apiGroups": many, "resources": many])
-    let names = JSONValue.texts((0..<20_000).map { "x\($0)" })
+    let names = JSONValue.strings((0..<20_000).map { "x\($0)" })
     let held = PolicyRule(["verbs": many, "apiGroups": ["*"], "resources": ["*"], "resourceNames": names])
     #expect(RuleCoverage(held: [held], wanted: [wanted]).isCut)
     #expect(RuleCoverage(held: [wanted], wanted: [wanted]).missing.isEmpty)

@@ -83,11 +83,11 @@ struct ImpersonationTests {
 
   @Test("a group alone is no user")
   func nameless() async {
-    let answer = await refusal { () async throws(APIStatus) in
+    let response = await refusal { () async throws(APIStatus) in
       _ = try await user([("Impersonate-Group", "dev")])
     }
     #expect(
-      answer
+      response
         == "400: requested &user.DefaultInfo{Name:\"\", UID:\"\", Groups:[]string{\"dev\"}, "
         + "Extra:map[string][]string(nil)} without impersonating a user name")
   }

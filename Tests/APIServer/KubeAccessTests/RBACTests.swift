@@ -2,6 +2,7 @@ import KubeObject
 import KubeSchema
 import Testing
 
+@testable import CoreControllers
 @testable import KubeAccess
 
 /// Roles and bindings as users write them.
@@ -42,7 +43,7 @@ extension ClusterAuthorizer {
     for _ in 0..<3 {
       let roles = objects.filter { $0.resource.resource == "clusterroles" }.map(\.object)
       for at in objects.indices {
-        if let rules = RoleAggregation.rules(of: objects[at].object, among: roles) {
+        if let rules = AggregatedRules.rules(of: objects[at].object, among: roles) {
           objects[at].object["rules"] = .array(rules)
         }
       }

@@ -12,14 +12,14 @@ struct TokenIssuerTests {
 
   @Test("a token says for whom, how long, and with what it lives")
   func claims() async throws {
-    let answer = try await cluster.request([
+    let response = try await cluster.request([
       "expirationSeconds": 600,
       "boundObjectRef": ["kind": "Pod", "apiVersion": "v1", "name": "p", "uid": "u-pod"],
     ])
-    #expect(answer["status"]?["expirationTimestamp"]?.string == Cluster.now.adding(seconds: 600).text)
-    #expect(answer["spec"]?["audiences"] == [.string(Cluster.issuer)])
-    #expect(answer.name == "build")
-    var claims = try Cluster.claims(answer)
+    #expect(response["status"]?["expirationTimestamp"]?.string == Cluster.now.adding(seconds: 600).text)
+    #expect(response["spec"]?["audiences"] == [.string(Cluster.issuer)])
+    #expect(response.name == "build")
+    var claims = try Cluster.claims(response)
     #expect(claims["jti"]?.string?.utf8.count == 36)
     claims["jti"] = nil
     #expect(
@@ -36,9 +36,9 @@ struct TokenIssuerTests {
   @Test("what kubelets ask for by default holds a year, and says when it should have ended")
   func extended() async throws {
     let pod: JSONValue = ["kind": "Pod", "apiVersion": "v1", "name": "p"]
-    let answer = try await cluster.request(["expirationSeconds": 3607, "boundObjectRef": pod])
-    #expect(answer["status"]?["expirationTimestamp"]?.string == Cluster.now.adding(seconds: 3607).text)
-    let claims = try Cluster.claims(answer)
+    let response = try await cluster.request(["expirationSeconds": 3607, "boundObjectRef": pod])
+    #expect(response["status"]?["expirationTimestamp"]?.string == Cluster.now.adding(seconds: 3607).text)
+    let claims = try Cluster.claims(response)
     #expect(claims["exp"] == 1_831_536_000)
     #expect(claims["kubernetes.io"]?["warnafter"] == 1_800_003_607)
     for spec: JSONValue in [
@@ -76,11 +76,11 @@ struct TokenIssuerTests {
     foreign["spec"] = ["serviceAccountName": "default"]
     cluster.world.put("pods", foreign)
     let issuer = cluster.issuer()
-    let answer = await refusal { () async throws(APIStatus) in
-      _ = try await issuer.answer(
+    let response = await refusal { () async throws(APIStatus) in
+      _ = try await issuer.response(
         ["spec": ["boundObjectRef": reference]], namespace: "dev", name: "build", now: Cluster.now)
     }
-    #expect(answer == message)
+    #expect(response == message)
   }
 
   @Test("others learn the issuer and its keys")

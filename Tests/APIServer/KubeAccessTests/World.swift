@@ -80,15 +80,16 @@ struct Cluster {
 
   /// The answer to a request for a token of `build`.
   func request(_ spec: JSONValue, now: Timestamp = now, maxSeconds: Int64? = nil) async throws -> JSONValue {
-    try await issuer(maxSeconds: maxSeconds).answer(["spec": spec], namespace: "dev", name: "build", now: now)
+    try await issuer(maxSeconds: maxSeconds).response(
+      ["spec": spec], namespace: "dev", name: "build", now: now)
   }
 
   func token(_ spec: JSONValue = ["expirationSeconds": 3600]) async throws -> String {
     try await request(spec)["status"]?["token"]?.string ?? ""
   }
 
-  static func claims(_ answer: JSONValue) throws -> JSONValue {
-    let token = answer["status"]?["token"]?.string ?? ""
+  static func claims(_ response: JSONValue) throws -> JSONValue {
+    let token = response["status"]?["token"]?.string ?? ""
     return try JSONValue.parse(JWT.parse(token.utf8)?.claims ?? [])
   }
 }

@@ -1,3 +1,4 @@
+import Catalog
 import CustomResources
 import KubeObject
 import KubeSchema
@@ -39,9 +40,9 @@ struct DiscoveryTests {
   func aggregation() throws {
     let accept =
       "application/json;as=APIGroupDiscoveryList;v=v2;g=apidiscovery.k8s.io,application/json;q=0.9"
-    let answer = try #require(try served.answer("/apis", accept: accept))
-    #expect(answer.contentType == "application/json" + Self.aggregated)
-    let document = try JSONValue.parse(answer.body)
+    let response = try #require(try served.response("/apis", accept: accept))
+    #expect(response.contentType == "application/json" + Self.aggregated)
+    let document = try JSONValue.parse(response.body)
     let apps = try #require(document["items"]?.array?.first { $0.at("metadata", "name") == "apps" })
     let resources = apps["versions"]?[0]?["resources"]?.array
     let deployments = try #require(resources?.first { $0["resource"] == "deployments" })
@@ -49,26 +50,26 @@ struct DiscoveryTests {
     #expect(
       deployments["subresources"]?[0]?["responseKind"]
         == ["group": "autoscaling", "version": "v1", "kind": "Scale"])
-    let again = try #require(try served.answer("/apis", accept: accept, ifNoneMatch: answer.tag))
-    #expect(again.code == 304 && again.body.isEmpty && again.tag == answer.tag)
+    let again = try #require(try served.response("/apis", accept: accept, ifNoneMatch: response.tag))
+    #expect(again.code == 304 && again.body.isEmpty && again.tag == response.tag)
     // Only the two roots have it.
-    #expect(try served.answer("/apis/apps", accept: accept)?.contentType == "application/json")
+    #expect(try served.response("/apis/apps", accept: accept)?.contentType == "application/json")
   }
 
   @Test(
     "protobuf and YAML say the same as JSON", arguments: ["/api", "/apis", "/apis/apps", "/apis/apps/v1"])
   func forms(_ path: String) throws {
     let document = try served.document(path)
-    let yaml = try #require(try served.answer(path, accept: "application/yaml")).body
+    let yaml = try #require(try served.response(path, accept: "application/yaml")).body
     #expect(try YAML.parse(yaml) == document)
     for aggregated in path.count > 5 ? [""] : ["", Self.aggregated] {
-      let answer = try #require(
-        try served.answer(path, accept: "application/vnd.kubernetes.protobuf" + aggregated))
+      let response = try #require(
+        try served.response(path, accept: "application/vnd.kubernetes.protobuf" + aggregated))
       let expected = try served.document(path, accept: "application/json" + aggregated)
-      let envelope = try Protobuf.open(answer.body)
+      let envelope = try Protobuf.open(response.body)
       let package = aggregated.isEmpty ? OpenAPISchemas.meta : "io.k8s.api.apidiscovery.v2."
       let type = try #require(Schema.shared.type(named: package + envelope.kind.kind))
-      var decoded = try Protobuf.decode(answer.body[envelope.raw], as: type)
+      var decoded = try Protobuf.decode(response.body[envelope.raw], as: type)
       // These stand in the envelope.
       for name in ["kind", "apiVersion"] { decoded[name] = expected[name] }
       #expect(withoutZeros(decoded) == withoutZeros(expected))
@@ -90,13 +91,13 @@ struct DiscoveryTests {
 
   @Test("who takes nothing that there is gets 406, who asks for what isn't there nothing")
   func refusals() throws {
-    let error = #expect(throws: APIStatus.self) { try served.answer("/apis", accept: "text/html") }
+    let error = #expect(throws: APIStatus.self) { try served.response("/apis", accept: "text/html") }
     #expect(error?.code == 406)
-    #expect(try served.answer("/apis", accept: "text/html, */*;q=0.1")?.contentType == "application/json")
+    #expect(try served.response("/apis", accept: "text/html, */*;q=0.1")?.contentType == "application/json")
     for path in [
       "/apis/none", "/apis/apps/v9", "/api/v2", "/openapi/v3/apis/none/v1", "/openapi", "/healthz",
     ] {
-      #expect(try served.answer(path) == nil, "\(path)")
+      #expect(try served.response(path) == nil, "\(path)")
     }
   }
 

@@ -1,3 +1,4 @@
+import Catalog
 import Foundation
 import KubeObject
 import KubeSchema
@@ -28,13 +29,13 @@ struct Served {
     self.handler = handler ?? DiscoveryHandler(serverAddress: "10.0.0.1:6443", serverVersion: "v1.36.0")
   }
 
-  func answer(_ path: String, accept: String = "", ifNoneMatch: String = "") throws -> DiscoveryAnswer? {
-    try handler.answer(path: path, accept: accept, ifNoneMatch: ifNoneMatch, in: catalog)
+  func response(_ path: String, accept: String = "", ifNoneMatch: String = "") throws -> DiscoveryResponse? {
+    try handler.response(path: path, accept: accept, ifNoneMatch: ifNoneMatch, in: catalog)
   }
 
   func document(_ path: String, accept: String = "") throws -> JSONValue {
-    guard let answer = try answer(path, accept: accept) else { return .null }
-    return try JSONValue.parse(answer.body, limits: .stored)
+    guard let response = try response(path, accept: accept) else { return .null }
+    return try JSONValue.parse(response.body, limits: .stored)
   }
 
   /// The addresses that the index of OpenAPI 3 names, by document.

@@ -1,3 +1,4 @@
+import Catalog
 import CustomResources
 import KubeObject
 import KubeSchema
@@ -43,10 +44,10 @@ struct OpenAPITests {
   func hashes() throws {
     let before = try served.index()
     let address = try #require(before["apis/apps/v1"])
-    let answer = try #require(try served.answer(address))
-    #expect(answer.cacheControl.contains("immutable"))
-    #expect(try served.answer(address, ifNoneMatch: answer.tag)?.code == 304)
-    #expect(try served.answer("/openapi/v3/apis/apps/v1?hash=OLD")?.cacheControl == "")
+    let response = try #require(try served.response(address))
+    #expect(response.cacheControl.contains("immutable"))
+    #expect(try served.response(address, ifNoneMatch: response.tag)?.code == 304)
+    #expect(try served.response("/openapi/v3/apis/apps/v1?hash=OLD")?.cacheControl == "")
     let one = try Served(custom: [.tab()], handler: served.handler).index()
     let other = try Served(custom: [.tab(field: "when")], handler: served.handler).index()
     let custom = "apis/stable.example.com/v1"
@@ -117,9 +118,9 @@ struct OpenAPITests {
   @Test("old clients find in protobuf whether pods can be patched without keeping it")
   func protobuf() throws {
     let accept = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf"
-    let answer = try #require(try served.answer("/openapi/v2", accept: accept))
-    #expect(answer.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
-    let document = answer.body[...]
+    let response = try #require(try served.response("/openapi/v2", accept: accept))
+    #expect(response.contentType == "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")
+    let document = response.body[...]
     let path = try #require(
       follow([8, 2], from: [document]).first {
         fields(1, of: $0).first?.elementsEqual("/api/v1/namespaces/{namespace}/pods/{name}".utf8) == true
@@ -134,7 +135,7 @@ struct OpenAPITests {
   func newProtobuf() throws {
     let path = "/openapi/v3/apis/apps/v1"
     let accept = "application/com.github.proto-openapi.spec.v3@v1.0+protobuf"
-    let document = try #require(try served.answer(path, accept: accept)).body[...]
+    let document = try #require(try served.response(path, accept: accept)).body[...]
     let schemas = try served.document(path).at("components", "schemas")?.object
     #expect(follow([5, 1, 1], from: [document]).count == schemas?.count)
   }

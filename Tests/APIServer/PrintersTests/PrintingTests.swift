@@ -1,7 +1,8 @@
 import KubeObject
-import Strategies
 import KubeSchema
 import Testing
+
+@testable import Printers
 
 @Suite("Printing")
 struct PrintingTests {

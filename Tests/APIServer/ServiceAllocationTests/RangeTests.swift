@@ -1,3 +1,4 @@
+import KubeObject
 import Testing
 
 @testable import ServiceAllocation
@@ -9,8 +10,8 @@ import Testing
 
     #expect(all.count == 62 && Set(all).count == 62)
     #expect(Set(all.suffix(16)) == Set((1...16).map { "10.0.0.\($0)" }))
-    #expect(!range.contains(NetworkAddress("10.0.0.63")!) && !range.contains(NetworkAddress("10.0.0.0")!))
-    #expect(AddressRange("fd00::/64")?.contains(NetworkAddress("fd00::ffff:1")!) == true)
+    #expect(!range.contains(IPAddress("10.0.0.63")!) && !range.contains(IPAddress("10.0.0.0")!))
+    #expect(AddressRange("fd00::/64")?.contains(IPAddress("fd00::ffff:1")!) == true)
     for wrong in ["10.0.0.0", "10.0.0.0/33", "10.0.0.0/32", "x/8", "10.0.0.0/-1"] {
       #expect(AddressRange(wrong) == nil)
     }

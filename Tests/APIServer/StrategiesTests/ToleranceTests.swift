@@ -1,7 +1,8 @@
 import KubeObject
-import Strategies
 import KubeSchema
+import Strategies
 import Testing
+import ValidationCore
 
 @Suite("Objects stored under laxer rules")
 struct ToleranceTests {

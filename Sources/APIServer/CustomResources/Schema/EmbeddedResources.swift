@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import Strategies
+internal import ValidationCore
 
 /// Whole objects within custom ones (`x-kubernetes-embedded-resource`): their type and metadata are as those
 /// of any object are.
@@ -9,38 +9,38 @@ struct EmbeddedResources {
   /// Reads their metadata by its type; the paths of what the type doesn't know. Throws for what is of another
   /// form, unless it is from the store (`mends`): then that falls away.
   static func read(
-    _ object: inout JSONValue, by node: SchemaNode, mends: Bool = false
+    _ object: inout JSONValue, by node: SchemaNode, dropsInvalidFields: Bool = false
   ) throws(FieldError) -> [String] {
     guard node.hasEmbedded else { return [] }
     var walk = EmbeddedResources()
     var unknown: [String] = []
-    try walk.read(&object, node, mends, &unknown)
+    try walk.read(&object, node, dropsInvalidFields, &unknown)
     return unknown.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
 
   private mutating func read(
-    _ value: inout JSONValue, _ node: SchemaNode, _ mends: Bool, _ unknown: inout [String]
+    _ value: inout JSONValue, _ node: SchemaNode, _ dropsInvalidFields: Bool, _ unknown: inout [String]
   ) throws(FieldError) {
     switch value {
-    case .object(var members):
-      if node.isEmbedded { try readOwn(&members, mends, &unknown) }
-      for name in members.keys {
+    case .object(var fields):
+      if node.isEmbedded { try readOwn(&fields, dropsInvalidFields, &unknown) }
+      for name in fields.keys {
         let own = node.properties[ExactText(name)]
-        guard let inner = own ?? node.additional, inner.hasEmbedded, var member = members[name] else {
+        guard let inner = own ?? node.additional, inner.hasEmbedded, var child = fields[name] else {
           continue
         }
-        if own != nil { path.enter(member: name) } else { path.enter(key: name) }
-        members[name] = .null
-        try read(&member, inner, mends, &unknown)
-        members[name] = member
+        if own != nil { path.enter(field: name) } else { path.enter(key: name) }
+        fields[name] = .null
+        try read(&child, inner, dropsInvalidFields, &unknown)
+        fields[name] = child
         path.leave()
       }
-      value = .object(members)
+      value = .object(fields)
     case .array(var items):
       guard let inner = node.items, inner.hasEmbedded else { return }
       for index in items.indices {
         path.enter(index: index)
-        try read(&items[index], inner, mends, &unknown)
+        try read(&items[index], inner, dropsInvalidFields, &unknown)
         path.leave()
       }
       value = .array(items)
@@ -49,29 +49,33 @@ struct EmbeddedResources {
   }
 
   private mutating func readOwn(
-    _ members: inout JSONObject, _ mends: Bool, _ unknown: inout [String]
+    _ fields: inout JSONObject, _ dropsInvalidFields: Bool, _ unknown: inout [String]
   ) throws(FieldError) {
     for name in ["apiVersion", "kind"] {
-      guard let value = members[name], value.string == nil else { continue }
-      if mends { members[name] = nil } else { throw .invalid(field(name), value, "must be a string") }
+      guard let value = fields[name], value.string == nil else { continue }
+      if dropsInvalidFields {
+        fields[name] = nil
+      } else {
+        throw .invalid(field(name), value, "must be a string")
+      }
     }
-    guard var metadata = members["metadata"] else { return }
-    if mends {
-      CustomMetadata.mend(&metadata)
+    guard var metadata = fields["metadata"] else { return }
+    if dropsInvalidFields {
+      CustomMetadata.dropInvalidFields(&metadata)
     } else {
       do throws(CustomMetadata.Fault) {
         let found = try CustomMetadata.read(&metadata)
         unknown += found.map { field("metadata").description + "." + $0 }
       } catch {
-        throw .invalid(field("metadata"), members["metadata"] ?? .null, error.message)
+        throw .invalid(field("metadata"), fields["metadata"] ?? .null, error.message)
       }
     }
-    members["metadata"] = metadata
+    fields["metadata"] = metadata
   }
 
   private func field(_ name: String) -> FieldPath {
     var path = path
-    path.enter(member: name)
+    path.enter(field: name)
     return path.field
   }
 
@@ -85,13 +89,13 @@ struct EmbeddedResources {
 
   private mutating func check(_ value: JSONValue, _ node: SchemaNode, _ errors: inout FieldErrors) {
     switch value {
-    case .object(let members):
-      if node.isEmbedded { checkOwn(members, &errors) }
-      for (name, member) in members {
+    case .object(let fields):
+      if node.isEmbedded { checkOwn(fields, &errors) }
+      for (name, child) in fields {
         let own = node.properties[ExactText(name)]
         guard let inner = own ?? node.additional, inner.hasEmbedded else { continue }
-        if own != nil { path.enter(member: name) } else { path.enter(key: name) }
-        check(member, inner, &errors)
+        if own != nil { path.enter(field: name) } else { path.enter(key: name) }
+        check(child, inner, &errors)
         path.leave()
       }
     case .array(let items):
@@ -105,16 +109,16 @@ struct EmbeddedResources {
     }
   }
 
-  private func checkOwn(_ members: JSONObject, _ errors: inout FieldErrors) {
-    for name in ["apiVersion", "kind"] where members[name] == nil { errors.required(field(name), "") }
-    if let version = members["apiVersion"]?.string {
+  private func checkOwn(_ fields: JSONObject, _ errors: inout FieldErrors) {
+    for name in ["apiVersion", "kind"] where fields[name] == nil { errors.required(field(name), "") }
+    if let version = fields["apiVersion"]?.string {
       if version.isEmpty {
         errors.invalid(field("apiVersion"), "", "must not be empty")
       } else if version.utf8.count(where: { $0 == UInt8(ascii: "/") }) > 1 {
         errors.invalid(field("apiVersion"), .string(version), "unexpected GroupVersion string: \(version)")
       }
     }
-    if let kind = members["kind"]?.string {
+    if let kind = fields["kind"]?.string {
       let problems = NameRules.dns1035Label(kind.lowercased())
       if kind.isEmpty {
         errors.invalid(field("kind"), "", "must not be empty")
@@ -124,7 +128,7 @@ struct EmbeddedResources {
           "may have mixed case, but should otherwise match: " + problems.joined(separator: ","))
       }
     }
-    guard var metadata = members["metadata"] else { return }
+    guard var metadata = fields["metadata"] else { return }
     // A name may still be missing: who makes an object of it gives it one.
     if (metadata["name"]?.string ?? "").isEmpty { metadata["name"] = "name" }
     let isNamespaced = !(metadata["namespace"]?.string ?? "").isEmpty

@@ -3,7 +3,7 @@ internal import KubeObject
 /// Where in an object a walk is. A text is made of it only for what is told of.
 struct PartPath {
   private enum Step {
-    case member(String)
+    case field(String)
     /// Of a map's entry, where messages tell it from a member.
     case key(String)
     case index(Int)
@@ -11,7 +11,7 @@ struct PartPath {
 
   private var steps: [Step] = []
 
-  mutating func enter(member: String) { steps.append(.member(member)) }
+  mutating func enter(field: String) { steps.append(.field(field)) }
   mutating func enter(key: String) { steps.append(.key(key)) }
   mutating func enter(index: Int) { steps.append(.index(index)) }
   mutating func leave() { steps.removeLast() }
@@ -21,7 +21,7 @@ struct PartPath {
     var text = ""
     for step in steps {
       switch step {
-      case .member(let name): text += text.isEmpty ? name : "." + name
+      case .field(let name): text += text.isEmpty ? name : "." + name
       case .key(let name): text += "[\(name)]"
       case .index(let index): text += "[\(index)]"
       }

@@ -5,19 +5,19 @@ enum SchemaDefaulting {
   static func fill(_ value: inout JSONValue, by node: SchemaNode) {
     guard node.hasDefaults else { return }
     switch value {
-    case .object(var members):
+    case .object(var fields):
       value = .null
       for (name, inner) in node.defaulted {
-        if let standIn = inner.defaultValue, needs(members[name], inner) { members[name] = standIn }
-        fillMember(name, of: &members, inner)
+        if let standIn = inner.defaultValue, needs(fields[name], inner) { fields[name] = standIn }
+        fillField(name, of: &fields, inner)
       }
       if let inner = node.additional {
-        for (name, member) in members where node.properties[ExactText(name)] == nil {
-          if let standIn = inner.defaultValue, member.isNull, !inner.isNullable { members[name] = standIn }
-          fillMember(name, of: &members, inner)
+        for (name, field) in fields where node.properties[ExactText(name)] == nil {
+          if let standIn = inner.defaultValue, field.isNull, !inner.isNullable { fields[name] = standIn }
+          fillField(name, of: &fields, inner)
         }
       }
-      value = .object(members)
+      value = .object(fields)
     case .array(var items):
       guard let inner = node.items else { return }
       value = .null
@@ -30,15 +30,15 @@ enum SchemaDefaulting {
     }
   }
 
-  private static func needs(_ member: JSONValue?, _ node: SchemaNode) -> Bool {
-    guard let member else { return true }
-    return member.isNull && !node.isNullable
+  private static func needs(_ field: JSONValue?, _ node: SchemaNode) -> Bool {
+    guard let field else { return true }
+    return field.isNull && !node.isNullable
   }
 
-  private static func fillMember(_ name: String, of members: inout JSONObject, _ node: SchemaNode) {
-    guard node.hasDefaults, var member = members[name] else { return }
-    members[name] = .null
-    fill(&member, by: node)
-    members[name] = member
+  private static func fillField(_ name: String, of fields: inout JSONObject, _ node: SchemaNode) {
+    guard node.hasDefaults, var field = fields[name] else { return }
+    fields[name] = .null
+    fill(&field, by: node)
+    fields[name] = field
   }
 }

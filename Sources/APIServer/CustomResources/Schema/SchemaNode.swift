@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Regex
 
 /// A schema in the form in which objects are walked by it: what a part of an object may be, what it holds,
 /// and which of the walks have anything to do below it.
@@ -42,7 +43,7 @@ final class SchemaNode: Sendable {
   let list: ListForm?
   let isAtomicMap: Bool
   /// nil where it has none but its kind.
-  let rules: SchemaRules?
+  let rules: SchemaConstraints?
   /// Whether there are defaults in it; those that it has itself count for what holds it.
   let hasDefaults: Bool
   /// The members that have some to do with defaults, in the order of their names, so that all replicas write
@@ -51,10 +52,10 @@ final class SchemaNode: Sendable {
   let hasEmbedded: Bool
   let hasKeyedLists: Bool
 
-  init(_ schema: JSONValue, _ patterns: inout PatternCache) {
+  init(_ schema: JSONValue, _ patterns: inout RegexCache) {
     var properties: [ExactText: SchemaNode] = [:]
-    for (name, member) in schema["properties"]?.object ?? JSONObject() {
-      properties[ExactText(name)] = SchemaNode(member, &patterns)
+    for (name, field) in schema["properties"]?.object ?? JSONObject() {
+      properties[ExactText(name)] = SchemaNode(field, &patterns)
     }
     self.properties = properties
     switch schema["additionalProperties"] {
@@ -82,7 +83,7 @@ final class SchemaNode: Sendable {
     case "map": list = .map(keys: (schema["x-kubernetes-list-map-keys"]?.array ?? []).compactMap(\.string))
     default: list = nil
     }
-    rules = SchemaRules(schema, kindText: kindText, &patterns)
+    rules = SchemaConstraints(schema, kindText: kindText, &patterns)
     defaulted = properties.filter { $0.value.hasDefaults || $0.value.defaultValue != nil }
       .sorted { $0.key < $1.key }.map { ($0.key.text, $0.value) }
     let inner = Array(properties.values) + [additional, items].compactMap { $0 }
@@ -96,22 +97,22 @@ final class SchemaNode: Sendable {
     hasKeyedLists = isKeyed || inner.contains(where: \.hasKeyedLists)
   }
 
-  /// Of a member; nil for one that isn't known.
+  /// Of a field; nil for one that isn't known.
   @inline(__always)
-  func member(_ name: String) -> SchemaNode? { properties[ExactText(name)] ?? additional }
+  func field(_ name: String) -> SchemaNode? { properties[ExactText(name)] ?? additional }
 
-  static let embeddedMembers = ["apiVersion", "kind", "metadata"]
+  static let embeddedFields = ["apiVersion", "kind", "metadata"]
 }
 
 /// Patterns that are read once, however often a definition has them.
-struct PatternCache {
-  private var known: [String: Result<Pattern, PatternError>] = [:]
+struct RegexCache {
+  private var known: [String: Result<RegularExpression, RegexError>] = [:]
 
-  mutating func pattern(_ text: String) -> Result<Pattern, PatternError> {
+  mutating func pattern(_ text: String) -> Result<RegularExpression, RegexError> {
     if let there = known[text] { return there }
-    let result: Result<Pattern, PatternError>
-    do throws(PatternError) {
-      result = .success(try Pattern(text))
+    let result: Result<RegularExpression, RegexError>
+    do throws(RegexError) {
+      result = .success(try RegularExpression(text))
     } catch {
       result = .failure(error)
     }

@@ -13,7 +13,7 @@ struct SchemaPruning {
 
   /// What objects are pruned by where no schema says what a list holds.
   private static let nothing: SchemaNode = {
-    var patterns = PatternCache()
+    var patterns = RegexCache()
     return SchemaNode([:], &patterns)
   }()
 
@@ -21,21 +21,21 @@ struct SchemaPruning {
   private var unknown: [String] = []
 
   /// Most objects have nothing to take out, and are left as they are.
-  /// - isWhole: whether it has an object's own members, which aren't the schema's.
+  /// - isWhole: whether it has an object's own fields, which aren't the schema's.
   /// - keeps: whether the list that holds it keeps what is unknown; such a list does so for its elements too.
   private static func isClean(_ value: JSONValue, _ node: SchemaNode, isWhole: Bool, keeps: Bool) -> Bool {
     let keeps = keeps || node.keepsUnknown
     switch value {
-    case .object(let members):
-      for (name, member) in members {
-        if isWhole, SchemaNode.embeddedMembers.contains(name) { continue }
-        guard let inner = node.member(name) else {
+    case .object(let fields):
+      for (name, field) in fields {
+        if isWhole, SchemaNode.embeddedFields.contains(name) { continue }
+        guard let inner = node.field(name) else {
           if keeps { continue }
           return false
         }
-        if member.isNull {
+        if field.isNull {
           if isDropped(inner) { return false }
-        } else if !isClean(member, inner, isWhole: inner.isEmbedded, keeps: false) {
+        } else if !isClean(field, inner, isWhole: inner.isEmbedded, keeps: false) {
           return false
         }
       }
@@ -52,29 +52,29 @@ struct SchemaPruning {
   private mutating func prune(_ value: inout JSONValue, _ node: SchemaNode, isWhole: Bool, keeps: Bool) {
     let keeps = keeps || node.keepsUnknown
     switch value {
-    case .object(var members):
+    case .object(var fields):
       value = .null
-      for name in members.keys {
-        if isWhole, SchemaNode.embeddedMembers.contains(name) { continue }
-        path.enter(member: name)
+      for name in fields.keys {
+        if isWhole, SchemaNode.embeddedFields.contains(name) { continue }
+        path.enter(field: name)
         defer { path.leave() }
-        guard let inner = node.member(name) else {
+        guard let inner = node.field(name) else {
           if !keeps {
             if unknown.count < 100 { unknown.append(path.text) }
-            members[name] = nil
+            fields[name] = nil
           }
           continue
         }
-        guard var member = members[name] else { continue }
-        if member.isNull {
-          if Self.isDropped(inner) { members[name] = nil }
+        guard var field = fields[name] else { continue }
+        if field.isNull {
+          if Self.isDropped(inner) { fields[name] = nil }
           continue
         }
-        members[name] = .null
-        prune(&member, inner, isWhole: inner.isEmbedded, keeps: false)
-        members[name] = member
+        fields[name] = .null
+        prune(&field, inner, isWhole: inner.isEmbedded, keeps: false)
+        fields[name] = field
       }
-      value = .object(members)
+      value = .object(fields)
     case .array(var items):
       guard let inner = node.items ?? (keeps ? nil : Self.nothing) else { return }
       value = .null

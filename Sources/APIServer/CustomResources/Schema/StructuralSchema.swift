@@ -1,4 +1,5 @@
 package import KubeObject
+package import KubePatch
 internal import KubeSchema
 
 /// A structural schema (KEP-1693): what custom objects of a version have.
@@ -8,11 +9,11 @@ package struct StructuralSchema: Sendable {
   private let text: [UInt8]
 
   package init(_ source: JSONValue) {
-    var patterns = PatternCache()
+    var patterns = RegexCache()
     self.init(source, &patterns)
   }
 
-  init(_ source: JSONValue, _ patterns: inout PatternCache) {
+  init(_ source: JSONValue, _ patterns: inout RegexCache) {
     root = SchemaNode(source, &patterns)
     text = source.encoded()
   }
@@ -53,15 +54,15 @@ private struct StructuralMergeSchema: MergeSchema {
     return isWhole || node.keepsUnknown || node.kinds.contains(.object) ? .object : .leaf
   }
 
-  func member(_ name: String) -> (any MergeSchema)? {
+  func field(_ name: String) -> (any MergeSchema)? {
     if isWhole, name == "metadata" { return Self.metadata }
-    if let inner = node.member(name) { return StructuralMergeSchema(inner) }
+    if let inner = node.field(name) { return StructuralMergeSchema(inner) }
     return node.keepsUnknown || isOwn(name) ? FreeSchema() : nil
   }
 
   var element: any MergeSchema { node.items.map { StructuralMergeSchema($0) } ?? FreeSchema() }
 
-  func names(_ member: String) -> Bool { isOwn(member) || node.properties[ExactText(member)] != nil }
+  func names(_ field: String) -> Bool { isOwn(field) || node.properties[ExactText(field)] != nil }
 
-  private func isOwn(_ member: String) -> Bool { isWhole && SchemaNode.embeddedMembers.contains(member) }
+  private func isOwn(_ field: String) -> Bool { isWhole && SchemaNode.embeddedFields.contains(field) }
 }

@@ -1,15 +1,15 @@
 internal import KubeObject
-internal import Strategies
 internal import KubeSchema
+internal import Printers
 
 /// A column of `kubectl get`, and where its value is.
 struct CustomColumn: Sendable {
   let info: ColumnInfo
-  let query: ObjectQuery
+  let query: JSONPath
 
   static let name = ColumnInfo(
     name: "Name", type: "string", format: "name", priority: 0,
-    description: "The name, by which the object is known in its namespace.")
+    description: "The name of the object, unique within its namespace.")
 
   /// What a definition has in `additionalPrinterColumns`; the age alone where it has none. Those behind one
   /// that can't be understood fall away with it, as upstream.
@@ -25,7 +25,7 @@ struct CustomColumn: Sendable {
     var result: [CustomColumn] = []
     for column in columns {
       let path = column["jsonPath"]?.string ?? ""
-      guard let query = ObjectQuery(path) else { break }
+      guard let query = JSONPath(path) else { break }
       let description = column["description"]?.string ?? ""
       let info = ColumnInfo(
         name: column["name"]?.string ?? "", type: column["type"]?.string ?? "",

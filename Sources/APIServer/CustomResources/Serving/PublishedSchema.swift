@@ -30,7 +30,7 @@ package struct PublishedSchema: Sendable {
     properties["kind"] = ["type": "string", "description": "The kind of thing that the object stands for."]
   }
 
-  fileprivate func addOwnMembers(to schema: inout JSONValue) {
+  fileprivate func addOwnFields(to schema: inout JSONValue) {
     var properties = schema["properties"]?.object ?? JSONObject()
     addType(to: &properties)
     properties["metadata"] = reference(
@@ -38,7 +38,7 @@ package struct PublishedSchema: Sendable {
     schema["properties"] = .object(properties)
   }
 
-  fileprivate func addListMembers(to properties: inout JSONObject) {
+  fileprivate func addListFields(to properties: inout JSONObject) {
     addType(to: &properties)
     properties["metadata"] = reference(
       Self.meta + "ListMeta", "What every list has: the version of its contents.")
@@ -48,9 +48,9 @@ package struct PublishedSchema: Sendable {
   fileprivate func published(_ schema: JSONValue) -> JSONValue {
     var result = schema
     if version == .v2 { simplify(&result) }
-    if let members = result["properties"]?.object {
-      var inner = JSONObject(minimumCapacity: members.count)
-      for (name, member) in members { inner[name] = published(member) }
+    if let fields = result["properties"]?.object {
+      var inner = JSONObject(minimumCapacity: fields.count)
+      for (name, field) in fields { inner[name] = published(field) }
       result["properties"] = .object(inner)
     }
     for name in ["items", "additionalProperties"] {
@@ -60,7 +60,7 @@ package struct PublishedSchema: Sendable {
     if version == .v3, says("x-kubernetes-int-or-string") { sayIntOrString(&result) }
     if says("x-kubernetes-embedded-resource"), version == .v3 || !says("x-kubernetes-preserve-unknown-fields")
     {
-      addOwnMembers(to: &result)
+      addOwnFields(to: &result)
       var required = result["required"]?.array ?? []
       for name: JSONValue in ["kind", "apiVersion"] where !required.contains(name) { required.append(name) }
       result["required"] = .array(required)
@@ -111,7 +111,7 @@ extension CustomVersion {
       result = ["type": "object"]
     } else {
       result = publishing.published(source)
-      publishing.addOwnMembers(to: &result)
+      publishing.addOwnFields(to: &result)
     }
     addExtensions(to: &result, kind.kind)
     return result
@@ -122,7 +122,7 @@ extension CustomVersion {
     var properties = JSONObject()
     let item = publishing.reference(openAPIName, "One \(kind.kind).")
     properties["items"] = ["type": "array", "description": "The objects of the list.", "items": item]
-    publishing.addListMembers(to: &properties)
+    publishing.addListFields(to: &properties)
     var result: JSONValue = [
       "type": "object", "description": .string("\(listKind) is a list of \(kind.kind)"),
       "required": ["items"],

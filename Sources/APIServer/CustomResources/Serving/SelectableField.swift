@@ -4,12 +4,12 @@ package import KubeObject
 package struct SelectableField: Sendable {
   /// As selectors name it: `spec.color`.
   package let path: String
-  private let query: ObjectQuery?
+  private let query: JSONPath?
 
   /// - path: as definitions have it, `.spec.color`.
   init(_ path: String) {
     self.path = path.hasPrefix(".") ? String(path.dropFirst()) : path
-    query = ObjectQuery(path)
+    query = JSONPath(path)
   }
 
   /// Empty where the object doesn't have it.

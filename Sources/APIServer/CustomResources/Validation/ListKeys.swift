@@ -24,12 +24,12 @@ struct ListKeys {
 
   private mutating func check(_ value: JSONValue, _ node: SchemaNode) {
     switch value {
-    case .object(let members):
-      for (name, member) in members {
+    case .object(let fields):
+      for (name, field) in fields {
         let own = node.properties[ExactText(name)]
         guard let inner = own ?? node.additional, inner.hasKeyedLists else { continue }
-        if own != nil { path.enter(member: name) } else { path.enter(key: name) }
-        check(member, inner)
+        if own != nil { path.enter(field: name) } else { path.enter(key: name) }
+        check(field, inner)
         path.leave()
       }
     case .array(let items):

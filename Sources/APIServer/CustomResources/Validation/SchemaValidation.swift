@@ -103,8 +103,8 @@ struct SchemaValidation {
     default: break
     }
     if let rules = node.rules { checkAllowed(value, rules) }
-    if case .object(let members) = value {
-      checkMembers(members, old, node)
+    if case .object(let fields) = value {
+      checkFields(fields, old, node)
       outcome.matches += 1
     }
   }
@@ -165,25 +165,25 @@ struct SchemaValidation {
     if let max = counts.max, items.count > max { add { .tooMany($0, items.count, max) } }
   }
 
-  private mutating func checkMembers(_ members: JSONObject, _ old: Former, _ node: SchemaNode) {
+  private mutating func checkFields(_ fields: JSONObject, _ old: Former, _ node: SchemaNode) {
     let rules = node.rules
-    if let min = rules?.memberCounts.min, members.count < min {
-      invalid(.number(JSONNumber(members.count)), "should have at least \(min) properties")
+    if let min = rules?.fieldCounts.min, fields.count < min {
+      invalid(.number(JSONNumber(fields.count)), "should have at least \(min) properties")
       return
     }
-    if let max = rules?.memberCounts.max, members.count > max {
-      add { .tooMany($0, members.count, max) }
+    if let max = rules?.fieldCounts.max, fields.count > max {
+      add { .tooMany($0, fields.count, max) }
       return
     }
-    for (name, member) in members {
-      guard let inner = node.member(name) else { continue }
+    for (name, child) in fields {
+      guard let inner = node.field(name) else { continue }
       var former = Former.unknown
       if case .value(.object(let before)) = old { former = before[name].map(Former.value) ?? .absent }
-      path.enter(member: name)
-      descend(member, former, inner)
+      path.enter(field: name)
+      descend(child, former, inner)
     }
-    for name in rules?.required ?? [] where members[name] == nil {
-      path.enter(member: name)
+    for name in rules?.required ?? [] where fields[name] == nil {
+      path.enter(field: name)
       add { .required($0, "") }
       path.leave()
     }

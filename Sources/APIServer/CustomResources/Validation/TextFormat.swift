@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import Strategies
+internal import Regex
 
 /// The formats of texts that schemas may name, and what each lets in: upstream's choice, with its liberties.
 enum TextFormat: String, Sendable {
@@ -39,7 +39,7 @@ enum TextFormat: String, Sendable {
 
   private func matches(_ text: String) -> Bool { Self.patterns[self]?.matches(text) ?? true }
 
-  private static let patterns: [TextFormat: Pattern] = {
+  private static let patterns: [TextFormat: RegularExpression] = {
     let letter = #"[a-zA-Z0-9\p{S}\p{L}]"#
     func uuid(_ version: String, _ variant: String) -> String {
       "(?i)^[0-9a-f]{8}-?[0-9a-f]{4}-?\(version)-?\(variant)-?[0-9a-f]{12}$"
@@ -58,12 +58,12 @@ enum TextFormat: String, Sendable {
       .rgbcolor: #"^rgb\(\#(color),\#(color),\#(color)\)$"#,
       .byte: "^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=|[A-Za-z0-9+/]{4})$",
     ]
-    return texts.compactMapValues { try? Pattern($0) }
+    return texts.compactMapValues { try? RegularExpression($0) }
   }()
 
   /// IPv4 with the leading zeros that Go once took, and IPv6.
   private static func isAddress(_ text: some StringProtocol) -> Bool {
-    if text.utf8.contains(UInt8(ascii: ":")) { return IPText(text) != nil }
+    if text.utf8.contains(UInt8(ascii: ":")) { return IPAddress(text) != nil }
     let parts = text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false)
     return parts.count == 4 && parts.allSatisfy { number($0, upTo: 255) != nil }
   }

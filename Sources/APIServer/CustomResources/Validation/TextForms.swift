@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import Regex
 
 /// What `net/url` takes for the URI of a request: an absolute path or URI.
 enum URIText {
@@ -94,7 +95,8 @@ enum DurationText {
   ]
   /// Their longer forms go on from these.
   private static let stems = ["nano", "micro", "milli", "sec", "min", "hour", "day", "week"]
-  private static let goForm = try? Pattern(#"^[+-]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$"#)
+  private static let goForm = try? RegularExpression(
+    #"^[+-]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$"#)
 
   static func isDuration(_ text: String) -> Bool {
     if goForm?.matches(text) ?? false { return true }

@@ -1,7 +1,8 @@
 internal import KubeObject
+internal import Regex
 
 extension SchemaValidation {
-  mutating func checkText(_ text: String, _ rules: SchemaRules) {
+  mutating func checkText(_ text: String, _ rules: SchemaConstraints) {
     checkTextRules(text, rules)
     if let format = rules.format {
       outcome.matches += 1
@@ -13,7 +14,7 @@ extension SchemaValidation {
   }
 
   /// The first rule that a text breaks is told alone.
-  private mutating func checkTextRules(_ text: String, _ rules: SchemaRules) {
+  private mutating func checkTextRules(_ text: String, _ rules: SchemaConstraints) {
     let bytes = text.utf8.count
     if let max = rules.lengths.max, bytes > max, text.unicodeScalars.count > max {
       add { .tooLong($0, "", max) }
@@ -33,7 +34,7 @@ extension SchemaValidation {
   }
 
   /// Integers are compared as such, with bounds without their fraction, as upstream does.
-  mutating func checkNumber(_ number: JSONNumber, _ rules: SchemaRules) {
+  mutating func checkNumber(_ number: JSONNumber, _ rules: SchemaConstraints) {
     let integer = number.int64
     let value = number.double ?? 0
     func shown(_ bound: Double) -> String {
@@ -66,7 +67,7 @@ extension SchemaValidation {
   }
 
   /// A null is never one of the values, even where they name it: so it is upstream.
-  mutating func checkAllowed(_ value: JSONValue, _ rules: SchemaRules) {
+  mutating func checkAllowed(_ value: JSONValue, _ rules: SchemaConstraints) {
     guard !rules.allowed.isEmpty else { return }
     if !value.isNull, rules.allowed.contains(where: { Self.isSame($0, value) }) { return }
     let names = rules.allowed.map { $0.string ?? GoText.json($0) }
@@ -79,7 +80,7 @@ extension SchemaValidation {
     return one == other
   }
 
-  mutating func checkJunctors(_ value: JSONValue, _ old: Former, _ rules: SchemaRules) {
+  mutating func checkJunctors(_ value: JSONValue, _ old: Former, _ rules: SchemaConstraints) {
     if !rules.anyOf.isEmpty { checkAnyOf(value, old, rules.anyOf) }
     if !rules.oneOf.isEmpty { checkOneOf(value, old, rules.oneOf) }
     if !rules.allOf.isEmpty {

@@ -37,7 +37,7 @@ package final class Authenticator: Sendable {
     clientAuthorities: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
     audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true
   ) {
-    certificates = ClientCertificates(authorities: clientAuthorities)
+    certificates = ClientCertificates(caBundle: clientAuthorities)
     self.staticTokens = staticTokens
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(
@@ -100,22 +100,22 @@ package final class Authenticator: Sendable {
 
   /// A TokenReview (authentication.k8s.io/v1) with its status: whose the token is.
   package func review(_ review: JSONValue, now: Timestamp) async throws(APIStatus) -> JSONValue {
-    let token = review.text("spec", "token")
+    let token = review.string(at: "spec", "token")
     guard !token.isEmpty else { throw .badRequest("token is required for TokenReview in authentication") }
-    var requested = review.texts("spec", "audiences")
+    var requested = review.strings(at: "spec", "audiences")
     if requested.isEmpty { requested = audiences }
-    var answer = review
+    var response = review
     do {
       let identity = try await identity(of: token, for: requested, now)
-      answer["status"] = ["authenticated": true, "user": identity.user.json]
-      if !identity.audiences.isEmpty { answer.set("status", "audiences", to: .texts(identity.audiences)) }
+      response["status"] = ["authenticated": true, "user": identity.user.json]
+      if !identity.audiences.isEmpty { response.set("status", "audiences", to: .strings(identity.audiences)) }
     } catch {
       switch error {
       case .unreadable(let status): throw status
-      case .refused(let why): answer["status"] = ["user": [:], "error": .string(why)]
+      case .refused(let why): response["status"] = ["user": [:], "error": .string(why)]
       }
     }
-    return answer
+    return response
   }
 }
 

@@ -7,17 +7,17 @@ final class ClientCertificates: Sendable {
   /// A chain is looked at again after that many seconds, for those above the leaf can expire before it.
   private static let trustedSeconds: Int64 = 3600
 
-  private let authorities: [Certificate]
+  private let caBundle: [Certificate]
   private let known = Mutex(ExpiringCache<UserInfo>(capacity: 2048))
 
-  init(authorities: [Certificate]) { self.authorities = authorities }
+  init(caBundle: [Certificate]) { self.caBundle = caBundle }
 
-  /// nil for a certificate without a name, or where no authority is known. Throws for one that isn't to be
+  /// nil for a certificate without a name, or where no CA is known. Throws for one that isn't to be
   /// trusted.
   ///
   /// - chain: DER, the leaf first.
   func user(of chain: [[UInt8]], now: Int64) throws(CredentialError) -> UserInfo? {
-    guard let first = chain.first, !authorities.isEmpty else { return nil }
+    guard let first = chain.first, !caBundle.isEmpty else { return nil }
     let digest = Digest(of: first)
     if let user = known.withLock({ $0.value(digest, now: now) }) { return user }
     let leaf: Certificate
@@ -28,8 +28,7 @@ final class ClientCertificates: Sendable {
     } catch {
       throw .refused(error.description)
     }
-    if case .failure(let why) = leaf.verify(against: authorities, between: between, now: now, usage: .client)
-    {
+    if case .failure(let why) = leaf.verify(against: caBundle, between: between, now: now, usage: .client) {
       throw .refused("verifying certificate failed: \(why)")
     }
     guard !leaf.subject.commonName.isEmpty else { return nil }

@@ -32,10 +32,10 @@ struct ServiceAccountTokens: Sendable {
     guard let parsed = JWT.parse(token.utf8), let claims = try? JSONValue.parse(parsed.claims) else {
       return nil
     }
-    let issuer = claims.text("iss")
+    let issuer = claims.string(at: "iss")
     guard exactly(issuer, Self.legacyIssuer) || issuers.has(issuer) else { return nil }
     try check(parsed)
-    var meant = claims["aud"]?.string.map { [$0] } ?? claims.texts("aud")
+    var meant = claims["aud"]?.string.map { [$0] } ?? claims.strings(at: "aud")
     if meant.isEmpty { meant = audiences }
     let shared = requested.filter { meant.has($0) }
     guard !shared.isEmpty || audiences.isEmpty else {
@@ -51,9 +51,9 @@ struct ServiceAccountTokens: Sendable {
 
   private func check(_ token: JWT.Token) throws(CredentialError) {
     guard let header = try? JSONValue.parse(token.header) else { throw .refused("invalid token header") }
-    let candidates = keys.candidates(header.text("kid"))
+    let candidates = keys.candidates(header.string(at: "kid"))
     guard !candidates.isEmpty else { throw .refused("invalid signature, no keys found") }
-    let algorithm = header.text("alg")
+    let algorithm = header.string(at: "alg")
     guard candidates.contains(where: { JWT.verify(token, key: $0, algorithm: algorithm) }) else {
       throw .refused("go-jose/go-jose: error in cryptographic primitive")
     }
@@ -71,8 +71,9 @@ struct ServiceAccountTokens: Sendable {
       throw .refused("service account token is not valid yet")
     }
     let own = claims["kubernetes.io"] ?? .null
-    let name = ServiceAccountName(namespace: own.text("namespace"), name: own.text("serviceaccount", "name"))
-    let uid = own.text("serviceaccount", "uid")
+    let name = ServiceAccountName(
+      namespace: own.string(at: "namespace"), name: own.string(at: "serviceaccount", "name"))
+    let uid = own.string(at: "serviceaccount", "uid")
     try await checkAccount(name, uid, now)
     var user = UserInfo(name: name.userName, uid: uid, groups: name.groups)
     if let secret = own["secret"] {
@@ -81,18 +82,18 @@ struct ServiceAccountTokens: Sendable {
     }
     if let pod = own["pod"] {
       try await checkBound("pod", pod, GroupResource(group: "", resource: "pods"), name.namespace, now)
-      user.extra[KnownExtra.podName] = [pod.text("name")]
-      user.extra[KnownExtra.podUID] = [pod.text("uid")]
+      user.extra[KnownExtra.podName] = [pod.string(at: "name")]
+      user.extra[KnownExtra.podUID] = [pod.string(at: "uid")]
     }
     if let node = own["node"] {
       // The node of a pod's token is only told: the pod is what the token lives with.
       if own["pod"] == nil {
         try await checkBound("node", node, GroupResource(group: "", resource: "nodes"), "", now)
       }
-      user.extra[KnownExtra.nodeName] = [node.text("name")]
-      if !node.text("uid").isEmpty { user.extra[KnownExtra.nodeUID] = [node.text("uid")] }
+      user.extra[KnownExtra.nodeName] = [node.string(at: "name")]
+      if !node.string(at: "uid").isEmpty { user.extra[KnownExtra.nodeUID] = [node.string(at: "uid")] }
     }
-    let id = claims.text("jti")
+    let id = claims.string(at: "jti")
     if !id.isEmpty { user.extra[KnownExtra.credential] = ["JTI=" + id] }
     return user
   }
@@ -115,8 +116,8 @@ struct ServiceAccountTokens: Sendable {
   private func checkBound(
     _ kind: String, _ reference: JSONValue, _ resource: GroupResource, _ namespace: String, _ now: Timestamp
   ) async throws(CredentialError) {
-    let uid = reference.text("uid")
-    guard let object = try await object(resource, namespace, reference.text("name"), uid),
+    let uid = reference.string(at: "uid")
+    guard let object = try await object(resource, namespace, reference.string(at: "name"), uid),
       !isGone(object, now)
     else { throw .refused("service account token has been invalidated") }
     guard exactly(object.uid, uid) else {
@@ -126,7 +127,9 @@ struct ServiceAccountTokens: Sendable {
 
   /// Whether the object should have gone by now.
   private func isGone(_ object: JSONValue, _ now: Timestamp) -> Bool {
-    guard let deleted = Timestamp(rfc3339: object.text("metadata", "deletionTimestamp")) else { return false }
+    guard let deleted = Timestamp(rfc3339: object.string(at: "metadata", "deletionTimestamp")) else {
+      return false
+    }
     return deleted < now.adding(seconds: -Self.leeway)
   }
 
@@ -157,31 +160,31 @@ extension ServiceAccountTokens {
       ("namespace", "namespace"), ("secret.name", "secretName"),
       ("service-account.name", "serviceAccountName"), ("service-account.uid", "serviceAccountUID"),
     ] {
-      let value = claims.text(Self.claim + claim)
+      let value = claims.string(at: Self.claim + claim)
       guard !value.isEmpty else { throw .refused("\(title) claim is missing") }
       parts.append(value)
     }
     let name = ServiceAccountName(namespace: parts[0], name: parts[2])
-    guard exactly(claims.text("sub"), name.userName) else { throw .refused("sub claim is invalid") }
+    guard exactly(claims.string(at: "sub"), name.userName) else { throw .refused("sub claim is invalid") }
     let secrets = GroupResource(group: "", resource: "secrets")
     guard let secret = try await newest(secrets, name.namespace, parts[1]),
-      secret.text("metadata", "deletionTimestamp").isEmpty
+      secret.string(at: "metadata", "deletionTimestamp").isEmpty
     else { throw .refused("Token has been invalidated") }
-    guard Base64.decode(secret.text("data", "token").utf8) == Array(token.utf8) else {
+    guard Base64.decode(secret.string(at: "data", "token").utf8) == Array(token.utf8) else {
       throw .refused("Token does not match server's copy")
     }
     let accounts = GroupResource(group: "", resource: "serviceaccounts")
     guard let account = try await newest(accounts, name.namespace, name.name) else {
       throw .refused(APIStatus.notFound(accounts, name.name).message)
     }
-    guard account.text("metadata", "deletionTimestamp").isEmpty else {
+    guard account.string(at: "metadata", "deletionTimestamp").isEmpty else {
       throw .refused("ServiceAccount \(name.namespace)/\(name.name) has been deleted")
     }
     guard exactly(account.uid, parts[3]) else {
       throw .refused("ServiceAccount UID (\(account.uid)) does not match claim (\(parts[3]))")
     }
     let label = "kubernetes.io/legacy-token-invalid-since"
-    guard secret.text("metadata", "labels", label).isEmpty else {
+    guard secret.string(at: "metadata", "labels", label).isEmpty else {
       throw .refused(
         "the token in secret \(name.namespace)/\(parts[1]) for service account "
           + "\(name.namespace)/\(name.name) has been marked invalid. Use tokens from the TokenRequest API "

@@ -12,7 +12,8 @@ package struct StaticTokens: Sendable {
     for record in CSVRecords.read(csv) {
       guard record.count >= 3 else {
         throw FileError(
-          description: "a token's line must have at least 3 columns (token, user name, user uid), found "
+          description:
+            "each line of the token file must have at least 3 columns (token, user name, user uid), found "
             + "\(record.count)")
       }
       guard !record[0].isEmpty else { continue }

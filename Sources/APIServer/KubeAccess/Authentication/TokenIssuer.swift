@@ -36,15 +36,15 @@ package struct TokenIssuer: Sendable {
   ///
   /// - request: completed and checked by the rules of its kind.
   /// - namespace, name: of the service account, by the path.
-  package func answer(
+  package func response(
     _ request: JSONValue, namespace: String, name: String, now: Timestamp
   ) async throws(APIStatus) -> JSONValue {
     try checkName(request, namespace, name)
     let account = try await existing("serviceaccounts", namespace, name)
-    var answer = request
+    var response = request
     var seconds = request["spec"]?["expirationSeconds"]?.int64 ?? 3600
     if let maxSeconds { seconds = min(seconds, maxSeconds) }
-    var meant = request.texts("spec", "audiences")
+    var meant = request.strings(at: "spec", "audiences")
     if meant.isEmpty { meant = audiences }
     var claims: JSONValue = ["namespace": .string(namespace)]
     let isOfPod = try await bind(&claims, request["spec"]?["boundObjectRef"], namespace, name)
@@ -56,16 +56,16 @@ package struct TokenIssuer: Sendable {
       claims["warnafter"] = .number(JSONNumber(Int(now.adding(seconds: seconds).seconds)))
     }
     let subject = ServiceAccountName(namespace: namespace, name: name)
-    answer.set("metadata", "name", to: .string(name))
-    answer.set("metadata", "namespace", to: .string(namespace))
-    answer.set("metadata", "creationTimestamp", to: .string(now.text))
-    answer.set("spec", "audiences", to: .texts(meant))
-    answer.set("spec", "expirationSeconds", to: .number(JSONNumber(Int(seconds))))
-    answer["status"] = [
+    response.set("metadata", "name", to: .string(name))
+    response.set("metadata", "namespace", to: .string(namespace))
+    response.set("metadata", "creationTimestamp", to: .string(now.text))
+    response.set("spec", "audiences", to: .strings(meant))
+    response.set("spec", "expirationSeconds", to: .number(JSONNumber(Int(seconds))))
+    response["status"] = [
       "token": .string(try sign(claims, subject, meant, now, lifetime)),
       "expirationTimestamp": .string(now.adding(seconds: seconds).text),
     ]
-    return answer
+    return response
   }
 
   private func sign(
@@ -74,7 +74,7 @@ package struct TokenIssuer: Sendable {
   ) throws(APIStatus) -> String {
     let start = JSONValue.number(JSONNumber(Int(now.seconds)))
     let claims: JSONValue = [
-      "aud": .texts(audiences), "exp": .number(JSONNumber(Int(now.adding(seconds: lifetime).seconds))),
+      "aud": .strings(audiences), "exp": .number(JSONNumber(Int(now.adding(seconds: lifetime).seconds))),
       "iat": start, "iss": .string(issuer), "jti": .string(SecureRandom.uuid()), "kubernetes.io": own,
       "nbf": start, "sub": .string(subject.userName),
     ]
@@ -108,17 +108,17 @@ package struct TokenIssuer: Sendable {
     let apiVersion = reference.apiVersion.split(separator: "/", omittingEmptySubsequences: false)
     let group = apiVersion.count > 1 ? String(apiVersion[0]) : ""
     let kind = reference.kind
-    let name = reference.text("name")
+    let name = reference.string(at: "name")
     let object: JSONValue
     switch (group, kind) {
     case ("", "Pod"):
       object = try await existing("pods", namespace, name)
-      guard exactly(object.text("spec", "serviceAccountName"), account) else {
+      guard exactly(object.string(at: "spec", "serviceAccountName"), account) else {
         throw .badRequest(
           "cannot bind token for serviceaccount \(goQuoted(account)) to pod running with different "
             + "serviceaccount name.")
       }
-      let node = object.text("spec", "nodeName")
+      let node = object.string(at: "spec", "nodeName")
       if !node.isEmpty { claims["node"] = try await nodeReference(node) }
       claims["pod"] = Self.reference(object)
     case ("", "Node"):
@@ -131,7 +131,7 @@ package struct TokenIssuer: Sendable {
       let version = apiVersion.last.map(String.init) ?? ""
       throw .badRequest("cannot bind token to object of type \(group)/\(version), Kind=\(kind)")
     }
-    let uid = reference.text("uid")
+    let uid = reference.string(at: "uid")
     guard uid.isEmpty || exactly(uid, object.uid) else {
       throw .conflict(
         GroupResource(group: group, resource: kind), name,

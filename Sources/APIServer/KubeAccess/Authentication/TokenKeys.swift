@@ -31,7 +31,7 @@ package struct TokenKeys: Sendable {
     let document: JSONValue = [
       "issuer": .string(issuer), "jwks_uri": .string(keySetURI), "response_types_supported": ["id_token"],
       "subject_types_supported": ["public"],
-      "id_token_signing_alg_values_supported": .texts(algorithms.sorted()),
+      "id_token_signing_alg_values_supported": .strings(algorithms.sorted()),
     ]
     return document.text
   }

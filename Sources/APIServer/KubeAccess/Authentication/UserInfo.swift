@@ -53,7 +53,7 @@ extension UserInfo {
     if !extra.isEmpty {
       var members = JSONObject()
       for (key, values) in extra.sorted(by: { ExactText($0.key) < ExactText($1.key) }) {
-        members[key] = .texts(values)
+        members[key] = .strings(values)
       }
       user["extra"] = .object(members)
     }

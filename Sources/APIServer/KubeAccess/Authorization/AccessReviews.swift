@@ -26,13 +26,14 @@ package struct AccessReviews: Sendable {
     case .noOpinion(let reason): why = reason
     }
     status.setUnlessEmpty("reason", why)
-    var answer = review
-    answer["status"] = status
-    return answer
+    var response = review
+    response["status"] = status
+    return response
   }
 
   private static func subject(_ spec: JSONValue) -> UserInfo {
-    var user = UserInfo(name: spec.text("user"), uid: spec.text("uid"), groups: spec.texts("groups"))
+    var user = UserInfo(
+      name: spec.string(at: "user"), uid: spec.string(at: "uid"), groups: spec.strings(at: "groups"))
     for (key, values) in spec["extra"]?.object ?? JSONObject() {
       user.extra[key] = (values.array ?? []).compactMap(\.string)
     }
@@ -43,33 +44,33 @@ package struct AccessReviews: Sendable {
     guard let resource = spec["resourceAttributes"], !resource.isNull else {
       let other = spec["nonResourceAttributes"] ?? .null
       return RequestAttributes(
-        user: user, verb: other.text("verb"), isResource: false, path: other.text("path"))
+        user: user, verb: other.string(at: "verb"), isResource: false, path: other.string(at: "path"))
     }
-    let version = resource.text("version")
+    let version = resource.string(at: "version")
     return RequestAttributes(
-      user: user, verb: resource.text("verb"), group: resource.text("group"),
-      version: version.isEmpty ? "*" : version, resource: resource.text("resource"),
-      subresource: resource.text("subresource"), namespace: resource.text("namespace"),
-      name: resource.text("name"), fieldSelector: fieldSelector(resource["fieldSelector"] ?? .null))
+      user: user, verb: resource.string(at: "verb"), group: resource.string(at: "group"),
+      version: version.isEmpty ? "*" : version, resource: resource.string(at: "resource"),
+      subresource: resource.string(at: "subresource"), namespace: resource.string(at: "namespace"),
+      name: resource.string(at: "name"), fieldSelector: fieldSelector(resource["fieldSelector"] ?? .null))
   }
 
   /// A selector that can't be read narrows nothing down, and so allows nothing more.
   private static func fieldSelector(_ selector: JSONValue) -> FieldSelector {
-    let raw = selector.text("rawSelector")
+    let raw = selector.string(at: "rawSelector")
     if !raw.isEmpty { return (try? FieldSelector.parse(raw)) ?? .everything }
     return FieldSelector(
-      requirements: selector.items("requirements").compactMap { requirement in
-        let values = requirement.texts("values")
-        let comparison = requirement.text("operator")
+      requirements: selector.array(at: "requirements").compactMap { requirement in
+        let values = requirement.strings(at: "values")
+        let comparison = requirement.string(at: "operator")
         guard values.count == 1, ["In", "NotIn"].contains(comparison) else { return nil }
         return FieldSelector.Requirement(
-          requirement.text("key"), isNegated: comparison == "NotIn", values[0])
+          requirement.string(at: "key"), isNegated: comparison == "NotIn", values[0])
       })
   }
 
   /// A SelfSubjectRulesReview: all that the user may do in a namespace. Throws 400 without one.
   package func rules(_ review: JSONValue, of user: UserInfo) throws(APIStatus) -> JSONValue {
-    let namespace = review.text("spec", "namespace")
+    let namespace = review.string(at: "spec", "namespace")
     guard !namespace.isEmpty else { throw .badRequest("no namespace on request") }
     let (rules, missing) =
       authorizer.modes.contains(.rbac) ? authorizer.roles.rules(of: user, in: namespace) : ([], [])
@@ -87,7 +88,7 @@ package struct AccessReviews: Sendable {
       }
       if !rule.paths.isEmpty {
         paths.append([
-          "nonResourceURLs": .texts(rule.paths.map(\.text)), "verbs": .texts(rule.verbs.map(\.text)),
+          "nonResourceURLs": .strings(rule.paths.map(\.text)), "verbs": .strings(rule.verbs.map(\.text)),
         ])
       }
     }

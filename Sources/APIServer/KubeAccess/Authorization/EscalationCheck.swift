@@ -55,7 +55,7 @@ package struct EscalationCheck: Sendable {
     let resource = GroupResource(group: request.group, resource: request.resource)
     try checkRules(PolicyRule.all(of: role), resource, role.name, request)
     let gathers = [role, old ?? .null].contains {
-      !$0.items("aggregationRule", "clusterRoleSelectors").isEmpty
+      !$0.array(at: "aggregationRule", "clusterRoleSelectors").isEmpty
     }
     guard gathers, request.resource == "clusterroles" else { return }
     let held = authorizer.roles.rules(of: request.user, in: "").rules
@@ -65,8 +65,8 @@ package struct EscalationCheck: Sendable {
   }
 
   private func checkBinding(_ binding: JSONValue, _ request: RequestAttributes) async throws(APIStatus) {
-    let name = binding.text("roleRef", "name")
-    let isOfCluster = binding.text("roleRef", "kind") == "ClusterRole"
+    let name = binding.string(at: "roleRef", "name")
+    let isOfCluster = binding.string(at: "roleRef", "kind") == "ClusterRole"
     let role = GroupResource(group: Self.group, resource: isOfCluster ? "clusterroles" : "roles")
     let question = RequestAttributes(
       user: request.user, verb: "bind", group: role.group, version: "*", resource: role.resource,
@@ -87,7 +87,7 @@ package struct EscalationCheck: Sendable {
     let held = authorizer.roles.rules(of: request.user, in: request.namespace)
     let coverage = RuleCoverage(held: held.rules, wanted: rules)
     if coverage.isCut, coverage.missing.isEmpty {
-      throw .forbidden(resource, name, "its rules give too many permissions to look at each")
+      throw .forbidden(resource, name, "its rules expand to too many permissions to check for escalation")
     }
     guard !coverage.missing.isEmpty else { return }
     let lines = Set(coverage.missing.map { ExactText($0.compact) }).sorted().map(\.text)

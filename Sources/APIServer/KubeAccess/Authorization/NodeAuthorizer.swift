@@ -19,7 +19,7 @@ package final class NodeAuthorizer: Authorizer {
 
   /// Takes in an object as it is now; nil: it is deleted. Other resources than `resources` are passed over.
   package func apply(_ resource: GroupResource, namespace: String, name: String, object: JSONValue?) {
-    let node = object?.text("spec", "nodeName")
+    let node = object?.string(at: "spec", "nodeName")
     switch (resource.group, resource.resource) {
     case ("", "pods"):
       let mark = NodeGraph.mark(.pod, name, in: namespace)

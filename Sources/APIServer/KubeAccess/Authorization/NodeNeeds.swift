@@ -13,72 +13,74 @@ enum NodeNeeds {
       if let name, !name.isEmpty { marks.insert(NodeGraph.mark(kind, name, in: namespace)) }
     }
     let spec = pod["spec"] ?? .null
-    add(.serviceAccount, spec.text("serviceAccountName"))
-    for secret in spec.items("imagePullSecrets") { add(.secret, secret.text("name")) }
+    add(.serviceAccount, spec.string(at: "serviceAccountName"))
+    for secret in spec.array(at: "imagePullSecrets") { add(.secret, secret.string(at: "name")) }
     for list in ["containers", "initContainers", "ephemeralContainers"] {
-      for container in spec.items(list) {
-        for source in container.items("envFrom") {
-          add(.secret, source.text("secretRef", "name"))
-          add(.configMap, source.text("configMapRef", "name"))
+      for container in spec.array(at: list) {
+        for source in container.array(at: "envFrom") {
+          add(.secret, source.string(at: "secretRef", "name"))
+          add(.configMap, source.string(at: "configMapRef", "name"))
         }
-        for variable in container.items("env") {
+        for variable in container.array(at: "env") {
           guard let source = variable["valueFrom"] else { continue }
-          add(.secret, source.text("secretKeyRef", "name"))
-          add(.configMap, source.text("configMapKeyRef", "name"))
+          add(.secret, source.string(at: "secretKeyRef", "name"))
+          add(.configMap, source.string(at: "configMapKeyRef", "name"))
         }
       }
     }
-    for volume in spec.items("volumes") { addNeeds(of: volume, pod.name, add) }
-    for claim in spec.items("resourceClaims") { add(.resourceClaim, claimName(claim, pod)) }
-    add(.resourceClaim, pod["status"]?.text("extendedResourceClaimStatus", "resourceClaimName"))
+    for volume in spec.array(at: "volumes") { addNeeds(of: volume, pod.name, add) }
+    for claim in spec.array(at: "resourceClaims") { add(.resourceClaim, claimName(claim, pod)) }
+    add(.resourceClaim, pod["status"]?.string(at: "extendedResourceClaimStatus", "resourceClaimName"))
     return marks.sorted()
   }
 
   private static func addNeeds(
     of volume: JSONValue, _ pod: String, _ add: (NodeGraph.Kind, String?) -> Void
   ) {
-    add(.secret, volume.text("secret", "secretName"))
-    add(.secret, volume.text("azureFile", "secretName"))
-    add(.configMap, volume.text("configMap", "name"))
-    add(.secret, volume.text("csi", "nodePublishSecretRef", "name"))
+    add(.secret, volume.string(at: "secret", "secretName"))
+    add(.secret, volume.string(at: "azureFile", "secretName"))
+    add(.configMap, volume.string(at: "configMap", "name"))
+    add(.secret, volume.string(at: "csi", "nodePublishSecretRef", "name"))
     for source in ["cephfs", "cinder", "flexVolume", "rbd", "scaleIO", "iscsi", "storageos"] {
-      add(.secret, volume.text(source, "secretRef", "name"))
+      add(.secret, volume.string(at: source, "secretRef", "name"))
     }
-    for source in volume.items("projected", "sources") {
-      add(.secret, source.text("secret", "name"))
-      add(.configMap, source.text("configMap", "name"))
+    for source in volume.array(at: "projected", "sources") {
+      add(.secret, source.string(at: "secret", "name"))
+      add(.configMap, source.string(at: "configMap", "name"))
     }
-    add(.claim, volume.text("persistentVolumeClaim", "claimName"))
-    if let ephemeral = volume["ephemeral"], !ephemeral.isNull { add(.claim, "\(pod)-\(volume.text("name"))") }
+    add(.claim, volume.string(at: "persistentVolumeClaim", "claimName"))
+    if let ephemeral = volume["ephemeral"], !ephemeral.isNull {
+      add(.claim, "\(pod)-\(volume.string(at: "name"))")
+    }
   }
 
   /// Claims made of a template have their names in the pod's status.
   private static func claimName(_ claim: JSONValue, _ pod: JSONValue) -> String? {
-    let own = claim.text("resourceClaimName")
+    let own = claim.string(at: "resourceClaimName")
     guard own.isEmpty else { return own }
-    let name = claim.text("name")
-    return pod.items("status", "resourceClaimStatuses").first { exactly($0.text("name"), name) }?
-      .text("resourceClaimName")
+    let name = claim.string(at: "name")
+    return pod.array(at: "status", "resourceClaimStatuses").first { exactly($0.string(at: "name"), name) }?
+      .string(at: "resourceClaimName")
   }
 
   /// nil for a volume that no claim holds.
   static func volume(_ object: JSONValue) -> NodeGraph.Volume? {
     guard let spec = object["spec"], let claim = spec["claimRef"], !claim.isNull else { return nil }
-    let namespace = claim.text("namespace")
+    let namespace = claim.string(at: "namespace")
     var secrets: Set<Mark> = []
     func add(_ name: String, _ own: String) {
       guard !name.isEmpty else { return }
       secrets.insert(NodeGraph.mark(.secret, name, in: own.isEmpty ? namespace : own))
     }
-    add(spec.text("azureFile", "secretName"), spec.text("azureFile", "secretNamespace"))
+    add(spec.string(at: "azureFile", "secretName"), spec.string(at: "azureFile", "secretNamespace"))
     for source in ["cephfs", "cinder", "flexVolume", "rbd", "scaleIO", "iscsi", "storageos"] {
-      add(spec.text(source, "secretRef", "name"), spec.text(source, "secretRef", "namespace"))
+      add(spec.string(at: source, "secretRef", "name"), spec.string(at: source, "secretRef", "namespace"))
     }
     // The controller's own secrets are none of the node's business.
     for reference in ["nodePublishSecretRef", "nodeStageSecretRef", "nodeExpandSecretRef"] {
-      add(spec.text("csi", reference, "name"), spec.text("csi", reference, "namespace"))
+      add(spec.string(at: "csi", reference, "name"), spec.string(at: "csi", reference, "namespace"))
     }
     return NodeGraph.Volume(
-      claim: NodeGraph.mark(.claim, claim.text("name"), in: namespace), secrets: secrets.sorted())
+      claim: NodeGraph.mark(.claim, claim.string(at: "name"), in: namespace), secrets: secrets.sorted())
   }
 }

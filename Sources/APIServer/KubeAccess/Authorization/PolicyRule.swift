@@ -33,19 +33,19 @@ struct PolicyRule: Sendable, Hashable {
   var paths: [RuleWord] = []
 
   init(_ json: JSONValue) {
-    verbs = json.texts("verbs").map(RuleWord.init)
-    groups = json.texts("apiGroups").map(RuleWord.init)
-    resources = json.texts("resources").map(RuleWord.init)
-    names = json.texts("resourceNames").map(RuleWord.init)
-    paths = json.texts("nonResourceURLs").map(RuleWord.init)
+    verbs = json.strings(at: "verbs").map(RuleWord.init)
+    groups = json.strings(at: "apiGroups").map(RuleWord.init)
+    resources = json.strings(at: "resources").map(RuleWord.init)
+    names = json.strings(at: "resourceNames").map(RuleWord.init)
+    paths = json.strings(at: "nonResourceURLs").map(RuleWord.init)
   }
 
   init(verb: RuleWord) { verbs = [verb] }
 
-  static func all(of role: JSONValue) -> [PolicyRule] { role.items("rules").map(PolicyRule.init) }
+  static func all(of role: JSONValue) -> [PolicyRule] { role.array(at: "rules").map(PolicyRule.init) }
 
   var json: JSONValue {
-    var rule: JSONValue = ["verbs": .texts(verbs.map(\.text))]
+    var rule: JSONValue = ["verbs": .strings(verbs.map(\.text))]
     rule.setUnlessEmpty("apiGroups", groups.map(\.text))
     rule.setUnlessEmpty("resources", resources.map(\.text))
     rule.setUnlessEmpty("resourceNames", names.map(\.text))

@@ -21,17 +21,18 @@ struct RBACIndex {
     let subjects: [(subject: Subject, isAccount: Bool)]
 
     init(_ object: JSONValue, namespace: String) {
-      let isOfCluster = object.text("roleRef", "kind") == "ClusterRole"
+      let isOfCluster = object.string(at: "roleRef", "kind") == "ClusterRole"
       role = Key(
-        namespace: ExactText(isOfCluster ? "" : namespace), name: ExactText(object.text("roleRef", "name")))
+        namespace: ExactText(isOfCluster ? "" : namespace),
+        name: ExactText(object.string(at: "roleRef", "name")))
       let scope = ExactText(namespace)
-      subjects = object.items("subjects").compactMap { subject in
-        let name = subject.text("name")
-        switch subject.text("kind") {
+      subjects = object.array(at: "subjects").compactMap { subject in
+        let name = subject.string(at: "name")
+        switch subject.string(at: "kind") {
         case "User": return (Subject(namespace: scope, isGroup: false, name: ExactText(name)), false)
         case "Group": return (Subject(namespace: scope, isGroup: true, name: ExactText(name)), false)
         case "ServiceAccount":
-          let own = subject.text("namespace")
+          let own = subject.string(at: "namespace")
           let account = ServiceAccountName(namespace: own.isEmpty ? namespace : own, name: name)
           guard !account.namespace.isEmpty else { return nil }
           return (Subject(namespace: scope, isGroup: false, name: ExactText(account.userName)), true)

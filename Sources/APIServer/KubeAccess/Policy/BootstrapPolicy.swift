@@ -38,7 +38,7 @@ package enum BootstrapPolicy {
 
   private static func rule(_ words: [String]) -> JSONValue {
     func list(_ at: Int) -> JSONValue {
-      .texts(words[at].split(separator: ",", omittingEmptySubsequences: false).map(String.init))
+      .strings(words[at].split(separator: ",", omittingEmptySubsequences: false).map(String.init))
     }
     if words[0] == "u" { return ["nonResourceURLs": list(2), "verbs": list(1)] }
     var rule: JSONValue = ["apiGroups": list(2), "resources": list(3), "verbs": list(1)]

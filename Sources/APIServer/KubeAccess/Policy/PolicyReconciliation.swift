@@ -33,14 +33,16 @@ package enum PolicyReconciliation {
   }
 
   private static func sameRole(_ one: JSONValue, _ other: JSONValue) -> Bool {
-    ["apiGroup", "kind", "name"].allSatisfy { exactly(one.text("roleRef", $0), other.text("roleRef", $0)) }
+    ["apiGroup", "kind", "name"].allSatisfy {
+      exactly(one.string(at: "roleRef", $0), other.string(at: "roleRef", $0))
+    }
   }
 
   private static func addSubjects(_ binding: inout JSONValue, _ wanted: JSONValue) {
     let fields = ["kind", "apiGroup", "namespace", "name"]
-    let there = binding.items("subjects")
-    let missing = wanted.items("subjects").filter { subject in
-      !there.contains { known in fields.allSatisfy { exactly(known.text($0), subject.text($0)) } }
+    let there = binding.array(at: "subjects")
+    let missing = wanted.array(at: "subjects").filter { subject in
+      !there.contains { known in fields.allSatisfy { exactly(known.string(at: $0), subject.string(at: $0)) } }
     }
     if !missing.isEmpty { binding["subjects"] = .array(there + missing) }
   }
@@ -50,12 +52,12 @@ package enum PolicyReconciliation {
     guard wanted["aggregationRule"] == nil else { return }
     let coverage = RuleCoverage(held: PolicyRule.all(of: role), wanted: PolicyRule.all(of: wanted))
     guard !coverage.missing.isEmpty else { return }
-    role["rules"] = .array(role.items("rules") + coverage.missing.map(\.json))
+    role["rules"] = .array(role.array(at: "rules") + coverage.missing.map(\.json))
   }
 
   private static func addSelectors(_ role: inout JSONValue, _ wanted: JSONValue) {
-    let there = role.items("aggregationRule", "clusterRoleSelectors")
-    let missing = wanted.items("aggregationRule", "clusterRoleSelectors").filter { !there.contains($0) }
+    let there = role.array(at: "aggregationRule", "clusterRoleSelectors")
+    let missing = wanted.array(at: "aggregationRule", "clusterRoleSelectors").filter { !there.contains($0) }
     if !missing.isEmpty { role.set("aggregationRule", "clusterRoleSelectors", to: .array(there + missing)) }
   }
 }

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 internal import PKI
@@ -124,7 +125,7 @@ enum DiscoveryDocuments {
 
   private static func aggregated(_ resource: ServedResource, in version: ServedCatalog.Version) -> JSONValue {
     // Upstream names the kinds of built-in resources in full only where they are of another version.
-    func answer(_ kind: GroupVersionKind) -> JSONValue {
+    func response(_ kind: GroupVersionKind) -> JSONValue {
       let isOwn = resource.custom == nil && kind.group == version.group && kind.version == version.version
       return [
         "group": .string(isOwn ? "" : kind.group), "version": .string(isOwn ? "" : kind.version),
@@ -133,7 +134,7 @@ enum DiscoveryDocuments {
     }
     var entry: JSONObject = [
       "resource": .string(resource.name.resource),
-      "responseKind": answer(resource.kind),
+      "responseKind": response(resource.kind),
       "scope": resource.isNamespaced ? "Namespaced" : "Cluster",
       "singularResource": .string(resource.singular),
       "verbs": strings(resource.verbs),
@@ -144,7 +145,7 @@ enum DiscoveryDocuments {
       entry["subresources"] = .array(
         resource.subresources.map {
           [
-            "subresource": .string($0.name), "responseKind": answer($0.kind), "verbs": strings($0.verbs),
+            "subresource": .string($0.name), "responseKind": response($0.kind), "verbs": strings($0.verbs),
           ]
         })
     }

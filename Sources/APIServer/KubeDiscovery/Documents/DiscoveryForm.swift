@@ -44,13 +44,13 @@ struct DiscoveryForm {
     return "\(encoding.rawValue);g=\(Self.group);v=\(aggregated);as=\(Self.aggregatedKind)"
   }
 
-  func answer(_ document: JSONValue) throws(APIStatus) -> DiscoveryAnswer {
-    var answer = DiscoveryAnswer(contentType: contentType, body: try encode(document))
+  func response(_ document: JSONValue) throws(APIStatus) -> DiscoveryResponse {
+    var response = DiscoveryResponse(contentType: contentType, body: try encode(document))
     if aggregated != nil {
-      answer.tag = "\"\(Hex.encode(SHA256.hash(answer.body)).uppercased())\""
-      answer.cacheControl = "public"
+      response.tag = "\"\(Hex.encode(SHA256.hash(response.body)).uppercased())\""
+      response.cacheControl = "public"
     }
-    return answer
+    return response
   }
 
   private func encode(_ document: JSONValue) throws(APIStatus) -> [UInt8] {
@@ -70,7 +70,7 @@ struct DiscoveryForm {
     let kind = GroupVersionKind(
       group: aggregated == nil ? "" : Self.group, version: aggregated ?? "v1", kind: document.kind)
     guard let type = Schema.shared.type(named: package + document.kind) else {
-      throw CodecError("\(kind) has no form in protobuf")
+      throw CodecError("\(kind) has no protobuf encoding")
     }
     return try Protobuf.envelope(document, kind: kind, type: type)
   }

@@ -1,3 +1,4 @@
+internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 
@@ -7,7 +8,7 @@ struct OpenAPIDocument {
   enum Part {
     case version(ServedCatalog.Version)
     /// A path that says what there is, and the type that it says it in.
-    case listing(path: String, OperationNames, _ id: String, _ answer: String)
+    case listing(path: String, OperationNames, _ id: String, _ response: String)
   }
 
   let edition: OpenAPIEdition
@@ -24,8 +25,8 @@ struct OpenAPIDocument {
     func add(_ path: OpenAPIPath) { body(path.path, path.document(edition)) }
     for part in parts {
       switch part {
-      case .listing(let path, let names, let id, let answer):
-        add(Self.listing(path, names, id, answer, &schemas))
+      case .listing(let path, let names, let id, let response):
+        add(Self.listing(path, names, id, response, &schemas))
       case .version(let version):
         let names = OperationNames(group: version.group, version: version.version)
         let root = (version.group.isEmpty ? "/api/" : "/apis/") + version.apiVersion + "/"
@@ -38,17 +39,18 @@ struct OpenAPIDocument {
   }
 
   private static func listing(
-    _ path: String, _ names: OperationNames, _ id: String, _ answer: String,
+    _ path: String, _ names: OperationNames, _ id: String, _ response: String,
     _ schemas: inout OpenAPISchemas
   ) -> OpenAPIPath {
-    let isVersion = answer == "Info"
+    let isVersion = response == "Info"
     let schema =
       isVersion
       ? Schema.shared.type(named: "io.k8s.apimachinery.pkg.version.Info").map { schemas.reference($0) } ?? [:]
-      : schemas.reference(meta: answer)
+      : schemas.reference(meta: response)
     let types = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"]
     let operation = OpenAPIOperation(
-      id: names("get", id), tag: names.tag, produces: isVersion ? ["application/json"] : types, answer: schema
+      id: names("get", id), tag: names.tag, produces: isVersion ? ["application/json"] : types,
+      response: schema
     )
     return OpenAPIPath(path: path, operations: [("get", operation)])
   }

@@ -1,3 +1,4 @@
+internal import Catalog
 internal import KubeObject
 internal import PKI
 internal import Synchronization
@@ -42,17 +43,17 @@ final class OpenAPIHandler: Sendable {
 
   /// - steps: of the path, after `openapi`.
   /// - wantedHash: of the document, by the address that the index gave.
-  func answer(
+  func response(
     _ steps: [String], wantedHash: String?, _ accepted: AcceptedTypes, known: String,
     in catalog: ServedCatalog
-  ) throws(APIStatus) -> DiscoveryAnswer? {
+  ) throws(APIStatus) -> DiscoveryResponse? {
     switch steps.first {
     case "v2" where steps.count == 1:
       let form = try choose(accepted, .protobuf2)
       let document = OpenAPIDocument(
         edition: .v2, serverVersion: serverVersion, parts: Self.parts(catalog).map(\.part))
       let hash = hash(of: document, key: "v2 " + form.rawValue, form)
-      return answer(document, hash, form, known)
+      return response(document, hash, form, known)
     case "v3" where steps.count == 1: return index(catalog)
     case "v3":
       let key = steps.dropFirst().joined(separator: "/")
@@ -60,11 +61,11 @@ final class OpenAPIHandler: Sendable {
       let form = try choose(accepted, .protobuf3)
       let document = OpenAPIDocument(edition: .v3, serverVersion: serverVersion, parts: [part])
       let hash = hash(of: document, key: key, .json)
-      var answer = answer(document, hash, form, known)
+      var response = response(document, hash, form, known)
       // Upstream sends a client with an old hash to the new address. Of several replicas one may be behind
       // the others and send it back, so here it gets what there is, and isn't told to keep it.
-      if hash == wantedHash { answer.cacheControl = "public, immutable, max-age=31536000" }
-      return answer
+      if hash == wantedHash { response.cacheControl = "public, immutable, max-age=31536000" }
+      return response
     default: return nil
     }
   }
@@ -77,20 +78,20 @@ final class OpenAPIHandler: Sendable {
     throw .notAcceptable([Form.json.rawValue, protobuf.rawValue])
   }
 
-  private func answer(
+  private func response(
     _ document: OpenAPIDocument, _ hash: String, _ form: Form, _ known: String
-  ) -> DiscoveryAnswer {
-    var answer = DiscoveryAnswer(contentType: form.rawValue, tag: "\"\(hash)\"", body: []).unless(known)
-    if answer.code == 304 { return answer }
+  ) -> DiscoveryResponse {
+    var response = DiscoveryResponse(contentType: form.rawValue, tag: "\"\(hash)\"", body: []).unless(known)
+    if response.code == 304 { return response }
     let name = hash + form.rawValue
     let recent = state.withLock { $0.recent }
     if let recent, recent.name == name {
-      answer.body = recent.body
+      response.body = recent.body
     } else {
-      answer.body = Self.bytes(of: document, form)
-      keep(answer.body, name)
+      response.body = Self.bytes(of: document, form)
+      keep(response.body, name)
     }
-    return answer
+    return response
   }
 
   private static func bytes(of document: OpenAPIDocument, _ form: Form) -> [UInt8] {
@@ -121,7 +122,7 @@ final class OpenAPIHandler: Sendable {
   }
 
   /// What documents there are, with the hash of each in its address.
-  private func index(_ catalog: ServedCatalog) -> DiscoveryAnswer {
+  private func index(_ catalog: ServedCatalog) -> DiscoveryResponse {
     let parts = Self.parts(catalog).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     let keys = Set(parts.map(\.key))
     state.withLock { state in
@@ -134,7 +135,7 @@ final class OpenAPIHandler: Sendable {
       paths[key] = ["serverRelativeURL": .string("/openapi/v3/\(key)?hash=\(hash)")]
     }
     let body: JSONValue = ["paths": .object(paths)]
-    return DiscoveryAnswer(contentType: Form.json.rawValue, body: body.encoded())
+    return DiscoveryResponse(contentType: Form.json.rawValue, body: body.encoded())
   }
 
   private static func parts(_ catalog: ServedCatalog) -> [(key: String, part: OpenAPIDocument.Part)] {

@@ -16,7 +16,7 @@ struct OpenAPIOperation {
   var body: JSONValue?
   var isBodyRequired = true
   /// The schema of the answer.
-  var answer: JSONValue
+  var response: JSONValue
   var codes: [Int] = [200]
 
   static func kind(_ kind: GroupVersionKind) -> JSONValue {
@@ -52,12 +52,12 @@ struct OpenAPIOperation {
 
   private func responses(_ edition: OpenAPIEdition) -> JSONValue {
     var responses: JSONObject = [:]
-    let content = edition == .v3 ? content(produces, answer) : .null
+    let content = edition == .v3 ? content(produces, response) : .null
     for code in codes {
       let description: JSONValue = code == 200 ? "OK" : code == 201 ? "Created" : "Accepted"
       responses[String(code)] =
         edition == .v2
-        ? ["description": description, "schema": answer] : ["description": description, "content": content]
+        ? ["description": description, "schema": response] : ["description": description, "content": content]
     }
     responses["401"] = ["description": "Unauthorized"]
     return .object(responses)

@@ -1,3 +1,4 @@
+internal import Catalog
 internal import CustomResources
 internal import KubeObject
 internal import KubeSchema
@@ -96,7 +97,7 @@ struct OpenAPIPaths {
     var operations = changes(subresource.verbs, name, subresource.kind, &schemas)
     if subresource.name == "log" {
       for index in operations.indices {
-        operations[index].operation.answer = ["type": "string"]
+        operations[index].operation.response = ["type": "string"]
         operations[index].operation.produces = ["text/plain"] + Self.readable
         operations[index].operation.parameters = OpenAPIParameter.options("PodLogOptions")
       }
@@ -142,9 +143,10 @@ struct OpenAPIPaths {
 
 extension OpenAPIPaths {
   private func operation(
-    _ action: String, _ id: String, _ kind: GroupVersionKind, _ answer: JSONValue
+    _ action: String, _ id: String, _ kind: GroupVersionKind, _ response: JSONValue
   ) -> OpenAPIOperation {
-    OpenAPIOperation(action: action, id: id, tag: names.tag, kind: kind, produces: produces, answer: answer)
+    OpenAPIOperation(
+      action: action, id: id, tag: names.tag, kind: kind, produces: produces, response: response)
   }
 
   private func schema(of kind: GroupVersionKind, _ schemas: inout OpenAPISchemas) -> JSONValue {
@@ -155,8 +157,8 @@ extension OpenAPIPaths {
   private func list(_ verb: String, _ name: String, _ schemas: inout OpenAPISchemas) -> OpenAPIOperation {
     let kind = GroupVersionKind(
       group: resource.kind.group, version: resource.kind.version, kind: resource.listKind)
-    let answer = resource.custom.map { schemas.reference(listOf: $0) } ?? schemas.reference(kind)
-    var operation = operation("list", names(verb, name), resource.kind, answer)
+    let response = resource.custom.map { schemas.reference(listOf: $0) } ?? schemas.reference(kind)
+    var operation = operation("list", names(verb, name), resource.kind, response)
     operation.parameters = OpenAPIParameter.listing
     if resource.custom == nil { operation.produces = Self.watchable }
     return operation

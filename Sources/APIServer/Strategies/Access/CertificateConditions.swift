@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// The conditions by which a certificate request is approved, denied or failed: each is written once, by the
 /// subresource it belongs to, and stays.
@@ -8,9 +9,9 @@ enum CertificateConditions {
 
   /// The status subresource decides nothing: approvals and denials stay as they were.
   static func keepDecision(_ new: inout JSONValue, _ old: JSONValue) {
-    let kept = old.items("status", "conditions").filter { decisions.contains($0.word("type")) }
-    let others = new.items("status", "conditions").filter { !decisions.contains($0.word("type")) }
-    guard !kept.isEmpty || new.has("status", "conditions") else { return }
+    let kept = old.array(at: "status", "conditions").filter { decisions.contains($0.string(at: "type")) }
+    let others = new.array(at: "status", "conditions").filter { !decisions.contains($0.string(at: "type")) }
+    guard !kept.isEmpty || new.hasValue(at: "status", "conditions") else { return }
     new.set("status", "conditions", to: .array(kept + others))
   }
 
@@ -18,16 +19,16 @@ enum CertificateConditions {
   static func stamp(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
     let now: JSONValue = .string(context.now.text)
     var former: [ExactText: JSONValue] = [:]
-    for condition in old.items("status", "conditions") {
-      former[ExactText(condition.word("type"))] = condition
+    for condition in old.array(at: "status", "conditions") {
+      former[ExactText(condition.string(at: "type"))] = condition
     }
-    new.inside("status") { status in
-      status.eachItem("conditions") { condition in
-        condition.fill("lastUpdateTime", now)
-        guard !condition.has("lastTransitionTime") else { return }
-        let before = former[ExactText(condition.word("type"))]
-        if let before, before.word("status") == condition.word("status"),
-          let moment = before.walk(["lastTransitionTime"])
+    new.updateIfPresent("status") { status in
+      status.updateEach("conditions") { condition in
+        condition.setDefault("lastUpdateTime", now)
+        guard !condition.hasValue(at: "lastTransitionTime") else { return }
+        let before = former[ExactText(condition.string(at: "type"))]
+        if let before, before.string(at: "status") == condition.string(at: "status"),
+          let moment = before.optionalValue(at: "lastTransitionTime")
         {
           condition["lastTransitionTime"] = moment
         } else {
@@ -39,11 +40,11 @@ enum CertificateConditions {
 
   static func check(_ object: JSONValue, _ errors: inout FieldErrors) {
     var seen: Set<ExactText> = []
-    let conditions = object.items("status", "conditions")
+    let conditions = object.array(at: "status", "conditions")
     for (index, condition) in conditions.enumerated() {
       let path = path.index(index)
-      let type = condition.word("type")
-      let status = condition.word("status")
+      let type = condition.string(at: "type")
+      let status = condition.string(at: "status")
       if type.isEmpty { errors.required(path.child("type"), "") }
       let final = decisions.contains(type) || type == "Failed"
       let allowed = final ? ["True"] : ["True", "False", "Unknown"]
@@ -59,14 +60,14 @@ enum CertificateConditions {
     _ new: JSONValue, _ old: JSONValue, _ subresource: String, _ errors: inout FieldErrors
   ) {
     let certificate = FieldPath("status").child("certificate")
-    let before = old.word("status", "certificate")
-    let after = new.word("status", "certificate")
+    let before = old.string(at: "status", "certificate")
+    let after = new.string(at: "status", "certificate")
     if before != after && !before.isEmpty {
       errors.forbidden(certificate, "updates may not modify existing certificate content")
     }
     for type in decisions + ["Failed"] {
-      let had = old.items("status", "conditions").filter { $0.word("type") == type }
-      let has = new.items("status", "conditions").filter { $0.word("type") == type }
+      let had = old.array(at: "status", "conditions").filter { $0.string(at: "type") == type }
+      let has = new.array(at: "status", "conditions").filter { $0.string(at: "type") == type }
       if had.count > has.count {
         errors.forbidden(path, "updates may not remove a condition of type \"\(type)\"")
       } else if had.isEmpty && !has.isEmpty {

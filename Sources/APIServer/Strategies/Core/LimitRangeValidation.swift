@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Limit ranges: bounds that agree with each other, and a container's defaults taken from them.
 enum LimitRangeValidation {
@@ -6,9 +7,9 @@ enum LimitRangeValidation {
 
   /// A container's limit defaults to the maximum, its request to the limit, else to the minimum.
   static func fillDefaults(_ object: inout JSONValue) {
-    object.inside("spec") { spec in
-      spec.eachItem("limits") { limit in
-        guard limit.word("type") == "Container" else { return }
+    object.updateIfPresent("spec") { spec in
+      spec.updateEach("limits") { limit in
+        guard limit.string(at: "type") == "Container" else { return }
         fill(&limit, "default", from: "max")
         fill(&limit, "defaultRequest", from: "default")
         fill(&limit, "defaultRequest", from: "min")
@@ -17,7 +18,7 @@ enum LimitRangeValidation {
   }
 
   private static func fill(_ limit: inout JSONValue, _ target: String, from source: String) {
-    for (key, value) in limit.pairs(source) where !limit.has(target, key) {
+    for (key, value) in limit.stringPairs(at: source) where !limit.hasValue(at: target, key) {
       limit.set(target, key, to: .string(value))
     }
   }
@@ -25,9 +26,9 @@ enum LimitRangeValidation {
   static func check(_ object: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("spec").child("limits")
     var types: Set<ExactText> = []
-    for (index, limit) in object.items("spec", "limits").enumerated() {
+    for (index, limit) in object.array(at: "spec", "limits").enumerated() {
       let path = path.index(index)
-      let type = limit.word("type")
+      let type = limit.string(at: "type")
       checkType(type, path.child("type"), &errors)
       if !types.insert(ExactText(type)).inserted { errors.duplicate(path.child("type"), .string(type)) }
       check(limit, type, path, &errors)
@@ -47,22 +48,22 @@ enum LimitRangeValidation {
     _ limit: JSONValue, _ type: String, _ path: FieldPath, _ errors: inout FieldErrors
   ) {
     var names: [String] = []
-    for member in members {
-      if type == "Pod", member.hasPrefix("default") {
-        if !limit.isEmptyPart(member) {
-          errors.forbidden(path.child(member), "may not be specified when `type` is 'Pod'")
+    for field in members {
+      if type == "Pod", field.hasPrefix("default") {
+        if !limit.isEmpty(at: field) {
+          errors.forbidden(path.child(field), "may not be specified when `type` is 'Pod'")
         }
         continue
       }
-      if type == "PersistentVolumeClaim", member == "maxLimitRequestRatio",
-        !limit.has("min", "storage"), !limit.has("max", "storage")
+      if type == "PersistentVolumeClaim", field == "maxLimitRequestRatio",
+        !limit.hasValue(at: "min", "storage"), !limit.hasValue(at: "max", "storage")
       {
         errors.required(
           path.child("limits"),
           "either minimum or maximum storage value is required, but neither was provided")
       }
-      for (name, _) in limit.pairs(member) {
-        ResourceNames.check(name, in: .limitRange(type), path.child(member).key(name), &errors)
+      for (name, _) in limit.stringPairs(at: field) {
+        ResourceNames.check(name, in: .limitRange(type), path.child(field).key(name), &errors)
         names.append(name)
       }
     }
@@ -75,8 +76,8 @@ enum LimitRangeValidation {
     let minimum, maximum, limit, request, ratio: Quantity?
 
     init(_ item: JSONValue, _ name: String, _ type: String) {
-      func quantity(_ member: String) -> Quantity? {
-        item.optionalWord(member, name).flatMap { Quantity($0) }
+      func quantity(_ field: String) -> Quantity? {
+        item.optionalString(at: field, name).flatMap { Quantity($0) }
       }
       self.name = name
       minimum = quantity("min")
@@ -88,11 +89,11 @@ enum LimitRangeValidation {
 
     func check(_ path: FieldPath, _ errors: inout FieldErrors) {
       func ordered(
-        _ low: (String, Quantity?), _ high: (String, Quantity?), at member: String, showing value: Quantity?
+        _ low: (String, Quantity?), _ high: (String, Quantity?), at field: String, showing value: Quantity?
       ) {
         guard let small = low.1, let big = high.1, small > big, let value else { return }
         errors.invalid(
-          path.child(member).key(name), .string(value.canonical),
+          path.child(field).key(name), .string(value.canonical),
           "\(low.0) value \(small.canonical) is greater than \(high.0) value \(big.canonical)")
       }
       ordered(("min", minimum), ("max", maximum), at: "min", showing: minimum)

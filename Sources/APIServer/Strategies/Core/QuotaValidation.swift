@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Resource quotas: names, amounts and scopes that go together.
 enum QuotaValidation {
@@ -10,23 +11,25 @@ enum QuotaValidation {
   static func check(_ quota: JSONValue, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
     amounts(quota, "spec", "hard", &errors)
-    let resources = quota.members("spec", "hard").keys
-    checkScopes(quota.words("spec", "scopes"), resources, spec.child("scopes"), &errors)
-    guard let selector = quota.walk(["spec", "scopeSelector"]) else { return }
+    let resources = quota.object(at: "spec", "hard").keys
+    checkScopes(quota.strings(at: "spec", "scopes"), resources, spec.child("scopes"), &errors)
+    guard let selector = quota.optionalValue(at: "spec", "scopeSelector") else { return }
     checkSelector(selector, resources, spec.child("scopeSelector"), &errors)
   }
 
   static func checkStatus(_ quota: JSONValue, _ errors: inout FieldErrors) {
-    if !quota.has("metadata", "resourceVersion") { errors.required(FieldPath("resourceVersion"), "") }
+    if !quota.hasValue(at: "metadata", "resourceVersion") {
+      errors.required(FieldPath("resourceVersion"), "")
+    }
     amounts(quota, "status", "hard", &errors)
     amounts(quota, "status", "used", &errors)
   }
 
   private static func amounts(
-    _ quota: JSONValue, _ part: String, _ member: String, _ errors: inout FieldErrors
+    _ quota: JSONValue, _ part: String, _ field: String, _ errors: inout FieldErrors
   ) {
-    for (name, text) in quota.pairs(part, member) {
-      let path = FieldPath(part).child(member).key(name)
+    for (name, text) in quota.stringPairs(at: part, field) {
+      let path = FieldPath(part).child(field).key(name)
       ResourceNames.check(name, in: .quota, path, &errors)
       guard let amount = Quantity(text) else { continue }
       Checks.notNegative(quantity: amount, path, &errors)
@@ -56,11 +59,11 @@ enum QuotaValidation {
   private static func checkSelector(
     _ selector: JSONValue, _ resources: some Sequence<String>, _ path: FieldPath, _ errors: inout FieldErrors
   ) {
-    let expressions = selector.items("matchExpressions")
+    let expressions = selector.array(at: "matchExpressions")
     let path = path.child("matchExpressions")
     for (index, expression) in expressions.enumerated() {
       let path = path.index(index)
-      let scope = expression.word("scopeName")
+      let scope = expression.string(at: "scopeName")
       if !scopes.contains(scope) {
         errors.invalid(path.child("scopeName"), .string(scope), "unsupported scope")
       }
@@ -75,8 +78,8 @@ enum QuotaValidation {
   private static func checkExpression(
     _ expression: JSONValue, _ scope: String, _ path: FieldPath, _ errors: inout FieldErrors
   ) {
-    let operation = expression.word("operator")
-    let values = expression.words("values")
+    let operation = expression.string(at: "operator")
+    let values = expression.strings(at: "values")
     let plain = ["BestEffort", "NotBestEffort", "Terminating", "NotTerminating", "CrossNamespacePodAffinity"]
     if plain.contains(scope) && operation != "Exists" {
       errors.invalid(
@@ -95,7 +98,7 @@ enum QuotaValidation {
     case "Exists", "DoesNotExist":
       if !values.isEmpty {
         errors.invalid(
-          path.child("values"), expression.part("values"),
+          path.child("values"), expression.value(at: "values"),
           "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector")
       }
     default:

@@ -1,5 +1,6 @@
 internal import Bytes
 internal import KubeObject
+internal import ValidationCore
 
 /// Secrets: the members each type must have, the size, and `stringData`, which is written and never read.
 enum SecretValidation {
@@ -8,7 +9,7 @@ enum SecretValidation {
   /// Puts `stringData` into `data`, where it wins over what stands there.
   static func foldStringData(_ secret: inout JSONValue) {
     guard secret["stringData"] != nil else { return }
-    let pairs = secret.pairs("stringData")
+    let pairs = secret.stringPairs(at: "stringData")
     secret.remove("stringData")
     for (key, value) in pairs {
       secret.set("data", key, to: .string(Base64.encode(Array(value.utf8))))
@@ -17,10 +18,10 @@ enum SecretValidation {
 
   static func check(_ secret: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("data")
-    let data = secret.pairs("data")
+    let data = secret.stringPairs(at: "data")
     var size = 0
     for (key, value) in data {
-      Checks.messages(ConfigMapValidation.keyMessages(key), of: key, path.key(key), &errors)
+      Checks.messages(ConfigMapKey.messages(key), of: key, path.key(key), &errors)
       size += Base64.decodedCount(value)
     }
     if size > ConfigMapValidation.maximumSize {
@@ -31,14 +32,14 @@ enum SecretValidation {
 
   private static func checkType(_ secret: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("data")
-    let data = secret.members("data")
+    let data = secret.object(at: "data")
     func require(_ key: String) {
       if data[key] == nil { errors.required(path.key(key), "") }
     }
-    switch secret.word("type") {
+    switch secret.string(at: "type") {
     case "kubernetes.io/service-account-token":
       let name = "kubernetes.io/service-account.name"
-      if secret.word("metadata", "annotations", name).isEmpty {
+      if secret.string(at: "metadata", "annotations", name).isEmpty {
         errors.required(FieldPath("metadata").child("annotations").key(name), "")
       }
     case "kubernetes.io/dockercfg":

@@ -23,27 +23,27 @@ package enum ServiceAllocation {
   package static func decideFamilies(
     _ service: inout JSONValue, old: JSONValue?, families: Families
   ) -> [FieldError] {
-    let spec = service.part("spec")
+    let spec = service.value(at: "spec")
     guard ServiceTraits.needsClusterIP(spec) else { return [] }
-    if let old, isUnchangedPreference(spec, old.part("spec")) { return [] }
+    if let old, isUnchangedPreference(spec, old.value(at: "spec")) { return [] }
     var errors: [FieldError] = []
-    var policy = spec.optionalWord("ipFamilyPolicy")
-    let addresses = spec.words("clusterIPs")
-    var chosen = spec.words("ipFamilies")
+    var policy = spec.optionalString(at: "ipFamilyPolicy")
+    let addresses = spec.strings(at: "clusterIPs")
+    var chosen = spec.strings(at: "ipFamilies")
     let path = FieldPath("spec")
     for (index, address) in addresses.enumerated() where index >= chosen.count && address != "None" {
-      let family = IPText(address)?.isIPv6 == true ? "IPv6" : "IPv4"
+      let family = IPAddress(address)?.isIPv6 == true ? "IPv6" : "IPv4"
       if families.names.contains(family) {
         chosen.append(family)
       } else {
         errors.append(
           .invalid(
-            path.child("clusterIPs").index(index), spec.part("clusterIPs"),
+            path.child("clusterIPs").index(index), spec.value(at: "clusterIPs"),
             "\(family) is not configured on this cluster"))
       }
     }
     if !errors.isEmpty { return errors }
-    if addresses.first == "None" && spec.isEmptyPart("selector") {
+    if addresses.first == "None" && spec.isEmpty(at: "selector") {
       if chosen.isEmpty { chosen = Array(families.names.prefix(1)) }
       if policy == nil { policy = "RequireDualStack" }
       if chosen.count == 1 && policy != "SingleStack" { chosen.append(other(than: chosen[0])) }
@@ -68,7 +68,7 @@ package enum ServiceAllocation {
     let path = FieldPath("spec")
     var errors: [FieldError] = []
     func refusePolicy(_ why: String) {
-      errors.append(.invalid(path.child("ipFamilyPolicy"), spec.part("ipFamilyPolicy"), why))
+      errors.append(.invalid(path.child("ipFamilyPolicy"), spec.value(at: "ipFamilyPolicy"), why))
     }
     if policy == "SingleStack" {
       for (name, count) in [("clusterIPs", addresses.count), ("ipFamilies", chosen.count)] where count == 2 {
@@ -88,17 +88,18 @@ package enum ServiceAllocation {
   /// A service that only prefers two families is not changed by a cluster that gained or lost one, as long as
   /// its own choice stays.
   private static func isUnchangedPreference(_ new: JSONValue, _ old: JSONValue) -> Bool {
-    guard new.word("type") == old.word("type"), new.word("ipFamilyPolicy") == "PreferDualStack",
-      old.word("ipFamilyPolicy") == "PreferDualStack", !new.isEmptyPart("ipFamilies")
+    guard new.string(at: "type") == old.string(at: "type"),
+      new.string(at: "ipFamilyPolicy") == "PreferDualStack",
+      old.string(at: "ipFamilyPolicy") == "PreferDualStack", !new.isEmpty(at: "ipFamilies")
     else { return false }
-    return Checks.same(new["clusterIPs"], old["clusterIPs"])
-      && Checks.same(new["ipFamilies"], old["ipFamilies"])
+    return JSONValue.areEquivalent(new["clusterIPs"], old["clusterIPs"])
+      && JSONValue.areEquivalent(new["ipFamilies"], old["ipFamilies"])
   }
 
   private static func other(than family: String) -> String { family == "IPv6" ? "IPv4" : "IPv6" }
 
   private static func write(_ policy: String?, _ families: [String], into service: inout JSONValue) {
-    service.inside("spec") { spec in
+    service.updateIfPresent("spec") { spec in
       if let policy { spec["ipFamilyPolicy"] = .string(policy) }
       spec["ipFamilies"] = .array(families.map { .string($0) })
     }
@@ -106,20 +107,20 @@ package enum ServiceAllocation {
 
   /// Whether the service has cluster IPs, "None" included.
   package static func needsClusterIPs(_ service: JSONValue) -> Bool {
-    ServiceTraits.needsClusterIP(service.part("spec"))
+    ServiceTraits.needsClusterIP(service.value(at: "spec"))
   }
 
   package static func isHeadless(_ service: JSONValue) -> Bool {
-    ServiceTraits.isHeadless(service.part("spec"))
+    ServiceTraits.isHeadless(service.value(at: "spec"))
   }
 
   /// For each family of the service in turn: the address it asks for or has, nil where one must be chosen.
   /// Empty for a headless service and for one of type ExternalName.
   package static func addressRequests(_ service: JSONValue) -> [(family: String, wanted: String?)] {
-    let spec = service.part("spec")
+    let spec = service.value(at: "spec")
     guard ServiceTraits.needsClusterIP(spec), !ServiceTraits.isHeadless(spec) else { return [] }
-    let addresses = spec.words("clusterIPs")
-    return spec.words("ipFamilies").enumerated().map { index, family in
+    let addresses = spec.strings(at: "clusterIPs")
+    return spec.strings(at: "ipFamilies").enumerated().map { index, family in
       (family, index < addresses.count && !addresses[index].isEmpty ? addresses[index] : nil)
     }
   }
@@ -127,7 +128,7 @@ package enum ServiceAllocation {
   /// Writes the addresses given out, the first also as `clusterIP`.
   package static func write(addresses: [String], into service: inout JSONValue) {
     guard let first = addresses.first else { return }
-    service.inside("spec") { spec in
+    service.updateIfPresent("spec") { spec in
       spec["clusterIP"] = .string(first)
       spec["clusterIPs"] = .array(addresses.map { .string($0) })
     }
@@ -136,24 +137,24 @@ package enum ServiceAllocation {
   /// The ports that are to have a node port; none where the service is told not to allocate them, save those
   /// that ask for a number.
   package static func nodePortRequests(_ service: JSONValue) -> [NodePortRequest] {
-    let spec = service.part("spec")
+    let spec = service.value(at: "spec")
     guard ServiceTraits.needsNodePorts(spec) else { return [] }
     let allocates =
-      spec.word("type") == "NodePort" || spec.optionalFlag("allocateLoadBalancerNodePorts") ?? true
-    return spec.items("ports").enumerated().compactMap { index, port in
-      let number = port.integer("nodePort")
+      spec.string(at: "type") == "NodePort" || spec.optionalBool(at: "allocateLoadBalancerNodePorts") ?? true
+    return spec.array(at: "ports").enumerated().compactMap { index, port in
+      let number = port.int64(at: "nodePort")
       guard allocates || number != 0 else { return nil }
       return NodePortRequest(
-        index: index, transport: port.word("protocol"), port: port.integer("port"),
+        index: index, transport: port.string(at: "protocol"), port: port.int64(at: "port"),
         wanted: number == 0 ? nil : number)
     }
   }
 
   /// Writes a node port given out into the port at its place.
   package static func write(nodePort: Int64, at place: Int, into service: inout JSONValue) {
-    service.inside("spec") { spec in
+    service.updateIfPresent("spec") { spec in
       var index = 0
-      spec.eachItem("ports") { port in
+      spec.updateEach("ports") { port in
         if index == place { port["nodePort"] = .integer(nodePort) }
         index += 1
       }
@@ -162,15 +163,15 @@ package enum ServiceAllocation {
 
   /// Whether the service needs a port for health checks of its own, and the one it asks for or has.
   package static func healthCheckPort(_ service: JSONValue) -> (isNeeded: Bool, wanted: Int64?) {
-    let spec = service.part("spec")
-    let number = spec.integer("healthCheckNodePort")
+    let spec = service.value(at: "spec")
+    let number = spec.int64(at: "healthCheckNodePort")
     return (ServiceTraits.needsHealthCheckPort(spec), number == 0 ? nil : number)
   }
 
   /// All that a stored service holds, to be set free or marked as taken: addresses, and node ports by
   /// transport.
   package static func held(_ service: JSONValue) -> (addresses: [String], nodePorts: [NodePortRequest]) {
-    let spec = service.part("spec")
+    let spec = service.value(at: "spec")
     var ports =
       ServiceTraits.needsNodePorts(spec)
       ? nodePortRequests(service).filter { $0.wanted != nil } : []
@@ -179,7 +180,7 @@ package enum ServiceAllocation {
     }
     let addresses =
       ServiceTraits.needsClusterIP(spec) && !ServiceTraits.isHeadless(spec)
-      ? spec.words("clusterIPs") : []
+      ? spec.strings(at: "clusterIPs") : []
     return (addresses, ports)
   }
 }

@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// A service's type, ports, affinity and traffic policies.
 enum ServiceValidation {
@@ -6,14 +7,16 @@ enum ServiceValidation {
   private static let onlyBalanced = "may only be used when `type` is 'LoadBalancer'"
 
   static func check(_ service: JSONValue, old: JSONValue? = nil, _ errors: inout FieldErrors) {
-    let values = service.part("spec")
-    let type = values.word("type")
+    let values = service.value(at: "spec")
+    let type = values.string(at: "type")
     let isHeadless = ServiceTraits.isHeadless(values)
-    let ports = values.items("ports")
+    let ports = values.array(at: "ports")
     if ports.isEmpty && !isHeadless && type != "ExternalName" { errors.required(spec.child("ports"), "") }
     checkType(type, values, isHeadless, &errors)
     checkPorts(ports, &errors)
-    if values.has("selector") { Checks.labels(values.pairs("selector"), spec.child("selector"), &errors) }
+    if values.hasValue(at: "selector") {
+      Checks.labels(values.stringPairs(at: "selector"), spec.child("selector"), &errors)
+    }
     checkAffinity(values, &errors)
     ServiceAddresses.check(service, &errors)
     checkExternalAddresses(values, &errors)
@@ -32,7 +35,7 @@ enum ServiceValidation {
     switch type {
     case "LoadBalancer", "NodePort":
       if type == "LoadBalancer" {
-        for (index, port) in values.items("ports").enumerated() where port.integer("port") == 10250 {
+        for (index, port) in values.array(at: "ports").enumerated() where port.int64(at: "port") == 10250 {
           errors.invalid(
             spec.child("ports").index(index), 10250,
             "may not expose port 10250 externally since it is used by kubelet")
@@ -43,10 +46,10 @@ enum ServiceValidation {
           spec.child("clusterIPs").index(0), "None", "may not be set to 'None' for \(type) services")
       }
     case "ExternalName":
-      for member in ["clusterIPs", "ipFamilies", "ipFamilyPolicy"] where !values.isEmptyPart(member) {
-        errors.forbidden(spec.child(member), "may not be set for ExternalName services")
+      for field in ["clusterIPs", "ipFamilies", "ipFamilyPolicy"] where !values.isEmpty(at: field) {
+        errors.forbidden(spec.child(field), "may not be set for ExternalName services")
       }
-      var name = values.word("externalName")
+      var name = values.string(at: "externalName")
       if name.hasSuffix(".") { name.removeLast() }
       if name.isEmpty {
         errors.required(spec.child("externalName"), "")
@@ -62,41 +65,41 @@ enum ServiceValidation {
     var names: Set<ExactText> = []
     for (index, port) in ports.enumerated() {
       let path = spec.child("ports").index(index)
-      let name = port.word("name")
+      let name = port.string(at: "name")
       if name.isEmpty {
         if ports.count > 1 { errors.required(path.child("name"), "") }
       } else {
         Checks.dnsLabel(name, path.child("name"), &errors)
         if !names.insert(ExactText(name)).inserted { errors.duplicate(path.child("name"), .string(name)) }
       }
-      Checks.portNumber(port.integer("port"), path.child("port"), &errors)
-      Checks.requiredOneOf(port.word("protocol"), Checks.protocols, path.child("protocol"), &errors)
-      Checks.portOrName(port.part("targetPort"), path.child("targetPort"), &errors)
-      if let application = port.optionalWord("appProtocol") {
+      Checks.portNumber(port.int64(at: "port"), path.child("port"), &errors)
+      Checks.requiredOneOf(port.string(at: "protocol"), Checks.protocols, path.child("protocol"), &errors)
+      Checks.portOrName(port.value(at: "targetPort"), path.child("targetPort"), &errors)
+      if let application = port.optionalString(at: "appProtocol") {
         Checks.qualifiedName(application, path.child("appProtocol"), &errors)
       }
     }
   }
 
   private static func checkAffinity(_ values: JSONValue, _ errors: inout FieldErrors) {
-    let affinity = values.word("sessionAffinity")
+    let affinity = values.string(at: "sessionAffinity")
     Checks.requiredOneOf(affinity, ["ClientIP", "None"], spec.child("sessionAffinity"), &errors)
     let path = spec.child("sessionAffinityConfig")
-    if affinity == "None", values.has("sessionAffinityConfig") {
+    if affinity == "None", values.hasValue(at: "sessionAffinityConfig") {
       errors.forbidden(path, "must not be set when session affinity is None")
     }
     guard affinity == "ClientIP" else { return }
     let why = "when session affinity type is ClientIP"
-    guard let config = values.walk(["sessionAffinityConfig"]) else {
+    guard let config = values.optionalValue(at: "sessionAffinityConfig") else {
       errors.required(path, why)
       return
     }
-    guard let client = config.walk(["clientIP"]) else {
+    guard let client = config.optionalValue(at: "clientIP") else {
       errors.required(path.child("clientIP"), why)
       return
     }
     let seconds = path.child("clientIP").child("timeoutSeconds")
-    guard let timeout = client.optionalInteger("timeoutSeconds") else {
+    guard let timeout = client.optionalInt64(at: "timeoutSeconds") else {
       errors.required(seconds, why)
       return
     }
@@ -106,7 +109,7 @@ enum ServiceValidation {
   }
 
   private static func checkExternalAddresses(_ values: JSONValue, _ errors: inout FieldErrors) {
-    for (index, address) in values.words("externalIPs").enumerated() {
+    for (index, address) in values.strings(at: "externalIPs").enumerated() {
       let path = spec.child("externalIPs").index(index)
       let before = errors.count
       Checks.address(address, path, &errors)
@@ -116,14 +119,14 @@ enum ServiceValidation {
 
   private static func checkNodePorts(_ ports: [JSONValue], _ type: String, _ errors: inout FieldErrors) {
     var seen: Set<String> = []
-    for (index, port) in ports.enumerated() where port.integer("nodePort") != 0 && type == "ClusterIP" {
+    for (index, port) in ports.enumerated() where port.int64(at: "nodePort") != 0 && type == "ClusterIP" {
       errors.forbidden(
         spec.child("ports").index(index).child("nodePort"), "may not be used when `type` is 'ClusterIP'")
     }
     for (index, port) in ports.enumerated() {
-      let number = port.integer("nodePort")
+      let number = port.int64(at: "nodePort")
       guard number != 0 else { continue }
-      if !seen.insert("\(port.word("protocol"))/\(number)").inserted {
+      if !seen.insert("\(port.string(at: "protocol"))/\(number)").inserted {
         errors.duplicate(spec.child("ports").index(index).child("nodePort"), .integer(number))
       }
     }
@@ -132,12 +135,12 @@ enum ServiceValidation {
   private static func checkUnique(_ ports: [JSONValue], _ errors: inout FieldErrors) {
     var seen: Set<String> = []
     for (index, port) in ports.enumerated() {
-      let number = port.integer("port")
-      if seen.insert("\(port.word("protocol"))/\(number)").inserted { continue }
+      let number = port.int64(at: "port")
+      if seen.insert("\(port.string(at: "protocol"))/\(number)").inserted { continue }
       errors.duplicate(
         spec.child("ports").index(index),
         [
-          "Name": "", "Protocol": .string(port.word("protocol")), "AppProtocol": .null,
+          "Name": "", "Protocol": .string(port.string(at: "protocol")), "AppProtocol": .null,
           "Port": .integer(number), "TargetPort": 0, "NodePort": 0,
         ])
     }
@@ -149,10 +152,10 @@ enum ServiceValidation {
   ) {
     let annotation = "service.beta.kubernetes.io/load-balancer-source-ranges"
     var path = spec.child("LoadBalancerSourceRanges")
-    var ranges = values.words("loadBalancerSourceRanges")
+    var ranges = values.strings(at: "loadBalancerSourceRanges")
     var isIndexed = true
     if ranges.isEmpty {
-      guard let text = service.optionalWord("metadata", "annotations", annotation) else { return }
+      guard let text = service.optionalString(at: "metadata", "annotations", annotation) else { return }
       path = FieldPath("metadata").child("annotations").key(annotation)
       ranges = text.split(separator: ",").map { String($0) }
       isIndexed = false
@@ -166,10 +169,10 @@ enum ServiceValidation {
 
   private static func checkLoadBalancer(_ values: JSONValue, _ type: String, _ errors: inout FieldErrors) {
     let allocate = spec.child("allocateLoadBalancerNodePorts")
-    let isSet = values.has("allocateLoadBalancerNodePorts")
+    let isSet = values.hasValue(at: "allocateLoadBalancerNodePorts")
     if isSet && type != "LoadBalancer" { errors.forbidden(allocate, onlyBalanced) }
     if !isSet && type == "LoadBalancer" { errors.required(allocate, "") }
-    guard let balancer = values.optionalWord("loadBalancerClass") else { return }
+    guard let balancer = values.optionalString(at: "loadBalancerClass") else { return }
     let path = spec.child("loadBalancerClass")
     if type == "LoadBalancer" {
       Checks.qualifiedName(balancer, path, &errors)
@@ -179,14 +182,14 @@ enum ServiceValidation {
   }
 
   private static func checkTraffic(_ values: JSONValue, _ errors: inout FieldErrors) {
-    let policy = values.word("externalTrafficPolicy")
+    let policy = values.string(at: "externalTrafficPolicy")
     let path = spec.child("externalTrafficPolicy")
     if ServiceTraits.isExternallyAccessible(values) {
       Checks.requiredOneOf(policy, ["Cluster", "Local"], path, &errors)
     } else if !policy.isEmpty {
       errors.invalid(path, .string(policy), "may only be set for externally-accessible services")
     }
-    let health = values.integer("healthCheckNodePort")
+    let health = values.int64(at: "healthCheckNodePort")
     let healthPath = spec.child("healthCheckNodePort")
     if health != 0 {
       if ServiceTraits.needsHealthCheckPort(values) {
@@ -198,12 +201,12 @@ enum ServiceValidation {
       }
     }
     let inside = spec.child("internalTrafficPolicy")
-    if let policy = values.optionalWord("internalTrafficPolicy") {
+    if let policy = values.optionalString(at: "internalTrafficPolicy") {
       Checks.oneOf(policy, ["Cluster", "Local"], inside, &errors)
     } else if ServiceTraits.needsClusterIP(values) {
       errors.required(inside, "")
     }
-    if let distribution = values.optionalWord("trafficDistribution") {
+    if let distribution = values.optionalString(at: "trafficDistribution") {
       Checks.oneOf(
         distribution, ["PreferClose", "PreferSameNode", "PreferSameZone"], spec.child("trafficDistribution"),
         &errors)
@@ -212,16 +215,16 @@ enum ServiceValidation {
 
   static func checkStatus(_ service: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("status").child("loadBalancer").child("ingress")
-    let ingresses = service.items("status", "loadBalancer", "ingress")
-    if !ingresses.isEmpty && service.word("spec", "type") != "LoadBalancer" {
+    let ingresses = service.array(at: "status", "loadBalancer", "ingress")
+    if !ingresses.isEmpty && service.string(at: "spec", "type") != "LoadBalancer" {
       errors.forbidden(path, "may only be used when `spec.type` is \"LoadBalancer\"")
       return
     }
     LoadBalancerStatus.check(ingresses, path, &errors)
     for (index, ingress) in ingresses.enumerated() {
       let path = path.index(index).child("ipMode")
-      let hasAddress = !ingress.word("ip").isEmpty
-      guard let mode = ingress.optionalWord("ipMode") else {
+      let hasAddress = !ingress.string(at: "ip").isEmpty
+      guard let mode = ingress.optionalString(at: "ipMode") else {
         if hasAddress { errors.required(path, "must be specified when `ip` is set") }
         continue
       }
@@ -236,12 +239,12 @@ enum LoadBalancerStatus {
   static func check(_ ingresses: [JSONValue], _ path: FieldPath, _ errors: inout FieldErrors) {
     for (index, ingress) in ingresses.enumerated() {
       let path = path.index(index)
-      let address = ingress.word("ip")
+      let address = ingress.string(at: "ip")
       if !address.isEmpty { Checks.address(address, path.child("ip"), &errors) }
-      let host = ingress.word("hostname")
+      let host = ingress.string(at: "hostname")
       guard !host.isEmpty else { continue }
       Checks.subdomain(host, path.child("hostname"), &errors)
-      if IPText(host) != nil {
+      if IPAddress(host) != nil {
         errors.invalid(path.child("hostname"), .string(host), "must be a DNS name, not an IP address")
       }
     }

@@ -1,31 +1,32 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Ingresses and their classes.
 enum IngressValidation {
   static func check(_ ingress: JSONValue, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
-    let values = ingress.part("spec")
-    let rules = values.items("rules")
-    let backend = values.walk(["defaultBackend"])
+    let values = ingress.value(at: "spec")
+    let rules = values.array(at: "rules")
+    let backend = values.optionalValue(at: "defaultBackend")
     if rules.isEmpty && backend == nil {
-      errors.invalid(spec, values.part("rules"), "either `defaultBackend` or `rules` must be specified")
+      errors.invalid(spec, values.value(at: "rules"), "either `defaultBackend` or `rules` must be specified")
     }
     if let backend { check(backend: backend, spec.child("defaultBackend"), &errors) }
     for (index, rule) in rules.enumerated() {
       let path = spec.child("rules").index(index)
-      let host = rule.word("host")
+      let host = rule.string(at: "host")
       if !host.isEmpty { check(rule: host, path.child("host"), &errors) }
-      if let http = rule.walk(["http"]) { check(http: http, path.child("http"), &errors) }
+      if let http = rule.optionalValue(at: "http") { check(http: http, path.child("http"), &errors) }
     }
-    for (index, tls) in values.items("tls").enumerated() {
+    for (index, tls) in values.array(at: "tls").enumerated() {
       let path = spec.child("tls").index(index)
-      for (index, host) in tls.words("hosts").enumerated() {
+      for (index, host) in tls.strings(at: "hosts").enumerated() {
         check(host: host, path.child("hosts").index(index), &errors)
       }
-      let secret = tls.word("secretName")
+      let secret = tls.string(at: "secretName")
       if !secret.isEmpty { Checks.subdomain(secret, path.child("secretName"), &errors) }
     }
-    if let name = values.optionalWord("ingressClassName") {
+    if let name = values.optionalString(at: "ingressClassName") {
       Checks.subdomain(name, spec.child("ingressClassName"), &errors)
     }
   }
@@ -33,8 +34,8 @@ enum IngressValidation {
   /// The class under its old name, an annotation, must not say otherwise than the spec.
   static func checkClassAnnotation(_ ingress: JSONValue, _ errors: inout FieldErrors) {
     let annotation = "kubernetes.io/ingress.class"
-    guard let old = ingress.optionalWord("metadata", "annotations", annotation),
-      let name = ingress.optionalWord("spec", "ingressClassName"), old != name
+    guard let old = ingress.optionalString(at: "metadata", "annotations", annotation),
+      let name = ingress.optionalString(at: "spec", "ingressClassName"), old != name
     else { return }
     errors.invalid(
       FieldPath("annotations").child(annotation), .string(old),
@@ -42,7 +43,7 @@ enum IngressValidation {
   }
 
   private static func check(rule host: String, _ path: FieldPath, _ errors: inout FieldErrors) {
-    if IPText(host) != nil {
+    if IPAddress(host) != nil {
       errors.invalid(path, .string(host), "must be a DNS name, not an IP address")
     }
     check(host: host, path, &errors)
@@ -68,7 +69,7 @@ enum IngressValidation {
   }
 
   private static func check(http: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let paths = http.items("paths")
+    let paths = http.array(at: "paths")
     if paths.isEmpty { errors.required(path.child("paths"), "") }
     for (index, item) in paths.enumerated() {
       check(path: item, path.child("paths").index(index), &errors)
@@ -76,11 +77,11 @@ enum IngressValidation {
   }
 
   private static func check(path item: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    guard let type = item.optionalWord("pathType") else {
+    guard let type = item.optionalString(at: "pathType") else {
       errors.required(path.child("pathType"), "pathType must be specified")
       return
     }
-    let text = item.word("path")
+    let text = item.string(at: "path")
     func refuse(_ why: String) { errors.invalid(path.child("path"), .string(text), why) }
     switch type {
     case "Exact", "Prefix":
@@ -95,11 +96,11 @@ enum IngressValidation {
       errors.notSupported(
         path.child("pathType"), .string(type), ["Exact", "ImplementationSpecific", "Prefix"])
     }
-    check(backend: item.part("backend"), path.child("backend"), &errors)
+    check(backend: item.value(at: "backend"), path.child("backend"), &errors)
   }
 
   private static func check(backend: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    switch (backend.walk(["resource"]), backend.walk(["service"])) {
+    switch (backend.optionalValue(at: "resource"), backend.optionalValue(at: "service")) {
     case (.some, .some):
       errors.invalid(path, "", "cannot set both resource and service backends")
     case (.some(let resource), nil):
@@ -113,14 +114,14 @@ enum IngressValidation {
 
   private static func check(service: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     let inner = path.child("service")
-    let name = service.word("name")
+    let name = service.string(at: "name")
     if name.isEmpty {
       errors.required(inner.child("name"), "")
     } else {
       Checks.messages(NameRules.dns1035Label(name), of: name, inner.child("name"), &errors)
     }
-    let port = service.word("port", "name")
-    let number = service.integer("port", "number")
+    let port = service.string(at: "port", "name")
+    let number = service.int64(at: "port", "number")
     if !port.isEmpty && number != 0 {
       errors.invalid(path, "", "cannot set both port name & port number")
     } else if !port.isEmpty {
@@ -134,21 +135,21 @@ enum IngressValidation {
 
   /// A reference to an object of another kind in the same namespace.
   private static func check(reference: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let group = reference.word("apiGroup")
+    let group = reference.string(at: "apiGroup")
     if !group.isEmpty { Checks.subdomain(group, path.child("apiGroup"), &errors) }
-    for member in ["kind", "name"] {
-      let text = reference.word(member)
+    for field in ["kind", "name"] {
+      let text = reference.string(at: field)
       if text.isEmpty {
-        errors.required(path.child(member), "\(member) is required")
+        errors.required(path.child(field), "\(field) is required")
       } else {
-        Checks.messages(NameRules.pathSegment(text), of: text, path.child(member), &errors)
+        Checks.messages(NameRules.pathSegment(text), of: text, path.child(field), &errors)
       }
     }
   }
 
   static func checkClass(_ object: JSONValue, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
-    let controller = object.word("spec", "controller")
+    let controller = object.string(at: "spec", "controller")
     let path = spec.child("controller")
     if controller.utf8.count > 250 { errors.tooLong(path, .string(controller), 250) }
     let parts = controller.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -160,11 +161,11 @@ enum IngressValidation {
     } else {
       Checks.messages(NameRules.dnsSubdomain(String(parts[0])), of: String(parts[0]), path, &errors)
     }
-    guard let parameters = object.walk(["spec", "parameters"]) else { return }
+    guard let parameters = object.optionalValue(at: "spec", "parameters") else { return }
     let inner = spec.child("parameters")
     check(reference: parameters, inner, &errors)
-    let scope = parameters.word("scope")
-    let namespace = parameters.word("namespace")
+    let scope = parameters.string(at: "scope")
+    let namespace = parameters.string(at: "namespace")
     Checks.requiredOneOf(scope, ["Cluster", "Namespace"], inner.child("scope"), &errors)
     if scope == "Namespace" {
       if namespace.isEmpty {
@@ -172,7 +173,7 @@ enum IngressValidation {
       } else {
         Checks.dnsLabel(namespace, inner.child("namespace"), &errors)
       }
-    } else if scope == "Cluster", parameters.has("namespace") {
+    } else if scope == "Cluster", parameters.hasValue(at: "namespace") {
       errors.forbidden(inner.child("namespace"), "`parameters.scope` is set to 'Cluster'")
     }
   }

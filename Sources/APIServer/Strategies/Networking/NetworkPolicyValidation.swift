@@ -1,16 +1,17 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Network policies: selectors, peers and ports.
 enum NetworkPolicyValidation {
   static func fillDefaults(_ policy: inout JSONValue) {
     if policy["spec"] == nil { policy["spec"] = [:] }
-    policy.inside("spec") { spec in
-      if spec.isEmptyPart("policyTypes") {
-        spec["policyTypes"] = spec.isEmptyPart("egress") ? ["Ingress"] : ["Ingress", "Egress"]
+    policy.updateIfPresent("spec") { spec in
+      if spec.isEmpty(at: "policyTypes") {
+        spec["policyTypes"] = spec.isEmpty(at: "egress") ? ["Ingress"] : ["Ingress", "Egress"]
       }
       for direction in ["ingress", "egress"] {
-        spec.eachItem(direction) { rule in
-          rule.eachItem("ports") { $0.fill("protocol", "TCP") }
+        spec.updateEach(direction) { rule in
+          rule.updateEach("ports") { $0.setDefault("protocol", "TCP") }
         }
       }
     }
@@ -18,23 +19,23 @@ enum NetworkPolicyValidation {
 
   static func check(_ policy: JSONValue, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
-    let values = policy.part("spec")
-    Checks.labelSelector(values.part("podSelector"), spec.child("podSelector"), &errors)
+    let values = policy.value(at: "spec")
+    Checks.labelSelector(values.value(at: "podSelector"), spec.child("podSelector"), &errors)
     for (direction, peers) in [("ingress", "from"), ("egress", "to")] {
-      for (index, rule) in values.items(direction).enumerated() {
+      for (index, rule) in values.array(at: direction).enumerated() {
         let path = spec.child(direction).index(index)
-        for (index, port) in rule.items("ports").enumerated() {
+        for (index, port) in rule.array(at: "ports").enumerated() {
           check(port: port, path.child("ports").index(index), &errors)
         }
-        for (index, peer) in rule.items(peers).enumerated() {
+        for (index, peer) in rule.array(at: peers).enumerated() {
           check(peer: peer, path.child(peers).index(index), &errors)
         }
       }
     }
-    let types = values.words("policyTypes")
+    let types = values.strings(at: "policyTypes")
     let path = spec.child("policyTypes")
     if types.count > 2 {
-      errors.invalid(path, values.part("policyTypes"), "may not specify more than two policyTypes")
+      errors.invalid(path, values.value(at: "policyTypes"), "may not specify more than two policyTypes")
       return
     }
     for (index, type) in types.enumerated() {
@@ -43,12 +44,12 @@ enum NetworkPolicyValidation {
   }
 
   private static func check(port: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    if let transport = port.optionalWord("protocol") {
+    if let transport = port.optionalString(at: "protocol") {
       Checks.oneOf(transport, Checks.protocols, path.child("protocol"), &errors)
     }
-    let end = port.optionalInteger("endPort")
+    let end = port.optionalInt64(at: "endPort")
     let endPath = path.child("endPort")
-    guard let first = port.walk(["port"]) else {
+    guard let first = port.optionalValue(at: "port") else {
       if let end {
         errors.invalid(endPath, .integer(end), "may not be specified when `port` is not specified")
       }
@@ -66,12 +67,12 @@ enum NetworkPolicyValidation {
 
   private static func check(peer: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     var count = 0
-    for member in ["podSelector", "namespaceSelector"] {
-      guard let selector = peer.walk([member]) else { continue }
+    for field in ["podSelector", "namespaceSelector"] {
+      guard let selector = peer.optionalValue(at: field) else { continue }
       count += 1
-      Checks.labelSelector(selector, path.child(member), &errors)
+      Checks.labelSelector(selector, path.child(field), &errors)
     }
-    if let block = peer.walk(["ipBlock"]) {
+    if let block = peer.optionalValue(at: "ipBlock") {
       count += 1
       check(block: block, path.child("ipBlock"), &errors)
       if count > 1 { errors.forbidden(path, "may not specify both ipBlock and another peer") }
@@ -80,17 +81,17 @@ enum NetworkPolicyValidation {
   }
 
   private static func check(block: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let range = block.word("cidr")
+    let range = block.string(at: "cidr")
     if range.isEmpty {
       errors.required(path.child("cidr"), "")
       return
     }
     Checks.messages(NameRules.cidr(range), of: range, path.child("cidr"), &errors)
-    guard let outer = CIDRText(range) else { return }
-    for (index, except) in block.words("except").enumerated() {
+    guard let outer = CIDR(range) else { return }
+    for (index, except) in block.strings(at: "except").enumerated() {
       let path = path.child("except").index(index)
       Checks.messages(NameRules.cidr(except), of: except, path, &errors)
-      guard let inner = CIDRText(except) else { continue }
+      guard let inner = CIDR(except) else { continue }
       if !outer.contains(inner.network) || inner.prefix <= outer.prefix {
         errors.invalid(path, .string(except), "must be a strict subset of `cidr`")
       }

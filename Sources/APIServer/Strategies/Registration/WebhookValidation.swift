@@ -1,34 +1,37 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Webhook configurations, and the rules by which webhooks and policies choose requests.
 enum WebhookValidation {
   private static let operations = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"]
 
   static func fillDefaults(_ object: inout JSONValue, mutating: Bool) {
-    object.eachItem("webhooks") { webhook in
-      webhook.fill("failurePolicy", "Fail")
-      webhook.fill("timeoutSeconds", 10)
-      if mutating { webhook.fill("reinvocationPolicy", "Never") }
-      webhook.inside("clientConfig") { config in config.inside("service") { $0.fill("port", 443) } }
-      webhook.eachItem("rules") { $0.fill("scope", "*") }
+    object.updateEach("webhooks") { webhook in
+      webhook.setDefault("failurePolicy", "Fail")
+      webhook.setDefault("timeoutSeconds", 10)
+      if mutating { webhook.setDefault("reinvocationPolicy", "Never") }
+      webhook.updateIfPresent("clientConfig") { config in
+        config.updateIfPresent("service") { $0.setDefault("port", 443) }
+      }
+      webhook.updateEach("rules") { $0.setDefault("scope", "*") }
       fillMatch(&webhook)
     }
   }
 
   static func fillMatch(_ match: inout JSONValue) {
-    match.fill("matchPolicy", "Equivalent")
-    match.fill("namespaceSelector", [:])
-    match.fill("objectSelector", [:])
+    match.setDefault("matchPolicy", "Equivalent")
+    match.setDefault("namespaceSelector", [:])
+    match.setDefault("objectSelector", [:])
     for list in ["resourceRules", "excludeResourceRules"] {
-      match.eachItem(list) { $0.fill("scope", "*") }
+      match.updateEach(list) { $0.setDefault("scope", "*") }
     }
   }
 
   static func check(_ object: JSONValue, mutating: Bool, _ errors: inout FieldErrors) {
     var names: Set<ExactText> = []
-    for (index, webhook) in object.items("webhooks").enumerated() {
+    for (index, webhook) in object.array(at: "webhooks").enumerated() {
       let path = FieldPath("webhooks").index(index)
-      let name = webhook.word("name")
+      let name = webhook.string(at: "name")
       check(webhook, mutating: mutating, path, &errors)
       checkVersions(webhook, path.child("admissionReviewVersions"), &errors)
       if !name.isEmpty, !names.insert(ExactText(name)).inserted {
@@ -40,31 +43,31 @@ enum WebhookValidation {
   private static func check(
     _ webhook: JSONValue, mutating: Bool, _ path: FieldPath, _ errors: inout FieldErrors
   ) {
-    checkName(webhook.word("name"), path.child("name"), &errors)
-    for (index, rule) in webhook.items("rules").enumerated() {
+    checkName(webhook.string(at: "name"), path.child("name"), &errors)
+    for (index, rule) in webhook.array(at: "rules").enumerated() {
       check(rule: rule, path.child("rules").index(index), &errors)
     }
-    func optional(_ member: String, _ allowed: [String]) {
-      guard let value = webhook.optionalWord(member) else { return }
-      Checks.oneOf(value, allowed, path.child(member), &errors)
+    func optional(_ field: String, _ allowed: [String]) {
+      guard let value = webhook.optionalString(at: field) else { return }
+      Checks.oneOf(value, allowed, path.child(field), &errors)
     }
     optional("failurePolicy", ["Fail", "Ignore"])
     optional("matchPolicy", ["Equivalent", "Exact"])
-    if let effects = webhook.optionalWord("sideEffects") {
+    if let effects = webhook.optionalString(at: "sideEffects") {
       Checks.oneOf(effects, ["None", "NoneOnDryRun"], path.child("sideEffects"), &errors)
     } else {
       errors.required(path.child("sideEffects"), "must specify one of None, NoneOnDryRun")
     }
-    if let seconds = webhook.optionalInteger("timeoutSeconds"), !(1...30).contains(seconds) {
+    if let seconds = webhook.optionalInt64(at: "timeoutSeconds"), !(1...30).contains(seconds) {
       errors.invalid(
         path.child("timeoutSeconds"), .integer(seconds),
         "the timeout value must be between 1 and 30 seconds")
     }
-    for member in ["namespaceSelector", "objectSelector"] {
-      guard let selector = webhook.walk([member]) else { continue }
-      Checks.labelSelector(selector, path.child(member), &errors)
+    for field in ["namespaceSelector", "objectSelector"] {
+      guard let selector = webhook.optionalValue(at: field) else { continue }
+      Checks.labelSelector(selector, path.child(field), &errors)
     }
-    checkClient(webhook.part("clientConfig"), path.child("clientConfig"), &errors)
+    Checks.webhookClientConfig(webhook.value(at: "clientConfig"), path.child("clientConfig"), &errors)
     if mutating { optional("reinvocationPolicy", ["IfNeeded", "Never"]) }
   }
 
@@ -79,36 +82,8 @@ enum WebhookValidation {
     }
   }
 
-  /// Where a webhook is: at a URL, or behind a service.
-  static func checkClient(_ config: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let url = config.optionalWord("url")
-    let service = config.walk(["service"])
-    if (url == nil) == (service == nil) {
-      errors.required(path, "exactly one of url or service is required")
-      return
-    }
-    if let url, !url.hasPrefix("https://") {
-      let parts = url.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-      let scheme = parts.count == 2 ? String(parts[0]) : ""
-      errors.invalid(
-        path.child("url"), .string(scheme),
-        "'https' is the only allowed URL scheme; desired format: https://host[/path]")
-    }
-    guard let service else { return }
-    let inner = path.child("service")
-    for member in ["name", "namespace"] where service.word(member).isEmpty {
-      errors.required(inner.child(member), "service \(member) is required")
-    }
-    if let port = service.optionalInteger("port"), !(1...65535).contains(port) {
-      errors.invalid(inner.child("port"), .integer(port), "port is not valid: \(Checks.port)")
-    }
-    if let text = service.optionalWord("path"), !text.hasPrefix("/") {
-      errors.invalid(inner.child("path"), .string(text), "must start with a '/'")
-    }
-  }
-
   private static func checkVersions(_ webhook: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let versions = webhook.words("admissionReviewVersions")
+    let versions = webhook.strings(at: "admissionReviewVersions")
     if versions.isEmpty {
       errors.required(path, "must specify one of v1, v1beta1")
       return
@@ -123,34 +98,35 @@ enum WebhookValidation {
     }
     if !versions.contains("v1") && !versions.contains("v1beta1") {
       errors.invalid(
-        path, webhook.part("admissionReviewVersions"), "must include at least one of v1, v1beta1")
+        path, webhook.value(at: "admissionReviewVersions"), "must include at least one of v1, v1beta1")
     }
   }
 
   static func check(rule: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let wanted = rule.words("operations")
+    let wanted = rule.strings(at: "operations")
     let list = path.child("operations")
     if wanted.isEmpty { errors.required(list, "") }
     if wanted.count > 1 && wanted.contains("*") {
-      errors.invalid(list, rule.part("operations"), "if '*' is present, must not specify other operations")
+      errors.invalid(
+        list, rule.value(at: "operations"), "if '*' is present, must not specify other operations")
     }
     for (index, operation) in wanted.enumerated() {
       Checks.oneOf(operation, operations, list.index(index), &errors)
     }
-    for member in ["apiGroups", "apiVersions"] {
-      let values = rule.words(member)
-      if values.isEmpty { errors.required(path.child(member), "") }
+    for field in ["apiGroups", "apiVersions"] {
+      let values = rule.strings(at: field)
+      if values.isEmpty { errors.required(path.child(field), "") }
       if values.count > 1 && values.contains("*") {
-        let what = member == "apiGroups" ? "API groups" : "API versions"
+        let what = field == "apiGroups" ? "API groups" : "API versions"
         errors.invalid(
-          path.child(member), rule.part(member), "if '*' is present, must not specify other \(what)")
+          path.child(field), rule.value(at: field), "if '*' is present, must not specify other \(what)")
       }
-      for (index, value) in values.enumerated() where value.isEmpty && member == "apiVersions" {
-        errors.required(path.child(member).index(index), "")
+      for (index, value) in values.enumerated() where value.isEmpty && field == "apiVersions" {
+        errors.required(path.child(field).index(index), "")
       }
     }
-    checkResources(rule.words("resources"), path.child("resources"), &errors)
-    if let scope = rule.optionalWord("scope") {
+    checkResources(rule.strings(at: "resources"), path.child("resources"), &errors)
+    if let scope = rule.optionalString(at: "scope") {
       Checks.oneOf(scope, ["*", "Cluster", "Namespaced"], path.child("scope"), &errors)
     }
   }
@@ -190,34 +166,34 @@ enum WebhookValidation {
 enum PolicyValidation {
   static func check(_ object: JSONValue, mutating: Bool, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
-    let values = object.part("spec")
-    if let policy = values.optionalWord("failurePolicy") {
+    let values = object.value(at: "spec")
+    if let policy = values.optionalString(at: "failurePolicy") {
       Checks.oneOf(policy, ["Fail", "Ignore"], spec.child("failurePolicy"), &errors)
     }
-    if let kind = values.walk(["paramKind"]) {
-      for member in ["apiVersion", "kind"] where kind.word(member).isEmpty {
-        errors.required(spec.child("paramKind").child(member), "")
+    if let kind = values.optionalValue(at: "paramKind") {
+      for field in ["apiVersion", "kind"] where kind.string(at: field).isEmpty {
+        errors.required(spec.child("paramKind").child(field), "")
       }
     }
-    if let match = values.walk(["matchConstraints"]) {
+    if let match = values.optionalValue(at: "matchConstraints") {
       check(match: match, spec.child("matchConstraints"), mustChoose: true, &errors)
     } else {
       errors.required(spec.child("matchConstraints"), "")
     }
     if mutating {
-      if values.items("mutations").isEmpty {
+      if values.array(at: "mutations").isEmpty {
         errors.required(spec.child("mutations"), "mutations must contain at least one item")
       }
       return
     }
-    let validations = values.items("validations")
-    if validations.isEmpty && values.items("auditAnnotations").isEmpty {
+    let validations = values.array(at: "validations")
+    if validations.isEmpty && values.array(at: "auditAnnotations").isEmpty {
       errors.required(
         spec.child("validations"), "validations or auditAnnotations must contain at least one item")
       errors.required(
         spec.child("auditAnnotations"), "validations or auditAnnotations must contain at least one item")
     }
-    for (index, validation) in validations.enumerated() where validation.word("expression").isEmpty {
+    for (index, validation) in validations.enumerated() where validation.string(at: "expression").isEmpty {
       errors.required(
         spec.child("validations").index(index).child("expression"), "expression is not specified")
     }
@@ -226,34 +202,34 @@ enum PolicyValidation {
   private static func check(
     match: JSONValue, _ path: FieldPath, mustChoose: Bool, _ errors: inout FieldErrors
   ) {
-    let rules = match.items("resourceRules")
+    let rules = match.array(at: "resourceRules")
     if rules.isEmpty && mustChoose { errors.required(path.child("resourceRules"), "") }
     for (index, rule) in rules.enumerated() {
       WebhookValidation.check(rule: rule, path.child("resourceRules").index(index), &errors)
     }
-    for member in ["namespaceSelector", "objectSelector"] {
-      guard let selector = match.walk([member]) else { continue }
-      Checks.labelSelector(selector, path.child(member), &errors)
+    for field in ["namespaceSelector", "objectSelector"] {
+      guard let selector = match.optionalValue(at: field) else { continue }
+      Checks.labelSelector(selector, path.child(field), &errors)
     }
-    if let policy = match.optionalWord("matchPolicy") {
+    if let policy = match.optionalString(at: "matchPolicy") {
       Checks.oneOf(policy, ["Equivalent", "Exact"], path.child("matchPolicy"), &errors)
     }
   }
 
   static func checkBinding(_ object: JSONValue, mutating: Bool, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
-    let values = object.part("spec")
-    let policy = values.word("policyName")
+    let values = object.value(at: "spec")
+    let policy = values.string(at: "policyName")
     if policy.isEmpty {
       errors.required(spec.child("policyName"), "")
     } else {
       Checks.subdomain(policy, spec.child("policyName"), &errors)
     }
-    if let match = values.walk(["matchResources"]) {
+    if let match = values.optionalValue(at: "matchResources") {
       check(match: match, spec.child("matchResources"), mustChoose: false, &errors)
     }
     if mutating { return }
-    let actions = values.words("validationActions")
+    let actions = values.strings(at: "validationActions")
     let path = spec.child("validationActions")
     if actions.isEmpty { errors.required(path, "at least one validation action is required") }
     var seen: Set<String> = []
@@ -263,7 +239,7 @@ enum PolicyValidation {
     }
     if seen.isSuperset(of: ["Deny", "Warn"]) {
       errors.invalid(
-        path, values.part("validationActions"),
+        path, values.value(at: "validationActions"),
         "must not contain both Deny and Warn (repeating the same validation failure information in the API "
           + "response and headers serves no purpose)")
     }

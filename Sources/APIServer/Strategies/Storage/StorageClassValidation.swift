@@ -1,9 +1,10 @@
 internal import KubeObject
+internal import ValidationCore
 
 /// Storage classes, and what the other kinds of storage.k8s.io share with them.
 enum StorageClassValidation {
   static func check(_ object: JSONValue, _ errors: inout FieldErrors) {
-    let provisioner = object.word("provisioner")
+    let provisioner = object.string(at: "provisioner")
     if provisioner.isEmpty {
       errors.required(FieldPath("provisioner"), "")
     } else {
@@ -11,27 +12,27 @@ enum StorageClassValidation {
       Checks.messages(messages, of: provisioner, FieldPath("provisioner"), &errors)
     }
     checkParameters(object, mayBeEmpty: true, &errors)
-    if let policy = object.optionalWord("reclaimPolicy"), !policy.isEmpty {
+    if let policy = object.optionalString(at: "reclaimPolicy"), !policy.isEmpty {
       Checks.oneOf(policy, ["Delete", "Retain"], FieldPath("reclaimPolicy"), &errors)
     }
-    if let mode = object.optionalWord("volumeBindingMode") {
+    if let mode = object.optionalString(at: "volumeBindingMode") {
       Checks.oneOf(mode, ["Immediate", "WaitForFirstConsumer"], FieldPath("volumeBindingMode"), &errors)
     } else {
       errors.required(FieldPath("volumeBindingMode"), "")
     }
-    for (index, term) in object.items("allowedTopologies").enumerated() {
+    for (index, term) in object.array(at: "allowedTopologies").enumerated() {
       checkTopology(term, FieldPath("allowedTopologies").index(index), &errors)
     }
   }
 
   private static func checkTopology(_ term: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    let expressions = term.items("matchLabelExpressions")
+    let expressions = term.array(at: "matchLabelExpressions")
     if expressions.isEmpty { errors.required(path, "") }
     var keys: Set<ExactText> = []
     for (index, expression) in expressions.enumerated() {
       let path = path.child("matchLabelExpressions").index(index)
-      let key = expression.word("key")
-      let values = expression.words("values")
+      let key = expression.string(at: "key")
+      let values = expression.strings(at: "values")
       if values.isEmpty { errors.required(path.child("values"), "") }
       var seen: Set<ExactText> = []
       for (index, value) in values.enumerated() where !seen.insert(ExactText(value)).inserted {
@@ -44,7 +45,7 @@ enum StorageClassValidation {
 
   static func checkParameters(_ object: JSONValue, mayBeEmpty: Bool, _ errors: inout FieldErrors) {
     let path = FieldPath("parameters")
-    let parameters = object.pairs("parameters")
+    let parameters = object.stringPairs(at: "parameters")
     if parameters.count > 512 {
       errors.tooLong(path, "Provisioner Parameters exceeded max allowed", 512)
       return
@@ -60,16 +61,9 @@ enum StorageClassValidation {
     }
   }
 
-  /// The name of a CSI driver: a DNS name of at most 63 characters, capitals allowed.
-  static func checkDriver(_ name: String, _ path: FieldPath, _ errors: inout FieldErrors) {
-    if name.isEmpty { errors.required(path, "") }
-    if name.utf8.count > 63 { errors.tooLong(path, .string(name), 63) }
-    Checks.messages(NameRules.dnsSubdomain(name.lowercased()), of: name, path, &errors)
-  }
-
   static func checkAttachment(_ object: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("spec")
-    let attacher = object.word("spec", "attacher")
+    let attacher = object.string(at: "spec", "attacher")
     if attacher.isEmpty {
       errors.required(path.child("attacher"), "")
     } else {
@@ -77,8 +71,8 @@ enum StorageClassValidation {
         NameRules.qualifiedName(attacher.lowercased()), of: attacher, path.child("attacher"), &errors)
     }
     let source = path.child("source")
-    let volume = object.optionalWord("spec", "source", "persistentVolumeName")
-    let isInline = object.has("spec", "source", "inlineVolumeSpec")
+    let volume = object.optionalString(at: "spec", "source", "persistentVolumeName")
+    let isInline = object.hasValue(at: "spec", "source", "inlineVolumeSpec")
     if volume == nil && !isInline {
       errors.required(source, "must specify exactly one of inlineVolumeSpec and persistentVolumeName")
     } else if volume != nil && isInline {
@@ -88,7 +82,7 @@ enum StorageClassValidation {
     } else if let volume {
       Checks.subdomain(volume, source.child("persistentVolumeName"), &errors)
     }
-    Checks.subdomain(object.word("spec", "nodeName"), path.child("nodeName"), &errors)
+    Checks.subdomain(object.string(at: "spec", "nodeName"), path.child("nodeName"), &errors)
   }
 }
 
@@ -96,20 +90,21 @@ enum StorageClassValidation {
 enum CSIValidation {
   static func checkDriver(_ object: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("spec")
-    for member in ["attachRequired", "podInfoOnMount", "storageCapacity"] where !object.has("spec", member) {
-      errors.required(path.child(member), "")
+    for field in ["attachRequired", "podInfoOnMount", "storageCapacity"]
+    where !object.hasValue(at: "spec", field) {
+      errors.required(path.child(field), "")
     }
     Checks.requiredOneOf(
-      object.word("spec", "fsGroupPolicy"), ["File", "None", "ReadWriteOnceWithFSType"],
+      object.string(at: "spec", "fsGroupPolicy"), ["File", "None", "ReadWriteOnceWithFSType"],
       path.child("fsGroupPolicy"), &errors)
     var audiences: Set<ExactText> = []
-    for (index, request) in object.items("spec", "tokenRequests").enumerated() {
+    for (index, request) in object.array(at: "spec", "tokenRequests").enumerated() {
       let path = path.child("tokenRequests").index(index)
-      let audience = request.word("audience")
+      let audience = request.string(at: "audience")
       if !audiences.insert(ExactText(audience)).inserted {
         errors.duplicate(path.child("audience"), .string(audience))
       }
-      guard let seconds = request.optionalInteger("expirationSeconds") else { continue }
+      guard let seconds = request.optionalInt64(at: "expirationSeconds") else { continue }
       if seconds < 600 {
         errors.invalid(
           path.child("expirationSeconds"), .integer(seconds),
@@ -120,27 +115,27 @@ enum CSIValidation {
           "may not specify a duration larger than 2^32 seconds")
       }
     }
-    for mode in object.words("spec", "volumeLifecycleModes") {
+    for mode in object.strings(at: "spec", "volumeLifecycleModes") {
       Checks.oneOf(mode, ["Ephemeral", "Persistent"], path.child("volumeLifecycleModes"), &errors)
     }
   }
 
   static func checkNode(_ object: JSONValue, _ errors: inout FieldErrors) {
     var names: Set<ExactText> = []
-    for (index, driver) in object.items("spec", "drivers").enumerated() {
+    for (index, driver) in object.array(at: "spec", "drivers").enumerated() {
       let path = FieldPath("spec").child("drivers").index(index)
-      let name = driver.word("name")
-      StorageClassValidation.checkDriver(name, path.child("name"), &errors)
+      let name = driver.string(at: "name")
+      Checks.csiDriverName(name, path.child("name"), &errors)
       if !names.insert(ExactText(name)).inserted { errors.duplicate(path.child("name"), .string(name)) }
-      let node = driver.word("nodeID")
+      let node = driver.string(at: "nodeID")
       if node.isEmpty { errors.required(path.child("nodeID"), "") }
       if node.utf8.count > 256 {
         errors.invalid(path.child("nodeID"), .string(node), "must be 256 characters or less")
       }
-      if let count = driver.optionalInteger("allocatable", "count") {
+      if let count = driver.optionalInt64(at: "allocatable", "count") {
         Checks.notNegative(count, path.child("allocatable").child("count"), &errors)
       }
-      for key in driver.words("topologyKeys") {
+      for key in driver.strings(at: "topologyKeys") {
         if key.isEmpty { errors.required(path.child("topologyKeys"), "") }
         Checks.qualifiedName(key, path.child("topologyKeys"), &errors)
       }
@@ -149,27 +144,28 @@ enum CSIValidation {
 
   static func checkNodeUpdate(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
     var former: [ExactText: JSONValue] = [:]
-    for driver in old.items("spec", "drivers") { former[ExactText(driver.word("name"))] = driver }
-    for (index, driver) in new.items("spec", "drivers").enumerated() {
-      guard var before = former[ExactText(driver.word("name"))] else { continue }
+    for driver in old.array(at: "spec", "drivers") { former[ExactText(driver.string(at: "name"))] = driver }
+    for (index, driver) in new.array(at: "spec", "drivers").enumerated() {
+      guard var before = former[ExactText(driver.string(at: "name"))] else { continue }
       var after = driver
       after.remove("allocatable")
       before.remove("allocatable")
-      if !Checks.same(after, before) {
+      if !JSONValue.areEquivalent(after, before) {
         errors.invalid(
-          FieldPath("spec").child("drivers").index(index), .string(driver.word("name")), Checks.immutable)
+          FieldPath("spec").child("drivers").index(index), .string(driver.string(at: "name")),
+          Checks.immutable)
       }
     }
   }
 
   static func checkCapacity(_ object: JSONValue, _ errors: inout FieldErrors) {
-    let name = object.word("storageClassName")
+    let name = object.string(at: "storageClassName")
     Checks.subdomain(name, FieldPath("storageClassName"), &errors)
-    for member in ["capacity", "maximumVolumeSize"] {
-      guard let text = object.optionalWord(member), let amount = Quantity(text) else { continue }
-      Checks.notNegative(quantity: amount, FieldPath(member), &errors)
+    for field in ["capacity", "maximumVolumeSize"] {
+      guard let text = object.optionalString(at: field), let amount = Quantity(text) else { continue }
+      Checks.notNegative(quantity: amount, FieldPath(field), &errors)
     }
-    if let topology = object.walk(["nodeTopology"]) {
+    if let topology = object.optionalValue(at: "nodeTopology") {
       Checks.labelSelector(topology, FieldPath("nodeTopology"), &errors)
     }
   }

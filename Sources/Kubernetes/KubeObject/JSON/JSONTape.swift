@@ -24,7 +24,8 @@ package struct JSONTape: Sendable {
 
   package init(_ bytes: [UInt8], limits: JSONLimits = .request) throws(JSONError) {
     guard bytes.count <= limits.maxBytes, bytes.count < Int(UInt32.max) else {
-      throw JSONError(message: "the text is larger than \(limits.maxBytes) bytes", offset: limits.maxBytes)
+      throw JSONError(
+        message: "the document is larger than \(limits.maxBytes) bytes", offset: limits.maxBytes)
     }
     self.bytes = bytes
     var scanner = JSONScanner(limits: limits, capacity: bytes.count / 8 + 4)

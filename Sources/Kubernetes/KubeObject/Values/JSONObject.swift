@@ -1,8 +1,8 @@
-/// The members of an object, in the order in which they were written or set. A member that is removed leaves a gap
-/// until there are as many gaps as members, so that each change costs the same, however many there are.
+/// The fields of an object, in the order in which they were written or set. A field that is removed leaves a gap
+/// until there are as many gaps as fields, so that each change costs the same, however many there are.
 package struct JSONObject: Sendable {
   @usableFromInline
-  struct Member: Sendable {
+  struct Field: Sendable {
     let key: String
     /// nil: a gap.
     var value: JSONValue?
@@ -15,32 +15,32 @@ package struct JSONObject: Sendable {
     static func length(of key: String) -> UInt32 { UInt32(truncatingIfNeeded: key.utf8.count) }
   }
 
-  /// Few members are found by looking at each.
+  /// Few fields are found by looking at each.
   private static let indexedAbove = 32
 
-  private var members: [Member] = []
+  private var fields: [Field] = []
   private var gaps = 0
-  /// Where each key is; there whenever `members` are more than `indexedAbove`.
+  /// Where each key is; there whenever `fields` are more than `indexedAbove`.
   private var index: [ExactText: Int]?
 
   package init() {}
 
   package init(minimumCapacity: Int) {
     // Managed fields are mostly empty objects, which need no memory.
-    if minimumCapacity > 0 { members.reserveCapacity(minimumCapacity) }
+    if minimumCapacity > 0 { fields.reserveCapacity(minimumCapacity) }
   }
 
-  package var count: Int { members.count - gaps }
+  package var count: Int { fields.count - gaps }
   package var isEmpty: Bool { count == 0 }
   package var keys: [String] { map(\.key) }
 
   @inline(__always)
   private func position(_ key: String) -> Int? {
-    if members.count > Self.indexedAbove { return indexedPosition(key) }
-    let length = Member.length(of: key)
+    if fields.count > Self.indexedAbove { return indexedPosition(key) }
+    let length = Field.length(of: key)
     var at = 0
-    while at < members.count {
-      if members[at].length == length, isMember(at, key) { return at }
+    while at < fields.count {
+      if fields[at].length == length, isField(at, key) { return at }
       at &+= 1
     }
     return nil
@@ -50,18 +50,18 @@ package struct JSONObject: Sendable {
   private func indexedPosition(_ key: String) -> Int? { index?[ExactText(key)] }
 
   @inline(never)
-  private func isMember(_ at: Int, _ key: String) -> Bool {
-    exactly(members[at].key, key) && (gaps == 0 || !members[at].isGap)
+  private func isField(_ at: Int, _ key: String) -> Bool {
+    exactly(fields[at].key, key) && (gaps == 0 || !fields[at].isGap)
   }
 
   package subscript(_ key: String) -> JSONValue? {
     get {
       guard let at = position(key) else { return nil }
-      return members[at].value
+      return fields[at].value
     }
     set {
       if let at = position(key) {
-        if let newValue { members[at].value = newValue } else { remove(at: at) }
+        if let newValue { fields[at].value = newValue } else { remove(at: at) }
       } else if let newValue {
         append(key, newValue)
       }
@@ -69,11 +69,11 @@ package struct JSONObject: Sendable {
     _modify {
       let at = position(key)
       var value: JSONValue?
-      if let at { swap(&value, &members[at].value) }
+      if let at { swap(&value, &fields[at].value) }
       defer {
         if let at {
-          swap(&value, &members[at].value)
-          if members[at].isGap { remove(at: at) }
+          swap(&value, &fields[at].value)
+          if fields[at].isGap { remove(at: at) }
         } else if let value {
           append(key, value)
         }
@@ -85,58 +85,58 @@ package struct JSONObject: Sendable {
   @discardableResult
   package mutating func removeValue(forKey key: String) -> JSONValue? {
     guard let at = position(key) else { return nil }
-    let value = members[at].value
+    let value = fields[at].value
     remove(at: at)
     return value
   }
 
-  /// Sets a member; true when there was one of that name already. For parsers, which tell of such.
+  /// Sets a field; true when there was one of that name already. For parsers, which tell of such.
   mutating func insert(_ key: String, _ value: consuming JSONValue) -> Bool {
     if let at = position(key) {
-      members[at].value = value
+      fields[at].value = value
       return true
     }
     append(key, value)
     return false
   }
 
-  /// Changes the members where they stand; those for which `body` returns false go.
+  /// Changes the fields where they stand; those for which `body` returns false go.
   package mutating func edit<Failure: Error>(
     _ body: (_ key: String, _ value: inout JSONValue) throws(Failure) -> Bool
   ) throws(Failure) {
-    for at in members.indices {
+    for at in fields.indices {
       // Taken out, so that it is changed in place instead of copied.
-      guard var value = members[at].value.take() else { continue }
-      let key = members[at].key
+      guard var value = fields[at].value.take() else { continue }
+      let key = fields[at].key
       do throws(Failure) {
         if try body(key, &value) {
-          members[at].value = value
+          fields[at].value = value
         } else {
           gaps += 1
           index?[ExactText(key)] = nil
         }
       } catch {
-        members[at].value = value
+        fields[at].value = value
         throw error
       }
     }
     closeGaps()
   }
 
-  /// Adds a member of a name that isn't there yet.
-  mutating func append(_ key: consuming String, _ value: consuming JSONValue) {
-    index?[ExactText(copy key)] = members.count
-    let length = Member.length(of: key)
-    members.append(Member(key: key, value: value, length: length))
-    if members.count > Self.indexedAbove, index == nil { buildIndex() }
+  /// Adds a field without looking for its name, which must not be present yet.
+  package mutating func append(_ key: consuming String, _ value: consuming JSONValue) {
+    index?[ExactText(copy key)] = fields.count
+    let length = Field.length(of: key)
+    fields.append(Field(key: key, value: value, length: length))
+    if fields.count > Self.indexedAbove, index == nil { buildIndex() }
   }
 
   private mutating func remove(at position: Int) {
-    index?[ExactText(members[position].key)] = nil
-    if position == members.count - 1 {
-      members.removeLast()
+    index?[ExactText(fields[position].key)] = nil
+    if position == fields.count - 1 {
+      fields.removeLast()
     } else {
-      members[position].value = nil
+      fields[position].value = nil
       gaps += 1
     }
     closeGaps()
@@ -144,16 +144,16 @@ package struct JSONObject: Sendable {
 
   private mutating func closeGaps() {
     guard gaps > count else { return }
-    members.removeAll(where: \.isGap)
+    fields.removeAll(where: \.isGap)
     gaps = 0
     index = nil
-    if members.count > Self.indexedAbove { buildIndex() }
+    if fields.count > Self.indexedAbove { buildIndex() }
   }
 
   private mutating func buildIndex() {
     var built: [ExactText: Int] = [:]
-    built.reserveCapacity(members.count * 2)
-    for (at, member) in members.enumerated() where !member.isGap { built[ExactText(member.key)] = at }
+    built.reserveCapacity(fields.count * 2)
+    for (at, field) in fields.enumerated() where !field.isGap { built[ExactText(field.key)] = at }
     index = built
   }
 
@@ -165,19 +165,19 @@ package struct JSONObject: Sendable {
 
 extension JSONObject: Sequence {
   package struct Iterator: IteratorProtocol {
-    private var members: IndexingIterator<[Member]>
+    private var fields: IndexingIterator<[Field]>
 
-    fileprivate init(_ members: [Member]) { self.members = members.makeIterator() }
+    fileprivate init(_ fields: [Field]) { self.fields = fields.makeIterator() }
 
     package mutating func next() -> (key: String, value: JSONValue)? {
-      while let member = members.next() {
-        if let value = member.value { return (member.key, value) }
+      while let field = fields.next() {
+        if let value = field.value { return (field.key, value) }
       }
       return nil
     }
   }
 
-  package func makeIterator() -> Iterator { Iterator(members) }
+  package func makeIterator() -> Iterator { Iterator(fields) }
 
   package var underestimatedCount: Int { count }
 }
@@ -187,14 +187,14 @@ extension JSONObject: Equatable {
   package static func == (one: JSONObject, other: JSONObject) -> Bool {
     guard one.count == other.count else { return false }
     // What a change left alone is still shared.
-    let isShared = one.members.withUnsafeBufferPointer { left in
-      other.members.withUnsafeBufferPointer { $0.baseAddress == left.baseAddress }
+    let isShared = one.fields.withUnsafeBufferPointer { left in
+      other.fields.withUnsafeBufferPointer { $0.baseAddress == left.baseAddress }
     }
     if isShared { return true }
-    return one.members.indices.allSatisfy { at in
-      if one.members[at].isGap { return true }
-      guard let there = other.position(one.members[at].key) else { return false }
-      return one.members[at].value == other.members[there].value
+    return one.fields.indices.allSatisfy { at in
+      if one.fields[at].isGap { return true }
+      guard let there = other.position(one.fields[at].key) else { return false }
+      return one.fields[at].value == other.fields[there].value
     }
   }
 }

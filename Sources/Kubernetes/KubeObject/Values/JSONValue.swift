@@ -48,7 +48,7 @@ extension JSONValue {
   package var object: JSONObject? { if case .object(let value) = self { value } else { nil } }
   package var isNull: Bool { if case .null = self { true } else { false } }
 
-  /// A member; nil where this is no object, or has none of that name. Setting one makes an object of what was null.
+  /// A field; nil where this is no object, or has none of that name. Setting one makes an object of what was null.
   package subscript(_ key: String) -> JSONValue? {
     get {
       guard case .object(let object) = self else { return nil }
@@ -87,7 +87,7 @@ extension JSONValue {
     }
   }
 
-  /// What a path of members leads to.
+  /// What a path of fields leads to.
   package func at(_ path: String...) -> JSONValue? {
     var value = self
     for name in path {
@@ -100,7 +100,7 @@ extension JSONValue {
   /// The same without an array of names, for what is asked most.
   package func at(_ outer: String, _ inner: String) -> JSONValue? { self[outer]?[inner] }
 
-  /// Sets the member at the end of a path, making the objects on the way.
+  /// Sets the field at the end of a path, making the objects on the way.
   package mutating func set(_ path: String..., to value: JSONValue) { put(path[...], value) }
 
   private mutating func put(_ path: ArraySlice<String>, _ value: JSONValue) {
@@ -119,7 +119,7 @@ extension JSONValue {
     self = .object(object)
   }
 
-  /// Removes the member at the end of a path, and nothing on the way to it.
+  /// Removes the field at the end of a path, and nothing on the way to it.
   package mutating func remove(_ path: String...) {
     // Taking nothing would still copy what is shared on the way.
     if path.reduce(Optional(self), { $0?[$1] }) != nil { take(path[...]) }

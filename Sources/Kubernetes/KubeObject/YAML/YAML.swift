@@ -14,7 +14,7 @@ package enum YAML {
   /// The first document of a text in UTF-8; null for an empty one.
   package static func parse(_ bytes: [UInt8], limits: JSONLimits = .request) throws(YAMLError) -> JSONValue {
     guard bytes.count <= limits.maxBytes else {
-      throw YAMLError(message: "the text is larger than \(limits.maxBytes) bytes")
+      throw YAMLError(message: "the document is larger than \(limits.maxBytes) bytes")
     }
     // Programs apply JSON under YAML's name, with surrogate pairs that YAML doesn't have.
     if let tree = try? JSONTape(bytes, limits: limits).root.tree(), tree.duplicates.isEmpty {

@@ -133,7 +133,7 @@ struct YAMLReader {
   /// A key is the text that stands there: `y` and `on` are names, where upstream makes "true" of them.
   private func name(_ event: Event, _ key: JSONValue) throws(YAMLError) -> String {
     if case .scalar(let text, _, _) = event { return text }
-    guard let text = key.string else { throw failure("a key is no text") }
+    guard let text = key.string else { throw failure("a mapping key is not a string") }
     return text
   }
 }

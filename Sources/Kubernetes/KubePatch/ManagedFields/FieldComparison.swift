@@ -1,3 +1,5 @@
+internal import KubeObject
+
 /// Which fields an object has, and in which two differ.
 struct FieldComparison {
   var added = FieldSet()
@@ -24,7 +26,7 @@ struct FieldComparison {
       if old == nil { added.insert(path[...]) } else { removed.insert(path[...]) }
     }
     if case .object = form, case .object(let before) = old, case .object(let after) = new {
-      return compareMembers(before, after, schema, &path)
+      return compareFields(before, after, schema, &path)
     }
     let before = FieldWalk.children(of: old, schema, form)
     let after = FieldWalk.children(of: new, schema, form)
@@ -43,28 +45,28 @@ struct FieldComparison {
 
 extension FieldComparison {
   /// Most of an object is as it was, and passed over.
-  private mutating func compareMembers(
+  private mutating func compareFields(
     _ before: JSONObject, _ after: JSONObject, _ schema: any MergeSchema, _ path: inout [PathElement]
   ) {
     var common = 0
     for (name, child) in after {
       guard let old = before[name] else {
-        compare(nil, child, schema, member: name, &path)
+        compare(nil, child, schema, field: name, &path)
         continue
       }
       common += 1
-      if old != child { compare(old, child, schema, member: name, &path) }
+      if old != child { compare(old, child, schema, field: name, &path) }
     }
     guard common < before.count else { return }
-    for (name, child) in before where after[name] == nil { compare(child, nil, schema, member: name, &path) }
+    for (name, child) in before where after[name] == nil { compare(child, nil, schema, field: name, &path) }
   }
 
   private mutating func compare(
-    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, member name: String,
+    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, field name: String,
     _ path: inout [PathElement]
   ) {
-    path.append(.member(name))
-    compare(old, new, schema.member(name) ?? FreeSchema(), &path)
+    path.append(.field(name))
+    compare(old, new, schema.field(name) ?? FreeSchema(), &path)
     path.removeLast()
   }
 }
@@ -102,7 +104,7 @@ enum FieldWalk {
     var children = FieldChildren()
     switch (form, value) {
     case (.object, .object(let members)):
-      for (name, member) in members { children.add(.member(name), member) }
+      for (name, field) in members { children.add(.field(name), field) }
     case (.set, .array(let items)):
       for item in items { children.add(.value(item), item) }
     case (.list(let keys), .array(let items)):
@@ -120,7 +122,7 @@ enum FieldWalk {
   }
 
   static func schema(of step: PathElement, _ schema: any MergeSchema) -> any MergeSchema {
-    if let name = step.memberName { return schema.member(name) ?? FreeSchema() }
+    if let name = step.fieldName { return schema.field(name) ?? FreeSchema() }
     return schema.element
   }
 
@@ -143,7 +145,7 @@ enum FieldWalk {
     for (step, child) in children(of: value, schema, form).entries {
       path.append(step)
       collect(child, self.schema(of: step, schema), &path, &set)
-      let isNamed = step.memberName.map(schema.names) ?? false
+      let isNamed = step.fieldName.map(schema.names) ?? false
       if !isNamed || child.isNull || child.object?.isEmpty == true { set.insert(path[...]) }
       path.removeLast()
     }

@@ -1,3 +1,5 @@
+internal import KubeObject
+
 /// Puts what someone applies into an object, and takes out of it what they no longer apply.
 enum FieldMerge {
   static func merged(_ live: JSONValue, _ intent: JSONValue, _ schema: any MergeSchema) -> JSONValue {
@@ -7,7 +9,7 @@ enum FieldMerge {
       for (name, change) in changes {
         if let there = members[name] {
           members[name] = .null
-          members[name] = merged(there, change, schema.member(name) ?? FreeSchema())
+          members[name] = merged(there, change, schema.field(name) ?? FreeSchema())
         } else {
           members[name] = change
         }
@@ -75,10 +77,10 @@ enum FieldMerge {
     switch (form, value) {
     case (.object, .object(var members)):
       for name in members.keys {
-        let step = PathElement.member(name)
+        let step = PathElement.field(name)
         guard gone.touches(step), let there = members[name] else { continue }
         let goes = !kept.touches(step) && (schema.names(name) || gone.members.contains(step))
-        let inner = schema.member(name) ?? FreeSchema()
+        let inner = schema.field(name) ?? FreeSchema()
         members[name] = goes ? nil : pruned(there, inner, gone: gone[step], kept: kept[step])
       }
       return .object(members)

@@ -1,3 +1,5 @@
+package import KubeObject
+
 /// A set of fields, as `fieldsV1` writes it down: a tree, each node of which may be in the set itself.
 package struct FieldSet: Sendable, Equatable {
   /// Those in the set that end here.
@@ -68,12 +70,12 @@ package struct FieldSet: Sendable, Equatable {
 
   /// Without members of the object, and all in them.
   package func without(_ names: [String]) -> FieldSet {
-    names.reduce(self) { $0.without(.member($1)) }
+    names.reduce(self) { $0.without(.field($1)) }
   }
 
-  package func without(_ name: String, in member: String) -> FieldSet {
+  package func without(_ name: String, in field: String) -> FieldSet {
     var result = self
-    result.children[.member(member)] = children[.member(member)]?.without([name])
+    result.children[.field(field)] = children[.field(field)]?.without([name])
     return result
   }
 

@@ -1,3 +1,5 @@
+internal import KubeObject
+
 /// The annotation in which `kubectl apply` notes what it applied on its own side. By it users go over to
 /// `--server-side` without conflicts with themselves, and back again (KEP-555, "Upgrade / Downgrade
 /// Strategy").

@@ -1,3 +1,4 @@
+package import KubeObject
 package import KubeSchema
 
 /// Who writes, and how.
@@ -217,10 +218,10 @@ package enum ManagedFields {
   ]
 
   private static let nobodys: FieldSet = {
-    let metadata = PathElement.member("metadata")
+    let metadata = PathElement.field("metadata")
     var set = FieldSet()
-    for path in [[metadata], [.member("apiVersion")], [.member("kind")]] { set.insert(path[...]) }
-    for name in nobodysMetadata { set.insert([metadata, .member(name)][...]) }
+    for path in [[metadata], [.field("apiVersion")], [.field("kind")]] { set.insert(path[...]) }
+    for name in nobodysMetadata { set.insert([metadata, .field(name)][...]) }
     return set
   }()
 

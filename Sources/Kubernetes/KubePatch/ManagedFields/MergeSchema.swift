@@ -1,3 +1,4 @@
+package import KubeObject
 package import KubeSchema
 
 /// What two writers' changes do to each other in a part of an object (KEP-555).
@@ -27,20 +28,20 @@ package struct MergeKey: Sendable {
 package protocol MergeSchema: Sendable {
   var form: MergeForm { get }
   /// Of a member of an object; nil for one that isn't known.
-  func member(_ name: String) -> (any MergeSchema)?
+  func field(_ name: String) -> (any MergeSchema)?
   /// Of a list's elements.
   var element: any MergeSchema { get }
   /// Whether the member is one that the type itself names, not an entry of a map.
-  func names(_ member: String) -> Bool
+  func names(_ name: String) -> Bool
 }
 
 /// Of what no schema describes: maps are taken apart, lists are not.
 package struct FreeSchema: MergeSchema {
   package init() {}
   package var form: MergeForm { .object }
-  package func member(_ name: String) -> (any MergeSchema)? { FreeSchema() }
+  package func field(_ name: String) -> (any MergeSchema)? { FreeSchema() }
   package var element: any MergeSchema { FreeSchema() }
-  package func names(_ member: String) -> Bool { false }
+  package func names(_ name: String) -> Bool { false }
 }
 
 /// By the tables.
@@ -78,7 +79,7 @@ package struct TypedSchema: MergeSchema {
     return MergeKey(name: name, defaultValue: try? JSONValue.parse(Array(text.utf8)))
   }
 
-  package func member(_ name: String) -> (any MergeSchema)? {
+  package func field(_ name: String) -> (any MergeSchema)? {
     switch type {
     case .map(let element): return TypedSchema(element, nil)
     case .object(let id): return Schema.shared[id].field(name).map { TypedSchema($0.type, $0) }
@@ -91,7 +92,7 @@ package struct TypedSchema: MergeSchema {
     return FreeSchema()
   }
 
-  package func names(_ member: String) -> Bool {
+  package func names(_ name: String) -> Bool {
     if case .object = type { return true }
     return false
   }

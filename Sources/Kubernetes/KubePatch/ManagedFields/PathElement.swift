@@ -1,4 +1,6 @@
-/// A step on the way to a field, in the form that `managedFields` has it: `f:name` a member, `k:{"name":"x"}` an
+package import KubeObject
+
+/// A step on the way to a field, in the form that `managedFields` has it: `f:name` a field, `k:{"name":"x"}` an
 /// element of a list by its keys, `v:"x"` an element of a set by its value, `i:0` one by its place.
 package struct PathElement: Hashable, Sendable {
   package let text: ExactText
@@ -16,7 +18,7 @@ package struct PathElement: Hashable, Sendable {
   /// In their order in a set.
   private static let kinds = "fkvi"
 
-  static func member(_ name: String) -> PathElement { PathElement(whole: "f:" + name) }
+  static func field(_ name: String) -> PathElement { PathElement(whole: "f:" + name) }
   static func value(_ value: JSONValue) -> PathElement { PathElement(whole: "v:" + value.text) }
 
   /// The keys sorted by their names.
@@ -28,8 +30,8 @@ package struct PathElement: Hashable, Sendable {
     return PathElement(whole: "k:" + JSONValue.object(object).text)
   }
 
-  /// The name of a member; nil for other steps.
-  var memberName: String? {
+  /// The name of a field; nil for other steps.
+  var fieldName: String? {
     var text = text.text
     return text.withUTF8 { bytes in
       guard bytes.first == UInt8(ascii: "f") else { return nil }

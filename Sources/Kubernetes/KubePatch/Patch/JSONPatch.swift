@@ -1,3 +1,5 @@
+package import KubeObject
+
 /// RFC 6902: operations on places of a document, one after the other; all of them or none.
 package enum JSONPatch {
   /// Upstream's limits: this many operations, and copies that let the document grow by so many bytes.
@@ -80,7 +82,7 @@ package enum JSONPatch {
     guard levels >= 0 else { return false }
     switch value {
     case .array(let items): return items.allSatisfy { isWithin($0, levels - 1) }
-    case .object(let members): return members.allSatisfy { isWithin($0.value, levels - 1) }
+    case .object(let fields): return fields.allSatisfy { isWithin($0.value, levels - 1) }
     default: return true
     }
   }

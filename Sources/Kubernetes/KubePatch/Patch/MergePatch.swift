@@ -1,3 +1,5 @@
+package import KubeObject
+
 /// RFC 7386: members of the patch replace those of the object, null removes them.
 ///
 /// Departs from it as Kubernetes does: the objects in a patch's lists lose their null members too. A

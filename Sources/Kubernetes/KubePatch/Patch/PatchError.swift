@@ -1,3 +1,4 @@
+package import KubeObject
 package import KubeSchema
 
 /// Why a patch can't be applied.

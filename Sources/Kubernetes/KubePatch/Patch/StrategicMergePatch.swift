@@ -1,3 +1,4 @@
+package import KubeObject
 package import KubeSchema
 
 /// Kubernetes' own merge patch: lists whose type says so are merged by the key of their elements, and directives in
@@ -85,12 +86,12 @@ private struct StrategicMerger {
     let info = field(name, of: type)
     switch change {
     case .object where info?.patchReplaces == true: result[name] = Self.plain(change)
-    case .object(let members):
+    case .object(let fields):
       let there = result[name]?.object ?? JSONObject()
       result[name] = .null
-      let merged = try merge(members, into: there, self.type(name, of: type), depth: depth + 1)
+      let merged = try merge(fields, into: there, self.type(name, of: type), depth: depth + 1)
       // `$patch: delete` takes the member itself.
-      result[name] = members[Self.directive]?.string == "delete" ? nil : .object(merged)
+      result[name] = fields[Self.directive]?.string == "delete" ? nil : .object(merged)
     case .array(let items):
       guard let info, info.patchMerges, case .array(let element) = info.type else {
         result[name] = .array(items.map(Self.plain))
@@ -159,7 +160,7 @@ private struct StrategicMerger {
     var merges = [Int](repeating: 0, count: there.count + items.count)
     for item in items {
       guard case .object(let change) = item else {
-        throw .malformed("a list that is merged by \(key) has an element that is no object")
+        throw .malformed("a list that is merged by \(key) has an element that is not an object")
       }
       guard let value = change[key] else {
         throw .malformed("map: \(item.text) does not contain declared merge key: \(key)")

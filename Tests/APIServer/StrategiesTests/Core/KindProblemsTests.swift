@@ -1,6 +1,7 @@
 import KubeObject
 import KubeSchema
 import Testing
+import ValidationCore
 
 @testable import Strategies
 
@@ -31,17 +32,20 @@ struct Refusal: Sendable, CustomTestStringConvertible {
 struct KindProblemsTests {
   private static let tables: [GroupKind: KindRules] = {
     let all = [
-      CoreConfigRules.table, NodeRules.table, VolumeRules.table, NetworkingRules.table, AccessRules.table,
-      AutoscalingRules.table, PolicyRules.table, CoordinationRules.table, DiscoveryRules.table,
-      SchedulingRules.table, CertificateRules.table, RegistrationRules.table, FlowControlRules.table,
-      ResourceClaimRules.table, AuthReviewRules.table, StorageVersionRules.table,
+      CoreConfigStrategies.table, NodeStrategy.table, VolumeStrategies.table, NetworkingStrategies.table,
+      RBACStrategies.table,
+      AutoscalingStrategies.table, PolicyStrategies.table, CoordinationStrategies.table,
+      DiscoveryStrategies.table,
+      SchedulingStrategies.table, CertificateStrategies.table, RegistrationStrategies.table,
+      FlowControlStrategies.table,
+      ResourceClaimStrategies.table, AuthReviewStrategies.table, StorageVersionStrategy.table,
     ]
     return all.reduce(into: [:]) { $0.merge($1) { first, _ in first } }
   }()
 
   @Test("and only that", arguments: core + volumes + networking + access + scaling + registration)
   func refused(_ refusal: Refusal) throws {
-    let trial = try RuleTrial(refusal.group, "v1", refusal.kind, in: Self.tables)
+    let trial = try StrategyFixture(refusal.group, "v1", refusal.kind, in: Self.tables)
     if let old = refusal.old {
       #expect(
         try trial.update(old, to: refusal.object, subresource: refusal.subresource).1 == refusal.expected)

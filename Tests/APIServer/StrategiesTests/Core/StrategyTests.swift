@@ -1,6 +1,8 @@
+import CustomResources
 import KubeObject
 import KubeSchema
 import Testing
+import ValidationCore
 
 @testable import Strategies
 
@@ -8,7 +10,7 @@ import Testing
 struct StrategyTests {
   @Test("the main resource changes the wish and its generation, the status subresource the status alone")
   func separation() throws {
-    let trial = try RuleTrial("policy", "v1", "PodDisruptionBudget", in: PolicyRules.table)
+    let trial = try StrategyFixture("policy", "v1", "PodDisruptionBudget", in: PolicyStrategies.table)
     let old = #"{"metadata":{"generation":4},"spec":{"minAvailable":1},"status":{"currentHealthy":1}}"#
     let new = #"{"metadata":{"generation":9},"spec":{"minAvailable":2},"status":{"currentHealthy":7}}"#
     let (main, _) = try trial.update(old, to: new)
@@ -24,9 +26,9 @@ struct StrategyTests {
   @Test(
     "a namespace begins active, with its name as label and Kubernetes' finalizer, which updates don't touch")
   func namespace() throws {
-    let trial = try RuleTrial("", "v1", "Namespace", in: CoreConfigRules.table)
+    let trial = try StrategyFixture("", "v1", "Namespace", in: CoreConfigStrategies.table)
     var object = try trial.defaulted(#"{"metadata":{"name":"n"},"status":{"phase":"Terminating"}}"#)
-    trial.rules.prepareForCreate(&object, RuleContext(now: try RuleTrial.now(), kind: trial.kind))
+    trial.rules.prepareForCreate(&object, RuleContext(now: try StrategyFixture.now(), kind: trial.kind))
     #expect(
       object == [
         "metadata": ["name": "n", "labels": ["kubernetes.io/metadata.name": "n"]],
@@ -42,7 +44,7 @@ struct StrategyTests {
 
   @Test("a secret's string data goes into its data, over what stands there")
   func stringData() throws {
-    let trial = try RuleTrial("", "v1", "Secret", in: CoreConfigRules.table)
+    let trial = try StrategyFixture("", "v1", "Secret", in: CoreConfigStrategies.table)
     let secret = try trial.defaulted(#"{"data":{"a":"eA==","b":"eQ=="},"stringData":{"a":"new","c":""}}"#)
     #expect(
       secret == ["type": "Opaque", "data": ["a": "bmV3", "b": "eQ==", "c": ""]])
@@ -50,7 +52,7 @@ struct StrategyTests {
 
   @Test("a container's limits default from the maximum, its requests from them or the minimum")
   func limitRange() throws {
-    let trial = try RuleTrial("", "v1", "LimitRange", in: CoreConfigRules.table)
+    let trial = try StrategyFixture("", "v1", "LimitRange", in: CoreConfigStrategies.table)
     let range = try trial.defaulted(
       #"{"spec":{"limits":[{"type":"Container","max":{"cpu":"2"},"min":{"cpu":"1","memory":"1Mi"}}]}}"#)
     let limit = try #require(range.at("spec", "limits")?[0])
@@ -60,7 +62,8 @@ struct StrategyTests {
 
   @Test("an autoscaler follows the CPU at 80 % unless told otherwise")
   func autoscaler() throws {
-    let trial = try RuleTrial("autoscaling", "v2", "HorizontalPodAutoscaler", in: AutoscalingRules.table)
+    let trial = try StrategyFixture(
+      "autoscaling", "v2", "HorizontalPodAutoscaler", in: AutoscalingStrategies.table)
     let object = try trial.defaulted(
       #"{"spec":{"maxReplicas":3,"behavior":{"scaleUp":{"selectPolicy":"Min"}}}}"#)
     #expect(object.at("spec", "minReplicas") == 1)
@@ -76,8 +79,8 @@ struct StrategyTests {
 
   @Test("approval writes conditions and nothing else, and the status subresource leaves them")
   func approval() throws {
-    let trial = try RuleTrial(
-      "certificates.k8s.io", "v1", "CertificateSigningRequest", in: CertificateRules.table)
+    let trial = try StrategyFixture(
+      "certificates.k8s.io", "v1", "CertificateSigningRequest", in: CertificateStrategies.table)
     let old = #"{"spec":{"request":"a"},"status":{}}"#
     let approved = #"""
       {"spec":{"request":"b"},"status":{"conditions":[{"type":"Approved","status":"True"}],"certificate":"eA=="}}
@@ -87,8 +90,8 @@ struct StrategyTests {
     #expect(request.at("spec", "request") == "a")
     #expect(request.at("status", "certificate") == nil)
     let condition = request.at("status", "conditions")?[0]
-    #expect(condition?["lastUpdateTime"] == .string(RuleTrial.moment))
-    #expect(condition?["lastTransitionTime"] == .string(RuleTrial.moment))
+    #expect(condition?["lastUpdateTime"] == .string(StrategyFixture.moment))
+    #expect(condition?["lastTransitionTime"] == .string(StrategyFixture.moment))
     let (issued, none) = try trial.update(
       request.text, to: #"{"status":{"certificate":"eA=="}}"#, subresource: "status")
     #expect(none == [])
@@ -97,15 +100,15 @@ struct StrategyTests {
   }
 
   @Test("a definition's names are filled in, its storage version noted, and its names accepted when free")
-  func definition() throws {
-    let trial = try RuleTrial(
-      "apiextensions.k8s.io", "v1", "CustomResourceDefinition", in: RegistrationRules.table)
+  func crd() throws {
+    let trial = try StrategyFixture(
+      "apiextensions.k8s.io", "v1", "CustomResourceDefinition", in: CRDStrategy.table)
     var object = try trial.defaulted(
       #"""
       {"metadata":{"name":"foos.x.io"},"spec":{"group":"x.io","names":{"plural":"foos","kind":"Foo",
        "shortNames":["f"]},"versions":[{"name":"v1","storage":true}]}}
       """#)
-    let now = try RuleTrial.now()
+    let now = try StrategyFixture.now()
     trial.rules.prepareForCreate(&object, RuleContext(now: now, kind: trial.kind))
     #expect(object.at("spec", "names", "singular") == "foo")
     #expect(object.at("spec", "names", "listKind") == "FooList")

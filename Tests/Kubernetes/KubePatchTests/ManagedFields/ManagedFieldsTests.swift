@@ -1,7 +1,8 @@
+import KubeObject
 import KubeSchema
 import Testing
 
-@testable import KubeObject
+@testable import KubePatch
 
 @Suite("Managed fields")
 struct ManagedFieldsTests {

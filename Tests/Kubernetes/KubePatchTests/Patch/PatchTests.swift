@@ -2,6 +2,8 @@ import KubeObject
 import KubeSchema
 import Testing
 
+@testable import KubePatch
+
 @Suite("Patches")
 struct PatchTests {
   private func value(_ text: String) throws -> JSONValue { try JSONValue.parse(Array(text.utf8)) }

@@ -1,0 +1,93 @@
+internal import KubeObject
+package import KubeSchema
+package import ValidationCore
+
+/// The strategy of CustomResourceDefinitions.
+package enum CRDStrategy {
+  package static let table: [GroupKind: KindRules] = [
+    GroupKind(group: "apiextensions.k8s.io", kind: "CustomResourceDefinition"): rules
+  ]
+
+  private static let rules = KindRules.made { rules in
+    rules.allowsUnconditionalUpdate = false
+    rules.hasGeneration = true
+    rules.defaults = { CRDDefaults.fill(&$0) }
+    rules.prepareForCreate = { object, _ in
+      object["status"] = [:]
+      object.set("metadata", "generation", to: 1)
+      CRDDefaults.noteStoredVersion(&object)
+    }
+    rules.prepareForUpdate = { new, old, context in
+      if context.subresource == "status" {
+        // Upstream's controllers take their finalizer away with the status, so metadata may change.
+        StatusStrategy.statusUpdate(&new, old)
+        return
+      }
+      StatusStrategy.update(&new, old, generationOf: ["spec"])
+      CRDDefaults.noteStoredVersion(&new)
+    }
+    rules.validate = { object, errors, _ in CRDValidation.check(object, old: nil, &errors) }
+    rules.validateUpdate = { new, old, errors, context in
+      if context.subresource == "status" {
+        CRDValidation.checkNames(
+          new.value(at: "status", "acceptedNames"), CRDValidation.accepted, &errors)
+      } else {
+        CRDValidation.check(new, old: old, &errors)
+      }
+    }
+    rules.warnings = warnings
+  }
+
+  static let noRules = "validation rules in CEL are not supported by this server yet"
+
+  static func hasRules(_ schema: JSONValue) -> Bool {
+    CRDSchemas.contains(schema) { !$0.array(at: "x-kubernetes-validations").isEmpty }
+  }
+
+  /// Refuses what this server would have to ignore. Goes away with the one that follows rules in CEL.
+  static func refuseRules(in schema: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+    var found: [FieldPath] = []
+    CRDSchemas.visit(schema, path) { schema, path in
+      for index in schema.array(at: "x-kubernetes-validations").indices {
+        found.append(path.child("x-kubernetes-validations").index(index).child("rule"))
+      }
+    }
+    for path in found { errors.forbidden(path, noRules) }
+  }
+
+  @Sendable private static func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
+    let before = Set(old.map(schemaWarnings) ?? [])
+    var warnings = schemaWarnings(new).filter { !before.contains($0) }
+    if new.string(at: "spec", "conversion", "strategy") == "Webhook",
+      new.array(at: "spec", "versions").count > 1
+    {
+      let stored =
+        new.array(at: "spec", "versions").first { $0.bool(at: "storage") }?.string(at: "name") ?? ""
+      warnings.append(
+        "conversion by webhook is not supported by this server yet: requests for versions other than \(stored) fail"
+      )
+    }
+    return warnings
+  }
+
+  private static func schemaWarnings(_ object: JSONValue) -> [String] {
+    var formats: [String] = []
+    var lists: Set<String> = []
+    let schemas = object.array(at: "spec", "versions").map { $0.value(at: "schema", "openAPIV3Schema") }
+    for schema in [object.value(at: "spec", "validation", "openAPIV3Schema")] + schemas {
+      CRDSchemas.visit(schema, FieldPath("")) { schema, _ in
+        let format = schema.string(at: "format")
+        if !format.isEmpty, !CRDFormats.isKnown(format, ofType: schema.string(at: "type")) {
+          formats.append("unrecognized format \(goQuoted(format))")
+        }
+        let element = schema.string(at: "items", "type")
+        if schema.string(at: "x-kubernetes-list-type") == "set", element == "object" || element == "array" {
+          lists.insert(
+            "x-kubernetes-list-type: set for items of type \"\(element)\" is not supported by server-side apply or "
+              + "CEL validation rules")
+        }
+      }
+    }
+    return formats + lists.sortedByBytes()
+  }
+}

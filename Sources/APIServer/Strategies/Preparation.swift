@@ -1,0 +1,47 @@
+package import KubeObject
+package import ValidationCore
+
+/// The server's hand on an object before it is checked and stored.
+package enum Preparation {
+  /// Sets what every new object has; the name must have been made of `generateName` before.
+  package static func create(_ object: inout JSONValue, _ context: RuleContext) {
+    if object["metadata"] == nil { object["metadata"] = [:] }
+    object.updateIfPresent("metadata") { metadata in
+      metadata["deletionTimestamp"] = nil
+      metadata["deletionGracePeriodSeconds"] = nil
+      metadata["selfLink"] = nil
+      dropRepeatedOwners(&metadata)
+    }
+    KindRules.of(context.kind).prepareForCreate(&object, context)
+    object.updateIfPresent("metadata") { metadata in
+      metadata["creationTimestamp"] = .string(context.now.text)
+      if !context.generateUID.isEmpty { metadata["uid"] = .string(context.generateUID) }
+    }
+  }
+
+  private static func dropRepeatedOwners(_ metadata: inout JSONValue) {
+    let owners = metadata.array(at: "ownerReferences")
+    guard owners.count > 1 else { return }
+    var seen: [ExactText: JSONValue] = [:]
+    metadata["ownerReferences"] = .array(
+      owners.filter { seen.updateValue($0, forKey: ExactText($0.string(at: "uid"))) != $0 })
+  }
+
+  /// Brings over from the old object what a client may leave out, or can't set.
+  package static func update(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
+    if new["metadata"] == nil { new["metadata"] = [:] }
+    new.updateIfPresent("metadata") { metadata in
+      let before = old.value(at: "metadata")
+      metadata["generation"] = before["generation"]
+      metadata["selfLink"] = nil
+      dropRepeatedOwners(&metadata)
+      for name in ["creationTimestamp", "deletionTimestamp"] where before.hasValue(at: name) {
+        metadata[name] = before[name]
+      }
+      for name in ["uid", "deletionGracePeriodSeconds"] where !metadata.hasValue(at: name) {
+        metadata[name] = before[name]
+      }
+    }
+    KindRules.of(context.kind).prepareForUpdate(&new, old, context)
+  }
+}

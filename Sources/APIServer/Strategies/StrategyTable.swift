@@ -1,0 +1,33 @@
+internal import CustomResources
+package import KubeSchema
+package import ValidationCore
+internal import WorkloadStrategies
+
+/// The strategies of all built-in kinds, merged from the tables of the API groups.
+enum StrategyTable {
+  static let rules: [GroupKind: KindRules] = {
+    let tables = [
+      PodStrategy.table, AppsStrategies.table, BatchStrategies.table,
+      CoreConfigStrategies.table, ServiceStrategy.table, NodeStrategy.table,
+      VolumeStrategies.table, ResourceClaimStrategies.table,
+      NetworkingStrategies.table, DiscoveryStrategies.table,
+      RBACStrategies.table, AuthReviewStrategies.table, CertificateStrategies.table,
+      AutoscalingStrategies.table, PolicyStrategies.table,
+      CoordinationStrategies.table, SchedulingStrategies.table,
+      RegistrationStrategies.table, CRDStrategy.table, FlowControlStrategies.table,
+      StorageVersionStrategy.table,
+    ]
+    var all: [GroupKind: KindRules] = [:]
+    for table in tables { all.merge(table) { first, _ in first } }
+    return all
+  }()
+}
+
+extension KindRules {
+  /// Returns the strategy of a kind, which all its versions share.
+  package static func of(_ kind: GroupKind) -> KindRules { StrategyTable.rules[kind] ?? .plain }
+
+  package static func of(_ kind: GroupVersionKind) -> KindRules {
+    of(GroupKind(group: kind.group, kind: kind.kind))
+  }
+}

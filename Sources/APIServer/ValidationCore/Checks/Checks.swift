@@ -1,0 +1,167 @@
+package import KubeObject
+
+/// Checks that the kinds of this module share; each adds what is wrong to the errors, in upstream's words.
+package enum Checks {
+  package static let immutable = "field is immutable"
+  package static let notNegative = "must be greater than or equal to 0"
+  package static let port = "must be between 1 and 65535, inclusive"
+  package static let protocols = ["SCTP", "TCP", "UDP"]
+
+  package static func messages(
+    _ messages: [String], of value: String, _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    for message in messages { errors.invalid(path, .string(value), message) }
+  }
+
+  package static func subdomain(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    messages(NameRules.dnsSubdomain(value), of: value, path, &errors)
+  }
+
+  package static func dnsLabel(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    messages(NameRules.dnsLabel(value), of: value, path, &errors)
+  }
+
+  package static func qualifiedName(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    messages(NameRules.qualifiedName(value), of: value, path, &errors)
+  }
+
+  package static func labels(
+    _ labels: [(key: String, value: String)], _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    for (key, value) in labels {
+      qualifiedName(key, path, &errors)
+      messages(NameRules.labelValue(value), of: value, path, &errors)
+    }
+  }
+
+  /// A value that is not below zero.
+  package static func notNegative(_ value: Int64, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if value < 0 { errors.invalid(path, .integer(value), notNegative) }
+  }
+
+  package static func portNumber(_ value: Int64, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if !(1...65535).contains(value) { errors.invalid(path, .integer(value), port) }
+  }
+
+  /// A port by number, or by the name a container gives it.
+  package static func portOrName(_ value: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if let name = value.string {
+      messages(NameRules.portName(name), of: name, path, &errors)
+    } else {
+      portNumber(value.int64 ?? 0, path, &errors)
+    }
+  }
+
+  package static func oneOf(
+    _ value: String, _ allowed: [String], _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    if !allowed.contains(value) { errors.notSupported(path, .string(value), allowed) }
+  }
+
+  /// Required, and one of a few.
+  package static func requiredOneOf(
+    _ value: String, _ allowed: [String], _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    if value.isEmpty { errors.required(path, "") } else { oneOf(value, allowed, path, &errors) }
+  }
+
+  /// A part of an object that an update may not change.
+  package static func unchanged(
+    _ new: JSONValue?, _ old: JSONValue?, _ path: @autoclosure () -> FieldPath, _ errors: inout FieldErrors,
+    _ why: String = immutable
+  ) {
+    if !JSONValue.areEquivalent(new, old) { errors.invalid(path(), new ?? .null, why) }
+  }
+
+  package static func labelSelector(_ selector: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+    labels(selector.stringPairs(at: "matchLabels"), path.child("matchLabels"), &errors)
+    for (index, expression) in selector.array(at: "matchExpressions").enumerated() {
+      labelRequirement(expression, path.child("matchExpressions").index(index), &errors)
+    }
+  }
+
+  private static func labelRequirement(
+    _ expression: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    let values = expression.strings(at: "values")
+    switch expression.string(at: "operator") {
+    case "In", "NotIn":
+      if values.isEmpty {
+        errors.required(path.child("values"), "must be specified when `operator` is 'In' or 'NotIn'")
+      }
+    case "Exists", "DoesNotExist":
+      if !values.isEmpty {
+        errors.forbidden(
+          path.child("values"), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
+      }
+    default:
+      errors.invalid(
+        path.child("operator"), .string(expression.string(at: "operator")), "not a valid selector operator")
+    }
+    qualifiedName(expression.string(at: "key"), path.child("key"), &errors)
+    for (index, value) in values.enumerated() {
+      messages(NameRules.labelValue(value), of: value, path.child("values").index(index), &errors)
+    }
+  }
+
+  /// An address in the lenient form that old API members accept.
+  package static func address(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    messages(NameRules.ip(value), of: value, path, &errors)
+  }
+
+  /// An address that others can be reached at: not unspecified, loopback or link-local.
+  package static func ordinaryAddress(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    guard let address = IPAddress(value) else {
+      errors.invalid(path, .string(value), "must be a valid IP address")
+      return
+    }
+    func add(_ message: String) { errors.invalid(path, .string(value), message) }
+    if address.isUnspecified { add("may not be unspecified (0.0.0.0 or ::)") }
+    if address.isLoopback { add("may not be in the loopback range (127.0.0.0/8, ::1/128)") }
+    if address.isLinkLocal { add("may not be in the link-local range (169.254.0.0/16, fe80::/10)") }
+    if address.isLinkLocalMulticast {
+      add("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")
+    }
+  }
+
+  /// A quantity that is not below zero.
+  package static func notNegative(quantity: Quantity, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if quantity.sign < 0 { errors.invalid(path, .string(quantity.canonical), notNegative) }
+  }
+
+  /// The name of a CSI driver: a DNS name of at most 63 characters, capitals allowed.
+  package static func csiDriverName(_ name: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if name.isEmpty { errors.required(path, "") }
+    if name.utf8.count > 63 { errors.tooLong(path, .string(name), 63) }
+    messages(NameRules.dnsSubdomain(name.lowercased()), of: name, path, &errors)
+  }
+
+  /// A webhook's location: either a URL or a service.
+  package static func webhookClientConfig(_ config: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors)
+  {
+    let url = config.optionalString(at: "url")
+    let service = config.optionalValue(at: "service")
+    if (url == nil) == (service == nil) {
+      errors.required(path, "exactly one of url or service is required")
+      return
+    }
+    if let url, !url.hasPrefix("https://") {
+      let parts = url.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+      let scheme = parts.count == 2 ? String(parts[0]) : ""
+      errors.invalid(
+        path.child("url"), .string(scheme),
+        "'https' is the only allowed URL scheme; desired format: https://host[/path]")
+    }
+    guard let service else { return }
+    let inner = path.child("service")
+    for field in ["name", "namespace"] where service.string(at: field).isEmpty {
+      errors.required(inner.child(field), "service \(field) is required")
+    }
+    if let port = service.optionalInt64(at: "port"), !(1...65535).contains(port) {
+      errors.invalid(inner.child("port"), .integer(port), "port is not valid: \(Self.port)")
+    }
+    if let text = service.optionalString(at: "path"), !text.hasPrefix("/") {
+      errors.invalid(inner.child("path"), .string(text), "must start with a '/'")
+    }
+  }
+}

@@ -1,0 +1,1 @@
+../../StrategiesTests/Fixtures/StrategyFixture.swift

@@ -1,0 +1,73 @@
+import Testing
+
+@testable import Regex
+
+@Suite("Patterns")
+struct RegularExpressionTests {
+  @Test(
+    "expressions of Go's syntax match what they match there",
+    arguments: [
+      ("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$", "my-name", "My-name"), ("b+", "abc", "ac"), ("^$", "", "a"),
+      ("^(a|b){2,3}$", "aba", "abab"), ("^a{2}$", "aa", "aaa"), ("^a{2,}$", "aaaa", "a"),
+      ("a{,2}", "a{,2}", "aa"),
+      (#"^\d+(\.\d+)?%?$"#, "12.5%", "12."), (#"^\S+@\S+$"#, "a@b", "a @b"), ("(?i)^yes|no$", "YES", "maybe"),
+      ("^(?i:a)b$", "Ab", "AB"), ("(?s)^a.b$", "a\nb", "ab"), ("^a.b$", "aéb", "a\nb"),
+      ("(?m)^b$", "a\nb\nc", "ab"),
+      (#"\bcat\b"#, "a cat!", "cats"), (#"^[^\s/]+$"#, "ab", "a/b"), ("^[[:upper:]_]+$", "A_B", "a"),
+      (#"^\p{L}+$"#, "größe", "a1"), (#"^[\p{Lu}\d]+$"#, "Ä1", "ä"), (#"^\P{N}*$"#, "abc", "a1"),
+      (#"^\x41\x{1F600}\101$"#, "A😀A", "AA"), (#"^[]a-]+$"#, "]-a", "b"), (#"^\Qa.b\E$"#, "a.b", "axb"),
+      ("^(?P<first>a)(?<second>b)$", "ab", "ba"), ("^(|a)*b$", "aab", "aa"),
+      ("(?i)straße", "STRAßE", "strasse"),
+      (#"^((25[0-5]|2[0-4]\d|1?\d?\d)(\.|$)){4}$"#, "10.200.3.255", "10.256.3.1"),
+    ])
+  func matching(_ text: String, _ accepted: String, _ refused: String) throws {
+    let pattern = try RegularExpression(text)
+    #expect(pattern.matches(accepted))
+    #expect(!pattern.matches(refused))
+  }
+
+  @Test(
+    "what is no expression is refused in Go's words",
+    arguments: [
+      ("a(b", "missing closing ): `a(b`"), ("a)b", "unexpected ): `a)b`"), ("[a", "missing closing ]: `[a`"),
+      ("*a", "missing argument to repetition operator: `*`"),
+      ("a**", "invalid nested repetition operator: `**`"),
+      ("[z-a]", "invalid character class range: `z-a`"), (#"a\q"#, #"invalid escape sequence: `\q`"#),
+      (#"(a)\1"#, #"invalid escape sequence: `\1`"#), ("a{1001}", "invalid repeat count: `{1001}`"),
+      ("(a{100}){100}", "invalid repeat count: `{100}`"),
+      ("a(?=b)", "invalid or unsupported Perl syntax: `(?=`"),
+      ("a(?!b)", "invalid or unsupported Perl syntax: `(?!`"),
+      ("a\\", "trailing backslash at end of expression: ``"),
+      ("(?P<a-b>c)", "invalid named capture: `(?P<a-b>`"),
+    ])
+  func mistakes(_ text: String, _ message: String) {
+    #expect { try RegularExpression(text) } throws: {
+      ($0 as? RegexError)?.message == "error parsing regexp: " + message
+    }
+  }
+
+  @Test(
+    "no pattern takes more than time in proportion to the text",
+    arguments: [
+      ("^(a+)+$", true), ("(x+x+)+y", true), ("^(a|aa)+$", true), ("(a*)*b", true),
+      ("^(([a-z])+.)+[A-Z]([a-z])+$", true),
+      ("(a|b)*a(a|b){14}c", false), ("^(a?){60}a{60}b$", true),
+    ])
+  func nastyPatterns(_ text: String, _ isTabled: Bool) throws {
+    let pattern = try RegularExpression(text)
+    #expect(pattern.isTabled == isTabled)
+    let long = String(repeating: "a", count: 20_000) + "!"
+    let clock = ContinuousClock()
+    let start = clock.now
+    #expect(!pattern.matches(long))
+    #expect(clock.now - start < .seconds(5))
+  }
+
+  @Test("deeply nested groups are refused, not followed until the stack ends")
+  func nesting() {
+    let text = String(repeating: "(", count: 100_000) + String(repeating: ")", count: 100_000)
+    #expect { try RegularExpression(text) } throws: {
+      ($0 as? RegexError)?.message.hasPrefix("error parsing regexp: expression nests too deeply") ?? false
+    }
+  }
+}
