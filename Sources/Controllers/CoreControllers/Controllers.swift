@@ -1,9 +1,10 @@
+package import ControllerRuntime
 package import KubeClient
 internal import KubeSchema
 package import Logging
 
 /// What makes a bare API server behave like a cluster: namespaces are emptied when they are deleted, and come
-/// with a service account and the authorities' certificates; dependents go with their owners; aggregated
+/// with a service account and the root CA bundle; dependents go with their owners; aggregated
 /// roles have rules.
 package enum Controllers {
   package struct Options: Sendable {
@@ -27,23 +28,22 @@ package enum Controllers {
     let own = client
     let election = LeaderElection(client, name: options.leaseName, timing: options.timing)
     await election.run {
-      logger.info("this process runs the controllers now")
+      logger.info("acquired the leader lease; starting controllers")
       await work(own, options)
     }
   }
 
   private static func work(_ client: KubeClient, _ options: Options) async {
     let namespaces = Informer(client, .namespaces)
-    var standing = [StandingObject.serviceAccount]
-    if !options.authorities.isEmpty { standing.append(.rootCertificate(options.authorities)) }
     await withTaskGroup { group in
       group.addTask { await namespaces.run() }
       group.addTask {
         await NamespaceController(client: client, namespaces: namespaces, delay: options.namespaceDelay).run()
       }
-      for object in standing {
+      group.addTask { await ServiceAccountController().run(client, namespaces: namespaces) }
+      if !options.authorities.isEmpty {
         group.addTask {
-          await StandingObjectController(client: client, namespaces: namespaces, object: object).run()
+          await RootCAPublisher(caBundle: options.authorities).run(client, namespaces: namespaces)
         }
       }
       group.addTask { await GarbageCollector(client).run() }

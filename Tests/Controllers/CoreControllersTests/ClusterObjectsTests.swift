@@ -25,20 +25,20 @@ import Testing
   }
 
   @Test(
-    "given a namespace's config map of authorities, then it is written when it is missing or another, only")
+    "given a namespace's root CA ConfigMap, then it is written when it is missing or another, only")
   func rootCertificate() {
-    let standing = StandingObject.rootCertificate("pem")
-    guard let made = standing.wanted(nil) else {
+    let publisher = RootCAPublisher(caBundle: "pem")
+    guard let made = publisher.desired(nil) else {
       Issue.record("none made")
       return
     }
     #expect(made.name == "kube-root-ca.crt" && made.at("data", "ca.crt")?.string == "pem")
-    #expect(standing.wanted(made) == nil)
+    #expect(publisher.desired(made) == nil)
     var changed = made
     changed.set("data", "more", to: "x")
     changed.set("metadata", "labels", to: ["a": "b"])
-    #expect(standing.wanted(changed)?["data"] == ["ca.crt": "pem"])
-    #expect(standing.wanted(changed)?.labels["a"] == "b")
-    #expect(StandingObject.serviceAccount.wanted(made) == nil)
+    #expect(publisher.desired(changed)?["data"] == ["ca.crt": "pem"])
+    #expect(publisher.desired(changed)?.labels["a"] == "b")
+    #expect(ServiceAccountController().desired(made) == nil)
   }
 }

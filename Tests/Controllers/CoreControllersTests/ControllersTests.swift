@@ -1,10 +1,11 @@
+import ControllerRuntime
+import HTTP
 import KubeClient
 import KubeObject
 import KubeSchema
 import Logging
 import NIOCore
 import Testing
-import HTTP
 
 @testable import CoreControllers
 

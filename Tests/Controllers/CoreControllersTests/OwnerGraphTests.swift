@@ -1,3 +1,4 @@
+import ControllerRuntime
 import KubeClient
 import KubeObject
 import KubeSchema

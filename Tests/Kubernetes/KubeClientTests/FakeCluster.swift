@@ -1,8 +1,8 @@
+import HTTP
 import KubeClient
 import KubeObject
 import NIOPosix
 import Synchronization
-import HTTP
 
 let serverGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)
 let clientGroup = MultiThreadedEventLoopGroup(numberOfThreads: 1)

@@ -1,8 +1,10 @@
+import HTTP
 import KubeObject
+import KubePatch
 import KubeSchema
 import NIOCore
 import Synchronization
-import HTTP
+import TLS
 
 /// The API in front of the store. What a request names is in `Target`.
 extension FakeCluster {
@@ -55,7 +57,7 @@ extension FakeCluster {
       return .full(status: ordered.status, headers: ordered.headers, body: ordered.body.encoded())
     }
     if request.path == "/api" || request.path == "/apis" {
-      return Self.answer(200, Self.discovery(request.path))
+      return Self.respond(200, Self.discovery(request.path))
     }
     let target = Target(request)
     let body = (try? await request.body.collect(upTo: 1 << 20)).flatMap { try? JSONValue.parse($0) } ?? [:]
@@ -65,7 +67,7 @@ extension FakeCluster {
     case "GET":
       let found = state.withLock { $0.objects[target.resource]?[target.key] }
       let missing = APIStatus.notFound(GroupResource(group: "", resource: target.resource), target.name)
-      return found.map { Self.answer(200, $0) } ?? Self.answer(404, missing.json)
+      return found.map { Self.respond(200, $0) } ?? Self.respond(404, missing.json)
     case "DELETE": return delete(target, body)
     default: return write(target, body, request.method)
     }
@@ -84,7 +86,7 @@ extension FakeCluster {
       var object = body
       if method == "PATCH", let old { object = (try? MergePatch.apply(body, to: old)) ?? old }
       if !target.namespace.isEmpty { object.set("metadata", "namespace", to: .string(target.namespace)) }
-      return Self.answer(isNew ? 201 : 200, Self.put(&state, target.resource, object))
+      return Self.respond(isNew ? 201 : 200, Self.put(&state, target.resource, object))
     }
   }
 
@@ -95,14 +97,14 @@ extension FakeCluster {
         for (key, object) in state.objects[target.resource] ?? [:] where target.covers(object) {
           _ = Self.delete(&state, target.resource, key, propagation: propagation)
         }
-        return Self.answer(200, ["kind": "Status", "apiVersion": "v1", "status": "Success"])
+        return Self.respond(200, ["kind": "Status", "apiVersion": "v1", "status": "Success"])
       }
       let found = state.objects[target.resource]?[target.key]
       if let uid = options.at("preconditions", "uid")?.string, let found, found.uid != uid {
         return Self.status(409, "Conflict")
       }
       return Self.delete(&state, target.resource, target.key, propagation: propagation)
-        .map { Self.answer(200, $0) } ?? Self.status(404, "NotFound")
+        .map { Self.respond(200, $0) } ?? Self.status(404, "NotFound")
     }
   }
 
@@ -122,7 +124,7 @@ extension FakeCluster {
       if start + page.count < all.count {
         metadata["continue"] = .string("\(revision):\(start + page.count)")
       }
-      return Self.answer(
+      return Self.respond(
         200,
         [
           "kind": "ConfigMapList", "apiVersion": "v1", "metadata": metadata,
@@ -185,12 +187,12 @@ extension FakeCluster {
 
   private static func lines(_ values: [JSONValue]) -> [UInt8] { values.flatMap { $0.encoded() + [0x0A] } }
 
-  private static func answer(_ status: Int, _ body: JSONValue) -> WebResponse {
+  private static func respond(_ status: Int, _ body: JSONValue) -> WebResponse {
     .full(status: status, headers: ["content-type": "application/json"], body: body.encoded())
   }
 
   static func status(_ code: Int, _ reason: String) -> WebResponse {
-    answer(code, APIStatus(code: code, reason: reason, message: reason).json)
+    respond(code, APIStatus(code: code, reason: reason, message: reason).json)
   }
 
   /// What the controllers' tests use.

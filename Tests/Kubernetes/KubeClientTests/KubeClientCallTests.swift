@@ -1,10 +1,11 @@
 import Glibc
+import HTTP
 import KubeObject
 import KubeSchema
 import NIOCore
 import PKI
+import TLS
 import Testing
-import HTTP
 
 @testable import KubeClient
 

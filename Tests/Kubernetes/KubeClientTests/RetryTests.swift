@@ -17,7 +17,7 @@ private let start = ContinuousClock.now
 
   @Test("given a write that may have been done, when nothing says so, then it is not sent again")
   func unknownWrites() {
-    for outcome in [Attempts.Outcome.brokenOff, .timedOut, .answered(status: 503, retryAfter: nil)] {
+    for outcome in [Attempts.Outcome.brokenOff, .timedOut, .responded(status: 503, retryAfter: nil)] {
       var write = Attempts(servers: 2, changesNothing: false)
       #expect(write.judge(outcome, from: 0) == .accept)
       var read = Attempts(servers: 2, changesNothing: true)
@@ -29,7 +29,7 @@ private let start = ContinuousClock.now
     "given Retry-After, when another server is there it is asked; else the time is waited, ten times at most")
   func retryAfter() {
     var attempts = Attempts(servers: 2, changesNothing: false)
-    let busy = Attempts.Outcome.answered(status: 429, retryAfter: 3)
+    let busy = Attempts.Outcome.responded(status: 429, retryAfter: 3)
     #expect(attempts.judge(busy, from: 0) == .askAnother)
     #expect(attempts.judge(busy, from: 1) == .wait(seconds: 3))
     #expect(attempts.judge(busy, from: 0) == .askAnother)
@@ -37,7 +37,7 @@ private let start = ContinuousClock.now
     var alone = Attempts(servers: 1, changesNothing: false)
     for _ in 0..<10 { #expect(alone.judge(busy, from: 0) == .wait(seconds: 3)) }
     #expect(alone.judge(busy, from: 0) == .accept)
-    #expect(alone.judge(.answered(status: 409, retryAfter: 3), from: 0) == .accept)
+    #expect(alone.judge(.responded(status: 409, retryAfter: 3), from: 0) == .accept)
   }
 
   @Test("given a preferred server, when it fails it is avoided for longer each time, and then asked again")

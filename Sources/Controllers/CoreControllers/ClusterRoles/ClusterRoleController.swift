@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 
@@ -18,12 +19,12 @@ struct ClusterRoleController: Sendable {
       group.addTask { await roles.run() }
       group.addTask {
         guard await roles.waitUntilSynced() else { return }
-        await queue.run { await settle($0, roles) }
+        await queue.run { await reconcile($0, roles) }
       }
     }
   }
 
-  private func settle(_ name: String, _ roles: Informer) async -> WorkQueue<String>.Outcome {
+  private func reconcile(_ name: String, _ roles: Informer) async -> WorkQueue<String>.Outcome {
     guard let role = roles.object(name), let rules = AggregatedRules.rules(of: role, among: roles.all()),
       rules != role["rules"]?.array ?? []
     else { return .done }
@@ -37,7 +38,7 @@ struct ClusterRoleController: Sendable {
         .clusterRoles, applied, manager: "clusterrole-aggregation-controller", isForced: true)
       return .done
     } catch {
-      if !error.isCancelled { client.report("cluster role \(name) can't be aggregated: \(error.message)") }
+      if !error.isCancelled { client.report("failed to aggregate ClusterRole \(name): \(error.message)") }
       return .failed
     }
   }

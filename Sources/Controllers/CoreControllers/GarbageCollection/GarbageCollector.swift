@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -9,13 +10,13 @@ final class GarbageCollector: Sendable {
   private struct Monitor {
     let resource: GroupVersionResource
     let task: Task<Void, Never>
-    var isInStep = false
+    var hasSynced = false
   }
 
   /// Resources may come and go with custom resource definitions.
   private static let discoveryPeriod = Duration.seconds(30)
   /// After this it begins also without the resources that can't be followed.
-  private static let patience = Duration.seconds(30)
+  private static let syncTimeout = Duration.seconds(30)
   private static let events = ["", "events.k8s.io"].map { GroupResource(group: $0, resource: "events") }
   private static let rememberedAbsent = 10_000
 
@@ -35,24 +36,24 @@ final class GarbageCollector: Sendable {
     discoveries.add(true)
     await withTaskGroup { group in
       group.addTask {
-        await self.discoveries.run { _ in await self.followResources() }
+        await self.discoveries.run { _ in await self.syncMonitors() }
       }
       group.addTask {
         guard await self.waitForMonitors() else { return }
-        await self.queue.run(workers: 5) { await self.look(at: $0) }
+        await self.queue.run(workers: 5) { await self.reconcile($0) }
       }
     }
     for monitor in monitors.withLock({ $0.values.map(\.task) }) { monitor.cancel() }
   }
 
-  // MARK: Following
+  // MARK: Monitors
 
-  private func followResources() async -> WorkQueue<Bool>.Outcome {
+  private func syncMonitors() async -> WorkQueue<Bool>.Outcome {
     let found: Discovery
     do throws(APIStatus) {
       found = try await client.discover()
     } catch {
-      if !error.isCancelled { client.report("garbage collector: no discovery: \(error.message)") }
+      if !error.isCancelled { client.report("garbage collector: discovery failed: \(error.message)") }
       return .failed
     }
     discoveries.forget(true)
@@ -72,7 +73,7 @@ final class GarbageCollector: Sendable {
         monitors[name] = nil
       }
       for found in wanted where monitors[found.resource.groupResource] == nil {
-        monitors[found.resource.groupResource] = follow(found.resource)
+        monitors[found.resource.groupResource] = startMonitor(found.resource)
       }
       return gone
     }
@@ -83,10 +84,10 @@ final class GarbageCollector: Sendable {
     return .again(after: Self.discoveryPeriod)
   }
 
-  private func follow(_ resource: GroupVersionResource) -> Monitor {
+  private func startMonitor(_ resource: GroupVersionResource) -> Monitor {
     var selection = ListOptions()
     selection.onlyMetadata = true
-    // Any change of a definition may change what is served.
+    // Any change of a CRD may change what is served.
     selection.onlyOwnership = resource != .customResourceDefinitions
     let reflector = Reflector(client, resource, selection, transform: Self.trim) { [weak self] change in
       self?.apply(change, resource)
@@ -100,7 +101,7 @@ final class GarbageCollector: Sendable {
     object.remove("metadata", "annotations")
   }
 
-  private func apply(_ change: Reflection.Change, _ resource: GroupVersionResource) {
+  private func apply(_ change: ReflectorState.Change, _ resource: GroupVersionResource) {
     if case .remove(let object) = change {
       absent.withLock { absent in
         if absent.count >= Self.rememberedAbsent { absent = [] }
@@ -108,8 +109,8 @@ final class GarbageCollector: Sendable {
       }
     }
     add(graph.withLock { $0.apply(change, of: resource) })
-    if case .replace = change { monitors.withLock { $0[resource.groupResource]?.isInStep = true } }
-    // It takes the servers a moment to serve what a new definition says.
+    if case .replace = change { monitors.withLock { $0[resource.groupResource]?.hasSynced = true } }
+    // It takes the servers a moment to serve what a new CRD defines.
     if resource == .customResourceDefinitions { discoveries.add(true, after: .seconds(1)) }
   }
 
@@ -119,31 +120,33 @@ final class GarbageCollector: Sendable {
 
   private func waitForMonitors() async -> Bool {
     let start = ContinuousClock.now
-    while ContinuousClock.now - start < Self.patience {
-      if monitors.withLock({ !$0.isEmpty && $0.values.allSatisfy(\.isInStep) }) { return true }
+    while ContinuousClock.now - start < Self.syncTimeout {
+      if monitors.withLock({ !$0.isEmpty && $0.values.allSatisfy(\.hasSynced) }) { return true }
       do { try await Task.sleep(for: .milliseconds(50)) } catch { return false }
     }
     return !Task.isCancelled
   }
 
-  // MARK: Looking
+  // MARK: Reconciliation
 
-  private func look(at work: OwnerGraph.Work) async -> WorkQueue<OwnerGraph.Work>.Outcome {
+  private func reconcile(_ work: OwnerGraph.Work) async -> WorkQueue<OwnerGraph.Work>.Outcome {
     do throws(APIStatus) {
       switch work {
-      case .dependent(let id): try await lookAtDependent(id)
-      case .owner(let id): try await lookAtOwner(id)
+      case .dependent(let id): try await reconcileDependent(id)
+      case .owner(let id): try await reconcileOwner(id)
       }
       return .done
     } catch {
       // What is gone by now needs nothing.
       if error.isNotFound { return .done }
-      if !error.isConflict, !error.isCancelled { client.report("garbage collector: \(error.message)") }
+      if !error.isConflict, !error.isCancelled {
+        client.report("garbage collector: reconciliation failed: \(error.message)")
+      }
       return .failed
     }
   }
 
-  private func lookAtDependent(_ id: ObjectID) async throws(APIStatus) {
+  private func reconcileDependent(_ id: ObjectID) async throws(APIStatus) {
     let found = graph.withLock { graph -> (place: OwnerGraph.Place, hasDependents: Bool, hasEnding: Bool)? in
       guard let owned = graph.owned[id], !owned.isBeingDeleted || graph.isEndingBeforeItself(id),
         // All is well as long as no owner is missing: it would have been told of.
@@ -180,7 +183,7 @@ final class GarbageCollector: Sendable {
     }
   }
 
-  private func lookAtOwner(_ id: ObjectID) async throws(APIStatus) {
+  private func reconcileOwner(_ id: ObjectID) async throws(APIStatus) {
     guard let (place, how) = graph.withLock({ $0.ending[id] }) else { return }
     switch how {
     case .foreground:
@@ -211,7 +214,7 @@ final class GarbageCollector: Sendable {
     guard let found = discovery.withLock({ $0.resource(of: owner.kind) }) else {
       throw APIStatus(
         code: 500, reason: "InternalError",
-        message: "the owner \(owner.name) is of a kind not served: \(owner.kind)")
+        message: "owner \(owner.name) has kind \(owner.kind), which the server does not serve")
     }
     // An object of no namespace can't belong to one that has one: upstream leaves it alone.
     if found.isNamespaced, namespace.isEmpty { return .there }
@@ -235,7 +238,8 @@ final class GarbageCollector: Sendable {
       guard error.isNotFound else { throw error }
       // A version that is no longer served says nothing of its objects.
       guard error.details?.name.isEmpty == false else {
-        throw .internalError("\(place.resource.groupResource) is not served in \(place.resource.version)")
+        throw .internalError(
+          "\(place.resource.groupResource) is not served in version \(place.resource.version)")
       }
       return nil
     }

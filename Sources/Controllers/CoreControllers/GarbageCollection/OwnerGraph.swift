@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -63,7 +64,7 @@ struct OwnerGraph: Sendable {
 
   // MARK: What the watches tell
 
-  mutating func apply(_ change: Reflection.Change, of resource: GroupVersionResource) -> [Work] {
+  mutating func apply(_ change: ReflectorState.Change, of resource: GroupVersionResource) -> [Work] {
     switch change {
     case .put(let object): return put(object, resource)
     case .remove(let object): return remove(ObjectID(object.uid))

@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -24,10 +25,10 @@ struct NamespaceController: Sendable {
     }
     await queue.run(workers: 5) { name in
       do throws(APIStatus) {
-        return try await clear(name, attempt: queue.failures(of: name))
+        return try await reconcile(name, attempt: queue.failures(of: name))
       } catch {
         if !error.isConflict, !error.isCancelled {
-          client.report("namespace \(name) can't be deleted: \(error.message)")
+          client.report("failed to delete namespace \(name): \(error.message)")
         }
         return .failed
       }
@@ -39,7 +40,7 @@ struct NamespaceController: Sendable {
     namespace.at("metadata", "deletionTimestamp") != nil
   }
 
-  private func clear(_ name: String, attempt: Int) async throws(APIStatus) -> WorkQueue<String>.Outcome {
+  private func reconcile(_ name: String, attempt: Int) async throws(APIStatus) -> WorkQueue<String>.Outcome {
     var namespace: JSONValue
     do throws(APIStatus) {
       namespace = try await client.get(.namespaces, name)

@@ -1,3 +1,4 @@
+internal import KubeClient
 package import KubeObject
 
 /// What is to be told of an object.
@@ -39,7 +40,7 @@ package struct EventCorrelation: Sendable {
 
   private let component: String
   private let host: String
-  private var told: [ExactText: JSONValue] = [:]
+  private var recorded: [ExactText: JSONValue] = [:]
   private var similar: [ExactText: Similar] = [:]
   private var budgets: [ExactText: TokenBucket] = [:]
 
@@ -64,17 +65,17 @@ package struct EventCorrelation: Sendable {
     let isCombined = message != note.message
     let key = isCombined ? group : ExactText(group.text + "\u{0}" + message)
     let time = JSONValue.string(clock.text)
-    if var event = told[key] {
+    if var event = recorded[key] {
       let count = (event["count"]?.int ?? 1) &+ 1
       let patch: JSONValue = [
         "count": .number(JSONNumber(count)), "lastTimestamp": time, "message": .string(message),
       ]
       for (name, value) in patch.object ?? JSONObject() { event[name] = value }
-      told[key] = event
+      recorded[key] = event
       return .patch(name: event.name, patch, whole: event)
     }
     let event = event(note, message, clock)
-    told[key] = event
+    recorded[key] = event
     return .create(event)
   }
 
@@ -111,7 +112,7 @@ package struct EventCorrelation: Sendable {
 
   /// Which ones doesn't matter: a note that is forgotten makes a new Event.
   private mutating func forgetSome() {
-    if told.count > Self.remembered { told = [:] }
+    if recorded.count > Self.remembered { recorded = [:] }
     if similar.count > Self.remembered { similar = [:] }
     if budgets.count > Self.remembered { budgets = [:] }
   }

@@ -1,4 +1,5 @@
 internal import DequeModule
+package import KubeClient
 package import KubeObject
 internal import KubeSchema
 internal import Synchronization
@@ -19,7 +20,7 @@ package final class EventRecorder: Sendable {
     correlation = Mutex(EventCorrelation(component: component, host: host))
   }
 
-  package func tell(_ object: JSONValue, type: String = "Normal", reason: String, message: String) {
+  package func record(_ object: JSONValue, type: String = "Normal", reason: String, message: String) {
     let note = EventNote(Self.reference(object), type: type, reason: reason, message: message)
     waiting.withLock { if $0.count < Self.waitingAtMost { $0.append(note) } }
     queue.add(true)
@@ -60,7 +61,7 @@ package final class EventRecorder: Sendable {
     } catch {
       // Its namespace may be on its way out: nobody misses the event then.
       if !error.isCancelled, !error.isNamespaceTerminating {
-        client.report("an event can't be written: \(error.message)")
+        client.report("failed to record event: \(error.message)")
       }
     }
   }

@@ -1,8 +1,9 @@
+package import KubeClient
 package import KubeObject
 package import KubeSchema
 internal import Synchronization
 
-/// The objects of a resource at hand, in step with the server, for any number of readers; and handlers that
+/// The objects of a resource at hand, in sync with the server, for any number of readers; and handlers that
 /// hear each change. Memory: all objects, as `transform` leaves them.
 package actor Informer {
   /// Called one after another, and the next change waits for it: it should put a key into a work queue, and
@@ -33,7 +34,7 @@ package actor Informer {
   private nonisolated let client: KubeClient
   private nonisolated let options: Options
   private nonisolated let objects: Mutex<IndexedObjects>
-  private nonisolated let isInStep = Mutex(false)
+  private nonisolated let synced = Mutex(false)
   private var handlers: [(id: Int, handler: Handler)] = []
   private var lastID = 0
 
@@ -61,16 +62,16 @@ package actor Informer {
     }
   }
 
-  private func apply(_ change: Reflection.Change) {
-    for change in objects.withLock({ $0.apply(change) }) { tell(change) }
-    if case .replace = change { isInStep.withLock { $0 = true } }
+  private func apply(_ change: ReflectorState.Change) {
+    for change in objects.withLock({ $0.apply(change) }) { notify(change) }
+    if case .replace = change { synced.withLock { $0 = true } }
   }
 
   private func resync() {
-    for object in objects.withLock({ $0.all }) { tell(.updated(old: object, new: object)) }
+    for object in objects.withLock({ $0.all }) { notify(.updated(old: object, new: object)) }
   }
 
-  private func tell(_ change: ObjectChange) {
+  private func notify(_ change: ObjectChange) {
     for (_, handler) in handlers { handler(change) }
   }
 
@@ -90,7 +91,7 @@ package actor Informer {
   // MARK: Reading
 
   /// The objects that the server had when this began have come, and all handlers heard of them.
-  package nonisolated var hasSynced: Bool { isInStep.withLock { $0 } }
+  package nonisolated var hasSynced: Bool { synced.withLock { $0 } }
 
   /// false when the task was cancelled before.
   package nonisolated func waitUntilSynced() async -> Bool {

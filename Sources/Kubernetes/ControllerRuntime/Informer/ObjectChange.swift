@@ -1,3 +1,4 @@
+internal import KubeClient
 package import KubeObject
 
 /// What an informer's handlers hear.
@@ -20,7 +21,7 @@ package enum ObjectChange: Sendable, Equatable {
 extension IndexedObjects {
   /// Takes a reflector's change, and gives what it means for handlers: the same as if no event had ever been
   /// missed.
-  package mutating func apply(_ change: Reflection.Change) -> [ObjectChange] {
+  package mutating func apply(_ change: ReflectorState.Change) -> [ObjectChange] {
     switch change {
     case .put(let object): return take(object)
     case .remove(let object):

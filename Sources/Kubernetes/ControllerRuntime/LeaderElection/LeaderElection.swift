@@ -1,3 +1,5 @@
+internal import Glibc
+package import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import PKI
@@ -36,7 +38,12 @@ package actor LeaderElection {
 
   /// The host's name, and what no other process has.
   package static func makeIdentity() -> String {
-    let host = (try? FileReading.bytes("/proc/sys/kernel/hostname")).map(TokenSource.trimmed) ?? "unknown"
+    var name = [CChar](repeating: 0, count: 256)
+    let hasName = gethostname(&name, name.count) == 0
+    let host =
+      hasName
+      ? String(decoding: name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+      : "unknown"
     return "\(host)_\(SecureRandom.uuid())"
   }
 
@@ -49,7 +56,7 @@ package actor LeaderElection {
     while !Task.isCancelled {
       guard let renewed = await acquire() else { break }
       if await lead(since: renewed, body) { break }
-      client.report("lease \(claim.name) is lost: another process may lead now")
+      client.report("lost leader lease \(claim.name); another process may be the leader now")
     }
     // What gives back must not be cancelled, too.
     await Task { await self.release() }.value
@@ -124,7 +131,7 @@ package actor LeaderElection {
       claim.saw(lease, .now)
     } catch {
       guard error.isNotFound else {
-        if !error.isCancelled { client.report("lease \(claim.name) can't be read: \(error.message)") }
+        if !error.isCancelled { client.report("failed to get leader lease \(claim.name): \(error.message)") }
         return nil
       }
       claim.saw(nil, .now)
@@ -143,7 +150,7 @@ package actor LeaderElection {
       return sent
     } catch {
       if !error.isCancelled, !error.isConflict, !error.isAlreadyExists {
-        client.report("lease \(claim.name) can't be written: \(error.message)")
+        client.report("failed to update leader lease \(claim.name): \(error.message)")
       }
       return nil
     }

@@ -1,4 +1,6 @@
 internal import DequeModule
+internal import HeapModule
+package import KubeClient
 
 /// What waits for a worker, by client-go's rules: an item is there once, however often it was added; one that
 /// a worker has is given to no other, and comes again afterwards when it was added meanwhile. Time comes in
@@ -6,10 +8,20 @@ internal import DequeModule
 ///
 /// Invariants: `waiting` has each item of `dirty` that isn't in `processing`, once, and no other.
 package struct QueueCore<Item: Hashable & Sendable>: Sendable {
+  private struct Delayed: Comparable {
+    let due: ContinuousClock.Instant
+    let item: Item
+
+    static func < (one: Self, other: Self) -> Bool { one.due < other.due }
+    static func == (one: Self, other: Self) -> Bool { one.due == other.due }
+  }
+
   private var waiting = Deque<Item>()
   private var dirty: Set<Item> = []
   private var processing: Set<Item> = []
-  private var delayed = DelayHeap<Item>()
+  private var delayed = Heap<Delayed>()
+  /// The earliest time of each delayed item. An entry of `delayed` with another time is superseded.
+  private var dueTimes: [Item: ContinuousClock.Instant] = [:]
   private var failures: [Item: Int] = [:]
   private var bucket: TokenBucket
   private let shortest: Duration
@@ -28,7 +40,7 @@ package struct QueueCore<Item: Hashable & Sendable>: Sendable {
 
   package var count: Int { waiting.count }
   /// When the next delayed item is due.
-  package var nextDue: ContinuousClock.Instant? { delayed.next }
+  package var nextDue: ContinuousClock.Instant? { delayed.min?.due }
 
   package mutating func add(_ item: Item) {
     guard dirty.insert(item).inserted, !processing.contains(item) else { return }
@@ -36,7 +48,11 @@ package struct QueueCore<Item: Hashable & Sendable>: Sendable {
   }
 
   package mutating func add(_ item: Item, after delay: Duration, _ now: ContinuousClock.Instant) {
-    if delay <= .zero { add(item) } else { delayed.add(item, at: now + delay) }
+    guard delay > .zero else { return add(item) }
+    let due = now + delay
+    if let earlier = dueTimes[item], earlier <= due { return }
+    dueTimes[item] = due
+    delayed.insert(Delayed(due: due, item: item))
   }
 
   package mutating func addAfterFailure(_ item: Item, _ now: ContinuousClock.Instant) {
@@ -52,7 +68,12 @@ package struct QueueCore<Item: Hashable & Sendable>: Sendable {
 
   /// Gives an item to a worker, who calls `finish` with it.
   package mutating func take(_ now: ContinuousClock.Instant) -> Item? {
-    while let item = delayed.take(now) { add(item) }
+    while let next = delayed.min, next.due <= now {
+      _ = delayed.popMin()
+      guard dueTimes[next.item] == next.due else { continue }
+      dueTimes[next.item] = nil
+      add(next.item)
+    }
     guard let item = waiting.popFirst() else { return nil }
     dirty.remove(item)
     processing.insert(item)

@@ -1,3 +1,4 @@
+internal import KubeClient
 internal import Synchronization
 
 /// Work that is done by key: what a controller's handlers fill, and its workers empty. `QueueCore` has the
@@ -17,14 +18,14 @@ package final class WorkQueue<Item: Hashable & Sendable>: Sendable {
     var waiters: [(id: Int, continuation: CheckedContinuation<Item?, Never>)] = []
     var lastID = 0
     var isShut = false
-    var alarm: (at: ContinuousClock.Instant, task: Task<Void, Never>)?
+    var timer: (at: ContinuousClock.Instant, task: Task<Void, Never>)?
   }
 
   private let state: Mutex<State>
 
   package init(_ core: QueueCore<Item> = QueueCore()) { state = Mutex(State(core: core)) }
 
-  deinit { state.withLock { $0.alarm }?.task.cancel() }
+  deinit { state.withLock { $0.timer }?.task.cancel() }
 
   package var count: Int { state.withLock { $0.core.count } }
 
@@ -72,22 +73,22 @@ package final class WorkQueue<Item: Hashable & Sendable>: Sendable {
         guard item != nil || state.isShut else { break }
         given.append((state.waiters.removeFirst().continuation, item))
       }
-      setAlarm(&state)
+      setTimer(&state)
       return given
     }
     for (continuation, item) in given { continuation.resume(returning: item) }
   }
 
   /// Delayed items need someone who wakes the workers for them.
-  private func setAlarm(_ state: inout State) {
+  private func setTimer(_ state: inout State) {
     guard !state.isShut, !state.waiters.isEmpty, let due = state.core.nextDue else { return }
-    if let alarm = state.alarm, alarm.at <= due { return }
-    state.alarm?.task.cancel()
+    if let timer = state.timer, timer.at <= due { return }
+    state.timer?.task.cancel()
     let task = Task { [weak self] in
       do { try await Task.sleep(until: due, clock: .continuous) } catch { return }
-      self?.change { $0.alarm = nil }
+      self?.change { $0.timer = nil }
     }
-    state.alarm = (due, task)
+    state.timer = (due, task)
   }
 
   /// Works off the items, up to `workers` at a time, until the task is cancelled or the queue shut.

@@ -72,7 +72,7 @@ extension KubeClient {
       guard document.kind == "APIGroupDiscoveryList" else {
         throw APIStatus(
           code: 406, reason: "NotAcceptable",
-          message: "the server has no aggregated discovery: it is older than Kubernetes 1.30")
+          message: "the server does not support aggregated discovery: Kubernetes 1.30 or later is required")
       }
       documents.append(document)
     }

@@ -1,6 +1,6 @@
+internal import HTTP
 package import KubeObject
 package import NIOCore
-internal import HTTP
 
 /// Asks the servers of the Kubernetes API. A value: copies share the connections, and may differ in what is
 /// below.
@@ -52,23 +52,23 @@ package struct KubeClient: Sendable {
   package func raw(
     _ method: String, _ path: String, query: [(name: String, value: String)] = [], body: [UInt8] = [],
     contentType: String = "application/json", accept: String = "application/json"
-  ) async throws(APIStatus) -> RawAnswer {
+  ) async throws(APIStatus) -> RawResponse {
     var call = Call(method: method, path: path + RequestText.query(query), body: body, timeout: timeout)
     call.headers["accept"] = accept
     if !body.isEmpty { call.headers["content-type"] = contentType }
-    return try await answer(call)
+    return try await perform(call)
   }
 
-  func answer(_ call: Call) async throws(APIStatus) -> RawAnswer {
+  func perform(_ call: Call) async throws(APIStatus) -> RawResponse {
     let response = try await send(call)
     do {
       let body = try await response.body.collect(upTo: Self.limits.maxBytes)
       let type = response.headers["content-type"] ?? ""
-      return RawAnswer(
+      return RawResponse(
         status: response.status, contentType: type, etag: response.headers["etag"] ?? "", body: body)
     } catch {
       if Task.isCancelled { throw APIStatus.cancelled }
-      var status = APIStatus.unreachable(servers[0], "the answer broke off: \(error)", mayBeDone: false)
+      var status = APIStatus.unreachable(servers[0], "incomplete response: \(error)", mayBeDone: false)
       // What was asked is done, but what came of it isn't known.
       status.isUnknownOutcome = call.method != "GET"
       throw status
@@ -102,13 +102,13 @@ package struct KubeClient: Sendable {
     _ method: String, _ path: String, _ query: [(name: String, value: String)], body: JSONValue? = nil,
     contentType: String = "application/json", accept: String = "application/json"
   ) async throws(APIStatus) -> JSONValue {
-    let answer = try await raw(
+    let response = try await raw(
       method, path, query: query, body: body?.encoded() ?? [], contentType: contentType, accept: accept)
-    return try answer.json()
+    return try response.json()
   }
 }
 
-package struct RawAnswer: Sendable {
+package struct RawResponse: Sendable {
   package let status: Int
   package let contentType: String
   package let etag: String
@@ -118,7 +118,8 @@ package struct RawAnswer: Sendable {
     do throws(JSONError) {
       return try JSONValue.parse(body, limits: KubeClient.limits)
     } catch {
-      throw APIStatus(code: 500, reason: "InternalError", message: "the server's answer is no JSON: \(error)")
+      throw APIStatus(
+        code: 500, reason: "InternalError", message: "the server's response is not valid JSON: \(error)")
     }
   }
 }

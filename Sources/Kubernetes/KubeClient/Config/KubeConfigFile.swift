@@ -22,7 +22,7 @@ extension KubeConfig {
     if paths.isEmpty {
       if environment("KUBERNETES_SERVICE_HOST") != nil { return try inCluster(environment: environment) }
       throw KubeConfigError(
-        "there is no kubeconfig: set KUBECONFIG to one (`tern up` prints its own), or write ~/.kube/config")
+        "no kubeconfig found: set KUBECONFIG (`tern up` prints the path of its own) or create ~/.kube/config")
     }
     var files = KubeConfigFiles()
     for path in paths { try files.add(path) }
@@ -38,15 +38,16 @@ extension KubeConfig {
       let port = environment("KUBERNETES_SERVICE_PORT").flatMap({ Int($0) })
     else {
       throw KubeConfigError(
-        "this is no pod of a cluster: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined")
+        "unable to load in-cluster configuration, "
+          + "KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined")
     }
     // Without a token there is no sense in going on; without an authority the system's are asked, as
     // client-go does.
     let token = try FileReading.bytes(directory + "/token")
-    let hasAuthority = FileReading.exists(directory + "/ca.crt")
+    let hasCA = FileReading.exists(directory + "/ca.crt")
     var config = KubeConfig(
       server: ServerAddress(host: host, port: port),
-      trust: hasAuthority ? .authorities(.file(directory + "/ca.crt")) : .system,
+      trust: hasCA ? .authorities(.file(directory + "/ca.crt")) : .system,
       token: .file(directory + "/token", fallback: TokenSource.trimmed(token)))
     if let name = try? FileReading.bytes(directory + "/namespace") {
       let text = TokenSource.trimmed(name)
@@ -78,12 +79,12 @@ struct KubeConfigFiles {
     let end = path.lastIndex(of: "/")
     let directory = end.map { String(path[..<$0]) } ?? "."
     if currentContext.isEmpty { currentContext = root["current-context"]?.string ?? "" }
-    for (list, member) in [("clusters", "cluster"), ("users", "user"), ("contexts", "context")] {
+    for (list, field) in [("clusters", "cluster"), ("users", "user"), ("contexts", "context")] {
       for item in root[list]?.array ?? [] {
         guard let name = item["name"]?.string else { continue }
-        let key = ExactText(member + "/" + name)
+        let key = ExactText(field + "/" + name)
         guard entries[key] == nil else { continue }
-        entries[key] = Entry(value: item[member] ?? .object(JSONObject()), directory: directory)
+        entries[key] = Entry(value: item[field] ?? .object(JSONObject()), directory: directory)
       }
     }
   }
@@ -91,7 +92,7 @@ struct KubeConfigFiles {
   func config(context chosen: String?) throws(KubeConfigError) -> KubeConfig {
     let name = chosen ?? currentContext
     guard !name.isEmpty else {
-      throw KubeConfigError("no context is chosen: set current-context in the kubeconfig, or name one")
+      throw KubeConfigError("no context selected: set current-context in the kubeconfig or specify a context")
     }
     guard let context = entries[ExactText("context/" + name)]?.value else {
       throw KubeConfigError("context \"\(name)\" does not exist")
@@ -116,7 +117,7 @@ struct KubeConfigFiles {
     _ cluster: JSONValue, _ directory: String, _ name: String
   ) throws(KubeConfigError) -> KubeConfig {
     if let proxy = cluster["proxy-url"]?.string, !proxy.isEmpty {
-      throw KubeConfigError("cluster \"\(name)\": proxy-url isn't supported; connect to the server directly")
+      throw KubeConfigError("cluster \"\(name)\": proxy-url is not supported; connect to the server directly")
     }
     var urls = [cluster["server"]?.string ?? ""]
     // Ours: kubectl knows one server only, and passes over extensions.
@@ -126,15 +127,16 @@ struct KubeConfigFiles {
     var servers: [ServerAddress] = []
     for url in urls {
       guard let server = ServerAddress(url: url) else {
-        throw KubeConfigError("cluster \"\(name)\": \"\(url)\" is no server; write https://host:port")
+        throw KubeConfigError(
+          "cluster \"\(name)\": \"\(url)\" is not a valid server URL; use https://host:port")
       }
       if !servers.contains(server) { servers.append(server) }
     }
     var trust = KubeConfig.Trust.system
     if cluster["insecure-skip-tls-verify"]?.bool == true {
       trust = .anyone
-    } else if let authority = try material(cluster, "certificate-authority", directory) {
-      trust = .authorities(authority)
+    } else if let ca = try material(cluster, "certificate-authority", directory) {
+      trust = .authorities(ca)
     }
     var config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: trust)
     if let serverName = cluster["tls-server-name"]?.string, !serverName.isEmpty {
@@ -146,10 +148,10 @@ struct KubeConfigFiles {
   private static func add(
     _ user: JSONValue, _ directory: String, _ name: String, to config: inout KubeConfig
   ) throws(KubeConfigError) {
-    for (field, what) in [("exec", "a program (exec)"), ("auth-provider", "an auth-provider")] {
+    for (field, what) in [("exec", "an exec plugin"), ("auth-provider", "an auth-provider")] {
       guard let value = user[field], !value.isNull else { continue }
       throw KubeConfigError(
-        "user \"\(name)\" gets its credentials from \(what), which isn't supported: "
+        "user \"\(name)\" gets its credentials from \(what), which is not supported: "
           + "use a client certificate, token or tokenFile")
     }
     if let certificate = try material(user, "client-certificate", directory),
@@ -182,7 +184,9 @@ struct KubeConfigFiles {
     _ value: JSONValue, _ field: String, _ directory: String
   ) throws(KubeConfigError) -> KubeConfig.Material? {
     if let data = value[field + "-data"]?.string, !data.isEmpty {
-      guard let bytes = Base64.decode(data.utf8) else { throw KubeConfigError("\(field)-data is no base64") }
+      guard let bytes = Base64.decode(data.utf8) else {
+        throw KubeConfigError("\(field)-data is not valid base64")
+      }
       return .bytes(bytes)
     }
     guard let path = value[field]?.string, !path.isEmpty else { return nil }

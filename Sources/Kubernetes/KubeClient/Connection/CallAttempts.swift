@@ -9,7 +9,7 @@ struct CallAttempts: Sendable {
     /// The connection broke while the answer was awaited.
     case brokenOff
     case timedOut
-    case answered(status: Int, retryAfter: Int?)
+    case responded(status: Int, retryAfter: Int?)
   }
 
   enum Verdict: Sendable, Hashable {
@@ -43,7 +43,7 @@ struct CallAttempts: Sendable {
       return hasAnother ? .askAnother : wait(1)
     case .timedOut:
       return changesNothing && hasAnother ? .askAnother : .accept
-    case .answered(let status, let retryAfter):
+    case .responded(let status, let retryAfter):
       guard status == 429 || status >= 500 else { return .accept }
       // With Retry-After a server says that it did nothing, for any verb.
       if let retryAfter { return hasAnother ? .askAnother : wait(retryAfter) }

@@ -1,7 +1,7 @@
 /// Decides which API server takes the next request. One that failed is avoided for a time that doubles with
 /// each failure in a row; time comes in from outside.
 struct ServerChoice: Sendable {
-  private struct Standing {
+  private struct Health {
     var failures = 0
     var avoidedUntil: ContinuousClock.Instant?
   }
@@ -9,7 +9,7 @@ struct ServerChoice: Sendable {
   private static let shortest = Duration.seconds(1)
   private static let longest = Duration.seconds(60)
 
-  private var standings: [Standing]
+  private var health: [Health]
   /// Where the search begins.
   private var first: Int
   /// Stays with the server that it changed over to, instead of going back to `first` when that lives again.
@@ -17,8 +17,8 @@ struct ServerChoice: Sendable {
 
   /// `start` is the preferred server; with `stays` it is one among equals.
   init(count: Int, start: Int, stays: Bool) {
-    standings = Array(repeating: Standing(), count: max(count, 1))
-    first = start % standings.count
+    health = Array(repeating: Health(), count: max(count, 1))
+    first = start % health.count
     self.stays = stays
   }
 
@@ -26,24 +26,24 @@ struct ServerChoice: Sendable {
   /// others.
   func pick(_ now: ContinuousClock.Instant, except tried: Set<Int> = []) -> Int {
     var best: (index: Int, until: ContinuousClock.Instant)?
-    for step in standings.indices {
-      let index = (first + step) % standings.count
+    for step in health.indices {
+      let index = (first + step) % health.count
       guard !tried.contains(index) else { continue }
-      guard let until = standings[index].avoidedUntil, until > now else { return index }
+      guard let until = health[index].avoidedUntil, until > now else { return index }
       if best.map({ until < $0.until }) ?? true { best = (index, until) }
     }
     return best?.index ?? first
   }
 
   mutating func worked(_ index: Int) {
-    standings[index] = Standing()
+    health[index] = Health()
     if stays { first = index }
   }
 
   /// `retryAfter`: what the server itself said, in seconds.
   mutating func failed(_ index: Int, _ now: ContinuousClock.Instant, retryAfter: Int = 0) {
-    let doubled = Self.shortest * (1 << min(standings[index].failures, 6))
-    standings[index].failures += 1
-    standings[index].avoidedUntil = now + min(max(doubled, .seconds(retryAfter)), Self.longest)
+    let doubled = Self.shortest * (1 << min(health[index].failures, 6))
+    health[index].failures += 1
+    health[index].avoidedUntil = now + min(max(doubled, .seconds(retryAfter)), Self.longest)
   }
 }

@@ -1,15 +1,15 @@
 internal import PKI
-internal import HTTP
+internal import TLS
 
 /// The certificates and the key that a client's connections are made with, as bytes, so that a change of
 /// their files is seen.
 struct TLSMaterial: Sendable, Equatable {
-  private var authorities: [UInt8]?
+  private var caBundle: [UInt8]?
   private var certificate: [UInt8]?
   private var key: [UInt8]?
 
   init(_ config: KubeConfig) throws(KubeConfigError) {
-    if case .authorities(let material) = config.trust { authorities = try Self.read(material) }
+    if case .authorities(let material) = config.trust { caBundle = try Self.read(material) }
     if let identity = config.identity {
       certificate = try Self.read(identity.certificate)
       key = try Self.read(identity.key)
@@ -29,11 +29,11 @@ struct TLSMaterial: Sendable, Equatable {
     case .system: trust = .system
     case .anyone: trust = .anyone
     case .authorities:
-      let found = try Self.pki("the certificate authority") { () throws(PKIError) in
-        try Certificate.all(pem: authorities ?? [])
+      let found = try Self.pki("the CA bundle") { () throws(PKIError) in
+        try Certificate.all(pem: caBundle ?? [])
       }
       guard !found.isEmpty else {
-        throw KubeConfigError("the certificate authority's file holds no certificate")
+        throw KubeConfigError("the CA bundle contains no certificates")
       }
       trust = .authorities(found)
     }
@@ -45,7 +45,7 @@ struct TLSMaterial: Sendable, Equatable {
       }
       own = try Self.pki("the client key") { () throws(PKIError) in try PrivateKey(pem: key) }
     }
-    do throws(WebError) {
+    do throws(TLSError) {
       return try TLSClientContext(trust: trust, chain: chain, key: own, serverName: config.serverName)
     } catch {
       throw KubeConfigError("\(error)")
@@ -58,7 +58,7 @@ struct TLSMaterial: Sendable, Equatable {
     do throws(PKIError) {
       return try body()
     } catch {
-      throw KubeConfigError("\(what) can't be used: \(error)")
+      throw KubeConfigError("failed to load \(what): \(error)")
     }
   }
 }

@@ -1,8 +1,8 @@
 internal import Bytes
+internal import HTTP
 internal import KubeObject
 internal import NIOCore
 internal import Synchronization
-internal import HTTP
 
 /// A request before it is known which server gets it.
 struct Call: Sendable {
@@ -85,7 +85,7 @@ final class Transport: Sendable {
         state.withLock { $0.choice.worked(index) }
         return response
       }
-      if case .answered(401, _) = outcome, !hasRenewed, let used = usedToken,
+      if case .responded(401, _) = outcome, !hasRenewed, let used = usedToken,
         let other = token?.renewed(after: used)
       {
         hasRenewed = true
@@ -97,7 +97,7 @@ final class Transport: Sendable {
       switch verdict {
       case .accept:
         switch result {
-        case .success(let response): throw await AnswerErrors.status(response, call)
+        case .success(let response): throw await ResponseErrors.status(response, call)
         case .failure(let error):
           throw APIStatus.unreachable(
             config.servers[index], "\(error)", mayBeDone: outcome != .unsent && call.method != "GET",
@@ -127,7 +127,7 @@ final class Transport: Sendable {
     do {
       let response = try await web.send(request)
       let retryAfter = response.headers["retry-after"].flatMap { Int($0) }
-      return (.success(response), .answered(status: response.status, retryAfter: retryAfter))
+      return (.success(response), .responded(status: response.status, retryAfter: retryAfter))
     } catch {
       switch error as? WebError {
       case .connect, .refused, .tls: return (.failure(error), .unsent)
@@ -144,7 +144,7 @@ final class Transport: Sendable {
     let now = ContinuousClock.now
     state.withLock { state in
       switch outcome {
-      case .answered(let status, let retryAfter):
+      case .responded(let status, let retryAfter):
         if verdict == .askAnother || status == 503 {
           state.choice.failed(index, now, retryAfter: retryAfter ?? 0)
         } else if status < 500, status != 429 {

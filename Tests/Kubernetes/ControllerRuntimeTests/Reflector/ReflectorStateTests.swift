@@ -1,6 +1,7 @@
 import KubeObject
 import Testing
 
+@testable import ControllerRuntime
 @testable import KubeClient
 
 private let start = ContinuousClock.now
@@ -15,16 +16,16 @@ private func bookmark(_ version: Int, endsInitial: Bool = false) -> WatchEvent {
   return WatchEvent(.bookmark, object)
 }
 
-extension Reflection.Step {
+extension ReflectorState.Step {
   fileprivate var watch: ListOptions? { if case .watch(let options) = next { options } else { nil } }
   fileprivate var list: ListOptions? { if case .list(let options) = next { options } else { nil } }
   fileprivate var pause: Duration? { if case .pause(let duration) = next { duration } else { nil } }
 }
 
-@Suite struct ReflectionTests {
+@Suite struct ReflectorStateTests {
   /// One that is in step at version 20 with the object "a".
-  private func inStep() -> Reflection {
-    var core = Reflection(seed: 1)
+  private func inStep() -> ReflectorState {
+    var core = ReflectorState(seed: 1)
     _ = core.begin()
     _ = core.opened(start)
     _ = core.received(WatchEvent(.added, object("a", 10)))
@@ -35,7 +36,7 @@ extension Reflection.Step {
   @Test(
     "given a server with WatchList, when the bookmark comes, then the store is replaced once, and follows")
   func watchList() {
-    var core = Reflection(ListOptions(labelSelector: "a=b"), seed: 1)
+    var core = ReflectorState(ListOptions(labelSelector: "a=b"), seed: 1)
     let first = core.begin().watch
     #expect(first?.sendsInitialEvents == true && first?.allowsBookmarks == true)
     #expect(first?.resourceVersionMatch == "NotOlderThan" && first?.resourceVersion == "")
@@ -52,7 +53,7 @@ extension Reflection.Step {
 
   @Test("given a server without it, when it refuses, then pages are listed and watched from their version")
   func fallback() {
-    var core = Reflection(pageSize: 2, seed: 1)
+    var core = ReflectorState(pageSize: 2, seed: 1)
     _ = core.begin()
     let step = core.ended(APIStatus(code: 422, reason: "Invalid", message: ""), start)
     #expect(step.list?.resourceVersion == "0" && step.list?.limit == 2)
@@ -65,7 +66,7 @@ extension Reflection.Step {
 
   @Test("given pages, when their moment is over, then all is listed at once")
   func expiredPages() {
-    var core = Reflection(pageSize: 2, seed: 1)
+    var core = ReflectorState(pageSize: 2, seed: 1)
     _ = core.begin()
     _ = core.ended(APIStatus(code: 422, reason: "Invalid", message: ""), start)
     _ = core.listed(ObjectList(items: [object("a", 1)], resourceVersion: "7", continuation: "next"))

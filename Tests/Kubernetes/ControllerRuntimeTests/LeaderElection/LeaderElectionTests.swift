@@ -1,10 +1,11 @@
+import HTTP
+import KubeClient
 import KubeObject
 import NIOCore
 import Synchronization
 import Testing
-import HTTP
 
-@testable import KubeClient
+@testable import ControllerRuntime
 
 private let start = ContinuousClock.now
 private let clock = Timestamp(seconds: 1_000_000)

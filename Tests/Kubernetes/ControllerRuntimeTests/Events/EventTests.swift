@@ -1,7 +1,8 @@
+import KubeClient
 import KubeObject
 import Testing
 
-@testable import KubeClient
+@testable import ControllerRuntime
 
 private let start = ContinuousClock.now
 

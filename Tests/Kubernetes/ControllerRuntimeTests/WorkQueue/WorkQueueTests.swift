@@ -1,6 +1,7 @@
+import KubeClient
 import Testing
 
-@testable import KubeClient
+@testable import ControllerRuntime
 
 private let start = ContinuousClock.now
 

@@ -1,5 +1,5 @@
-package import KubeObject
 internal import HTTP
+package import KubeObject
 
 package struct WatchEvent: Sendable, Equatable {
   package enum Kind: String, Sendable {
@@ -19,7 +19,7 @@ package struct WatchEvent: Sendable, Equatable {
   }
 
   /// Whether this bookmark ends the objects that were there when the watch began.
-  var endsInitialEvents: Bool {
+  package var endsInitialEvents: Bool {
     kind == .bookmark && object.at("metadata", "annotations", "k8s.io/initial-events-end")?.string == "true"
   }
 }
@@ -30,7 +30,7 @@ package struct Watch: Sendable {
   private var lines = WatchLines(limit: JSONLimits.stored.maxBytes)
 
   /// They are often half of an object.
-  var skipsManagedFields = false
+  package var skipsManagedFields = false
 
   init(_ body: WebBody) { self.body = body }
 
@@ -42,7 +42,7 @@ package struct Watch: Sendable {
       do throws(WatchLines.TooLong) {
         line = try lines.next()
       } catch {
-        throw APIStatus(code: 500, reason: "InternalError", message: "an event of the watch is too long")
+        throw APIStatus(code: 500, reason: "InternalError", message: "watch event exceeds the size limit")
       }
       if let line { return try event(line) }
       let chunk: [UInt8]?
@@ -62,7 +62,7 @@ package struct Watch: Sendable {
       json = try JSONTape(line, limits: .stored).root
     } catch {
       throw APIStatus(
-        code: 500, reason: "InternalError", message: "an event of the watch is no JSON: \(error)")
+        code: 500, reason: "InternalError", message: "watch event is not valid JSON: \(error)")
     }
     let node = json["object"]
     let skipped = skipsManagedFields ? node?["metadata"]?["managedFields"] : nil
@@ -74,7 +74,7 @@ package struct Watch: Sendable {
     }
     guard let kind = WatchEvent.Kind(rawValue: type) else {
       throw APIStatus(
-        code: 500, reason: "InternalError", message: "the watch has an event of type \"\(type)\"")
+        code: 500, reason: "InternalError", message: "unknown watch event type \"\(type)\"")
     }
     return WatchEvent(kind, object)
   }

@@ -1,6 +1,6 @@
+internal import HTTP
 package import KubeObject
 package import KubeSchema
-internal import HTTP
 
 extension KubeClient {
   private static func accept(_ onlyMetadata: Bool, isList: Bool = false) -> String {

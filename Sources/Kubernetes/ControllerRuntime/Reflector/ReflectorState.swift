@@ -1,14 +1,16 @@
+internal import Bytes
+package import KubeClient
 package import KubeObject
 
-/// Decides how a store is kept in step with the objects of a server, as client-go's reflector does: what is
-/// asked for, and what of the answers goes into the store. It opens nothing itself: its owner does what
+/// Decides how a store is kept in sync with the objects of a server, as client-go's reflector does: what is
+/// asked for, and what of the responses goes into the store. It opens nothing itself: its owner does what
 /// `Step.next` says, and tells here what came of it. Time comes in from outside.
 ///
 /// Promises, as long as the servers keep theirs:
 /// - the store goes through states that the server had, in their order, without one of an object being lost
 ///   for good;
 /// - a change is told once, also when the connection broke and another server goes on.
-package struct Reflection: Sendable {
+package struct ReflectorState: Sendable {
   /// For the store.
   package enum Change: Sendable, Equatable {
     /// All objects, at that moment.
@@ -48,7 +50,7 @@ package struct Reflection: Sendable {
   private let pageSize: Int
   private var phase = Phase.streaming
   private var afterPause = Plan.beginAnew
-  /// Up to which the store is in step; empty before the first objects. A list or watch elsewhere is never
+  /// Up to which the store is synced; empty before the first objects. A list or watch elsewhere is never
   /// older.
   package private(set) var resourceVersion = ""
   /// The servers no longer have that version, or not yet: the newest is asked for.
@@ -56,7 +58,7 @@ package struct Reflection: Sendable {
   private var gathered: [ObjectKey: JSONValue] = [:]
   private var pages: [JSONValue] = []
   private var backoff: Backoff
-  private var random: SplitMix
+  private var random: SplitMix64
   private var openedAt: ContinuousClock.Instant?
   private var hasRead = false
 
@@ -65,7 +67,7 @@ package struct Reflection: Sendable {
     self.selection = selection
     self.pageSize = pageSize
     backoff = Backoff(seed: seed)
-    random = SplitMix(state: ~seed)
+    random = SplitMix64(seed: ~seed)
   }
 
   /// Of the first request, and of each that starts from nothing.
@@ -98,7 +100,7 @@ package struct Reflection: Sendable {
       guard event.endsInitialEvents else { break }
       let objects = Array(gathered.values)
       gathered = [:]
-      return inStep(with: objects, version, next: .read)
+      return synced(with: objects, version, next: .read)
     }
     return Step(next: .read)
   }
@@ -127,10 +129,10 @@ package struct Reflection: Sendable {
     }
     let objects = pages
     pages = []
-    return inStep(with: objects, page.resourceVersion, next: nil)
+    return synced(with: objects, page.resourceVersion, next: nil)
   }
 
-  private mutating func inStep(with objects: [JSONValue], _ version: String, next: Activity?) -> Step {
+  private mutating func synced(with objects: [JSONValue], _ version: String, next: Activity?) -> Step {
     phase = .watching
     isVersionLost = false
     resourceVersion = version

@@ -1,5 +1,5 @@
-package import KubeObject
 internal import HTTP
+package import KubeObject
 
 /// What failed without a word from a server is told as a Status, too, so that callers know one kind of error.
 extension APIStatus {
@@ -12,14 +12,14 @@ extension APIStatus {
     var status = APIStatus(
       code: timedOut ? 504 : 503, reason: unreachableReason,
       message: timedOut
-        ? "the server \(server) did not answer in time"
+        ? "the server \(server) did not respond in time"
         : "the connection to the server \(server) failed: \(why)")
     status.isUnknownOutcome = mayBeDone
     return status
   }
 
   static func brokenWatch(_ why: String) -> APIStatus {
-    APIStatus(code: 503, reason: unreachableReason, message: "the connection of the watch broke: \(why)")
+    APIStatus(code: 503, reason: unreachableReason, message: "the watch connection was lost: \(why)")
   }
 
   package static var cancelled: APIStatus {
@@ -46,14 +46,14 @@ extension APIStatus {
   }
 }
 
-enum AnswerErrors {
+enum ResponseErrors {
   private static let limit = 3 << 20
 
   /// The Status in an answer's body, or else one that its code stands for.
   static func status(_ response: WebClientResponse, _ call: Call) async -> APIStatus {
     let body = (try? await response.body.collect(upTo: limit)) ?? []
     if let json = try? JSONValue.parse(body), let status = APIStatus(json: json) { return status }
-    let (reason, message) = words(response.status, call.method)
+    let (reason, message) = generic(response.status, call.method)
     let text = String(decoding: body.prefix(2048), as: UTF8.self)
     var details = APIStatus.Details()
     details.retryAfterSeconds = response.headers["retry-after"].flatMap { Int($0) } ?? 0
@@ -65,7 +65,7 @@ enum AnswerErrors {
       message: text.isEmpty ? message : "\(message) (\(text.prefix(200)))", details: details)
   }
 
-  private static func words(_ code: Int, _ method: String) -> (reason: String, message: String) {
+  private static func generic(_ code: Int, _ method: String) -> (reason: String, message: String) {
     switch code {
     case 400: ("BadRequest", "the server rejected our request for an unknown reason")
     case 401: ("Unauthorized", "the server has asked for the client to provide credentials")
@@ -77,7 +77,7 @@ enum AnswerErrors {
         ? ("AlreadyExists", "the server reported a conflict")
         : ("Conflict", "the server reported a conflict")
     case 410: ("Gone", "the resource is no longer available at the server")
-    case 415: ("UnsupportedMediaType", "the server cannot read the body in the form in which it was sent")
+    case 415: ("UnsupportedMediaType", "the server does not support the media type of the request")
     case 422: ("Invalid", "the server rejected our request due to an error in our request")
     case 429:
       ("TooManyRequests", "the server has received too many requests and has asked us to try again later")

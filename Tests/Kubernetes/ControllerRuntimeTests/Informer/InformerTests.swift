@@ -1,11 +1,12 @@
+import HTTP
+import KubeClient
 import KubeObject
 import KubeSchema
 import NIOCore
 import Synchronization
 import Testing
-import HTTP
 
-@testable import KubeClient
+@testable import ControllerRuntime
 
 /// What a handler heard, checked as it comes: for each object added, updated …, deleted, with versions that grow.
 final class History: Sendable {

@@ -1,7 +1,8 @@
+package import KubeClient
 package import KubeObject
 package import KubeSchema
 
-/// Keeps a store in step with the objects of a resource: does what `Reflection` decides. They come
+/// Keeps a store in sync with the objects of a resource: does what `ReflectorState` decides. They come
 /// without managedFields, which only servers need.
 package struct Reflector: Sendable {
   private let client: KubeClient
@@ -9,7 +10,7 @@ package struct Reflector: Sendable {
   private let namespace: String
   private let selection: ListOptions
   /// Hears all changes, in their order.
-  private let store: @Sendable (Reflection.Change) async -> Void
+  private let store: @Sendable (ReflectorState.Change) async -> Void
   /// What is kept of an object; its metadata must keep namespace, name and resource version.
   private let transform: @Sendable (inout JSONValue) -> Void
 
@@ -17,7 +18,7 @@ package struct Reflector: Sendable {
     _ client: KubeClient, _ resource: GroupVersionResource, in namespace: String = "",
     _ selection: ListOptions = ListOptions(),
     transform: @escaping @Sendable (inout JSONValue) -> Void = { _ in },
-    store: @escaping @Sendable (Reflection.Change) async -> Void
+    store: @escaping @Sendable (ReflectorState.Change) async -> Void
   ) {
     self.client = client
     self.resource = resource
@@ -29,7 +30,7 @@ package struct Reflector: Sendable {
 
   /// Until the task is cancelled.
   package func run() async {
-    var core = Reflection(selection, seed: .random(in: 0 ... .max))
+    var core = ReflectorState(selection, seed: .random(in: 0 ... .max))
     var watch: Watch?
     var step = core.begin()
     while !Task.isCancelled {
@@ -66,7 +67,7 @@ package struct Reflector: Sendable {
         watch = nil
         guard !error.isCancelled else { return }
         if !error.isUnreachable, !error.isExpired {
-          client.report("\(resource.groupResource) can't be followed: \(error.message)")
+          client.report("failed to watch \(resource.groupResource): \(error.message)")
         }
         step = core.ended(error, .now)
       }

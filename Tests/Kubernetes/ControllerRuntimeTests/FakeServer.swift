@@ -1,0 +1,1 @@
+../KubeClientTests/FakeServer.swift
