@@ -17,9 +17,9 @@ package struct CacheLimits: Sendable {
   package var bookmarkSeconds = 60
   package var lastBookmarkSeconds = 2
   /// How long a request waits for the revision that it needs.
-  package var patience: Duration = .seconds(3)
+  package var revisionTimeout: Duration = .seconds(3)
   /// How long a watch waits for the first load.
-  package var loadPatience: Duration = .seconds(10)
+  package var loadTimeout: Duration = .seconds(10)
   /// States that are kept for lists read in pages.
   package var pagedLists = 16
 

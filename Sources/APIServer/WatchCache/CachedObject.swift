@@ -13,7 +13,7 @@ package final class CachedObject: Sendable {
   }
 
   private struct Derived: Sendable {
-    var forms: [Int: [UInt8]] = [:]
+    var formats: [Int: [UInt8]] = [:]
     var attributes: KeptAttributes?
   }
 
@@ -81,13 +81,13 @@ package final class CachedObject: Sendable {
   /// many want at once. Two callers at once may both make it, since the lock is not held meanwhile; both get
   /// the one that was kept first.
   package func encoded<Failure: Error>(
-    form: Int, make: () throws(Failure) -> [UInt8]
+    format: Int, make: () throws(Failure) -> [UInt8]
   ) throws(Failure) -> [UInt8] {
-    if let kept = derived.withLock({ $0.forms[form] }) { return kept }
+    if let kept = derived.withLock({ $0.formats[format] }) { return kept }
     let made = try make()
     let (result, isOurs) = derived.withLock { derived in
-      if let kept = derived.forms[form] { return (kept, false) }
-      derived.forms[form] = made
+      if let kept = derived.formats[format] { return (kept, false) }
+      derived.formats[format] = made
       return (made, true)
     }
     if isOurs { reader.memory.charge(self, bytes: made.count) }

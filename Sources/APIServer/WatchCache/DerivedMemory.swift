@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Synchronization
 
 /// The memory for what is derived from objects: encoded forms and attributes. All caches of a replica share
@@ -11,16 +12,19 @@ package final class DerivedMemory: Sendable {
   }
 
   private struct Kept: Sendable {
-    var entries = Queue<Entry>()
+    var entries = Deque<Entry>()
+    var peakCount = 0
     var bytes = 0
 
     mutating func drop(while isTooMuch: (Entry, Int) -> Bool) -> [CachedObject] {
+      peakCount = max(peakCount, entries.count)
       var dropped: [CachedObject] = []
       while let oldest = entries.first, isTooMuch(oldest, bytes) {
-        entries.popFirst()
+        entries.removeFirst()
         bytes -= oldest.bytes
         dropped.append(oldest.object)
       }
+      entries.shrinkIfSparse(peakCount: &peakCount)
       return dropped
     }
   }
@@ -29,7 +33,7 @@ package final class DerivedMemory: Sendable {
 
   private let limit: Int
   private let clock = SecondsClock()
-  private let alarm = Alarm()
+  private let timer = DeadlineTimer()
   /// Keeps the sum with its parts. Objects are told to drop what they have after it is released.
   private let kept = Mutex(Kept())
 
@@ -47,7 +51,7 @@ package final class DerivedMemory: Sendable {
       return kept.drop { _, bytes in bytes > limit }
     }
     for object in dropped { object.dropDerived() }
-    alarm.set(clock.instant(of: entry.second + Self.seconds)) { [weak self] in self?.dropOld() }
+    timer.set(clock.instant(of: entry.second + Self.seconds)) { [weak self] in self?.dropOld() }
   }
 
   /// Returns when to call it again; nil: when something was charged.

@@ -1,3 +1,5 @@
+internal import DequeModule
+
 /// The latest changes in the order of their revisions, as many as the limits allow. Old versions of objects
 /// live on here only, so these are what its size in bytes is about.
 package struct EventWindow: Sendable {
@@ -21,7 +23,8 @@ package struct EventWindow: Sendable {
   private static let sliceBytes = 64 << 10
 
   private let limits: CacheLimits
-  private var entries = Queue<Entry>()
+  private var entries = Deque<Entry>()
+  private var peakCount = 0
   /// Every change after this revision is here.
   package private(set) var floor: Int64
   package private(set) var bytes = 0
@@ -42,20 +45,22 @@ package struct EventWindow: Sendable {
   /// Puts what happened after `start` and up to the floor before all that is there.
   mutating func prepend(_ older: [Change], after start: Int64, now: Int) {
     let older = older.map { Entry(change: $0, second: Int32(truncatingIfNeeded: now)) }
-    entries.prepend(older)
+    entries.prepend(contentsOf: older)
     bytes += older.reduce(0) { $0 + $1.cost }
     floor = start
   }
 
   /// Lets go what is too much or too old, never a part of a revision only.
   mutating func trim(now: Int, storedBytes: Int) {
+    peakCount = max(peakCount, entries.count)
+    defer { entries.shrinkIfSparse(peakCount: &peakCount) }
     let most = max(limits.windowBytes, storedBytes / 12)
     while let first = entries.first {
       let isTooMuch = entries.count > limits.windowEvents || bytes > most
       guard isTooMuch || (isMoreThanQuiet && now - Int(first.second) >= limits.windowSeconds) else { return }
       let revision = first.change.revision
       while let next = entries.first, next.change.revision == revision {
-        entries.popFirst()
+        entries.removeFirst()
         bytes -= next.cost
       }
       floor = revision
@@ -76,7 +81,8 @@ package struct EventWindow: Sendable {
     let start = index(after: revision)
     var index = start
     var size = 0
-    while let change = entries[index]?.change {
+    while index < entries.count {
+      let change = entries[index].change
       let isFull = index - start >= limits.sliceChanges || size >= Self.sliceBytes
       if isFull, change.revision != slice.revision { return slice }
       if selection.mayConcern(change) {
@@ -94,7 +100,7 @@ package struct EventWindow: Sendable {
   func changes(after revision: Int64, atMost most: Int) -> [Change]? {
     let start = index(after: revision)
     guard revision >= floor, entries.count - start <= most else { return nil }
-    return (start..<entries.count).compactMap { entries[$0]?.change }
+    return entries[start...].map(\.change)
   }
 
   private func index(after revision: Int64) -> Int {
@@ -102,7 +108,7 @@ package struct EventWindow: Sendable {
     var high = entries.count
     while low < high {
       let middle = (low + high) / 2
-      if let entry = entries[middle], entry.change.revision > revision {
+      if entries[middle].change.revision > revision {
         high = middle
       } else {
         low = middle + 1

@@ -58,7 +58,8 @@ extension StoreCache {
     } catch .compacted(let left) {
       oldest = max(oldest, left)
     } catch {
-      return .store(error == .cancelled ? .unavailable("the store's history did not come in time") : error)
+      return .store(
+        error == .cancelled ? .unavailable("timed out reading past events from the store") : error)
     }
     history.withLock { $0.oldest = max($0.oldest, oldest) }
     return nil

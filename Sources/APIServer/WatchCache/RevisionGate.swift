@@ -38,14 +38,14 @@ final class RevisionGate: Sendable {
     }
     return await withTaskCancellationHandler {
       await withCheckedContinuation { continuation in
-        let answer = state.withLock { state -> Bool? in
+        let result = state.withLock { state -> Bool? in
           if state.revision >= revision { return true }
           // The handler may have run before there was anything to take out.
           if state.isClosed || Task.isCancelled { return false }
           state.waiters[id] = Waiter(revision: revision, deadline: deadline, continuation: continuation)
           return nil
         }
-        if let answer { continuation.resume(returning: answer) } else { isWaiting() }
+        if let result { continuation.resume(returning: result) } else { isWaiting() }
       }
     } onCancel: {
       state.withLock { $0.waiters.removeValue(forKey: id) }?.continuation.resume(returning: false)

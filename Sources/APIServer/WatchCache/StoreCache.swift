@@ -22,7 +22,7 @@ package final class StoreCache: ResourceCache {
   /// Keeps one feeding task and its present watch, and that neither outlives `stop`.
   let feed = Mutex(Feed())
   let history = Mutex(History())
-  let alarm = Alarm()
+  let timer = DeadlineTimer()
 
   /// `indexedField`: the path of a field by which many watchers select, for example "spec.nodeName" for pods;
   /// each object is then decoded when it comes in. `memory` is best shared by all caches of a replica.
@@ -81,13 +81,13 @@ package final class StoreCache: ResourceCache {
       let page = try await storedPage(ListRequest(scope: scope, version: version), at: revision)
       return (page.items.first, page.revision)
     }
-    let answer: (object: StoredObject?, revision: Int64)
-    do throws(StoreFailure) { answer = try await store.get(key) } catch { throw .store(error) }
-    if case .notOlderThan(let wanted) = version, answer.revision < wanted {
-      throw .tooLargeVersion(requested: wanted, current: answer.revision)
+    let result: (object: StoredObject?, revision: Int64)
+    do throws(StoreFailure) { result = try await store.get(key) } catch { throw .store(error) }
+    if case .notOlderThan(let wanted) = version, result.revision < wanted {
+      throw .tooLargeVersion(requested: wanted, current: result.revision)
     }
     let known = state.withLock { $0.snapshot.objects[key] }
-    return (answer.object.map { cached($0, known) }, answer.revision)
+    return (result.object.map { cached($0, known) }, result.revision)
   }
 
   package func list(_ request: ListRequest) async throws(CacheFailure) -> ListPage {
@@ -130,7 +130,7 @@ package final class StoreCache: ResourceCache {
       revision = stored
     }
     if let snapshot = current(atLeast: revision) { return snapshot }
-    if await wait(for: revision, limits.patience) { return state.withLock { $0.snapshot } }
+    if await wait(for: revision, limits.revisionTimeout) { return state.withLock { $0.snapshot } }
     try checkRunning()
     let current = state.withLock { $0.revision }
     if current > 0, version != .consistent { throw .tooLargeVersion(requested: revision, current: current) }
@@ -166,10 +166,10 @@ package final class StoreCache: ResourceCache {
 
   /// Waits for the feed, and has the store asked how far it is: it says nothing by itself while the resource
   /// is quiet.
-  func wait(for revision: Int64, _ patience: Duration) async -> Bool {
+  func wait(for revision: Int64, _ timeout: Duration) async -> Bool {
     await askProgress()
-    // Not before there is a waiter: an alarm that finds none doesn't ring again.
-    return await gate.wait(for: revision, until: .now + patience) { ring(at: .now + Self.askAgain) }
+    // Not before there is a waiter: a timer that finds none does not fire again.
+    return await gate.wait(for: revision, until: .now + timeout) { scheduleTick(at: .now + Self.askAgain) }
   }
 
   /// The object as it is kept already, where it is the same version.

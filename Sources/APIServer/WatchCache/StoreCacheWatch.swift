@@ -5,9 +5,9 @@ extension StoreCache {
   package func watch(_ request: WatchRequest) async throws(CacheFailure) -> any CacheWatcher {
     start()
     let selection = Selection(request.scope, indexedPath: reader.indexedPath)
-    if !isReady, !(await wait(for: 1, limits.loadPatience)) {
+    if !isReady, !(await wait(for: 1, limits.loadTimeout)) {
       try checkRunning()
-      throw .store(.unavailable("the cache is not filled yet"))
+      throw .store(.unavailable("the watch cache is not initialized yet"))
     }
     let deadline = request.deadline.map { clock.second(of: $0) }
     let now = clock.now
@@ -28,7 +28,7 @@ extension StoreCache {
       subscriber = begun
     case .state(let version, let endBookmark):
       guard try await newEnough(version) != nil else {
-        throw .store(.unavailable("the cache did not reach the store's revision in time"))
+        throw .store(.unavailable("timed out waiting for the watch cache to reach the store's revision"))
       }
       subscriber = state.withLock { state in
         let reader = SnapshotReader(state.snapshot, selection)
@@ -41,7 +41,7 @@ extension StoreCache {
     }
     let watcher = StoreCacheWatcher(self, subscriber)
     if request.bookmarks, let next = state.withLock({ $0.subscribers.nextBookmark }) {
-      ring(at: clock.instant(of: next))
+      scheduleTick(at: clock.instant(of: next))
     }
     try checkRunning()
     return watcher

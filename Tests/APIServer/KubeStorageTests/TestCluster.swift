@@ -4,6 +4,7 @@ import KubeStorage
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 /// Real processes that keep an `EtcdStore`'s objects, on ports of the loopback.
@@ -16,7 +17,7 @@ final class TestCluster: @unchecked Sendable {
     /// that was built with these tests.
     var binary: String? {
       let environment = ProcessInfo.processInfo.environment
-      let checkout = URL(filePath: #filePath).deletingLastPathComponent().path + "/../../.."
+      let checkout = Checkout.root.path
       let candidates =
         switch self {
         case .etcd:
@@ -32,8 +33,8 @@ final class TestCluster: @unchecked Sendable {
     }
   }
 
-  /// Those that there are. Tests of none say that they are skipped.
-  static let systems = System.allCases.filter { $0.binary != nil }
+  /// The systems whose binaries were found. In CI all are required, so that a missing binary fails the tests.
+  static let systems = System.allCases.filter { Checkout.isCI || $0.binary != nil }
 
   private struct Member {
     let name: String

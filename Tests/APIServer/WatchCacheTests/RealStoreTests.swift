@@ -3,17 +3,14 @@ import Foundation
 import KubeStorage
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import WatchCache
 
 /// One etcd in a folder of its own, with its client at a port of the loopback.
 final class RealEtcd: @unchecked Sendable {
-  /// Of this checkout's tools; tests are skipped where there is none.
-  static let binary = URL(filePath: #filePath).deletingLastPathComponent()
-    .appending(path: "../../../.build-tools/usr/bin/etcd").standardizedFileURL
-
-  static var exists: Bool { FileManager.default.isExecutableFile(atPath: binary.path) }
+  static let binary = Checkout.root.appending(path: ".build-tools/usr/bin/etcd")
 
   private let folder = URL(filePath: NSTemporaryDirectory()).appending(path: "tern-cache-\(UUID())")
   /// Below those of the members that other tests run meanwhile.
@@ -51,7 +48,7 @@ final class RealEtcd: @unchecked Sendable {
 
 @Suite(
   "A cache over a real etcd", .timeLimit(.minutes(2)),
-  .enabled(if: RealEtcd.exists, "no etcd in .build-tools"))
+  .enabled(if: Checkout.shouldTest(with: RealEtcd.binary.path), "no etcd in .build-tools"))
 struct RealStoreTests {
   @Test("watchers of two replicas see what the store saw, though it is killed meanwhile")
   func kills() async throws {

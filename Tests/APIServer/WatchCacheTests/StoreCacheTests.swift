@@ -11,7 +11,7 @@ struct StoreCacheTests {
 
   func makeCache(_ limits: CacheLimits = CacheLimits()) -> StoreCache {
     var limits = limits
-    limits.patience = min(limits.patience, .milliseconds(400))
+    limits.revisionTimeout = min(limits.revisionTimeout, .milliseconds(400))
     return StoreCache(
       store: store, prefix: Things.prefix, indexedField: "node", limits: limits, attributes: Things.attributes
     )
@@ -249,7 +249,7 @@ struct StoreCacheTests {
     }
     var made = 0
     for object in objects + [objects[19], objects[0]] {
-      _ = object.encoded(form: 1) {
+      _ = object.encoded(format: 1) {
         made += 1
         return Array(repeating: 0, count: 1_000)
       }

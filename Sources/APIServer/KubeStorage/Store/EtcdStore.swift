@@ -69,8 +69,8 @@ package final class EtcdStore: ObjectStore {
   package func get(
     _ key: [UInt8]
   ) async throws(StoreFailure) -> (object: StoredObject?, revision: Int64) {
-    let answer = try await range(StoreRequests.range(key))
-    return (answer.objects.first, answer.revision)
+    let response = try await range(StoreRequests.range(key))
+    return (response.objects.first, response.revision)
   }
 
   package func currentRevision() async throws(StoreFailure) -> Int64 {
@@ -98,20 +98,20 @@ package final class EtcdStore: ObjectStore {
     var size = PageSize()
     while let from = page.nextKey, limit <= 0 || page.objects.count < limit {
       let wanted = limit <= 0 ? size.objects : min(size.objects, limit - page.objects.count)
-      let answer: RangeAnswer
+      let response: RangeAnswer
       do throws(StoreFailure) {
-        answer = try await range(
+        response = try await range(
           StoreRequests.range(
             from.isEmpty ? [0] : from, end: end, limit: Int64(wanted), revision: page.revision))
       } catch {
         guard error == .tooLarge, size.shrink(from: wanted) else { throw error }
         continue
       }
-      size.learn(from: answer.objects)
-      if page.revision == 0 { page.revision = answer.revision }
-      page.remaining = max(answer.count - Int64(answer.objects.count), 0)
-      page.nextKey = answer.hasMore ? answer.objects.last.map { $0.key + [0] } : nil
-      if page.objects.isEmpty { page.objects = answer.objects } else { page.objects += answer.objects }
+      size.learn(from: response.objects)
+      if page.revision == 0 { page.revision = response.revision }
+      page.remaining = max(response.count - Int64(response.objects.count), 0)
+      page.nextKey = response.hasMore ? response.objects.last.map { $0.key + [0] } : nil
+      if page.objects.isEmpty { page.objects = response.objects } else { page.objects += response.objects }
     }
     return page
   }
@@ -153,9 +153,9 @@ package final class EtcdStore: ObjectStore {
           lane.enter { [lease] in $0.leases.forget(lease) }
           lease = try await self.lease(ttl, lane)
         } else if error.leavesOpen, modRevision == 0 {
-          return try await settleCreation(key, value, error)
+          return try await resolveCreation(key, value, error)
         } else if error.leavesOpen {
-          return try await settleUpdate(key, value, at: modRevision, request, error, lane)
+          return try await resolveUpdate(key, value, at: modRevision, request, error, lane)
         } else {
           throw StoreFailure(error)
         }
@@ -176,12 +176,12 @@ package final class EtcdStore: ObjectStore {
       return try await outcome(lane.call(RPC.KV.txn, request, kind: .write))
     } catch {
       guard error.leavesOpen else { throw StoreFailure(error) }
-      return try await settleDeletion(at: modRevision, request, error, lane)
+      return try await resolveDeletion(at: modRevision, request, error, lane)
     }
   }
 
   func outcome(_ result: Result<ByteBuffer, CallFailure>) throws(CallFailure) -> WriteOutcome {
-    let answer = try WriteAnswer(result.get())
-    return answer.isDone ? .done(revision: answer.revision) : .conflict(current: answer.found)
+    let response = try WriteAnswer(result.get())
+    return response.isDone ? .done(revision: response.revision) : .conflict(current: response.found)
   }
 }

@@ -5,9 +5,9 @@ struct PageSize {
 
   private(set) var objects = 500
 
-  mutating func learn(from answer: [StoredObject]) {
-    guard !answer.isEmpty else { return }
-    let each = answer.reduce(0) { $0 + $1.key.count + $1.value.count } / answer.count
+  mutating func learn(from response: [StoredObject]) {
+    guard !response.isEmpty else { return }
+    let each = response.reduce(0) { $0 + $1.key.count + $1.value.count } / response.count
     objects = min(max(Self.bytes / max(each, 1), 1), Self.mostObjects)
   }
 

@@ -27,8 +27,8 @@ final class RevisionRounds {
     client.call(RPC.KV.range, Self.question, kind: .read) { result in
       self.isAsking = false
       if !self.waiting.isEmpty { self.begin() }
-      let answer = Self.revision(result)
-      for asker in askers { asker.resume(returning: answer) }
+      let response = Self.revision(result)
+      for asker in askers { asker.resume(returning: response) }
     }
   }
 

@@ -52,20 +52,20 @@ final class SharedLeases {
     // A lease too many runs out by itself, so that it may be asked for again like a read.
     client.call(RPC.Lease.leaseGrant, ProtobufBytes.encode(request), kind: .read) { result in
       let askers = self.askers.removeValue(forKey: timeToLive) ?? []
-      let answer = Self.id(result)
-      if case .success(let id) = answer {
+      let response = Self.id(result)
+      if case .success(let id) = response {
         let now = NIODeadline.now()
         self.current = self.current.filter { $0.value.expiresAt > now }
         self.current[timeToLive] = Lease(id: id, expiresAt: expiry, objects: askers.count)
       }
-      for asker in askers { asker.resume(returning: answer) }
+      for asker in askers { asker.resume(returning: response) }
     }
   }
 
   private static func id(_ result: Result<ByteBuffer, CallFailure>) -> Result<Int64, StoreFailure> {
     do throws(CallFailure) {
-      let answer = try ProtobufBytes.decode(Etcdserverpb_LeaseGrantResponse.self, result.get())
-      return answer.error.isEmpty ? .success(answer.id) : .failure(.refused(answer.error))
+      let response = try ProtobufBytes.decode(Etcdserverpb_LeaseGrantResponse.self, result.get())
+      return response.error.isEmpty ? .success(response.id) : .failure(.refused(response.error))
     } catch {
       return .failure(StoreFailure(error))
     }

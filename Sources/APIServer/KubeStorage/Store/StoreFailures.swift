@@ -20,7 +20,7 @@ extension StoreFailure {
     case .outOfRange where text.hasSuffix("has been compacted"): self = .compacted(oldest: 0)
     case .outOfRange where text.hasSuffix("is a future revision"): self = .futureRevision
     case .invalidArgument where text.hasSuffix("request is too large"): self = .tooLarge
-    case .resourceExhausted where text.contains("larger than max") || text.hasPrefix("an answer of"):
+    case .resourceExhausted where text.contains("larger than max") || text.hasPrefix("a response of"):
       self = .tooLarge
     case .cancelled where failure.isSurelyUndone: self = .cancelled
     case .unavailable, .deadlineExceeded, .unknown, .internalError, .cancelled, .aborted:
@@ -46,5 +46,5 @@ extension WriteAnswer {
 
 extension CallFailure {
   fileprivate static let undecodable = CallFailure(
-    GRPCStatus(.internalError, "the store's answer does not decode"), isSurelyUndone: false)
+    GRPCStatus(.internalError, "failed to decode the store's response"), isSurelyUndone: false)
 }

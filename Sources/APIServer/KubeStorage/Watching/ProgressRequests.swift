@@ -4,7 +4,7 @@ internal import NIOCore
 /// report, but only by one that was asked for after them.
 struct ProgressRequests {
   /// How long a member says nothing, for the watch is behind, until it is asked again.
-  static let patience: TimeAmount = .milliseconds(100)
+  static let timeout: TimeAmount = .milliseconds(100)
 
   private(set) var isOpen = false
   private var hasMore = false
@@ -25,12 +25,12 @@ struct ProgressRequests {
     return question
   }
 
-  func isUnanswered(_ question: Int) -> Bool {
+  func isPending(_ question: Int) -> Bool {
     isOpen && question == self.question
   }
 
   /// Whether to ask again, for those who came meanwhile.
-  mutating func answered() -> Bool {
+  mutating func receivedResponse() -> Bool {
     isOpen = isOpen && hasMore
     hasMore = false
     return isOpen

@@ -85,12 +85,12 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
 
   func received(_ message: ByteBuffer) {
     guard case .running = phase else { return }
-    guard let answer = try? WatchAnswer(decoding: message) else {
+    guard let response = try? WatchAnswer(decoding: message) else {
       call?.cancel()
       return
     }
     let wasLive = position.isLive
-    let output = position.received(answer)
+    let output = position.received(response)
     if !wasLive, position.isLive, progress.isOpen { askForProgress() }
     switch output {
     case .changes(let changes, let revision):
@@ -150,14 +150,14 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
     if case .unknown = trust { learnTrust() }
     call.send(StoreRequests.progress)
     let question = progress.asked()
-    client.eventLoop.assumeIsolated().scheduleTask(in: ProgressRequests.patience) {
-      if self.progress.isUnanswered(question) { self.askForProgress() }
+    client.eventLoop.assumeIsolated().scheduleTask(in: ProgressRequests.timeout) {
+      if self.progress.isPending(question) { self.askForProgress() }
     }
   }
 
   private func learnTrust() {
     guard let connection else { return }
-    VersionQuestion.ask(connection) { [weak connection] version in
+    VersionRequest.ask(connection) { [weak connection] version in
       guard let connection, connection === self.connection else { return }
       self.trust = ProgressTrust(version: version ?? "")
       if let revision = self.unproven.take() { self.reached(revision, isAsked: true) }
@@ -168,17 +168,17 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
     guard isAsked else { return report(revision) }
     switch trust {
     case .unknown: unproven = revision
-    case .exact: answered(revision)
+    case .exact: receivedResponse(revision)
     case .early:
       let call = call
       client.eventLoop.assumeIsolated().scheduleTask(in: ProgressTrust.lag) {
-        if let call, call === self.call { self.answered(revision) }
+        if let call, call === self.call { self.receivedResponse(revision) }
       }
     }
   }
 
-  private func answered(_ revision: Int64) {
-    let asksAgain = progress.answered()
+  private func receivedResponse(_ revision: Int64) {
+    let asksAgain = progress.receivedResponse()
     report(revision)
     if asksAgain { askForProgress() }
   }

@@ -30,7 +30,7 @@ final class WatchMailbox: Sendable {
 
   /// False when it is full; `take` tells when there is room again.
   func put(_ changes: [StoredChange], revision: Int64) -> Bool {
-    let (reader, hasRoom) = state.withLock { state -> (Reader?, Bool) in
+    let (reader, hasCapacity) = state.withLock { state -> (Reader?, Bool) in
       if let reader = state.reader.take() { return (reader, true) }
       if state.changes.isEmpty { state.changes = changes } else { state.changes += changes }
       state.changedTo = revision
@@ -40,7 +40,7 @@ final class WatchMailbox: Sendable {
       return (nil, !state.isFull)
     }
     reader?.resume(returning: (.success(.changes(changes, revision: revision)), false))
-    return hasRoom
+    return hasCapacity
   }
 
   func put(progress revision: Int64) {

@@ -34,24 +34,24 @@ struct WatchPosition {
     partial = []
   }
 
-  mutating func received(_ answer: WatchAnswer) -> Output? {
-    if answer.isCancelled {
+  mutating func received(_ response: WatchAnswer) -> Output? {
+    if response.isCancelled {
       // A member that refuses a watch names none.
-      guard watchID == nil || answer.watchID == watchID || answer.watchID == -1 else { return nil }
-      return answer.compactRevision == 0
-        ? .ended(reason: String(decoding: answer.reason, as: UTF8.self))
-        : .compacted(oldest: answer.compactRevision)
+      guard watchID == nil || response.watchID == watchID || response.watchID == -1 else { return nil }
+      return response.compactRevision == 0
+        ? .ended(reason: String(decoding: response.reason, as: UTF8.self))
+        : .compacted(oldest: response.compactRevision)
     }
-    if answer.isCreated {
-      if watchID == nil { watchID = answer.watchID }
+    if response.isCreated {
+      if watchID == nil { watchID = response.watchID }
       return nil
     }
-    guard let watchID, answer.watchID == watchID || answer.watchID == -1 else { return nil }
-    if answer.changes.isEmpty {
-      guard partial.isEmpty, !answer.isFragment, next <= answer.revision &+ 1 else { return nil }
-      return .progress(revision: answer.revision, isAsked: answer.watchID == -1)
+    guard let watchID, response.watchID == watchID || response.watchID == -1 else { return nil }
+    if response.changes.isEmpty {
+      guard partial.isEmpty, !response.isFragment, next <= response.revision &+ 1 else { return nil }
+      return .progress(revision: response.revision, isAsked: response.watchID == -1)
     }
-    return changed(answer)
+    return changed(response)
   }
 
   /// False where it is no news.
@@ -62,8 +62,8 @@ struct WatchPosition {
     return true
   }
 
-  private mutating func changed(_ answer: WatchAnswer) -> Output? {
-    var changes = answer.changes
+  private mutating func changed(_ response: WatchAnswer) -> Output? {
+    var changes = response.changes
     if let first = changes.first, first.object.modRevision < next {
       changes.removeAll { $0.object.modRevision < next }
     }
@@ -71,7 +71,7 @@ struct WatchPosition {
       changes = partial + changes
       partial = []
     }
-    if answer.isFragment, let last = changes.last?.object.modRevision {
+    if response.isFragment, let last = changes.last?.object.modRevision {
       // More of the last revision may follow; what stands before it is whole.
       let whole = changes.firstIndex { $0.object.modRevision == last } ?? changes.endIndex
       partial = Array(changes[whole...])

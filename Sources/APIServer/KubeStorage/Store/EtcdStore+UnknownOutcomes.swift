@@ -17,7 +17,7 @@ extension EtcdStore {
   }
 
   /// It is not sent again: had it been done, and the object been deleted since, it would rise from the dead.
-  func settleCreation(
+  func resolveCreation(
     _ key: [UInt8], _ value: [UInt8], _ failure: CallFailure
   ) async throws(StoreFailure) -> WriteOutcome {
     guard mayAsk(failure), let found = try await get(key).object else { throw StoreFailure(failure) }
@@ -30,7 +30,7 @@ extension EtcdStore {
   /// It can be sent again, since it is good for one revision only. But where that finds another revision,
   /// that may be the first try's work, or stand upon it: whoever took it for a conflict would make his change
   /// twice.
-  func settleUpdate(
+  func resolveUpdate(
     _ key: [UInt8], _ value: [UInt8], at modRevision: Int64, _ request: ByteBuffer, _ failure: CallFailure,
     _ lane: StoreLane
   ) async throws(StoreFailure) -> WriteOutcome {
@@ -51,7 +51,7 @@ extension EtcdStore {
   private static let mostSteps = 20
 
   /// It can be sent again. Where nothing stands any more, the object is gone as it was wanted to be.
-  func settleDeletion(
+  func resolveDeletion(
     at modRevision: Int64, _ request: ByteBuffer, _ failure: CallFailure, _ lane: StoreLane
   ) async throws(StoreFailure) -> WriteOutcome {
     guard mayAsk(failure) else { throw StoreFailure(failure) }
@@ -76,7 +76,7 @@ extension EtcdStore {
     do throws(StoreFailure) {
       return try await range(StoreRequests.range(key, revision: revision)).objects.first
     } catch .compacted {
-      throw .unavailable("what became of a write is no longer known")
+      throw .unavailable("the outcome of the write is unknown: its revision has been compacted")
     }
   }
 }

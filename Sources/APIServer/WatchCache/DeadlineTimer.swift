@@ -1,8 +1,8 @@
 internal import Synchronization
 
 /// Calls something at the earliest of the times that were set. Nothing runs while none is set.
-final class Alarm: Sendable {
-  typealias Ring = @Sendable () async -> ContinuousClock.Instant?
+final class DeadlineTimer: Sendable {
+  typealias Action = @Sendable () async -> ContinuousClock.Instant?
 
   private struct Setting: Sendable {
     var time: ContinuousClock.Instant
@@ -10,16 +10,16 @@ final class Alarm: Sendable {
     var task: Task<Void, Never>
   }
 
-  /// Keeps one task at most that will ring: a task that finds another number than its own does nothing.
+  /// Keeps one task at most that will fire: a task that finds another number than its own does nothing.
   private let setting = Mutex<Setting?>(nil)
 
-  /// Rings at `time`, or before where it is set so already. `ring` returns when to ring again.
-  func set(_ time: ContinuousClock.Instant, _ ring: @escaping Ring) {
+  /// Fires at `time`, unless it is already set to an earlier time. `action` returns when to fire next.
+  func set(_ time: ContinuousClock.Instant, _ action: @escaping Action) {
     setting.withLock { setting in
       if let setting, setting.time <= time { return }
       setting?.task.cancel()
       let number = (setting?.number ?? 0) &+ 1
-      let task = Task.detached { [self] in await sleep(until: time, number, ring) }
+      let task = Task.detached { [self] in await sleep(until: time, number, action) }
       setting = Setting(time: time, number: number, task: task)
     }
   }
@@ -31,7 +31,7 @@ final class Alarm: Sendable {
     }
   }
 
-  private func sleep(until time: ContinuousClock.Instant, _ number: Int, _ ring: @escaping Ring) async {
+  private func sleep(until time: ContinuousClock.Instant, _ number: Int, _ action: @escaping Action) async {
     do {
       try await Task.sleep(until: time, clock: .continuous)
     } catch {
@@ -42,6 +42,6 @@ final class Alarm: Sendable {
       current = nil
       return true
     }
-    if isCurrent, let next = await ring() { set(next, ring) }
+    if isCurrent, let next = await action() { set(next, action) }
   }
 }

@@ -33,7 +33,7 @@ extension StoreCache {
     }
     task?.cancel()
     watch?.cancel()
-    alarm.cancel()
+    timer.cancel()
     gate.close()
     for subscriber in state.withLock({ $0.subscribers.all }) { subscriber.fail(.stopped) }
   }
@@ -126,10 +126,10 @@ extension StoreCache {
     if writes.isEmpty {
       feed.withLock { $0.isAsked = false }
       // The report may be from before the revision that somebody waits for. Where it brings nothing new, the
-      // member that it comes from is behind, and the alarm asks again.
+      // member that it comes from is behind, and the timer asks again.
       if hasRisen, gate.hasWaiters { await askProgress() }
     }
-    if !writes.isEmpty { ring(at: clock.instant(of: now + limits.windowSeconds)) }
+    if !writes.isEmpty { scheduleTick(at: clock.instant(of: now + limits.windowSeconds)) }
   }
 
   func askProgress() async {
@@ -143,8 +143,8 @@ extension StoreCache {
 
   // MARK: What time brings
 
-  func ring(at time: ContinuousClock.Instant) {
-    alarm.set(time) { [weak self] in await self?.tick() }
+  func scheduleTick(at time: ContinuousClock.Instant) {
+    timer.set(time) { [weak self] in await self?.tick() }
   }
 
   /// Ends what waited too long, asks the store how far it is where somebody needs to know, and lets old
