@@ -1,27 +1,28 @@
+package import Catalog
 internal import KubeAccess
-package import KubeDiscovery
 package import KubeObject
-internal import Strategies
 package import KubeSchema
+package import KubeStorage
 package import ServiceAllocation
+internal import ValidationCore
 
 /// The verbs of one resource, on the bytes that the store has. It has no state of its own: what it knows of
 /// objects it reads for each request, and every write names the revision that it was made of.
 package final class Registry: Sendable {
   package let codec: ObjectCodec
-  package let keeper: any ObjectKeeper
+  package let storage: any Storage
   package let environment: RegistryEnvironment
   /// Gives out what services hold of the cluster: addresses and ports.
   package let allocator: (any ServiceAllocator)?
-  let rules: ObjectRules
+  let strategy: ObjectStrategy
 
   package init(
-    _ served: ServedResource, keeper: any ObjectKeeper, environment: RegistryEnvironment,
+    _ served: ServedResource, storage: any Storage, environment: RegistryEnvironment,
     allocator: (any ServiceAllocator)? = nil
   ) {
     codec = ObjectCodec(served)
-    rules = ObjectRules(served)
-    self.keeper = keeper
+    strategy = ObjectStrategy(served)
+    self.storage = storage
     self.environment = environment
     self.allocator = allocator
   }
@@ -52,9 +53,9 @@ package final class Registry: Sendable {
   }
 
   /// The newest, or 404.
-  package func read(_ scope: ObjectScope) async throws(APIStatus) -> KeptObject {
-    guard let kept = try await keeper.current(scope.key) else { throw scope.notFound() }
-    return kept
+  package func read(_ scope: ObjectScope) async throws(APIStatus) -> StoredObject {
+    guard let stored = try await storage.get(scope.key) else { throw scope.notFound() }
+    return stored
   }
 
   /// Throws 400 when an object says that it is another's than the request's path says.
@@ -75,7 +76,7 @@ package final class Registry: Sendable {
 
 extension JSONValue {
   /// Puts a request's body into the namespace of its path. Throws 400 when it names another.
-  mutating func place(in asked: String) throws(APIStatus) {
+  package mutating func place(in asked: String) throws(APIStatus) {
     let said = namespace
     if said.isEmpty {
       set("metadata", "namespace", to: .string(asked))

@@ -1,6 +1,7 @@
+package import Catalog
 package import KubeAccess
-package import KubeDiscovery
 package import KubeObject
+package import KubeStorage
 
 /// Asks whether the caller may do what the request itself didn't tell of, as to create what a write finds missing.
 /// Throws 403.
@@ -9,6 +10,9 @@ package typealias PermissionCheck = @Sendable () async throws(APIStatus) -> Void
 /// A request that writes: what, how, and on whose behalf. A class, for each step that waits would hold a copy.
 package final class WriteCall: Sendable {
   package let scope: ObjectScope
+  /// The name in the request's path, for which the request was authorized. It is empty for a POST to a
+  /// collection, where `scope` gets its name from the body.
+  package let pathName: String
   package let options: WriteOptions
   package let user: UserInfo
   /// Whom the fields belong to that it writes.
@@ -16,26 +20,36 @@ package final class WriteCall: Sendable {
   /// Asked before an update or an apply creates what isn't there; nil: it may.
   package let mayCreate: PermissionCheck?
 
-  package init(
+  package convenience init(
     _ scope: ObjectScope, options: WriteOptions, user: UserInfo, manager: String,
     mayCreate: PermissionCheck? = nil
   ) {
+    self.init(
+      scope, pathName: scope.name, options: options, user: user, manager: manager, mayCreate: mayCreate)
+  }
+
+  private init(
+    _ scope: ObjectScope, pathName: String, options: WriteOptions, user: UserInfo, manager: String,
+    mayCreate: PermissionCheck?
+  ) {
     self.scope = scope
+    self.pathName = pathName
     self.options = options
     self.user = user
     self.manager = manager
     self.mayCreate = mayCreate
   }
 
-  func with(_ scope: ObjectScope) -> WriteCall {
-    WriteCall(scope, options: options, user: user, manager: manager, mayCreate: mayCreate)
+  /// Returns the same request for the object that its body names. `pathName` does not change.
+  package func with(_ scope: ObjectScope) -> WriteCall {
+    WriteCall(scope, pathName: pathName, options: options, user: user, manager: manager, mayCreate: mayCreate)
   }
 }
 
 /// An object as a verb leaves it.
 package struct WrittenObject: Sendable {
   package enum Content: Sendable {
-    case stored(KeptObject)
+    case stored(StoredObject)
     /// Of a dry run, or of an update that let it go. In the storage version.
     case notStored(JSONValue)
   }
@@ -44,15 +58,21 @@ package struct WrittenObject: Sendable {
   package var isNew = false
   package var warnings: [String] = []
 
-  // Inlined into `Registry.update`, it crashes the optimizer of Swift 6.3.1.
+  // Inlined into `Registry.guaranteedUpdate`, it crashes the optimizer of Swift 6.3.1.
   @inline(never)
-  var revision: Int64? { if case .stored(let kept) = content { kept.revision } else { nil } }
+  var revision: Int64? { if case .stored(let stored) = content { stored.modRevision } else { nil } }
 
   /// In the storage version.
-  func object(_ codec: ObjectCodec) throws(APIStatus) -> JSONValue {
+  package func object(_ codec: ObjectCodec) throws(APIStatus) -> JSONValue {
     switch content {
-    case .stored(let kept): try codec.decode(kept)
+    case .stored(let stored): try codec.decode(stored)
     case .notStored(let object): object
     }
   }
+}
+
+extension UserInfo {
+  /// The user on whose behalf the server makes its own writes.
+  package static let server = UserInfo(
+    name: "system:apiserver", groups: ["system:masters", "system:authenticated"])
 }

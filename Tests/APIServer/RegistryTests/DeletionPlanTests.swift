@@ -2,7 +2,7 @@ import KubeObject
 import KubeSchema
 import Testing
 
-@testable import APIServer
+@testable import Registry
 
 @Suite("What a deletion does to an object")
 struct DeletionPlanTests {

@@ -1,25 +1,25 @@
-package import KubeObject
+internal import KubeObject
 internal import PKI
 
 /// The Lease `kube-system/apiserver-…` by which others know that a replica is there.
-package struct IdentityLease: Sendable {
-  package static let renewalSeconds = 10
+struct IdentityLease: Sendable {
+  static let renewalSeconds = 10
 
-  package let name: String
+  let name: String
   private let host: String
   private let holder: String
 
   /// - identity: what tells this replica from others and stays over its restarts; a host's name where each
   ///   has one.
   /// - run: a UUID, of this run of it.
-  package init(identity: String, host: String, run: String) {
+  init(identity: String, host: String, run: String) {
     name = "apiserver-" + Self.base32(SHA256.hash(Array(identity.utf8)).prefix(16))
     self.host = host
     holder = "\(name)_\(run)"
   }
 
   /// The lease as it is to be written now.
-  package func renewed(_ existing: JSONValue?, now: Timestamp) -> JSONValue {
+  func renewed(_ existing: JSONValue?, now: Timestamp) -> JSONValue {
     var lease =
       existing ?? [
         "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",

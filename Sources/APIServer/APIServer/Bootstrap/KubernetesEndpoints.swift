@@ -1,5 +1,4 @@
-package import KubeObject
-internal import Strategies
+internal import KubeObject
 
 /// Where the Service `kubernetes` leads: to the replicas that live.
 ///
@@ -7,15 +6,15 @@ internal import Strategies
 /// goes with its lease. From those that are there every replica makes the same Endpoints and EndpointSlice,
 /// so it doesn't matter who writes. kube-apiserver does the same at the same place: both may serve one
 /// cluster.
-package enum KubernetesEndpoints {
+enum KubernetesEndpoints {
   /// Below the registry's root; a replica's address follows.
-  package static let leasePrefix = "masterleases/"
-  package static let leaseSeconds: Int64 = 15
-  package static let renewalSeconds = 10
+  static let leasePrefix = "masterleases/"
+  static let leaseSeconds: Int64 = 15
+  static let renewalSeconds = 10
 
   /// What a replica keeps under `leasePrefix`: an Endpoints. `generation` grows with each renewal, so that
   /// each writes something new.
-  package static func lease(address: String, generation: Int) -> JSONValue {
+  static func lease(address: String, generation: Int) -> JSONValue {
     [
       "apiVersion": "v1", "kind": "Endpoints",
       "metadata": ["generation": .number(JSONNumber(generation))],
@@ -24,13 +23,13 @@ package enum KubernetesEndpoints {
   }
 
   /// nil for what is no such object.
-  package static func address(ofLease object: JSONValue) -> String? {
+  static func address(ofLease object: JSONValue) -> String? {
     object["subsets"]?.array?.first?["addresses"]?.array?.first?["ip"]?.string
   }
 
   /// The Endpoints that are to be written; nil where those that exist are right, and where no replica is
   /// known: then the store has lost the leases, not the cluster its servers.
-  package static func endpoints(
+  static func endpoints(
     addresses: [String], port: Int, existing: JSONValue?
   ) -> JSONValue? {
     let sorted = sorted(addresses)
@@ -46,7 +45,7 @@ package enum KubernetesEndpoints {
   }
 
   /// The EndpointSlice that is to be written; nil as for `endpoints`.
-  package static func slice(addresses: [String], port: Int, existing: JSONValue?) -> JSONValue? {
+  static func slice(addresses: [String], port: Int, existing: JSONValue?) -> JSONValue? {
     let sorted = sorted(addresses)
     guard !sorted.isEmpty else { return nil }
     var wanted = existing ?? named("discovery.k8s.io/v1", "EndpointSlice")
@@ -71,7 +70,8 @@ package enum KubernetesEndpoints {
 
   /// Each once, in the order of their numbers.
   private static func sorted(_ addresses: [String]) -> [String] {
-    Set(addresses.compactMap { IPText($0) }).sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }.map(
-      \.text)
+    Set(addresses.compactMap { IPAddress($0) })
+      .sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
+      .map(\.text)
   }
 }

@@ -1,23 +1,22 @@
-package import KubeObject
-internal import Strategies
-package import KubeSchema
+internal import KubeObject
+internal import KubeSchema
 
 /// What every cluster has after its start, in the order in which it is to be written: what is there already
 /// stays as it is. Roles and their bindings are with KubeAccess, and what changes while replicas come and go
 /// with `KubernetesEndpoints` and `IdentityLease`.
-package enum SystemObjects {
-  package struct Options: Sendable {
+enum SystemObjects {
+  struct Options: Sendable {
     /// --service-cluster-ip-range: one, or one of each family; the first is the primary one.
-    package var serviceRanges: [String]
+    var serviceRanges: [String]
     /// Where replicas listen.
-    package var securePort: Int
+    var securePort: Int
     /// --client-ca-file, PEM; empty: none.
-    package var clientAuthorities = ""
+    var clientCABundle = ""
     /// --requestheader-client-ca-file, PEM; empty: no front proxy is trusted.
-    package var proxyAuthorities = ""
-    package var proxyNames = ["front-proxy-client"]
+    var proxyCABundle = ""
+    var proxyNames = ["front-proxy-client"]
 
-    package init(serviceRanges: [String], securePort: Int) {
+    init(serviceRanges: [String], securePort: Int) {
       self.serviceRanges = serviceRanges
       self.securePort = securePort
     }
@@ -25,7 +24,7 @@ package enum SystemObjects {
 
   /// The registry keeps no status of a new object: that of the ServiceCIDR is to be written by its
   /// subresource.
-  package static func all(
+  static func all(
     _ options: Options, now: Timestamp
   ) -> [(resource: GroupVersionResource, object: JSONValue)] {
     var all: [(resource: GroupVersionResource, object: JSONValue)] = []
@@ -83,11 +82,11 @@ package enum SystemObjects {
   /// The first address of the range is the API server's; nil where the range is none, which options are
   /// checked for.
   private static func service(_ options: Options) -> JSONValue? {
-    guard let range = options.serviceRanges.first.flatMap({ CIDRText($0) }) else { return nil }
+    guard let range = options.serviceRanges.first.flatMap({ CIDR($0) }) else { return nil }
     var bytes = range.network.bytes
     guard let last = bytes.indices.last, bytes[last] < 255 else { return nil }
     bytes[last] += 1
-    let address = IPText(bytes: bytes)
+    guard let address = IPAddress(bytes: bytes) else { return nil }
     return [
       "apiVersion": "v1", "kind": "Service",
       "metadata": [
@@ -115,9 +114,9 @@ package enum SystemObjects {
       return .string(String(decoding: encoded, as: UTF8.self))
     }
     var data: JSONValue = [:]
-    if !options.clientAuthorities.isEmpty { data["client-ca-file"] = .string(options.clientAuthorities) }
-    if !options.proxyAuthorities.isEmpty {
-      data["requestheader-client-ca-file"] = .string(options.proxyAuthorities)
+    if !options.clientCABundle.isEmpty { data["client-ca-file"] = .string(options.clientCABundle) }
+    if !options.proxyCABundle.isEmpty {
+      data["requestheader-client-ca-file"] = .string(options.proxyCABundle)
       data["requestheader-allowed-names"] = list(options.proxyNames)
       data["requestheader-username-headers"] = list(["X-Remote-User"])
       data["requestheader-uid-headers"] = list(["X-Remote-Uid"])

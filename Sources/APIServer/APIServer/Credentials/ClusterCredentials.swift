@@ -1,8 +1,9 @@
 internal import Bytes
 internal import Glibc
+internal import KubeObject
 internal import PKI
 
-/// The keys and certificates of a cluster whose servers run from one directory: an authority, the servers'
+/// The keys and certificates of a cluster whose servers run from one directory: a CA, the servers'
 /// certificate, one with which they reach kubelets, the key that signs service accounts' tokens, and an
 /// administrator with a kubeconfig. Made where they are missing; names of files are kubeadm's.
 ///
@@ -11,7 +12,7 @@ package struct ClusterCredentials: Sendable {
   package let directory: String
 
   /// Ten years, and one: as kubeadm.
-  private static let authorityLifetime: Int64 = 3650 * 86400
+  private static let caLifetime: Int64 = 3650 * 86400
   private static let lifetime: Int64 = 365 * 86400
   /// A certificate that ends sooner is made anew at a start.
   private static let renewal: Int64 = 60 * 86400
@@ -39,61 +40,61 @@ package struct ClusterCredentials: Sendable {
   /// - hosts: names and addresses by which clients reach the servers.
   /// - now: seconds since 1970.
   package func ensure(server: String, hosts: [String], now: Int64) throws {
-    // Replicas that start at once would each make an authority of their own.
+    // Servers that start at once would each make a CA of their own.
     let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { if lock >= 0 { close(lock) } }
     while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
-    let authority = try ensureAuthority(now)
+    let ca = try ensureCA(now)
     if Files.read(accountKeyFile) == nil {
       try write(accountKeyFile, try PrivateKey.generateRSA2048().pem, isSecret: true)
     }
     let names = Self.names(of: hosts)
     try ensure(
-      serverFile, serverKeyFile, authority, now,
+      serverFile, serverKeyFile, ca, now,
       CertificateTemplate(
         subject: DistinguishedName(commonName: "kube-apiserver"), alternativeNames: names,
         notBefore: now - 300, notAfter: now + Self.lifetime, forServer: true))
     try ensure(
-      kubeletClientFile, kubeletClientKeyFile, authority, now,
+      kubeletClientFile, kubeletClientKeyFile, ca, now,
       CertificateTemplate(
         subject: DistinguishedName(
           commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"]),
         notBefore: now - 300, notAfter: now + Self.lifetime, forClient: true))
     try ensure(
-      administratorFile, administratorKeyFile, authority, now,
+      administratorFile, administratorKeyFile, ca, now,
       CertificateTemplate(
         subject: DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"]),
         notBefore: now - 300, notAfter: now + Self.lifetime, forClient: true))
     try writeKubeconfig(server)
   }
 
-  private func ensureAuthority(_ now: Int64) throws -> CertificateAuthority {
+  private func ensureCA(_ now: Int64) throws -> CertificateAuthority {
     if let pem = Files.read(authorityFile), let key = Files.read(authorityKeyFile),
       let certificate = try Certificate.all(pem: pem).first
     {
       return CertificateAuthority(certificate: certificate, key: try PrivateKey(pem: key))
     }
     let made = try CertificateAuthority.make(
-      commonName: "kubernetes", notBefore: now - 300, notAfter: now + Self.authorityLifetime)
+      commonName: "kubernetes", notBefore: now - 300, notAfter: now + Self.caLifetime)
     try write(authorityKeyFile, made.key.pem, isSecret: true)
     try write(authorityFile, made.certificate.pem, isSecret: false)
     return made
   }
 
   private func ensure(
-    _ file: String, _ keyFile: String, _ authority: CertificateAuthority, _ now: Int64,
+    _ file: String, _ keyFile: String, _ ca: CertificateAuthority, _ now: Int64,
     _ template: CertificateTemplate
   ) throws {
     if let pem = Files.read(file), Files.read(keyFile) != nil,
       let present = try? Certificate.all(pem: pem).first, present.notAfter > now + Self.renewal,
       Set(present.alternativeNames.dns).isSuperset(of: template.alternativeNames.dns),
       Set(present.alternativeNames.addresses).isSuperset(of: template.alternativeNames.addresses),
-      case .success = present.verify(against: [authority.certificate], now: now, usage: .any)
+      case .success = present.verify(against: [ca.certificate], now: now, usage: .any)
     {
       return
     }
     let key = try PrivateKey.generateP256()
-    let certificate = try authority.issue(template, for: key.publicKey)
+    let certificate = try ca.issue(template, for: key.publicKey)
     try write(keyFile, key.pem, isSecret: true)
     try write(file, certificate.pem, isSecret: false)
   }
@@ -101,11 +102,8 @@ package struct ClusterCredentials: Sendable {
   private static func names(of hosts: [String]) -> AlternativeNames {
     var names = AlternativeNames()
     for host in hosts {
-      var bytes = [UInt8](repeating: 0, count: 16)
-      if inet_pton(AF_INET, host, &bytes) == 1 {
-        names.addresses.append(Array(bytes[..<4]))
-      } else if inet_pton(AF_INET6, host, &bytes) == 1 {
-        names.addresses.append(bytes)
+      if let address = IPAddress(host) {
+        names.addresses.append(address.bytes)
       } else {
         names.dns.append(host)
       }
@@ -115,7 +113,7 @@ package struct ClusterCredentials: Sendable {
 
   private func writeKubeconfig(_ server: String) throws {
     func encoded(_ file: String) throws -> String {
-      guard let bytes = Files.read(file) else { throw Failure(description: "\(file) can't be read") }
+      guard let bytes = Files.read(file) else { throw Failure(description: "cannot read \(file)") }
       return Base64.encode(bytes)
     }
     let text = """
@@ -144,7 +142,7 @@ package struct ClusterCredentials: Sendable {
 
   private func write(_ file: String, _ text: String, isSecret: Bool) throws {
     guard Files.replace(file, Array(text.utf8), mode: isSecret ? 0o600 : 0o644) else {
-      throw Failure(description: "\(file) can't be written: \(String(cString: strerror(errno)))")
+      throw Failure(description: "cannot write \(file): \(String(cString: strerror(errno)))")
     }
   }
 }

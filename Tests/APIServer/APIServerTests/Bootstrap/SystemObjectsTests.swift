@@ -1,7 +1,8 @@
 import KubeObject
-import Strategies
 import KubeSchema
+import Strategies
 import Testing
+import ValidationCore
 
 @testable import APIServer
 
@@ -11,8 +12,8 @@ struct SystemObjectsTests {
 
   private func objects() -> [(resource: GroupVersionResource, object: JSONValue)] {
     var options = SystemObjects.Options(serviceRanges: ["10.96.0.0/12"], securePort: 6443)
-    options.clientAuthorities = "ca"
-    options.proxyAuthorities = "proxy-ca"
+    options.clientCABundle = "ca"
+    options.proxyCABundle = "proxy-ca"
     return SystemObjects.all(options, now: now)
   }
 

@@ -1,0 +1,77 @@
+internal import Catalog
+internal import KubeAccess
+internal import KubeObject
+internal import KubeSchema
+internal import Registry
+
+/// Writes the objects that the server itself needs, by the way that all objects take.
+struct SystemWriter: Sendable {
+  let handlers: HandlerTable
+
+  /// Unless it is there already.
+  func create(_ resource: GroupVersionResource, _ object: JSONValue) async throws(APIStatus) {
+    let (handler, call) = try target(resource, object)
+    // A service that is there holds its address, so that trying would end at that.
+    if try await handler.registry.storage.get(call.scope.key) != nil { return }
+    var object = object
+    try BodyCheck.complete(&object, served: handler.served)
+    do throws(APIStatus) {
+      _ = try await handler.registry.create(object, call)
+    } catch  where error.reason == "AlreadyExists" {
+      return
+    }
+  }
+
+  /// What `change` makes of the object that is there, or of none; nil leaves it.
+  /// - trustsCache: an object that is as it should be in this replica's copy isn't looked up in the store.
+  func put(
+    _ resource: GroupVersionResource, namespace: String = "", name: String, trustsCache: Bool = false,
+    _ change: @Sendable (JSONValue?) throws(APIStatus) -> JSONValue?
+  ) async throws(APIStatus) {
+    var isCached = trustsCache
+    while true {
+      let (handler, call) = try target(
+        resource, ["metadata": ["namespace": .string(namespace), "name": .string(name)]])
+      let key = call.scope.key
+      let storage = handler.registry.storage
+      let stored = isCached ? try await storage.cached(key) : try await storage.get(key)
+      let existing = try stored.map { (stored) throws(APIStatus) in
+        try handler.registry.versioned(
+          try handler.registry.codec.decode(stored, key: key), as: handler.served.kind)
+      }
+      guard let new = try change(existing) else { return }
+      if isCached {
+        isCached = false
+        continue
+      }
+      guard existing != nil else { return try await create(resource, new) }
+      do throws(APIStatus) {
+        var new = new
+        try BodyCheck.complete(&new, served: handler.served)
+        _ = try await handler.registry.update(new, call)
+        return
+      } catch  where error.reason == "Conflict" {
+        continue
+      }
+    }
+  }
+
+  func delete(_ resource: GroupVersionResource, namespace: String = "", name: String) async throws(APIStatus)
+  {
+    let (handler, call) = try target(
+      resource, ["metadata": ["namespace": .string(namespace), "name": .string(name)]])
+    do throws(APIStatus) {
+      _ = try await handler.registry.delete(call.scope, DeleteOptions(), user: .server)
+    } catch  where error.reason == "NotFound" {
+      return
+    }
+  }
+
+  private func target(
+    _ resource: GroupVersionResource, _ object: JSONValue
+  ) throws(APIStatus) -> (ResourceHandler, WriteCall) {
+    guard let handler = handlers.current[resource] else { throw .noSuchPath }
+    let scope = ObjectScope(handler.served, namespace: object.namespace, name: object.name)
+    return (handler, WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern"))
+  }
+}

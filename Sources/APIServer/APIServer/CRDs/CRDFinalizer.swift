@@ -1,0 +1,94 @@
+internal import Catalog
+internal import CustomResources
+internal import KubeAccess
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import Logging
+internal import Registry
+
+/// Deletes the custom resources of a CRD that is being deleted, waits for their finalizers, and lets it go.
+///
+/// Every replica does so. Invariant: one that is late touches nothing of a successor of the same name, for it
+/// deletes an object only as it was read at a time when the CRD was still there.
+struct CRDFinalizer: Sendable {
+  let components: ServerComponents
+  /// The handler of CustomResourceDefinitions.
+  let handler: ResourceHandler
+  let crd: JSONValue
+  let logger: Logger
+
+  private static let finalizer = JSONValue.string(DefinitionStatus.cleanupFinalizer)
+  private var scope: ObjectScope { ObjectScope(handler.served, name: crd.name) }
+
+  static func isWanted(by crd: JSONValue) -> Bool {
+    crd.at("metadata", "deletionTimestamp")?.string != nil
+      && crd.at("metadata", "finalizers")?.array?.contains(finalizer) == true
+  }
+
+  /// Until it is done, or the task is cancelled.
+  func run() async {
+    var pause = Duration.milliseconds(20)
+    while !Task.isCancelled {
+      do throws(APIStatus) {
+        if try await !deleteObjects() { return try await removeFinalizer() }
+      } catch {
+        if error.reason == "NotFound" { return }
+        logger.warning(
+          "failed to delete the custom resources of a CRD; retrying",
+          metadata: ["name": "\(crd.name)", "error": "\(error.message)"])
+      }
+      try? await Task.sleep(for: pause)
+      pause = min(pause * 2, .seconds(2))
+    }
+  }
+
+  /// Whether there were any. From the store itself: a CRD may have objects and no served version.
+  private func deleteObjects() async throws(APIStatus) -> Bool {
+    let custom = try CustomDefinition(crd)
+    guard custom.isEstablished, let version = custom.version(custom.storageVersion),
+      let objects = components.builder.uncached(custom: ServedResource(custom, version))
+    else { return false }
+    var from: [UInt8]?
+    while true {
+      let page = try await page(of: objects.served, from: from)
+      guard let last = page.last else { return from != nil }
+      from = last.key + [0]
+      try checkIsSame(try handler.registry.codec.decode(try await handler.registry.read(scope)))
+      for object in page {
+        var options = DeleteOptions()
+        options.uid = try objects.registry.codec.decode(object).uid
+        do throws(APIStatus) {
+          _ = try await objects.registry.delete(
+            ObjectScope(objects.served, key: object.key), options, user: .server)
+        } catch  where ["NotFound", "Conflict"].contains(error.reason) {
+          continue
+        }
+      }
+    }
+  }
+
+  private func page(of served: ServedResource, from: [UInt8]?) async throws(APIStatus) -> [StoredObject] {
+    do throws(StoreFailure) {
+      let prefix = Array(ObjectScope(served).keyPrefix.utf8)
+      return try await components.store.page(prefix: prefix, from: from, limit: 500, revision: 0).objects
+    } catch {
+      throw error.readStatus
+    }
+  }
+
+  private func checkIsSame(_ current: JSONValue) throws(APIStatus) {
+    guard current.uid == crd.uid else { throw scope.notFound() }
+  }
+
+  private func removeFinalizer() async throws(APIStatus) {
+    let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
+    _ = try await handler.registry.guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+      guard var current else { throw scope.notFound() }
+      try checkIsSame(current)
+      let remaining = (current.at("metadata", "finalizers")?.array ?? []).filter { $0 != Self.finalizer }
+      current.set("metadata", "finalizers", to: .array(remaining))
+      return current
+    }
+  }
+}

@@ -1,0 +1,56 @@
+internal import KubeObject
+internal import KubeStorage
+internal import WatchCache
+
+/// Events in a watcher's form. An event that many watchers take in one form is encoded once, and kept with
+/// its object.
+struct CachedEvents: Sendable {
+  private var writer: EventWriter
+  /// nil for forms that differ from one watcher to the next, as tables with their ages.
+  private let format: Int?
+
+  init(_ writer: EventWriter) {
+    self.writer = writer
+    self.format = writer.sharedFormat
+  }
+
+  mutating func frame(_ event: CacheEvent) -> [UInt8] {
+    switch event {
+    case .added(let object): return frame(.added, object, object.modRevision)
+    case .modified(let object): return frame(.modified, object, object.modRevision)
+    case .deleted(let object, let revision): return frame(.deleted, object, revision)
+    case .bookmark(let revision, let endsInitialEvents):
+      return (try? writer.bookmark(revision, endsInitialEvents: endsInitialEvents)) ?? []
+    }
+  }
+
+  private mutating func frame(_ kind: EventWriter.Kind, _ object: CachedObject, _ revision: Int64) -> [UInt8]
+  {
+    let stored = StoredObject(
+      key: object.key, value: object.value, modRevision: revision, createRevision: object.createRevision)
+    let key = { String(decoding: object.key, as: UTF8.self) }
+    do throws(APIStatus) {
+      guard let format else { return try writer.event(kind, stored, key: key()) }
+      var writer = writer
+      return try object.encoded(format: format * 4 + kind.number) { () throws(APIStatus) in
+        try writer.event(kind, stored, key: key())
+      }
+    } catch {
+      // An object that can't be read ends no watch.
+      return (try? writer.unreadable(kind, key: key(), revision: revision, why: error.message)) ?? []
+    }
+  }
+
+  func error(_ status: APIStatus) -> [UInt8] { writer.error(status) }
+}
+
+extension EventWriter.Kind {
+  var number: Int {
+    switch self {
+    case .added: 0
+    case .modified: 1
+    case .deleted: 2
+    case .bookmark, .error: 3
+    }
+  }
+}

@@ -1,0 +1,109 @@
+internal import Catalog
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import Synchronization
+
+/// The events of a watch, each framed as the client's encoding frames them: JSON in lines, protobuf with its
+/// length in four bytes before it.
+struct EventWriter: Sendable {
+  enum Kind: String, Sendable {
+    case added = "ADDED"
+    case modified = "MODIFIED"
+    case deleted = "DELETED"
+    case bookmark = "BOOKMARK"
+    case error = "ERROR"
+  }
+
+  private let writer: ObjectWriter
+  /// Only the first table of a watch tells its columns.
+  private var hasColumns = false
+
+  init(_ writer: ObjectWriter) { self.writer = writer }
+
+  mutating func event(_ kind: Kind, _ stored: StoredObject, key: String) throws(APIStatus) -> [UInt8] {
+    guard case .table(let version) = writer.format.shape else {
+      return frame(kind, try writer.body(stored, key: key))
+    }
+    var table = try writer.table([try writer.object(stored, key)], version: version, metadata: [:])
+    if hasColumns { table["columnDefinitions"] = nil }
+    hasColumns = true
+    return frame(kind, try writer.encode(table))
+  }
+
+  /// Says how far the watch has come, in an otherwise empty object.
+  func bookmark(_ revision: Int64, endsInitialEvents: Bool) throws(APIStatus) -> [UInt8] {
+    var object: JSONValue = [
+      "kind": .string(writer.served.kind.kind), "apiVersion": .string(writer.served.kind.apiVersion),
+      "metadata": ["resourceVersion": .string(String(revision))],
+    ]
+    if endsInitialEvents {
+      object.set("metadata", "annotations", "k8s.io/initial-events-end", to: "true")
+    }
+    switch writer.format.shape {
+    case .object: break
+    case .metadata(let version):
+      object["kind"] = "PartialObjectMetadata"
+      object["apiVersion"] = .string("meta.k8s.io/\(version)")
+    case .table(let version):
+      object["kind"] = "Table"
+      object["apiVersion"] = .string("meta.k8s.io/\(version)")
+      object["columnDefinitions"] = .array([])
+      object["rows"] = .array([])
+    }
+    return frame(.bookmark, try writer.encode(object))
+  }
+
+  /// An object that can't be read, as a list shows it.
+  func unreadable(_ kind: Kind, key: String, revision: Int64, why: String) throws(APIStatus)
+    -> [UInt8]
+  {
+    frame(kind, try writer.body(writer.placeholder(key, revision: revision, why: why)))
+  }
+
+  /// The number of a form in which all watchers get the same bytes; nil where they don't, as tables have
+  /// ages.
+  var sharedFormat: Int? {
+    if case .table = writer.format.shape { return nil }
+    return SharedFormats.number(of: writer.served.kind, writer.format)
+  }
+
+  func error(_ status: APIStatus) -> [UInt8] {
+    frame(.error, ResponseEncoding.status(status, writer.format).body)
+  }
+
+  private func frame(_ kind: Kind, _ object: [UInt8]) -> [UInt8] {
+    guard writer.format.encoding == .protobuf else {
+      var line: [UInt8] = []
+      line.reserveCapacity(object.count + 32)
+      line += #"{"type":"\#(kind.rawValue)","object":"#.utf8
+      line += object.dropLast(object.last == 0x0A ? 1 : 0)
+      line += "}\n".utf8
+      return line
+    }
+    let raw =
+      Protobuf.field(1, ArraySlice(kind.rawValue.utf8))
+      + Protobuf.field(2, Protobuf.field(1, object[...])[...])
+    let length = UInt32(truncatingIfNeeded: raw.count)
+    return (0..<4).map { UInt8(truncatingIfNeeded: length >> UInt32(24 - 8 * $0)) } + raw
+  }
+}
+
+/// Numbers for the forms that events were ever asked for in: some few for each kind.
+private enum SharedFormats {
+  private struct Format: Hashable {
+    var kind: GroupVersionKind
+    var format: ResponseFormat
+  }
+
+  private static let numbers = Mutex<[Format: Int]>([:])
+
+  static func number(of kind: GroupVersionKind, _ format: ResponseFormat) -> Int {
+    numbers.withLock { numbers in
+      let key = Format(kind: kind, format: format)
+      if let known = numbers[key] { return known }
+      numbers[key] = numbers.count
+      return numbers.count - 1
+    }
+  }
+}

@@ -1,0 +1,38 @@
+internal import Bytes
+internal import Forwarding
+internal import HTTP
+internal import KubeAccess
+internal import KubeObject
+
+/// Who a request is from, and whom it is to be taken for.
+struct RequestIdentity: Sendable {
+  let authenticator: Authenticator
+  let authorizer: any Authorizer
+
+  func user(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
+    guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
+      throw .badRequest("address not allowed")
+    }
+    let authorization = try Self.authorization(of: request)
+    let user = try await authenticator.user(
+      AuthenticationInput(
+        certificates: request.clientCertificates, authorization: authorization, now: SystemClock.now()))
+    guard request.headers.fields.contains(where: { $0.name.hasPrefix("impersonate-") }),
+      let impersonation = try Impersonation(headers: request.headers.fields)
+    else { return user }
+    return try await impersonation.user(for: info.attributes(of: user), by: authorizer)
+  }
+
+  /// A browser can't give a WebSocket a header field, and names its token among the protocols that it offers.
+  private static func authorization(of request: WebRequest) throws(APIStatus) -> String? {
+    if let header = request.headers["authorization"] { return header }
+    let prefix = ForwardedHeaders.bearerProtocol
+    guard let offered = WebSocket(request)?.protocols.first(where: { $0.hasPrefix(prefix) }) else {
+      return nil
+    }
+    guard let token = Base64.decode(offered.utf8.dropFirst(prefix.utf8.count), .url) else {
+      throw .unauthorized
+    }
+    return "Bearer " + String(decoding: token, as: UTF8.self)
+  }
+}

@@ -1,0 +1,96 @@
+internal import Catalog
+internal import HTTP
+internal import KubeObject
+internal import KubeSchema
+internal import Registry
+internal import WatchCache
+
+extension ResourceHandler {
+  /// - mayIgnoreErrors: is asked when the client wants to delete even what can't be read.
+  func delete(_ call: APICall, mayIgnoreErrors: PermissionCheck) async throws(APIStatus) -> WebResponse {
+    let format = try call.format(offer(.one))
+    let options = try await deleteOptions(call)
+    if options.ignoresUnreadable { try await mayIgnoreErrors() }
+    let deleted = try await registry.delete(scope(call.info), options, user: call.user)
+    if let object = deleted.object, !deleted.isGone || returnsDeleted {
+      let writer = try writer(format, call.query)
+      let code = !deleted.isGone && options.orphansDependents == false ? 202 : 200
+      return Responses.body(
+        code, contentType: format.contentType(stream: false),
+        try writer.body(try registry.versioned(object, as: served.kind)), warnings: deleted.warnings)
+    }
+    var details: JSONValue = ["name": .string(call.info.name)]
+    if !served.name.group.isEmpty { details["group"] = .string(served.name.group) }
+    details["kind"] = .string(served.name.resource)
+    if let uid = deleted.object?.uid, !uid.isEmpty { details["uid"] = .string(uid) }
+    let status: JSONValue = [
+      "kind": "Status", "apiVersion": "v1", "metadata": [:], "status": "Success", "details": details,
+    ]
+    var plain = format
+    plain.shape = .object
+    return Responses.body(
+      200, contentType: plain.contentType(stream: false), try ResponseEncoding.encode(status, plain),
+      warnings: deleted.warnings)
+  }
+
+  /// Each object that the selectors choose, one after the other; those that are gone meanwhile don't matter.
+  func deleteCollection(_ call: APICall) async throws(APIStatus) -> WebResponse {
+    let format = try call.format(offer(.many))
+    let selection = try ListOptions(call.query)
+    let options = try await deleteOptions(call)
+    guard !options.ignoresUnreadable else {
+      throw .badRequest(
+        "ignoreStoreReadErrorWithClusterBreakingPotential is not allowed when deleting a collection")
+    }
+    let scope = scope(call.info)
+    var request = try listRequest(scope, selection)
+    request.limit = selection.limit
+    // Nothing is deleted by a state that merely happens to be at hand.
+    switch request.version {
+    case .any, .notOlderThan: request.version = .consistent
+    case .exact, .consistent: break
+    }
+    let page: ListPage
+    do throws(CacheFailure) {
+      page = try await cache.list(request)
+    } catch {
+      throw error.status
+    }
+    let writer = try writer(format, call.query)
+    var list = ListWriter(writer, Self.listMetadata(page, scope))
+    var body: [UInt8] = []
+    for item in page.items {
+      let scope = ObjectScope(served, key: item.key)
+      do throws(APIStatus) {
+        let deleted = try await registry.delete(scope, options, user: call.user)
+        if let object = deleted.object {
+          body += try list.add(try registry.versioned(object, as: served.kind))
+        }
+      } catch  where error.reason == "NotFound" {
+        continue
+      }
+    }
+    body = try list.whole(body)
+    return Responses.body(200, contentType: format.contentType(stream: false), body)
+  }
+
+  func deleteOptions(_ call: APICall) async throws(APIStatus) -> DeleteOptions {
+    let kind = GroupVersionKind(group: "", version: "v1", kind: "DeleteOptions")
+    let body = try await call.body(as: kind, WriteOptions())
+    return try DeleteOptions(body: body?.object, query: call.query)
+  }
+
+  /// Kinds whose last state is the answer to their deletion.
+  private var returnsDeleted: Bool {
+    switch served.name.group {
+    case "":
+      [
+        "pods", "podtemplates", "persistentvolumes", "persistentvolumeclaims", "resourcequotas",
+        "serviceaccounts", "services",
+      ]
+      .contains(served.name.resource)
+    case "storage.k8s.io", "resource.k8s.io": true
+    default: false
+    }
+  }
+}

@@ -1,0 +1,179 @@
+internal import Catalog
+internal import HTTP
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import WatchCache
+
+extension ResourceHandler {
+  /// Answers with more stored bytes than this are written piece by piece.
+  private static let maxWhole = 256 << 10
+
+  /// Objects of a resource, whole or in pages, all as they were at one revision.
+  func list(_ call: APICall) async throws(APIStatus) -> WebResponse {
+    let options = try ListOptions(call.query)
+    let format = try call.format(offer(.many))
+    let writer = try writer(format, call.query)
+    let scope = scope(call.info)
+    let request = try listRequest(scope, options)
+    let page: ListPage
+    do throws(CacheFailure) {
+      page = try await cache.list(request)
+    } catch .expired where !options.token.isEmpty {
+      return try Self.expired(try ContinueToken(options.token), call)
+    } catch {
+      throw error.status
+    }
+    return try respond(page.items, writer, Self.listMetadata(page, scope), call)
+  }
+
+  /// Which page of which state is asked for.
+  func listRequest(_ scope: ObjectScope, _ options: ListOptions) throws(APIStatus) -> ListRequest {
+    var request = ListRequest(scope: try cacheScope(scope, options), version: .any, limit: options.limit)
+    if options.token.isEmpty {
+      request.version = try Self.version(options)
+      if case .any = request.version { request.limit = 0 }
+    } else {
+      let token = try ContinueToken(options.token)
+      guard options.resourceVersion.isEmpty || options.resourceVersion == "0" else {
+        throw .badRequest("specifying resource version is not allowed when using continue")
+      }
+      // kube-apiserver's may begin with the slash that ends the prefix.
+      var start: [UInt8] = Array(token.start.utf8)
+      if start.first == UInt8(ascii: "/") { start.removeFirst() }
+      let position = Array(scope.keyPrefix.utf8) + start
+      // One key stays one key: the right to list may be for that name alone.
+      if !request.scope.isSingleKey {
+        request.continueKey = position
+      } else if request.scope.prefix.lexicographicallyPrecedes(position) {
+        request.scope.matches = { _ in false }
+      }
+      request.version = token.revision < 0 ? .consistent : .exact(token.revision)
+    }
+    return request
+  }
+
+  static func listMetadata(_ page: ListPage, _ scope: ObjectScope) -> ListMetadata {
+    let token = page.continueKey.map { key in
+      ContinueToken(
+        revision: page.revision,
+        start: String(decoding: key.dropFirst(scope.keyPrefix.utf8.count), as: UTF8.self)
+      ).text
+    }
+    return ListMetadata(revision: page.revision, token: token ?? "", remaining: page.remaining)
+  }
+
+  /// What an unqualified list and each form of a version mean; a first page of a given version is of exactly
+  /// that.
+  private static func version(_ options: ListOptions) throws(APIStatus) -> VersionMatch {
+    let match = try VersionText.match(options.resourceVersion, options.match)
+    if case .notOlderThan(let revision) = match, options.match == nil, options.limit > 0 {
+      return .exact(revision)
+    }
+    return match
+  }
+
+  /// The rest of a list whose revision is gone can still be had, if the client takes it as it is now.
+  private static func expired(_ token: ContinueToken, _ call: APICall) throws(APIStatus) -> WebResponse {
+    let error = APIStatus.expired(
+      "The provided continue parameter is too old to display a consistent list result. You can start a new list "
+        + "without the continue parameter, or use the continue token in this response to retrieve the remainder of "
+        + "the results. Continuing with the provided token results in an inconsistent list - objects that were "
+        + "created, modified, or deleted between the time the first chunk was returned and now may show up in the "
+        + "list.")
+    var status = error.json
+    status.set("metadata", "continue", to: .string(ContinueToken(revision: -1, start: token.start).text))
+    let format = try call.format(Offer(.objectAlone))
+    return Responses.body(
+      error.code, contentType: format.contentType(stream: false), try ResponseEncoding.encode(status, format))
+  }
+
+  private func respond(
+    _ items: [CachedObject], _ writer: ObjectWriter, _ metadata: ListMetadata, _ call: APICall
+  ) throws(APIStatus) -> WebResponse {
+    let contentType = writer.format.contentType(stream: false)
+    let size = items.reduce(0) { $0 + $1.value.count }
+    var list = ListWriter(writer, metadata)
+    if size <= Self.maxWhole || !list.isWrittenInParts {
+      var body: [UInt8] = []
+      var unreadable: [String] = []
+      for item in items { body += list.lenientItem(item, &unreadable) }
+      return Responses.body(200, contentType: contentType, try list.whole(body), warnings: unreadable)
+    }
+    let takesGzip = call.takesGzip
+    var headers = Responses.headers(contentType)
+    if takesGzip {
+      headers["content-encoding"] = "gzip"
+      headers["vary"] = "Accept-Encoding"
+    }
+    return .stream(status: 200, headers: headers) { [list] writerOfBytes in
+      let gzip = takesGzip ? GzipWriter(writerOfBytes) : nil
+      let out: any WebWriter = gzip ?? writerOfBytes
+      var length = 0
+      if writer.format.encoding == .protobuf {
+        // Its length comes first, so it is written twice rather than held (as in KEP-5116).
+        try await list.write(items) { length += $0.count }
+      }
+      let (head, end) = try list.frame(around: length)
+      try await out.write(head)
+      try await list.write(items, to: out.write)
+      try await out.write(end)
+      try await gzip?.finish()
+    }
+  }
+
+  /// Which objects a list or a watch is about.
+  func cacheScope(_ scope: ObjectScope, _ options: ListOptions) throws(APIStatus) -> CacheScope {
+    let fields = try selectable.translated(options.fields)
+    var result = CacheScope(prefix: Array(scope.keyPrefix.utf8))
+    if let name = fields.required("metadata.name"), !name.utf8.contains(UInt8(ascii: "/")),
+      !served.isNamespaced || !scope.namespace.isEmpty
+    {
+      result = CacheScope(prefix: Array(scope.key(of: name).utf8), isSingleKey: true)
+    }
+    if let node = fields.required("spec.nodeName"), served.custom == nil, served.kind.kind == "Pod" {
+      result.indexedField = ("spec.nodeName", node)
+    }
+    let labels = options.labels
+    guard !labels.isEverything || !fields.isEverything else { return result }
+    result.matches = { attributes in
+      labels.matches { attributes.labels[$0] }
+        && fields.matches { path in
+          switch path {
+          case "metadata.name": attributes.name
+          case "metadata.namespace": attributes.namespace
+          default: attributes.fields[path]
+          }
+        }
+    }
+    return result
+  }
+}
+
+extension ListWriter {
+  /// The items in pieces, between which the event loop's other requests have their turn.
+  fileprivate func write(_ items: [CachedObject], to out: ([UInt8]) async throws -> Void) async throws {
+    var list = self
+    var piece: [UInt8] = []
+    var unreadable: [String] = []
+    for item in items {
+      piece += list.lenientItem(item, &unreadable)
+      guard piece.count >= 64 << 10 else { continue }
+      try await out(piece)
+      piece.removeAll(keepingCapacity: true)
+      await Task.yield()
+    }
+    try await out(piece)
+  }
+
+  /// The item, or what stands for one that can't be read: its name, so that it can be found and deleted.
+  mutating func lenientItem(_ item: CachedObject, _ unreadable: inout [String]) -> [UInt8] {
+    let key = String(decoding: item.key, as: UTF8.self)
+    do throws(APIStatus) {
+      return try self.item(StoredObject(item), key: key)
+    } catch {
+      unreadable.append(error.message)
+      return (try? placeholder(key, revision: item.modRevision, why: error.message)) ?? []
+    }
+  }
+}

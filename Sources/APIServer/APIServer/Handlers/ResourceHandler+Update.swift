@@ -1,0 +1,18 @@
+internal import HTTP
+internal import KubeObject
+internal import KubeSchema
+internal import Registry
+
+extension ResourceHandler {
+  func update(
+    _ call: APICall, subresource: String = "", mayCreate: PermissionCheck? = nil
+  ) async throws(APIStatus) -> WebResponse {
+    let format = try call.format(offer(.one))
+    let options = try WriteOptions(call.query, for: .update)
+    let body = try RequestDecoding.object(
+      try await call.body(), contentType: call.contentType, served: served, options)
+    let written = try await registry.update(
+      body.object, writeCall(call, options, subresource, mayCreate: mayCreate))
+    return try respond(written, written.isNew ? 201 : 200, format, call, body.warnings)
+  }
+}

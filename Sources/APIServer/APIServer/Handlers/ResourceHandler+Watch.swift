@@ -1,0 +1,101 @@
+internal import Catalog
+internal import HTTP
+internal import KubeObject
+internal import NIOCore
+internal import Registry
+internal import WatchCache
+
+extension ResourceHandler {
+  /// Seconds that a watch lasts when its client doesn't say: drawn from upstream's range, so that not all
+  /// come back at once.
+  private static let defaultTimeouts = 1800..<3600
+  /// Clocks can't count what some clients mean by "for ever".
+  private static let maxTimeout = Int(Int32.max)
+
+  /// Changes as they come, after a version or after the state that is there.
+  func watch(
+    _ call: APICall, on timers: any EventLoopGroup, _ open: OpenWatches
+  ) async throws(APIStatus) -> WebResponse {
+    let options = try ListOptions(call.query, isWatch: true)
+    let format = try call.format(offer(.many, isWatch: true))
+    var scope = scope(call.info)
+    scope.name = ""
+    var cacheScope = try cacheScope(scope, options)
+    if let filter = OwnershipFilter(served, call.query) { cacheScope.hidesUpdate = { filter.hides($0, $1) } }
+    if !call.info.name.isEmpty {
+      // The older form of the path names the object.
+      cacheScope.prefix = Array(scope.key(of: call.info.name).utf8)
+      cacheScope.isSingleKey = true
+    }
+    let seconds =
+      options.timeout.flatMap { $0 > 0 ? min($0, Self.maxTimeout) : nil }
+      ?? Self.defaultTimeouts.lowerBound + registry.environment.random(Self.defaultTimeouts.count)
+    let request = WatchRequest(
+      scope: cacheScope, start: try Self.start(options), bookmarks: options.sendsBookmarks,
+      deadline: .now + .seconds(seconds))
+    let events = CachedEvents(EventWriter(try writer(format, call.query)))
+    let headers = Responses.headers(format.contentType(stream: true))
+    let watcher: any CacheWatcher
+    do throws(CacheFailure) {
+      watcher = try await cache.watch(request)
+    } catch {
+      switch error {
+      case .expired, .tooLargeVersion:
+        // Clients take an event for the end of this version, and an answer's code for a reason to try it again.
+        return .stream(status: 200, headers: headers) { try await $0.write(events.error(error.status)) }
+      default: throw error.status
+      }
+    }
+    return .stream(status: 200, headers: headers) { out in
+      let timer = timers.next().scheduleTask(in: .seconds(Int64(seconds))) { watcher.cancel() }
+      let number = open.add(watcher)
+      defer {
+        open.remove(number)
+        timer.cancel()
+        watcher.cancel()
+      }
+      try await Self.send(watcher, events, to: out)
+    }
+  }
+
+  private static func send(
+    _ watcher: any CacheWatcher, _ events: CachedEvents, to out: any WebWriter
+  ) async throws {
+    var events = events
+    while true {
+      do throws(CacheFailure) {
+        guard let batch = try await watcher.next() else { return }
+        // One alone is sent as it is kept for all who watch.
+        var bytes = batch.first.map { events.frame($0) } ?? []
+        for event in batch.dropFirst() { bytes += events.frame(event) }
+        try await Self.write(bytes, out)
+      } catch {
+        // The client goes on from the last version that it saw, or lists anew.
+        guard case .expired = error else { return }
+        return try await out.write(events.error(error.status))
+      }
+    }
+  }
+
+  private static func write(_ bytes: [UInt8], _ out: any WebWriter) async throws(CacheFailure) {
+    do {
+      try await out.write(bytes)
+    } catch {
+      throw .stopped
+    }
+  }
+
+  /// Without a version a watch begins with the state that is there; with one, after it.
+  private static func start(_ options: ListOptions) throws(APIStatus) -> WatchRequest.Start {
+    let match = try VersionText.match(options.resourceVersion, nil)
+    if let sends = options.sendsInitialEvents {
+      if sends { return .state(match, endBookmark: options.sendsBookmarks) }
+      if case .notOlderThan(let revision) = match { return .after(revision) }
+      return .after(0)
+    }
+    switch match {
+    case .notOlderThan(let revision), .exact(let revision): return .after(revision)
+    case .consistent, .any: return .state(match, endBookmark: false)
+    }
+  }
+}

@@ -1,0 +1,68 @@
+internal import Catalog
+internal import HTTP
+internal import KubeObject
+internal import Registry
+internal import WatchCache
+
+/// A resource in one version, with what handles its requests: the registry and this server's watch cache. It is
+/// made once for each state of the catalog.
+final class ResourceHandler: Sendable {
+  let served: ServedResource
+  let registry: Registry
+  let cache: any ResourceCache
+  let selectable: SelectableFields
+
+  init(
+    served: ServedResource, registry: Registry, cache: any ResourceCache, selectable: SelectableFields
+  ) {
+    self.served = served
+    self.registry = registry
+    self.cache = cache
+    self.selectable = selectable
+  }
+
+  var isBuiltIn: Bool { if case .builtIn = served.shape { true } else { false } }
+
+  func offer(_ shapes: Offer.Shapes, isWatch: Bool = false) -> Offer {
+    Offer(shapes, hasProtobuf: isBuiltIn, isWatch: isWatch)
+  }
+
+  func scope(_ info: RequestInfo, subresource: String = "") -> ObjectScope {
+    ObjectScope(
+      served, subresource: subresource, namespace: served.isNamespaced ? info.namespace : "", name: info.name)
+  }
+
+  func writer(_ format: ResponseFormat, _ query: QueryItems) throws(APIStatus) -> ObjectWriter {
+    var included = ObjectWriter.IncludedObject.metadata
+    if case .table = format.shape, let text = query["includeObject"], !text.isEmpty {
+      guard let asked = ObjectWriter.IncludedObject(rawValue: text) else {
+        throw .badRequest("unrecognized includeObject value: \"\(text)\"")
+      }
+      included = asked
+    }
+    return ObjectWriter(
+      served: served, codec: registry.codec, format: format, included: included,
+      now: registry.environment.now())
+  }
+
+  func writeCall(
+    _ call: APICall, _ options: WriteOptions, _ subresource: String = "", mayCreate: PermissionCheck? = nil
+  ) -> WriteCall {
+    WriteCall(
+      scope(call.info, subresource: subresource), options: options, user: call.user,
+      manager: options.manager(userAgent: call.userAgent), mayCreate: mayCreate)
+  }
+
+  func respond(
+    _ written: WrittenObject, _ code: Int, _ format: ResponseFormat, _ call: APICall, _ warnings: [String]
+  ) throws(APIStatus) -> WebResponse {
+    let writer = try writer(format, call.query)
+    let body =
+      switch written.content {
+      case .stored(let stored): try writer.body(stored, key: "")
+      case .notStored(let object): try writer.body(try registry.versioned(object, as: served.kind))
+      }
+    return Responses.body(
+      code, contentType: format.contentType(stream: false), body, warnings: warnings + written.warnings)
+  }
+}

@@ -1,0 +1,67 @@
+internal import Catalog
+internal import HTTP
+internal import KubeAccess
+internal import KubeDiscovery
+internal import KubeObject
+
+/// Handles the paths that are not resources: discovery, OpenAPI, health, metrics and version.
+struct ServerDocuments: Sendable {
+  let discovery: DiscoveryHandler
+  let handlers: HandlerTable
+  let gate: StartupGate
+  let health: HealthChecks
+  let metrics: @Sendable () -> [UInt8]
+  let tokenKeys: TokenKeys
+  let issuer: String
+  let serverAddress: String
+
+  private static let paths = [
+    "/.well-known/openid-configuration", "/api", "/api/v1", "/apis", "/healthz", "/livez", "/metrics",
+    "/openapi/v2", "/openapi/v3", "/openid/v1/jwks", "/readyz", "/version",
+  ]
+
+  func respond(_ call: APICall) async throws(APIStatus) -> WebResponse {
+    let path = call.info.path
+    let parts = path.split(separator: "/", omittingEmptySubsequences: true)
+    guard call.request.method == "GET" || call.request.method == "HEAD" else { throw .methodNotAllowed }
+    switch parts.first {
+    case nil: return document(["paths": .array(Self.paths.map { .string($0) })])
+    case "version"? where parts.count == 1: return document(ServerVersion.document)
+    case "livez"?, "readyz"?, "healthz"?:
+      guard let response = health.respond(path: path, query: call.query) else { throw .noSuchPath }
+      return Responses.text(response.code, response.text)
+    case "metrics"? where parts.count == 1:
+      return Responses.body(200, contentType: "text/plain; version=0.0.4; charset=utf-8", metrics())
+    default: break
+    }
+    switch path {
+    case "/openid/v1/jwks":
+      return Responses.body(200, contentType: "application/jwk-set+json", Array(tokenKeys.keySet.utf8))
+    case "/.well-known/openid-configuration":
+      let document = tokenKeys.discoveryDocument(
+        issuer: issuer, keySetURI: "https://\(serverAddress)/openid/v1/jwks")
+      return Responses.body(200, contentType: "application/json", Array(document.utf8))
+    default: return try discovered(call)
+    }
+  }
+
+  private func document(_ value: JSONValue) -> WebResponse {
+    Responses.body(200, contentType: "application/json", value.pretty())
+  }
+
+  private func discovered(_ call: APICall) throws(APIStatus) -> WebResponse {
+    // A namespace controller would leave behind the objects of groups that are missing here.
+    try gate.checkKnowsPaths()
+    let target = call.request.path + (call.request.query.map { "?" + $0 } ?? "")
+    guard
+      let response = try discovery.response(
+        path: target, accept: call.accept ?? "", ifNoneMatch: call.request.headers["if-none-match"] ?? "",
+        in: handlers.current.catalog)
+    else { throw .noSuchPath }
+    var headers = Responses.headers(response.contentType)
+    if !response.tag.isEmpty { headers["etag"] = response.tag }
+    if !response.cacheControl.isEmpty { headers["cache-control"] = response.cacheControl }
+    headers["vary"] = "Accept"
+    return .full(status: response.code, headers: headers, body: response.body)
+  }
+}

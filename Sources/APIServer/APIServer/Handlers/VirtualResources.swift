@@ -1,0 +1,104 @@
+internal import Catalog
+internal import HTTP
+internal import KubeAccess
+internal import KubeObject
+internal import KubeSchema
+internal import Registry
+internal import Strategies
+internal import ValidationCore
+
+/// Handles the resources that are never stored: reviews, tokens, bindings and component statuses.
+struct VirtualResources: Sendable {
+  let gate: StartupGate
+  let handlers: HandlerTable
+  let authenticator: Authenticator
+  let reviews: AccessReviews
+  let issuer: TokenIssuer
+  let health: HealthChecks
+
+  func respond(_ call: APICall, _ handler: ResourceHandler) async throws(APIStatus) -> WebResponse {
+    switch handler.served.name.resource {
+    case "componentstatuses": return try components(call, handler)
+    case "bindings":
+      let pods = GroupResource(group: "", resource: "pods")
+      guard let handler = handlers.current.handler(pods) else { throw .noSuchPath }
+      return try await handler.bind(call, name: "")
+    case "serviceaccounts":
+      let kind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
+      var request = try await posted(call, kind)
+      try await handler.admit(&request.object, handler.scope(call.info, subresource: "token"), call)
+      let token = try await issuer.response(
+        request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
+      return try reply(token, call, request.warnings)
+    default:
+      if handler.served.name.group == "authorization.k8s.io", let status = gate.insteadOfDenial {
+        throw status
+      }
+      let request = try await posted(call, handler.served.kind)
+      return try reply(try await review(request.object, by: call.user), call, request.warnings)
+    }
+  }
+
+  private func review(_ review: JSONValue, by user: UserInfo) async throws(APIStatus) -> JSONValue {
+    switch review.kind {
+    case "TokenReview": try await authenticator.review(review, now: SystemClock.now())
+    case "SelfSubjectReview": AccessReviews.identity(review, of: user, now: SystemClock.now())
+    case "SelfSubjectRulesReview": try reviews.rules(review, of: user)
+    case "SubjectAccessReview", "LocalSubjectAccessReview", "SelfSubjectAccessReview":
+      reviews.access(review, by: user)
+    default: throw .methodNotAllowed
+    }
+  }
+
+  /// The object that was sent, checked by the rules of its kind.
+  private func posted(_ call: APICall, _ kind: GroupVersionKind) async throws(APIStatus) -> RequestBody {
+    guard call.info.verb == "create" else { throw .methodNotAllowed }
+    let body = try await call.body(as: kind, try WriteOptions(call.query, for: .create))
+    var object = body?.object ?? [:]
+    object["apiVersion"] = .string(kind.apiVersion)
+    object["kind"] = .string(kind.kind)
+    if object["metadata"] == nil { object["metadata"] = [:] }
+    let isLocal = kind.kind == "LocalSubjectAccessReview"
+    if isLocal { try object.place(in: call.info.namespace) }
+    let errors = Validation.create(
+      object, isNamespaced: isLocal, RuleContext(now: SystemClock.now(), kind: kind))
+    guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
+    return RequestBody(object: object, warnings: body?.warnings ?? [])
+  }
+
+  private func reply(
+    _ object: JSONValue, _ call: APICall, _ warnings: [String]
+  ) throws(APIStatus) -> WebResponse {
+    let format = try call.format(Offer(.objectAlone))
+    return try ResourceHandler.respond(201, object, format, warnings: warnings)
+  }
+
+  /// Deprecated upstream, and still what some ask: the parts that a replica knows of.
+  private func components(_ call: APICall, _ handler: ResourceHandler) throws(APIStatus) -> WebResponse {
+    let isWell = health.respond(path: "/readyz/etcd", query: QueryItems(nil))?.code == 200
+    var store: JSONValue = [
+      "kind": "ComponentStatus", "apiVersion": "v1", "metadata": ["name": "etcd-0"],
+      "conditions": [
+        [
+          "type": "Healthy", "status": isWell ? "True" : "False",
+          "message": isWell ? "ok" : "no response from the store",
+        ]
+      ],
+    ]
+    let isList = call.info.verb == "list"
+    guard isList || call.info.name == "etcd-0" else {
+      throw .notFound(handler.served.groupResource, call.info.name)
+    }
+    let format = try call.format(handler.offer(isList ? .many : .one))
+    if case .table(let version) = format.shape {
+      let table = try handler.writer(format, call.query).table([store], version: version, metadata: [:])
+      return try ResourceHandler.respond(200, table, format)
+    }
+    if isList {
+      store["kind"] = nil
+      store["apiVersion"] = nil
+      store = ["kind": "ComponentStatusList", "apiVersion": "v1", "metadata": [:], "items": [store]]
+    }
+    return try ResourceHandler.respond(200, store, format)
+  }
+}

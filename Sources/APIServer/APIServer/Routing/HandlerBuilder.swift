@@ -1,0 +1,119 @@
+internal import Catalog
+internal import CustomResources
+internal import KubeSchema
+internal import KubeStorage
+internal import Registry
+internal import ServiceAllocation
+internal import Synchronization
+internal import WatchCache
+
+/// Builds the handler of each served resource. Caches are shared by all versions of a resource, and
+/// live on while the catalog changes.
+final class HandlerBuilder: Sendable {
+  typealias MakeCache = @Sendable (_ prefix: String, StoredAttributes) -> any ResourceCache
+
+  private let store: any ObjectStore
+  private let storePrefix: String
+  private let environment: RegistryEnvironment
+  private let allocator: any ServiceAllocator
+  private let makeCache: MakeCache
+  private let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
+  private struct Known {
+    var cache: any ResourceCache
+    /// Of a custom resource's CRD. Open watches, and the events that are kept encoded, are pruned,
+    /// defaulted and selected by the schema that they began with: they end with it, and clients go on where
+    /// they were.
+    var specHash: Int?
+  }
+
+  /// By storage prefix.
+  private let caches = Mutex<[String: Known]>([:])
+
+  init(
+    store: any ObjectStore, storePrefix: String, environment: RegistryEnvironment,
+    allocator: any ServiceAllocator, makeCache: @escaping MakeCache
+  ) {
+    self.store = store
+    self.storePrefix = storePrefix
+    self.environment = environment
+    self.allocator = allocator
+    self.makeCache = makeCache
+  }
+
+  func state(custom: [ServedResource]) -> HandlerTable.State {
+    let custom = custom.filter { !isBuiltIn($0) }
+    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
+    let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
+    drop(except: Set(all.map(\.storagePrefix)))
+    let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
+    return HandlerTable.State(
+      catalog: catalog, handlers: all.map { handler($0, stored[$0.storagePrefix] ?? []) })
+  }
+
+  /// For the server's own writes to a custom resource that need not be served; nil for one that never is.
+  func uncached(custom: ServedResource) -> (served: ServedResource, registry: Registry)? {
+    guard !isBuiltIn(custom) else { return nil }
+    let served = relocated(custom)
+    return (
+      served,
+      Registry(served, storage: CachedStorage(store: store, cache: NoCache()), environment: environment)
+    )
+  }
+
+  /// A CRD that has a built-in resource's name gets no hold of it, in whichever version.
+  private func isBuiltIn(_ custom: ServedResource) -> Bool {
+    builtIn.contains { $0.groupResource == custom.groupResource }
+  }
+
+  /// What any version of one resource can be selected by.
+  private static func fields(_ versions: [ServedResource]) -> [SelectableFields.Field] {
+    var names: Set<String> = []
+    return versions.flatMap { SelectableFields.of($0).fields }.filter { names.insert($0.name).inserted }
+  }
+
+  /// The tables have upstream's usual prefix.
+  private func relocated(_ served: ServedResource) -> ServedResource {
+    guard served.storagePrefix.hasPrefix("/registry") else { return served }
+    return served.stored(under: storePrefix + served.storagePrefix.dropFirst("/registry".utf8.count))
+  }
+
+  /// Those of resources that are no longer served end.
+  private func drop(except prefixes: Set<String>) {
+    let gone = caches.withLock { caches in
+      let gone = caches.filter { !prefixes.contains($0.key) }
+      caches = caches.filter { prefixes.contains($0.key) }
+      return gone
+    }
+    for known in gone.values { (known.cache as? StoreCache)?.stop() }
+  }
+
+  func stop() { drop(except: []) }
+
+  private func handler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
+    let selectable = SelectableFields.of(served)
+    let attributes = StoredAttributes(served: served, fields: fields)
+    let specHash: Int? = served.custom?.specHash
+    let (cache, outdated) = caches.withLock { (caches) -> (any ResourceCache, (any ResourceCache)?) in
+      guard served.isStored else { return (NoCache(), nil) }
+      let known = caches[served.storagePrefix]
+      if let known, known.specHash == specHash { return (known.cache, nil) }
+      let made = makeCache(served.storagePrefix + "/", attributes)
+      caches[served.storagePrefix] = Known(cache: made, specHash: specHash)
+      return (made, known?.cache)
+    }
+    (outdated as? StoreCache)?.stop()
+    let registry = Registry(
+      served, storage: CachedStorage(store: store, cache: cache), environment: environment,
+      allocator: served.groupResource == GroupResource(group: "", resource: "services") ? allocator : nil)
+    return ResourceHandler(served: served, registry: registry, cache: cache, selectable: selectable)
+  }
+}
+
+/// Of resources that are asked and not kept.
+private struct NoCache: ResourceCache {
+  func get(
+    _ key: [UInt8], version: VersionMatch
+  ) async throws(CacheFailure) -> (object: CachedObject?, revision: Int64) { throw .stopped }
+  func list(_ request: ListRequest) async throws(CacheFailure) -> ListPage { throw .stopped }
+  func watch(_ request: WatchRequest) async throws(CacheFailure) -> any CacheWatcher { throw .stopped }
+}

@@ -1,0 +1,38 @@
+internal import Catalog
+internal import KubeSchema
+internal import Synchronization
+
+/// All that is served now. A change of the custom resources puts a new state in the place of the old;
+/// requests under way keep theirs.
+final class HandlerTable: Sendable {
+  struct State: Sendable {
+    let catalog: ServedCatalog
+    fileprivate let handlers: [GroupVersionResource: ResourceHandler]
+
+    subscript(_ name: GroupVersionResource) -> ResourceHandler? { handlers[name] }
+
+    /// In whichever version it is preferred in.
+    func handler(_ name: GroupResource) -> ResourceHandler? {
+      guard let group = catalog.group(name.group) else { return nil }
+      for version in group.versions {
+        let full = GroupVersionResource(group: name.group, version: version.version, resource: name.resource)
+        if let handler = handlers[full] { return handler }
+      }
+      return nil
+    }
+
+    init(catalog: ServedCatalog, handlers: [ResourceHandler]) {
+      self.catalog = catalog
+      self.handlers = Dictionary(handlers.map { ($0.served.name, $0) }) { first, _ in first }
+    }
+  }
+
+  /// Invariant: catalog and handlers are of one state.
+  private let state: Mutex<State>
+
+  init(_ state: State) { self.state = Mutex(state) }
+
+  var current: State { state.withLock { $0 } }
+
+  func replace(_ new: State) { state.withLock { $0 = new } }
+}

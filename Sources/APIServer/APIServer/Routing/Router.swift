@@ -1,0 +1,109 @@
+internal import Catalog
+internal import HTTP
+internal import KubeObject
+internal import KubeSchema
+internal import NIOCore
+internal import Registry
+
+/// Routes an authorized request to its handler.
+final class Router: Sendable {
+  /// Asks for another verb on the same object. Throws 403.
+  typealias Permission = @Sendable (APICall, _ verb: String) async throws(APIStatus) -> Void
+
+  let handlers: HandlerTable
+  let documents: ServerDocuments
+  let virtualResources: VirtualResources
+  let connections: ForwardedConnections
+  let budgets: any DisruptionBudgets
+  let watches: OpenWatches
+  let gate: StartupGate
+  let timers: any EventLoopGroup
+
+  init(
+    handlers: HandlerTable, documents: ServerDocuments, virtualResources: VirtualResources,
+    connections: ForwardedConnections, budgets: any DisruptionBudgets,
+    watches: OpenWatches, gate: StartupGate, timers: any EventLoopGroup
+  ) {
+    self.handlers = handlers
+    self.documents = documents
+    self.virtualResources = virtualResources
+    self.connections = connections
+    self.budgets = budgets
+    self.watches = watches
+    self.gate = gate
+    self.timers = timers
+  }
+
+  func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {
+    let info = call.info
+    guard info.isResource else { return try await documents.respond(call) }
+    let handler = try await handler(info.resourceName)
+    let response = try await respond(call, handler, allows)
+    return handler.served.deprecationWarning.map { Responses.warned(response, $0) } ?? response
+  }
+
+  private func handler(_ name: GroupVersionResource) async throws(APIStatus) -> ResourceHandler {
+    if let handler = handlers.current[name] { return handler }
+    try gate.checkKnowsPaths()
+    return try await handlers.waitForCRD(of: name)
+  }
+
+  private func respond(
+    _ call: APICall, _ handler: ResourceHandler, _ allows: @escaping Permission
+  ) async throws(APIStatus) -> WebResponse {
+    let info = call.info
+    let served = handler.served
+    // A namespace is in itself alone: what was allowed in one must not reach another.
+    let isItself = served.name.resource == "namespaces" && info.name == info.namespace
+    guard served.isNamespaced || info.namespace.isEmpty || isItself else { throw .noSuchPath }
+    if !info.subresource.isEmpty {
+      return try await subresource(call, handler)
+    }
+    guard served.verbs.contains(info.verb) || served.custom != nil else { throw .methodNotAllowed }
+    if !served.isStored { return try await virtualResources.respond(call, handler) }
+    if served.isNamespaced, info.namespace.isEmpty, !["list", "watch"].contains(info.verb) {
+      throw info.name.isEmpty ? .methodNotAllowed : .noSuchPath
+    }
+    let creation = check(call, "create", allows)
+    switch info.verb {
+    case "get": return try await handler.get(call)
+    case "list": return try await handler.list(call)
+    case "watch": return call.carried(watch: try await handler.watch(call, on: timers, watches))
+    case "create" where !info.name.isEmpty, "update" where info.name.isEmpty, "patch" where info.name.isEmpty:
+      throw .methodNotAllowed
+    case "create": return try await handler.create(call)
+    case "update": return try await handler.update(call, mayCreate: creation)
+    case "patch": return try await handler.patch(call, mayCreate: creation)
+    case "delete":
+      return try await handler.delete(
+        call, mayIgnoreErrors: check(call, "unsafe-delete-ignore-read-errors", allows))
+    case "deletecollection": return try await handler.deleteCollection(call)
+    default: throw .methodNotAllowed
+    }
+  }
+
+  private func check(_ call: APICall, _ verb: String, _ allows: @escaping Permission) -> PermissionCheck {
+    { () async throws(APIStatus) in try await allows(call, verb) }
+  }
+
+  private func subresource(
+    _ call: APICall, _ handler: ResourceHandler
+  ) async throws(APIStatus) -> WebResponse {
+    let info = call.info
+    guard !info.isWatchPath, let subresource = handler.served.subresource(info.subresource) else {
+      throw .noSuchPath
+    }
+    guard !handler.served.isNamespaced || !info.namespace.isEmpty else { throw .noSuchPath }
+    // A proxy passes on methods that are no verb, too.
+    guard subresource.verbs.contains(info.verb) || subresource.name == "proxy" else {
+      throw .methodNotAllowed
+    }
+    switch subresource.name {
+    case "log", "exec", "attach", "portforward", "proxy":
+      return try await connections.respond(call, handler)
+    case "token" where handler.served.name.resource == "serviceaccounts":
+      return try await virtualResources.respond(call, handler)
+    default: return try await handler.subresource(subresource, call, budgets: budgets)
+    }
+  }
+}

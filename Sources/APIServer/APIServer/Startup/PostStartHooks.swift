@@ -1,0 +1,193 @@
+internal import KubeAccess
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import Logging
+internal import ServiceAllocation
+internal import Synchronization
+
+/// The background tasks of an API server: the authorizer's informers, the CRD controller, the system objects,
+/// the endpoint reconciler, the repair of allocations, and compaction.
+struct PostStartHooks: Sendable {
+  private let components: ServerComponents
+  private let options: ReplicaOptions
+  private let credentials: ServerCredentials
+  private let logger: Logger
+  private let isPrepared: ReadyFlag
+  private let hasRoles: ReadyFlag
+  private let reachesStore: ReadyFlag
+  private let informers: [(resource: GroupResource, hasSynced: ReadyFlag)]
+  private let crdController: CRDController
+
+  /// Before the server listens: without the checks that this adds, `/readyz` says yes.
+  init(components: ServerComponents, options: ReplicaOptions, credentials: ServerCredentials, logger: Logger)
+  {
+    self.components = components
+    self.options = options
+    self.credentials = credentials
+    self.logger = logger
+    isPrepared = ReadyFlag(components.health, "poststarthook/bootstrap-controller")
+    hasRoles = ReadyFlag(components.health, "poststarthook/rbac/bootstrap-roles")
+    reachesStore = ReadyFlag(components.health, "etcd")
+    informers = ClusterAuthorizer.resources.map { ($0, ReadyFlag(components.health, "informer-sync/\($0)")) }
+    crdController = CRDController(components: components, logger: logger)
+  }
+
+  private var writer: SystemWriter { SystemWriter(handlers: components.handlers) }
+
+  /// Until the task is cancelled. `companion` runs from when the cluster is complete.
+  func run(_ companion: @escaping @Sendable () async -> Void) async {
+    await withTaskGroup { group in
+      group.addTask { await watchStore() }
+      for (resource, hasSynced) in informers { group.addTask { await runInformer(resource, hasSynced) } }
+      group.addTask { await crdController.run() }
+      group.addTask {
+        await untilDone("system objects") { () async throws(APIStatus) in
+          try await writeSystemObjects()
+        }
+        isPrepared.set()
+        await untilDone("default RBAC roles and bindings") { () async throws(APIStatus) in
+          try await writePolicy()
+        }
+        hasRoles.set()
+        guard !Task.isCancelled else { return }
+        await withTaskGroup { group in
+          group.addTask { await restoreSystemObjects() }
+          await companion()
+        }
+      }
+      group.addTask {
+        await EndpointReconciler(components: components, options: options, writer: writer, logger: logger)
+          .run()
+      }
+      group.addTask { await repairAllocations() }
+      if options.compactionInterval > 0 {
+        group.addTask { await components.store.compact(every: .seconds(options.compactionInterval)) }
+      }
+    }
+  }
+
+  private func runInformer(_ resource: GroupResource, _ hasSynced: ReadyFlag) async {
+    guard let handler = components.handlers.current.handler(resource) else {
+      components.gate.markAuthorizationResourceSynced()
+      return hasSynced.set()
+    }
+    let authorizer = components.authorizer
+    await CacheInformer(handler: handler).run { namespace, name, object in
+      authorizer.apply(resource, namespace: namespace, name: name, object: object)
+    } hasSynced: {
+      components.gate.markAuthorizationResourceSynced()
+      hasSynced.set()
+    }
+  }
+
+  private func watchStore() async {
+    while !Task.isCancelled {
+      do throws(StoreFailure) {
+        _ = try await components.store.currentRevision()
+        reachesStore.set()
+      } catch {
+        reachesStore.clear("\(error)")
+      }
+      try? await Task.sleep(for: .seconds(2))
+    }
+  }
+
+  private func untilDone(_ what: String, _ body: () async throws(APIStatus) -> Void) async {
+    var pause = Duration.milliseconds(100)
+    while !Task.isCancelled {
+      do throws(APIStatus) {
+        return try await body()
+      } catch {
+        logger.warning("failed to create \(what); retrying", metadata: ["error": "\(error.message)"])
+      }
+      try? await Task.sleep(for: pause)
+      pause = min(pause * 2, .seconds(5))
+    }
+  }
+
+  private func writeSystemObjects() async throws(APIStatus) {
+    try await components.allocator.ensureDefaults()
+    var system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
+    system.clientCABundle = credentials.clientCABundle
+    for (resource, object) in SystemObjects.all(system, now: SystemClock.now()) {
+      try await writer.create(resource, object)
+    }
+  }
+
+  /// Whoever deletes all services also deletes the one that leads to this server.
+  private func restoreSystemObjects() async {
+    while !Task.isCancelled {
+      try? await Task.sleep(for: .seconds(10))
+      guard !Task.isCancelled else { return }
+      do throws(APIStatus) {
+        try await writeSystemObjects()
+      } catch {
+        logger.debug("failed to restore system objects", metadata: ["error": "\(error.message)"])
+      }
+    }
+  }
+
+  /// Several at a time: a replica isn't ready before, and each takes the store some round trips.
+  private func writePolicy() async throws(APIStatus) {
+    var left = BootstrapPolicy.objects[...]
+    let failure = await withTaskGroup(of: APIStatus?.self) { group in
+      var failure: APIStatus?
+      for _ in 0..<Self.policyWriters {
+        if let next = left.popFirst() { group.addTask { await tryWriting(next.object, next.resource) } }
+      }
+      while let result = await group.next() {
+        failure = failure ?? result
+        guard failure == nil, let next = left.popFirst() else { continue }
+        group.addTask { await tryWriting(next.object, next.resource) }
+      }
+      return failure
+    }
+    if let failure { throw failure }
+  }
+
+  private static let policyWriters = 8
+
+  private func tryWriting(_ wanted: JSONValue, _ resource: GroupResource) async -> APIStatus? {
+    do throws(APIStatus) {
+      try await writePolicy(wanted, resource)
+      return nil
+    } catch {
+      return error
+    }
+  }
+
+  private func writePolicy(_ wanted: JSONValue, _ resource: GroupResource) async throws(APIStatus) {
+    let name = GroupVersionResource(group: resource.group, version: "v1", resource: resource.resource)
+    let mustGo = Mutex(false)
+    try await writer.put(
+      name, namespace: wanted.namespace, name: wanted.name, trustsCache: true
+    ) { existing in
+      guard let existing else { return wanted }
+      switch PolicyReconciliation.reconcile(existing, with: wanted) {
+      case .unchanged: return nil
+      case .update(let merged): return merged
+      case .recreate:
+        mustGo.withLock { $0 = true }
+        return nil
+      }
+    }
+    if mustGo.withLock({ $0 }) {
+      try await writer.delete(name, namespace: wanted.namespace, name: wanted.name)
+      try await writer.create(name, wanted)
+    }
+  }
+
+  private func repairAllocations() async {
+    while !Task.isCancelled {
+      try? await Task.sleep(for: .seconds(180))
+      guard !Task.isCancelled else { return }
+      do throws(APIStatus) {
+        try await components.allocator.repair()
+      } catch {
+        logger.warning(
+          "failed to repair Service IP and node port allocations", metadata: ["error": "\(error.message)"])
+      }
+    }
+  }
+}

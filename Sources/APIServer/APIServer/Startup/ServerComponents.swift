@@ -1,0 +1,100 @@
+internal import Admission
+internal import Catalog
+internal import Forwarding
+internal import HTTP
+internal import KubeAccess
+internal import KubeDiscovery
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import NIOCore
+internal import PKI
+internal import Registry
+internal import ServiceAllocation
+internal import Synchronization
+internal import TLS
+internal import WatchCache
+
+/// The components of one API server, wired together.
+final class ServerComponents: Sendable {
+  let store: EtcdStore
+  let handlers: HandlerTable
+  let builder: HandlerBuilder
+  let authorizer: ClusterAuthorizer
+  let allocator: StoredServiceAllocator
+  let health = HealthChecks()
+  let metrics = RequestMetrics()
+  let watches = OpenWatches()
+  let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
+  let pipeline: RequestPipeline
+  /// With which programs in this process ask it.
+  let loopbackToken: String
+
+  init(
+    _ options: ReplicaOptions, _ credentials: ServerCredentials, store: EtcdStore, group: any EventLoopGroup
+  ) throws {
+    self.store = store
+    loopbackToken = Hex.encode(SecureRandom.bytes(32))
+    let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
+    self.handlers = handlers
+    let reader = CachedObjectReader(handlers)
+    let authorizer = ClusterAuthorizer(modes: options.authorizationModes)
+    self.authorizer = authorizer
+    let environment = RegistryEnvironment.system(
+      AdmissionChain(reader: reader, authorizer: authorizer, random: { Int.random(in: 0..<$0) }))
+    allocator = StoredServiceAllocator(
+      store, prefix: options.storePrefix, ranges: options.serviceRanges.compactMap { AddressRange($0) },
+      nodePorts: options.nodePorts,
+      environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))
+    let memory = DerivedMemory()
+    builder = HandlerBuilder(
+      store: store, storePrefix: options.storePrefix, environment: environment, allocator: allocator
+    ) { prefix, attributes in
+      StoreCache(
+        store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
+        attributes: attributes.read)
+    }
+    handlers.replace(builder.state(custom: []))
+
+    let issuers = [options.accountIssuer]
+    let audiences = options.audiences.isEmpty ? issuers : options.audiences
+    let keys = TokenKeys(credentials.accountKeys)
+    let tokens =
+      credentials.tokens
+      + "\n\(loopbackToken),system:apiserver,\(SecureRandom.uuid()),\(KnownGroup.masters)\n"
+    let authenticator = Authenticator(
+      clientAuthorities: credentials.clientCAs, staticTokens: try StaticTokens(csv: tokens),
+      issuers: issuers,
+      audiences: audiences, keys: keys, reader: reader, allowsAnonymous: options.allowsAnonymous)
+    let identity = RequestIdentity(authenticator: authenticator, authorizer: authorizer)
+
+    let serverAddress = "\(options.advertisedAddress):\(options.port)"
+    let documents = ServerDocuments(
+      discovery: DiscoveryHandler(serverAddress: serverAddress, serverVersion: ServerVersion.git),
+      handlers: handlers, gate: gate, health: health,
+      metrics: MetricsPage(requests: metrics, handlers: handlers).page,
+      tokenKeys: keys, issuer: options.accountIssuer, serverAddress: serverAddress)
+    let virtualResources = VirtualResources(
+      gate: gate, handlers: handlers, authenticator: authenticator,
+      reviews: AccessReviews(authorizer: authorizer),
+      issuer: TokenIssuer(
+        issuer: options.accountIssuer, audiences: audiences, key: credentials.signingKey, reader: reader),
+      health: health)
+    var forwarding = ForwardingOptions()
+    forwarding.kubeletAuthorities = credentials.kubeletCAs
+    forwarding.kubeletIdentity = credentials.kubeletIdentity.map { TLSIdentity(chain: $0.chain, key: $0.key) }
+    let connections = ForwardedConnections(forwarder: try Forwarder(forwarding, group: group), reader: reader)
+    pipeline = RequestPipeline(
+      authenticate: identity.user, authorizer: authorizer,
+      router: Router(
+        handlers: handlers, documents: documents, virtualResources: virtualResources,
+        connections: connections,
+        budgets: StoredBudgets(handlers: handlers), watches: watches, gate: gate,
+        timers: group),
+      metrics: metrics,
+      maxInFlight: MaxInFlight(
+        readOnly: options.maxReadOnlyInFlight, mutating: options.maxMutatingInFlight, metrics: metrics))
+  }
+
+  func stopCaches() { builder.stop() }
+}

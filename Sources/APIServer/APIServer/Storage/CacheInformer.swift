@@ -1,0 +1,60 @@
+internal import Catalog
+internal import KubeObject
+internal import KubeStorage
+internal import Registry
+internal import WatchCache
+
+/// Reports every object of a resource in the watch cache, and then every change, to a callback.
+struct CacheInformer: Sendable {
+  /// nil: it is gone.
+  typealias Change = @Sendable (_ namespace: String, _ name: String, _ object: JSONValue?) async -> Void
+
+  let handler: ResourceHandler
+
+  /// Until the task is cancelled. `hasSynced` is called once all that was there at the start has been told.
+  func run(_ change: Change, hasSynced: @Sendable () -> Void) async {
+    /// What was told of, by key: after a break the new state may lack some of it.
+    var known: Set<[UInt8]> = []
+    var isFirst = true
+    while !Task.isCancelled {
+      do throws(CacheFailure) {
+        let request = WatchRequest(
+          scope: CacheScope(prefix: Array(ObjectScope(handler.served).keyPrefix.utf8)),
+          start: .state(.any, endBookmark: true), bookmarks: true)
+        let watcher = try await handler.cache.watch(request)
+        defer { watcher.cancel() }
+        var fresh: Set<[UInt8]>? = []
+        while let events = try await watcher.next() {
+          for event in events {
+            switch event {
+            case .added(let object), .modified(let object):
+              known.insert(object.key)
+              fresh?.insert(object.key)
+              await notify(object.key, StoredObject(object), change)
+            case .deleted(let object, _):
+              known.remove(object.key)
+              await notify(object.key, nil, change)
+            case .bookmark(_, endsInitialEvents: true):
+              for key in known.subtracting(fresh ?? known) { await notify(key, nil, change) }
+              if let fresh { known = fresh }
+              fresh = nil
+              if isFirst { hasSynced() }
+              isFirst = false
+            case .bookmark: break
+            }
+          }
+        }
+      } catch {
+        // The store doesn't answer, or this watcher was too slow: it begins anew.
+      }
+      try? await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
+  private func notify(_ key: [UInt8], _ stored: StoredObject?, _ change: Change) async {
+    let scope = ObjectScope(handler.served, key: key)
+    // An object that can't be read counts for nothing, as one that isn't there.
+    let object = stored.flatMap { try? handler.registry.codec.decode($0) }
+    await change(scope.namespace, scope.name, object)
+  }
+}

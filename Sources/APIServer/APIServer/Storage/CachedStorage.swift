@@ -1,0 +1,87 @@
+internal import KubeObject
+internal import KubeStorage
+internal import Registry
+internal import WatchCache
+
+/// A resource's objects in the store, and what this server's cache has of them.
+struct CachedStorage: Storage {
+  let store: any ObjectStore
+  let cache: any ResourceCache
+
+  func get(_ key: String) async throws(APIStatus) -> StoredObject? {
+    do throws(StoreFailure) {
+      return try await store.get(Array(key.utf8)).object
+    } catch {
+      throw error.readStatus
+    }
+  }
+
+  func cached(_ key: String) async throws(APIStatus) -> StoredObject? {
+    do throws(CacheFailure) {
+      return try await cache.get(Array(key.utf8), version: .any).object.map(StoredObject.init)
+    } catch {
+      // The caller falls back to the store.
+      return nil
+    }
+  }
+
+  func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) async throws(APIStatus) -> WriteOutcome {
+    try await write { () throws(StoreFailure) in
+      try await store.create(Array(key.utf8), value: bytes, ttl: ttl)
+    }
+  }
+
+  func update(
+    _ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?
+  ) async throws(APIStatus) -> WriteOutcome {
+    try await write { () throws(StoreFailure) in
+      try await store.update(Array(key.utf8), value: bytes, at: revision, ttl: ttl)
+    }
+  }
+
+  func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome {
+    try await write { () throws(StoreFailure) in try await store.delete(Array(key.utf8), at: revision) }
+  }
+
+  private func write(_ body: () async throws(StoreFailure) -> WriteOutcome) async throws(APIStatus)
+    -> WriteOutcome
+  {
+    do throws(StoreFailure) {
+      return try await body()
+    } catch {
+      throw error.status
+    }
+  }
+}
+
+extension StoredObject {
+  init(_ object: CachedObject) {
+    self.init(
+      key: object.key, value: object.value, modRevision: object.modRevision,
+      createRevision: object.createRevision)
+  }
+}
+
+extension StoreFailure {
+  /// Of a read, or of a write that came no further: whatever was asked for, it can be asked for again.
+  var readStatus: APIStatus {
+    guard case .unavailable(let why) = self else { return status }
+    return .serviceUnavailable("the store did not respond: \(why)", retryAfter: 1)
+  }
+
+  var status: APIStatus {
+    switch self {
+    case .compacted:
+      return .expired("The resourceVersion for the provided list is too old.")
+    case .futureRevision:
+      return .timeout("Too large resource version", retryAfter: 1)
+    case .unavailable(let why):
+      var status = APIStatus.internalError("the store did not respond: \(why)")
+      status.isUnknownOutcome = true
+      return status
+    case .tooLarge: return .requestEntityTooLarge("etcdserver: request is too large")
+    case .refused(let why): return .internalError(why)
+    case .cancelled: return .timeout("request was cancelled")
+    }
+  }
+}

@@ -1,0 +1,20 @@
+/// How a deletion is asked for, in its body or its query.
+package struct DeleteOptions: Sendable {
+  package enum Propagation: String, Sendable {
+    case orphan = "Orphan"
+    case background = "Background"
+    case foreground = "Foreground"
+  }
+
+  /// Seconds; nil: as the object says.
+  package var gracePeriodSeconds: Int64?
+  package var propagation: Propagation?
+  /// The older form of `propagation`.
+  package var orphansDependents: Bool?
+  package var uid: String?
+  package var resourceVersion: String?
+  package var isDryRun = false
+  package var ignoresUnreadable = false
+
+  package init() {}
+}

@@ -1,0 +1,181 @@
+internal import CustomResources
+package import KubeObject
+package import KubeSchema
+internal import Strategies
+internal import ValidationCore
+
+/// What a deletion does to an object as it is now: a value, so that it can be told without a store. An object
+/// goes at once, or is marked and goes when its grace period is over and its finalizers are gone.
+package enum DeletionPlan: Sendable {
+  /// It goes from the store in one step.
+  case remove
+  /// It is written marked, and goes right after: only its last state differs.
+  case markAndRemove(JSONValue)
+  /// It is written marked, and stays.
+  case mark(JSONValue)
+  /// It is going already, and this request hurries nothing.
+  case isGoing
+
+  package static let orphanFinalizer = "orphan"
+  package static let foregroundFinalizer = "foregroundDeletion"
+
+  /// Throws 409 when the object isn't the one that the options name.
+  package static func make(
+    _ object: JSONValue, _ options: DeleteOptions, kind: GroupVersionKind, now: Timestamp
+  ) throws(PreconditionFailure) -> DeletionPlan {
+    try check(object, options)
+    if kind.group.isEmpty, kind.kind == "Namespace" { return namespace(object, options, now) }
+    var object = object
+    if kind.isCRD, object.at("metadata", "deletionTimestamp")?.string == nil {
+      object = DefinitionStatus.terminating(object, now: now)
+    }
+    let finalizers = self.finalizers(object, options, kind)
+    let strategy = KindRules.of(kind)
+    let graceful: Int64?
+    switch grace(&object, options, strategy, now) {
+    case .none: graceful = nil
+    case .pending: return .isGoing
+    case .period(let seconds): graceful = seconds
+    }
+    set(finalizers, in: &object)
+    if let graceful {
+      return graceful > 0 || !finalizers.isEmpty ? .mark(object) : .markAndRemove(object)
+    }
+    if finalizers.isEmpty { return .remove }
+    markNow(&object, now)
+    return .mark(object)
+  }
+
+  /// An update that took the last finalizer from an object that is going removes it.
+  package static func isEmptied(_ object: JSONValue, kind: GroupVersionKind) -> Bool {
+    guard object.at("metadata", "deletionTimestamp")?.string != nil,
+      object.at("metadata", "finalizers")?.array?.isEmpty ?? true
+    else { return false }
+    if kind.group.isEmpty, kind.kind == "Namespace" {
+      return object.at("spec", "finalizers")?.array?.isEmpty ?? true
+    }
+    return (object.at("metadata", "deletionGracePeriodSeconds")?.int64 ?? 0) == 0
+  }
+
+  /// The object isn't the one that was meant. Each part nil where it was not asked about.
+  package struct PreconditionFailure: Error {
+    package let message: String
+  }
+
+  static func check(_ object: JSONValue, _ options: DeleteOptions) throws(PreconditionFailure) {
+    let metadata = object["metadata"] ?? .null
+    if let uid = options.uid, uid != metadata["uid"]?.string ?? "" {
+      throw PreconditionFailure(
+        message: "Precondition failed: UID in precondition: \(uid), "
+          + "UID in object meta: \(metadata["uid"]?.string ?? "")")
+    }
+    if let version = options.resourceVersion, version != metadata["resourceVersion"]?.string ?? "" {
+      throw PreconditionFailure(
+        message: "Precondition failed: ResourceVersion in precondition: \(version), "
+          + "ResourceVersion in object meta: \(metadata["resourceVersion"]?.string ?? "")")
+    }
+  }
+
+  private enum Grace {
+    /// The kind, or this object, has none.
+    case none
+    case pending
+    case period(Int64)
+  }
+
+  /// Sets time and period of a graceful deletion. One that is under way can only be shortened.
+  private static func grace(
+    _ object: inout JSONValue, _ options: DeleteOptions, _ strategy: KindRules, _ now: Timestamp
+  ) -> Grace {
+    guard let wanted = strategy.gracePeriodSeconds(object, options.gracePeriodSeconds) else { return .none }
+    guard let text = object.at("metadata", "deletionTimestamp")?.string else {
+      object.set("metadata", "deletionTimestamp", to: .string(now.adding(seconds: wanted).text))
+      object.set("metadata", "deletionGracePeriodSeconds", to: .number(JSONNumber(Int(wanted))))
+      countGeneration(&object)
+      return .period(wanted)
+    }
+    // One of no seconds ended as it began: what marked it died before it removed it.
+    guard let left = object.at("metadata", "deletionGracePeriodSeconds")?.int64, left > 0 else {
+      return .none
+    }
+    guard let asked = options.gracePeriodSeconds, asked < left, let end = Timestamp(rfc3339: text) else {
+      return .pending
+    }
+    let (shift, overflows) = asked.subtractingReportingOverflow(left)
+    guard !overflows else { return .pending }
+    object.set("metadata", "deletionTimestamp", to: .string(end.adding(seconds: shift).text))
+    object.set("metadata", "deletionGracePeriodSeconds", to: .number(JSONNumber(Int(asked))))
+    return .period(asked)
+  }
+
+  /// A namespace stays until its contents are gone, which `spec.finalizers` stands for.
+  private static func namespace(
+    _ object: JSONValue, _ options: DeleteOptions, _ now: Timestamp
+  ) -> DeletionPlan {
+    let kind = GroupVersionKind(group: "", version: "v1", kind: "Namespace")
+    let holds = !(object.at("spec", "finalizers")?.array?.isEmpty ?? true)
+    let finalizers = self.finalizers(object, options, kind)
+    guard holds || !finalizers.isEmpty else { return .remove }
+    let isMarked = object.at("metadata", "deletionTimestamp")?.string != nil
+    var object = object
+    set(finalizers, in: &object)
+    if !isMarked {
+      object.set("metadata", "deletionTimestamp", to: .string(now.text))
+      object.set("status", "phase", to: "Terminating")
+    }
+    return isMarked ? .isGoing : .mark(object)
+  }
+
+  private static func markNow(_ object: inout JSONValue, _ now: Timestamp) {
+    if object.at("metadata", "deletionTimestamp")?.string == nil {
+      object.set("metadata", "deletionTimestamp", to: .string(now.text))
+      countGeneration(&object)
+    }
+    object.set("metadata", "deletionGracePeriodSeconds", to: 0)
+  }
+
+  private static func countGeneration(_ object: inout JSONValue) {
+    guard let generation = object.at("metadata", "generation")?.int64, generation > 0 else { return }
+    object.set("metadata", "generation", to: .number(JSONNumber(Int(generation &+ 1))))
+  }
+
+  private static func set(_ finalizers: [String], in object: inout JSONValue) {
+    if finalizers.isEmpty {
+      object.remove("metadata", "finalizers")
+    } else {
+      object.set("metadata", "finalizers", to: .array(finalizers.map { .string($0) }))
+    }
+  }
+
+  /// The object's finalizers, and the one by which the garbage collector is asked for what the options say.
+  private static func finalizers(
+    _ object: JSONValue, _ options: DeleteOptions, _ kind: GroupVersionKind
+  ) -> [String] {
+    let present = (object.at("metadata", "finalizers")?.array ?? []).compactMap(\.string)
+    var result = present.filter { $0 != orphanFinalizer && $0 != foregroundFinalizer }
+    // Events can't be waited for: the collector doesn't look at them.
+    if kind.isEvent { return result }
+    switch options.propagation {
+    case .orphan: result.append(orphanFinalizer)
+    case .foreground: result.append(foregroundFinalizer)
+    case .background: break
+    case nil:
+      if let orphans = options.orphansDependents {
+        if orphans { result.append(orphanFinalizer) }
+      } else if present.contains(orphanFinalizer) {
+        result.append(orphanFinalizer)
+      } else if present.contains(foregroundFinalizer) {
+        result.append(foregroundFinalizer)
+      } else if orphansByDefault(kind) {
+        result.append(orphanFinalizer)
+      }
+    }
+    return result
+  }
+
+  /// Kinds that are older than the garbage collector leave what they own unless told otherwise.
+  package static func orphansByDefault(_ kind: GroupVersionKind) -> Bool {
+    (kind.group.isEmpty && kind.kind == "ReplicationController")
+      || (kind.group == "batch" && kind.kind == "Job")
+  }
+}

@@ -1,0 +1,71 @@
+internal import Admission
+internal import Catalog
+internal import CustomResources
+internal import KubeObject
+internal import KubePatch
+internal import KubeSchema
+internal import Strategies
+internal import ValidationCore
+
+/// Prepares and validates objects, by the strategy of a built-in kind or by the CRD of a custom one.
+final class ObjectStrategy: Sendable {
+  private let kind: GroupVersionKind
+  private let custom: CustomVersion?
+  private let builtIn: KindRules
+  private let hasStatus: Bool
+
+  init(_ served: ServedResource) {
+    kind = served.storedAs
+    custom = served.custom
+    builtIn = KindRules.of(served.storedAs)
+    hasStatus = served.subresource("status") != nil
+  }
+
+  var allowsCreateOnUpdate: Bool { custom == nil && builtIn.allowsCreateOnUpdate }
+  var allowsUnconditionalUpdate: Bool { custom == nil && builtIn.allowsUnconditionalUpdate }
+
+  func prepareForCreate(_ object: inout JSONValue, _ context: RuleContext) {
+    Preparation.create(&object, context)
+    custom?.prepareForCreate(&object)
+  }
+
+  func prepareForUpdate(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
+    Preparation.update(&new, old, context)
+    custom?.prepareForUpdate(&new, old, subresource: context.subresource)
+  }
+
+  /// Those of the fields that a write comes to own: a resource's own verbs leave its status alone, and those of
+  /// its status its spec.
+  func owned(_ fields: FieldSet, subresource: String) -> FieldSet {
+    let fields = custom == nil ? builtIn.resetFields(fields, subresource) : fields
+    return switch subresource {
+    case "" where hasStatus: fields.without(["status"])
+    case "status", "approval": fields.without(["spec"])
+    default: fields
+    }
+  }
+
+  func errors(ofNew object: JSONValue, isNamespaced: Bool, _ context: RuleContext) throws(APIStatus)
+    -> [FieldError]
+  {
+    if let custom { return custom.validateCreate(object) }
+    let errors = Validation.create(object, isNamespaced: isNamespaced, context)
+    return errors.isEmpty && kind.isCRD ? try DefinitionCheck.errors(in: object, old: nil) : errors
+  }
+
+  func errors(of new: JSONValue, old: JSONValue, _ context: RuleContext) throws(APIStatus) -> [FieldError] {
+    if let custom { return custom.validateUpdate(new, old, subresource: context.subresource) }
+    let errors = Validation.update(new, old, context)
+    return errors.isEmpty && kind.isCRD ? try DefinitionCheck.errors(in: new, old: old) : errors
+  }
+
+  func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
+    custom?.warnings(new, old) ?? builtIn.warnings(new, old) + Unenforced.warnings(new, of: kind)
+  }
+}
+
+/// By group too: a custom kind may have any name.
+extension GroupVersionKind {
+  var isEvent: Bool { kind == "Event" && (group.isEmpty || group == "events.k8s.io") }
+  var isCRD: Bool { kind == "CustomResourceDefinition" && group == "apiextensions.k8s.io" }
+}

@@ -1,0 +1,187 @@
+internal import Admission
+internal import Catalog
+internal import KubeObject
+internal import KubePatch
+internal import KubeSchema
+internal import KubeStorage
+internal import ServiceAllocation
+internal import ValidationCore
+
+/// The result of one attempt to write an object.
+enum WriteAttempt {
+  case written(WrittenObject)
+  /// Another write came first. The value is what the store has now, if anything.
+  case conflict(StoredObject?)
+}
+
+/// The write path that creation and update share, and so every patch and subresource.
+extension Registry {
+  /// A write that has passed every check. Thousands may wait for the store at once, so the usual case holds the
+  /// encoded bytes and not the trees that they were made from.
+  private struct PreparedWrite {
+    enum Action {
+      case put([UInt8])
+      /// The update removed the last finalizer of an object that is being deleted.
+      case delete(JSONValue, at: Int64)
+      case unchanged(StoredObject)
+      case dryRun(JSONValue)
+    }
+
+    let action: Action
+    let warnings: [String]
+  }
+
+  /// Makes one attempt to write what `change` returns: a creation if `stored` is nil, and otherwise an update
+  /// that is conditional on the revision of `stored`.
+  func write(
+    _ call: WriteCall, at key: String, over stored: StoredObject?, _ change: ObjectChange
+  ) async throws(APIStatus) -> WriteAttempt {
+    var claim: ServiceClaim?
+    do throws(APIStatus) {
+      let prepared = try await prepare(change, of: stored, at: key, call, &claim)
+      let attempt = try await commit(prepared, at: key, over: stored)
+      if let claim { await finish(claim, after: attempt) }
+      return attempt
+    } catch {
+      // A write with an unknown outcome may have been stored, so its claim is left to the periodic repair.
+      if let claim, !error.isUnknownOutcome { await finish(claim, after: nil) }
+      throw error
+    }
+  }
+
+  /// Keeps the addresses and ports that a write claimed if it succeeded, and releases them otherwise.
+  private func finish(_ claim: ServiceClaim, after attempt: WriteAttempt?) async {
+    if case .written? = attempt { await allocator?.keep(claim) } else { await allocator?.release(claim) }
+  }
+
+  /// Owns the decoded trees, so that they are freed before the store is awaited.
+  private func prepare(
+    _ change: ObjectChange, of stored: StoredObject?, at key: String, _ call: WriteCall,
+    _ claim: inout ServiceClaim?
+  ) async throws(APIStatus) -> PreparedWrite {
+    var old: (object: JSONValue, stored: StoredObject)?
+    if let stored { old = (try codec.decode(stored, key: key), stored) }
+    var new = try await change(old?.object)
+    return try await prepareWrite(new: &new, old: old, call, &claim)
+  }
+
+  /// Runs the steps of a write in kube-apiserver's order: mutate, prepare, allocate, validate, admit, encode.
+  /// - old: nil for a creation.
+  /// - claim: set as soon as addresses or ports are allocated, even if a later step throws.
+  private func prepareWrite(
+    new: inout JSONValue, old: (object: JSONValue, stored: StoredObject)?, _ call: WriteCall,
+    _ claim: inout ServiceClaim?
+  ) async throws(APIStatus) -> PreparedWrite {
+    let scope = call.scope
+    let isDryRun = call.options.isDryRun
+    var request = AdmissionRequest(
+      operation: old == nil ? .create : .update, scope: scope, user: call.user, isDryRun: isDryRun,
+      old: old?.object)
+    request.isNamedByPath = !call.pathName.isEmpty
+    try await environment.admission.mutate(&new, request)
+
+    var context = context(call)
+    if let old {
+      try checkRevision(&new, old.stored, scope)
+      strategy.prepareForUpdate(&new, old.object, context)
+      ManagedFields.keepTimes(of: old.object, in: &new)
+    } else {
+      context.generateUID = environment.makeUID()
+      strategy.prepareForCreate(&new, context)
+    }
+
+    if let allocator, scope.subresource.isEmpty {
+      claim = try await allocator.claim(&new, old: old?.object, isDryRun: isDryRun)
+    }
+
+    let errors: [FieldError]
+    if let old {
+      errors = try strategy.errors(of: new, old: old.object, context)
+    } else {
+      errors = try strategy.errors(ofNew: new, isNamespaced: scope.served.isNamespaced, context)
+    }
+    if !errors.isEmpty { throw invalid(errors, scope.name) }
+    let warnings = scope.subresource.isEmpty ? strategy.warnings(new, old?.object) : []
+
+    try await environment.admission.validate(new, request)
+
+    return PreparedWrite(action: isDryRun ? .dryRun(new) : try encode(new, old: old), warnings: warnings)
+  }
+
+  private func encode(
+    _ new: JSONValue, old: (object: JSONValue, stored: StoredObject)?
+  ) throws(APIStatus) -> PreparedWrite.Action {
+    guard let (object, stored) = old else { return .put(try codec.encode(new)) }
+    if DeletionPlan.isEmptied(new, kind: codec.storedAs) { return .delete(new, at: stored.modRevision) }
+    let bytes = try codec.encode(new)
+    // An unchanged object keeps its revision. kube-apiserver writes zeros that we leave out, so the same object
+    // may have different bytes.
+    let isSame =
+      bytes == stored.value
+      || (bytes.count != stored.value.count && new == object && codec.isAsGood(stored.value, as: bytes))
+    return isSame ? .unchanged(stored) : .put(bytes)
+  }
+
+  /// The revision that the client read must be the one that is there; a client that names none takes what is
+  /// there, where its kind allows that.
+  private func checkRevision(
+    _ new: inout JSONValue, _ stored: StoredObject, _ scope: ObjectScope
+  ) throws(APIStatus) {
+    let said = new.at("metadata", "resourceVersion")?.string ?? ""
+    if said.isEmpty || said == "0" {
+      guard strategy.allowsUnconditionalUpdate else {
+        throw invalid(
+          [
+            .invalid(
+              FieldPath("metadata").child("resourceVersion"), 0, "must be specified for an update")
+          ], scope.name)
+      }
+      new.set("metadata", "resourceVersion", to: .string(String(stored.modRevision)))
+    } else if said != String(stored.modRevision) {
+      guard Int64(said) != nil else {
+        throw invalid(
+          [
+            .invalid(
+              FieldPath("metadata").child("resourceVersion"), .string(said),
+              "strconv.ParseUint: parsing \"\(said)\": invalid syntax")
+          ], scope.name)
+      }
+      throw scope.conflict(ObjectScope.isStale)
+    }
+  }
+
+  private func commit(
+    _ prepared: PreparedWrite, at key: String, over stored: StoredObject?
+  ) async throws(APIStatus) -> WriteAttempt {
+    let content: WrittenObject.Content
+    switch prepared.action {
+    case .unchanged(let stored): content = .stored(stored)
+    case .dryRun(let object):
+      // No transaction will report that the name is taken.
+      if stored == nil, let existing = try await storage.get(key) { return .conflict(existing) }
+      content = .notStored(try codec.roundTripped(object))
+    case .delete(let last, let revision):
+      if case .conflict(let current) = try await storage.delete(key, at: revision) {
+        return .conflict(current)
+      }
+      await allocator?.release(of: last)
+      content = .notStored(last)
+    case .put(let bytes):
+      let outcome: WriteOutcome
+      if let stored {
+        outcome = try await storage.update(key, bytes, at: stored.modRevision, ttl: ttl)
+      } else {
+        outcome = try await storage.create(key, bytes, ttl: ttl)
+      }
+      switch outcome {
+      case .conflict(let current): return .conflict(current)
+      case .done(let revision):
+        content = .stored(
+          StoredObject(
+            key: stored?.key ?? Array(key.utf8), value: bytes, modRevision: revision,
+            createRevision: stored?.createRevision ?? revision))
+      }
+    }
+    return .written(WrittenObject(content: content, isNew: stored == nil, warnings: prepared.warnings))
+  }
+}

@@ -1,0 +1,132 @@
+package import Catalog
+package import KubeAccess
+package import KubeObject
+internal import KubeSchema
+
+/// The budgets that stand over pods, which an eviction asks and takes from.
+package protocol DisruptionBudgets: Sendable {
+  /// Those of the pod's namespace whose selector matches it, in their storage version.
+  func covering(_ pod: JSONValue) async throws(APIStatus) -> [JSONValue]
+  /// Takes one disruption from the budget, by changing its status.
+  func take(
+    _ name: String, namespace: String,
+    _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
+  ) async throws(APIStatus)
+}
+
+extension Registry {
+  /// Deletes a pod if its disruption budget allows that (policy/v1 Eviction).
+  package func evict(
+    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, budgets: any DisruptionBudgets
+  ) async throws(APIStatus) {
+    var options = options
+    let stored = try await read(scope)
+    let pod = try codec.decode(stored, key: scope.key)
+    if Self.needsNoBudget(pod) {
+      try await markEvicted(scope, &options, user)
+      _ = try await delete(scope, options, user: user)
+      return
+    }
+    let covering = try await budgets.covering(pod)
+    if covering.count > 1 {
+      throw .internalError(
+        "This pod has more than one PodDisruptionBudget, which the eviction subresource does not support.")
+    }
+    if let budget = covering.first, !Self.isUnhealthyAndFree(pod, budget) {
+      let name = budget.at("metadata", "name")?.string ?? ""
+      let now = environment.now()
+      if options.isDryRun {
+        _ = try Self.disrupt(budget, pod: scope.name, now: now)
+      } else {
+        try await budgets.take(name, namespace: scope.namespace) { (current) throws(APIStatus) in
+          try Self.disrupt(current, pod: scope.name, now: now)
+        }
+      }
+    }
+    options.uid = options.uid ?? pod.at("metadata", "uid")?.string
+    try await markEvicted(scope, &options, user)
+    _ = try await delete(scope, options, user: user)
+  }
+
+  /// The pod says that it was no failure of its own (KEP-3329): jobs count such failures apart.
+  private func markEvicted(
+    _ scope: ObjectScope, _ options: inout DeleteOptions, _ user: UserInfo
+  ) async throws(APIStatus) {
+    guard !options.isDryRun else { return }
+    var status = scope
+    status.subresource = "status"
+    let asked = options
+    let now = environment.now().text
+    let call = WriteCall(status, options: WriteOptions(), user: .server, manager: "tern")
+    let written = try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+      guard var pod = current else { throw scope.notFound() }
+      do throws(DeletionPlan.PreconditionFailure) {
+        try DeletionPlan.check(pod, asked)
+      } catch {
+        throw scope.conflict(error.message)
+      }
+      var conditions = pod.at("status", "conditions")?.array ?? []
+      conditions.removeAll { $0["type"]?.string == "DisruptionTarget" }
+      conditions.append([
+        "type": "DisruptionTarget", "status": "True", "lastTransitionTime": .string(now),
+        "reason": "EvictionByEvictionAPI", "message": "Eviction API: evicting",
+      ])
+      pod.set("status", "conditions", to: .array(conditions))
+      return pod
+    }
+    // The client's version was right; the mark has made a new one.
+    if asked.resourceVersion != nil { options.resourceVersion = try written.object(codec).resourceVersion }
+  }
+
+  /// Pods that do no work any more, or go already.
+  private static func needsNoBudget(_ pod: JSONValue) -> Bool {
+    switch pod.at("status", "phase")?.string {
+    case "Succeeded", "Failed", "Pending": true
+    default: pod.at("metadata", "deletionTimestamp")?.string != nil
+    }
+  }
+
+  /// KEP-3017: a pod that isn't ready may go without asking, always or while the budget is met without it.
+  private static func isUnhealthyAndFree(_ pod: JSONValue, _ budget: JSONValue) -> Bool {
+    if pod.holds("Ready") { return false }
+    if budget.at("spec", "unhealthyPodEvictionPolicy")?.string == "AlwaysAllow" { return true }
+    let desired = budget.at("status", "desiredHealthy")?.int64 ?? 0
+    return desired > 0 && (budget.at("status", "currentHealthy")?.int64 ?? 0) >= desired
+  }
+
+  static func disrupt(_ budget: JSONValue, pod: String, now: Timestamp) throws(APIStatus) -> JSONValue {
+    var budget = budget
+    let status = budget["status"] ?? .null
+    let name = budget.at("metadata", "name")?.string ?? ""
+    if (status["observedGeneration"]?.int64 ?? 0) < (budget.at("metadata", "generation")?.int64 ?? 0) {
+      throw .tooManyRequests(
+        "Cannot evict pod as it would violate the pod's disruption budget.", retryAfter: 10,
+        causes: [
+          .init(
+            reason: "DisruptionBudget",
+            message: "The disruption budget \(name) is still being processed by the server.",
+            field: "")
+        ])
+    }
+    let allowed = status["disruptionsAllowed"]?.int64 ?? 0
+    guard allowed > 0 else {
+      throw .tooManyRequests(
+        "Cannot evict pod as it would violate the pod's disruption budget.", retryAfter: 0,
+        causes: [
+          .init(
+            reason: "DisruptionBudget",
+            message:
+              "The disruption budget \(name) needs \(status["desiredHealthy"]?.int64 ?? 0) healthy pods and has "
+              + "\(status["currentHealthy"]?.int64 ?? 0) currently", field: "")
+        ])
+    }
+    guard (status["disruptedPods"]?.object?.count ?? 0) <= 2000 else {
+      throw .forbidden(
+        GroupResource(group: "policy", resource: "poddisruptionbudgets"), name,
+        "DisruptedPods map too big - too many evictions not confirmed by PDB controller")
+    }
+    budget.set("status", "disruptionsAllowed", to: .number(JSONNumber(Int(allowed - 1))))
+    budget.set("status", "disruptedPods", pod, to: .string(now.text))
+    return budget
+  }
+}

@@ -1,0 +1,66 @@
+package import Catalog
+internal import Conversions
+internal import CustomResources
+package import KubeObject
+internal import KubeSchema
+
+extension Registry {
+  /// A workload's scale, of the object as it is stored.
+  package func scale(_ object: JSONValue, _ scope: ObjectScope) throws(APIStatus) -> JSONValue {
+    if let version = scope.served.custom {
+      guard let scale = try version.readScale(of: object) else { throw scope.notFound() }
+      return scale
+    }
+    let kind = GroupKind(group: codec.storedAs.group, kind: codec.storedAs.kind)
+    guard let scale = ScaleConversion.scale(of: object, kind: kind) else { throw scope.notFound() }
+    return scale
+  }
+
+  /// Writes the replicas that the new scale asks for, `change` making it of the one that is there.
+  package func updateScale(
+    _ call: WriteCall, isApply: Bool = false,
+    _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
+  ) async throws(APIStatus) -> WrittenObject {
+    let scope = call.scope
+    return try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+      guard let current else { throw scope.notFound() }
+      let scale = try self.changedScale(of: current, scope, change)
+      let said = scale.at("metadata", "name")?.string ?? ""
+      guard said.isEmpty || said == scope.name else {
+        throw .badRequest(
+          "the name of the object (\(said)) does not match the name on the URL (\(scope.name))")
+      }
+      try Self.checkIdentity(scale, current, scope)
+      let errors = ScaleConversion.validate(scale)
+      if !errors.isEmpty {
+        throw .invalid(
+          kind: GroupKind(group: "autoscaling", kind: "Scale"), name: scope.name, errors: errors)
+      }
+      // Who applies a scale applies that one field of the object.
+      var new: JSONValue = isApply ? ["metadata": [:]] : current
+      if case .custom(let version) = scope.served.shape {
+        version.apply(scale, to: &new)
+      } else {
+        ScaleConversion.apply(scale, to: &new)
+      }
+      guard isApply else { return try updateManagedFields(new, live: current, call) }
+      return try stored(try merge(new, into: current, call), from: scope.served.kind)
+    }
+  }
+
+  /// A custom object may not say how many it wants; a patch that doesn't either must not make that none.
+  private func changedScale(
+    of object: JSONValue, _ scope: ObjectScope, _ change: (JSONValue) throws(APIStatus) -> JSONValue
+  ) throws(APIStatus) -> JSONValue {
+    guard let version = scope.served.custom, version.lacksReplicas(object),
+      var before = version.scale(of: object)
+    else { return try change(try scale(object, scope)) }
+    let unsaid = Int(Int32.min)
+    before.set("spec", "replicas", to: .number(JSONNumber(unsaid)))
+    let changed = try change(before)
+    guard changed.at("spec", "replicas")?.int != unsaid else {
+      throw .badRequest("the spec replicas field cannot be empty")
+    }
+    return changed
+  }
+}

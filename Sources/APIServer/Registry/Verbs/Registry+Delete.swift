@@ -1,0 +1,108 @@
+internal import Admission
+package import Catalog
+package import KubeAccess
+package import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import ServiceAllocation
+
+/// What became of an object that was to go.
+package struct DeletedObject: Sendable {
+  /// As it was last, in the storage version; nil for one that could not be read.
+  package var object: JSONValue?
+  /// False while it waits for its grace period or its finalizers.
+  package var isGone: Bool
+  package var warnings: [String] = []
+}
+
+extension Registry {
+  package func delete(
+    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo
+  ) async throws(APIStatus) -> DeletedObject {
+    let key = scope.key
+    guard var stored = try await storage.get(key) else { throw scope.notFound() }
+    while true {
+      let object: JSONValue
+      do {
+        object = try codec.decode(stored, key: key)
+      } catch {
+        return try await removeUnreadable(stored, scope, options, why: error)
+      }
+      let request = AdmissionRequest(
+        operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object)
+      try await environment.admission.validate(nil, request)
+      let plan: DeletionPlan
+      do {
+        plan = try DeletionPlan.make(object, options, kind: codec.storedAs, now: environment.now())
+      } catch {
+        throw scope.conflict(error.message)
+      }
+      let step = try await carryOut(plan, object, stored, key, options)
+      switch step {
+      case .done(let deleted): return deleted
+      case .conflict(let now):
+        guard let now else { throw scope.notFound() }
+        stored = now
+      }
+    }
+  }
+
+  private enum DeletionStep {
+    case done(DeletedObject)
+    case conflict(StoredObject?)
+  }
+
+  private func carryOut(
+    _ plan: DeletionPlan, _ object: JSONValue, _ stored: StoredObject, _ key: String, _ options: DeleteOptions
+  ) async throws(APIStatus) -> DeletionStep {
+    switch plan {
+    case .isGoing: return .done(DeletedObject(object: object, isGone: false))
+    case .mark(var marked):
+      if options.isDryRun { return .done(DeletedObject(object: marked, isGone: false)) }
+      let bytes = try codec.encode(marked)
+      if bytes == stored.value { return .done(DeletedObject(object: object, isGone: false)) }
+      switch try await storage.update(key, bytes, at: stored.modRevision, ttl: ttl) {
+      case .done(let revision):
+        marked.set("metadata", "resourceVersion", to: .string(String(revision)))
+        return .done(DeletedObject(object: marked, isGone: false))
+      case .conflict(let now): return .conflict(now)
+      }
+    case .remove, .markAndRemove:
+      var last = object
+      if case .markAndRemove(let marked) = plan { last = marked }
+      if options.isDryRun { return .done(DeletedObject(object: last, isGone: true)) }
+      switch try await storage.delete(key, at: stored.modRevision) {
+      case .done(let revision):
+        await allocator?.release(of: object)
+        last.set("metadata", "resourceVersion", to: .string(String(revision)))
+        return .done(DeletedObject(object: last, isGone: true))
+      case .conflict(let now): return .conflict(now)
+      }
+    }
+  }
+
+  /// What can't be read has no finalizers that could be honoured; who asks for this says that they know
+  /// (KEP-3926). Others are told how to ask, for kubectl has no option for it.
+  private func removeUnreadable(
+    _ stored: StoredObject, _ scope: ObjectScope, _ options: DeleteOptions, why: APIStatus
+  ) async throws(APIStatus) -> DeletedObject {
+    guard options.ignoresUnreadable else {
+      let kind = scope.served.kind
+      let path =
+        (kind.group.isEmpty ? "/api/" : "/apis/") + kind.apiVersion
+        + (scope.namespace.isEmpty ? "" : "/namespaces/\(scope.namespace)")
+        + "/\(scope.resource.resource)/\(scope.name)"
+      throw APIStatus(
+        code: why.code, reason: why.reason,
+        message: why.message + "; to delete it and skip its finalizers, send the option "
+          + #"{"ignoreStoreReadErrorWithClusterBreakingPotential":true} to: kubectl delete -f - --raw "#
+          + path,
+        details: why.details)
+    }
+    if options.isDryRun { return DeletedObject(object: nil, isGone: true) }
+    switch try await storage.delete(scope.key, at: stored.modRevision) {
+    case .done: return DeletedObject(object: nil, isGone: true)
+    case .conflict: throw scope.conflict(ObjectScope.isStale)
+    }
+  }
+}

@@ -1,0 +1,184 @@
+internal import Catalog
+package import KubeObject
+internal import KubePatch
+internal import KubeSchema
+
+/// A change of parts of an object, as its media type says.
+package struct PatchBody: Sendable {
+  package enum Format: String, Sendable {
+    /// RFC 6902.
+    case json = "application/json-patch+json"
+    /// RFC 7386.
+    case merge = "application/merge-patch+json"
+    case strategic = "application/strategic-merge-patch+json"
+    /// Server-side apply (KEP-555), as YAML, of which JSON is a part.
+    case apply = "application/apply-patch+yaml"
+  }
+
+  package var format: Format
+  /// What was sent, read.
+  package var value: JSONValue
+  /// Paths of members that stood twice.
+  package var duplicates: [String]
+
+  package init(format: Format, value: JSONValue, duplicates: [String] = []) {
+    self.format = format
+    self.value = value
+    self.duplicates = duplicates
+  }
+}
+
+extension Registry {
+  /// How often upstream begins a patch anew when others change the object meanwhile.
+  private static let maxTries = 5
+
+  package func patch(_ patch: PatchBody, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
+    if patch.format == .apply { return try await apply(patch, call) }
+    let findings = PatchFindings()
+    let tries = PatchTries()
+    var written = try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+      guard let current else { throw call.scope.notFound() }
+      if tries.next() > Self.maxTries, Self.namesRevision(patch) {
+        throw call.scope.conflict(ObjectScope.isStale)
+      }
+      let live = try versioned(current, as: call.scope.served.kind)
+      var patched = try Self.patched(live, patch, call)
+      try findings.note(of: patch) { () throws(APIStatus) in
+        // Upstream reads the result of a strategic merge into the type that it has, whatever it says.
+        if patch.format != .strategic { try BodyCheck.checkKind(patched, expected: call.scope.served.kind) }
+        return try BodyCheck.read(
+          &patched, served: call.scope.served, call.options, duplicates: patch.duplicates)
+      }
+      if patched.name.isEmpty { throw .badRequest("name must be provided") }
+      try Self.checkName(patched, call.scope)
+      try BodyCheck.complete(&patched, served: call.scope.served)
+      var new = try stored(patched, from: call.scope.served.kind)
+      try checkNamespace(&new, call.scope)
+      return try updateManagedFields(new, live: current, call)
+    }
+    written.warnings = findings.messages + written.warnings
+    return written
+  }
+
+  /// Server-side apply: the fields that the manager names become its own; an object that isn't there is
+  /// created.
+  private func apply(_ patch: PatchBody, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
+    let scope = call.scope
+    var intent = patch.value
+    guard let kind = GroupVersionKind(of: intent) else {
+      throw .badRequest("invalid object type: apiVersion and kind must be set in an apply patch")
+    }
+    guard kind == scope.served.kind else {
+      throw .badRequest(
+        "incorrect version specified in apply patch. Specified patch version: \(kind.apiVersion), "
+          + "expected: \(scope.served.kind.apiVersion)")
+    }
+    if intent.at("metadata", "managedFields")?.array?.isEmpty == false {
+      throw .badRequest("metadata.managedFields must be nil")
+    }
+    // Nobody can own what the type doesn't know, whatever the client says of validation.
+    var strict = call.options
+    strict.fieldValidation = .strict
+    _ = try BodyCheck.read(
+      &intent, served: scope.served, strict, duplicates: patch.duplicates, isWhole: false)
+    if let ambiguity = ManagedFields.ambiguity(in: intent, scope.served.mergeSchema) {
+      throw .badRequest("failed to create typed patch object: \(ambiguity)")
+    }
+    try Self.checkName(intent, scope)
+    // What is created is what was allowed, whatever `generateName` says.
+    intent.set("metadata", "name", to: .string(scope.name))
+    let applied = intent
+    let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
+      var result = try merge(applied, into: current, call)
+      _ = try BodyCheck.read(&result, served: scope.served, call.options)
+      try BodyCheck.complete(&result, served: scope.served)
+      var new = try stored(result, from: scope.served.kind)
+      try checkNamespace(&new, scope)
+      if let current { try Self.checkIdentity(new, current, scope) }
+      return new
+    }
+    while true {
+      do throws(APIStatus) {
+        return try await guaranteedUpdate(call, change)
+      } catch  where error.reason == "NotFound" && scope.subresource.isEmpty {
+        if !(applied.at("metadata", "uid")?.string ?? "").isEmpty {
+          throw scope.conflict(
+            "uid mismatch: the provided object specified a UID, and no existing object was found")
+        }
+        try await call.mayCreate?()
+        let new = try versioned(try await change(nil), as: scope.served.kind)
+        do {
+          return try await create(new, call, hasManagedFields: true)
+        } catch  where error.reason == "AlreadyExists" {
+          continue
+        }
+      }
+    }
+  }
+
+  private static func patched(
+    _ live: JSONValue, _ patch: PatchBody, _ call: WriteCall
+  ) throws(APIStatus) -> JSONValue {
+    do {
+      switch patch.format {
+      case .json: return try JSONPatch.apply(patch.value, to: live)
+      case .merge: return try MergePatch.apply(patch.value, to: live)
+      case .strategic:
+        guard case .builtIn(let type) = call.scope.served.shape else {
+          throw APIStatus.unsupportedMediaType(
+            "the body of the request was in an unknown format - accepted media types include: "
+              + "application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml")
+        }
+        return try StrategicMergePatch.apply(patch.value, to: live, type: type)
+      case .apply: return live
+      }
+    } catch let error as APIStatus {
+      throw error
+    } catch let error as PatchError {
+      throw error.status(call.scope.resource, call.scope.name)
+    } catch {
+      throw .badRequest("\(error)")
+    }
+  }
+
+  private static func checkName(_ object: JSONValue, _ scope: ObjectScope) throws(APIStatus) {
+    let said = object.at("metadata", "name")?.string ?? ""
+    guard said.isEmpty || said == scope.name else {
+      throw .badRequest(
+        "the name of the object (\(said)) does not match the name on the URL (\(scope.name))")
+    }
+  }
+
+  /// Whether the client asked for one revision alone, so that trying again can't help.
+  private static func namesRevision(_ patch: PatchBody) -> Bool {
+    !(patch.value.at("metadata", "resourceVersion")?.string ?? "").isEmpty
+  }
+}
+
+/// What reading a patched object had to say. Only the request's own task writes it, one try after the other.
+package final class PatchFindings: @unchecked Sendable {
+  package private(set) var messages: [String] = []
+
+  package init() {}
+
+  /// What can't be read is the patch's fault: 422.
+  package func note(of patch: PatchBody, _ read: () throws(APIStatus) -> [String]) throws(APIStatus) {
+    do {
+      messages = try read()
+    } catch {
+      throw .invalid(
+        kind: GroupKind(group: "", kind: ""), name: "",
+        errors: [.invalid(FieldPath("patch"), patch.value, error.message)])
+    }
+  }
+}
+
+/// As `PatchFindings`, of one task alone.
+private final class PatchTries: @unchecked Sendable {
+  private var count = 0
+
+  func next() -> Int {
+    count += 1
+    return count
+  }
+}

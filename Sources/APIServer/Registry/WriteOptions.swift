@@ -1,0 +1,17 @@
+/// The options of a create, update or patch request.
+package struct WriteOptions: Sendable {
+  package enum FieldValidation: String, Sendable {
+    case ignore = "Ignore"
+    case warn = "Warn"
+    case strict = "Strict"
+  }
+
+  package var isDryRun = false
+  /// Empty when the client did not say: then it is told from its user agent.
+  package var fieldManager = ""
+  package var fieldValidation = FieldValidation.warn
+  /// Of an apply alone.
+  package var isForced = false
+
+  package init() {}
+}

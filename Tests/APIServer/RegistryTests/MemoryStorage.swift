@@ -1,0 +1,55 @@
+import KubeObject
+import KubeStorage
+import Registry
+import Synchronization
+
+/// Storage in memory, whose cache is never stale.
+final class MemoryStorage: Storage {
+  private struct State {
+    var objects: [String: StoredObject] = [:]
+    var revision: Int64 = 0
+    var losesResponses = false
+  }
+
+  private let state = Mutex(State())
+
+  /// From now on each write takes effect and then fails with an unknown outcome.
+  func loseResponses() { state.withLock { $0.losesResponses = true } }
+
+  func get(_ key: String) -> StoredObject? { state.withLock { $0.objects[key] } }
+  func cached(_ key: String) -> StoredObject? { get(key) }
+
+  func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) throws(APIStatus) -> WriteOutcome {
+    try write(key, bytes, at: nil)
+  }
+
+  func update(_ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?) throws(APIStatus)
+    -> WriteOutcome
+  {
+    try write(key, bytes, at: revision)
+  }
+
+  func delete(_ key: String, at revision: Int64) throws(APIStatus) -> WriteOutcome {
+    try write(key, nil, at: revision)
+  }
+
+  private func write(_ key: String, _ bytes: [UInt8]?, at expected: Int64?) throws(APIStatus) -> WriteOutcome
+  {
+    let (outcome, isLost) = state.withLock { state -> (WriteOutcome, Bool) in
+      let current = state.objects[key]
+      guard current?.modRevision == expected else { return (.conflict(current: current), false) }
+      state.revision += 1
+      let revision = state.revision
+      state.objects[key] = bytes.map {
+        StoredObject(
+          key: Array(key.utf8), value: $0, modRevision: revision,
+          createRevision: current?.createRevision ?? revision)
+      }
+      return (.done(revision: revision), state.losesResponses)
+    }
+    guard isLost else { return outcome }
+    var status = APIStatus.internalError("the store did not respond")
+    status.isUnknownOutcome = true
+    throw status
+  }
+}
