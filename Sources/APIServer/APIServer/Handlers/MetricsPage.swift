@@ -2,6 +2,7 @@ internal import Catalog
 internal import Glibc
 internal import KubeSchema
 internal import KubeStorage
+internal import Metrics
 internal import WatchCache
 
 /// The page of `/metrics`.

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import EtcdClient
 internal import HTTP2
 internal import NIOCore
@@ -34,13 +35,13 @@ extension StoreFailure {
 extension RangeAnswer {
   /// For an answer's place in the code, where all that can go wrong is a `CallFailure`.
   init(_ bytes: ByteBuffer) throws(CallFailure) {
-    do throws(MalformedMessage) { try self.init(decoding: bytes) } catch { throw .undecodable }
+    do throws(WireError) { try self.init(decoding: bytes) } catch { throw .undecodable }
   }
 }
 
 extension WriteAnswer {
   init(_ bytes: ByteBuffer) throws(CallFailure) {
-    do throws(MalformedMessage) { try self.init(decoding: bytes) } catch { throw .undecodable }
+    do throws(WireError) { try self.init(decoding: bytes) } catch { throw .undecodable }
   }
 }
 
