@@ -10,6 +10,7 @@ import re
 
 import pytest
 
+from accepted_differences import Difference, Ledger
 from cluster import Cluster, eventually
 from kube import Kube
 from upstream import (
@@ -17,47 +18,6 @@ from upstream import (
     mutated, mutations, named, real_apiserver)
 
 pytestmark = pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
-
-# Why a difference is accepted, and the lines of the report that it stands for.
-KNOWN = {
-    # What no client acts upon.
-    "refusals are held to their codes, reasons and causes, not to their words":
-        r"=> \.body(\.details\.causes\..*)?\.message: |\.details(\.kind|\.group|\.causes)?: |\"w2\".*\.reason",
-    "the same refusal names a field nearby, or one that follows from it more or less": r"\.causes\.\S*(" + "|".join([
-        "template.metadata.labels", "selector", "Selectors", "taints", "strategy", r"\w+Replicas", "sleep", "projected",
-        r"volumes\[8", "Gates", "topologyKey,", "capacity", "attach", "drivers", "overhead", "devices", "dataSource",
-        "podManagementPolicy", "Index", "managedBy", "storedVersions", "spec.version ", "default ",
-        "dryRun", "spec.ports ", "VolumeName"]) + r")|(events|jobs|tions)\S* \S+ \w+ /metadata.*causes|scale -1.*causes",
-    "a client's fault is a 4xx": r"real 500 .*tern 4\d\d",
-    "of two faults the other is told": r"real 422 .*(must be Thing|fieldManager|rejected).*tern 400|real 404 .*tern 406",
-    "members that Go writes as null or empty are left out, and are nobody's":
-        r": real None, tern nothing$|continue: real ''|acceptedNames: |\.f:(last\w+Time|topologyKeys|apiGroup): "
-        r"|(remove \S+ null|\[\]|\{\}|None\} \{\}) => \.body\.metadata\.managedFields.*tern nothing$",
-    "upstream sees a change where Go spells a value otherwise (1 and \"1\", null)":
-        r"fieldManager=a .*(resources\.\w+\.|real 409 .*(dataSource|hard.pods|podFixed))|/revision .*data: Invalid"
-        r"|events/new\S*fieldManager=a.*tester Update",
-    "Tern notes a time with each manager, who scaled, and fields of elements that stand twice":
-        r"Apply \w*\.time: real nothing|Update scale: real nothing| add /.*managedFields",
-    "the server's own writes, reviews and tokens have other metadata":
-        r"managedFields\.(kube-apiserver|tern) |(reviews|/token) .*\.metadata\.(managedFields|uid)|kubernetes .*Port"
-        r"|DELETE \S*things.a.io.*metadata\.(generation|deletionGrace)",
-    "the facts have no prose, and other trifles of discovery":
-        r"columnDefinitions\[\d+\]\.description|events.*\.format|\.verbs\[|/apis/odd/|kubernetes.io/behavior",
-    "upstream completes these only when it reads them": r"(claims|jobs)/\w+ is kept|^/\S*jobs/\w+ => \.metadata\.labels",
-    "stored in another form, which the first update changes": r"^/\S*(resourceclaims|definitions)/.*resourceVersion",
-    "a custom resource's scale is as all others":
-        r"things/full/scale (with another uid => : real 200, tern 409|.*columnDefinitions\[(0\]\.format|3\]\.type))",
-    "Tern selects by two fields more": r"v1/\S*(events by involvedObject|replicasets by status).*real 400, tern 200",
-    "upstream forgets all managers at an element without its key": r"/secrets/0.*managedFields: real nothing",
-    "1.34 is not 1.36": r"serviceaccounts/full\?includeObject|initContainers/0/restartPolicy",
-    "upstream takes nonsense": r"limitranges.*real 201 .*name: Required|endpointslices.*/port .*real 201|nodePort -1",
-    # What is still to do.
-    "Tern warns of what it keeps and doesn't enforce": r"\.warnings\S*: .*tern .*are not supported yet",
-    "not all of upstream's advice is given": r"\.warnings: real \[.+\], tern \[\]$",
-    "not checked yet": r"real 422 .*(" + "|".join([
-        "unknown time zone", "both matchLabelKeys and labelSelector", "at least one Policy",
-        r"labels\[controller-uid"]) + ").*tern 20[01]",
-}
 
 CORE, APPS = "/api/v1/namespaces/test", "/apis/apps/v1/namespaces/test"
 MAPS, PODS, DEPLOYMENTS = f"{CORE}/configmaps", f"{CORE}/pods", f"{APPS}/deployments"
@@ -420,20 +380,26 @@ SCENARIOS = [
     deletions, lists_and_watches, reviews, access_and_admission, ways_around_access]
 
 
-def play(scenario, servers):
-    """The differences that aren't known."""
+MODES = ["RBAC", "Node", "AlwaysAllow"]
+# Creation, each scenario, protobuf, stored objects, and each authorization mode.
+COMPARISONS = 1 + len(SCENARIOS) + 2 + len(MODES)
+
+
+def play(scenario, servers, ledger):
+    """The differences that aren't accepted."""
     real, tern = clients = [Client(server) for server in servers]
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(scenario, clients))
     # A request that only one was asked follows from an answer that differs.
-    lines = [
-        f"{name} => {line}" for name in real.answers if name in tern.answers
-        for line in differences(real.answers[name], tern.answers[name])]
-    return unknown(lines)
+    return ledger.unexpected([
+        Difference(name, line, is_refusal=isinstance(answer, dict) and answer.get("code", 0) >= 400)
+        for name, answer in real.answers.items() if name in tern.answers
+        for line in differences(answer, tern.answers[name])])
 
 
-def unknown(lines):
-    return "\n".join(line for line in lines if not any(re.search(known, line) for known in KNOWN.values()))
+@pytest.fixture(scope="module")
+def ledger():
+    return Ledger()
 
 
 @pytest.fixture(scope="module")
@@ -450,8 +416,8 @@ def servers(kube):
 
 
 @pytest.fixture(scope="module")
-def created(servers):
-    return play(creation, servers)
+def created(servers, ledger):
+    return play(creation, servers, ledger)
 
 
 def test_objects_are_created_alike(created):
@@ -459,12 +425,12 @@ def test_objects_are_created_alike(created):
 
 
 @pytest.mark.parametrize("scenario", SCENARIOS)
-def test_answers_are_alike(servers, created, scenario):
-    report = play(scenario, servers)
+def test_answers_are_alike(servers, created, ledger, scenario):
+    report = play(scenario, servers, ledger)
     assert not report, report
 
 
-def test_protobuf_as_go_writes_it_is_read_alike(servers, created):
+def test_protobuf_as_go_writes_it_is_read_alike(servers, created, ledger):
     bodies = [(path, url, Client(servers[0]).send("GET", url, accept=PROTOBUF)) for path, url, _ in each_object()]
 
     def scenario(api):
@@ -475,11 +441,11 @@ def test_protobuf_as_go_writes_it_is_read_alike(servers, created):
                 body = answer["body"].replace(bytes([10, len(name)]) + name, bytes([10, len(name)]) + b"x" + name[1:], 1)
                 api("POST", path + "?dryRun=All", re.sub(rb"(\*\$[-0-9a-f]{36})2", rb"\1z", body, 1), PROTOBUF, why=url)
 
-    report = play(scenario, servers)
+    report = play(scenario, servers, ledger)
     assert not report, report
 
 
-def test_each_reads_what_the_other_stored(kube, servers, created):
+def test_each_reads_what_the_other_stored(kube, servers, created, ledger):
     options = ["--no-controllers", "--etcd-prefix=/real"]
     with Kube(masters=kube.masters, options=options) as beside:
         real, tern = Client(servers[0]), Client(beside.replicas[0])
@@ -487,14 +453,17 @@ def test_each_reads_what_the_other_stored(kube, servers, created):
         for _, url, _ in each_object():
             stored = real.read(url)
             # An update that changes nothing keeps the resource version.
-            report += [f"{url} => {line}" for line in differences(stored, tern.send("PUT", url, tern.read(url))["body"])]
+            report += [
+                Difference(f"stored {url}", line)
+                for line in differences(stored, tern.send("PUT", url, tern.read(url))["body"])]
             written = tern.send("PATCH", url, {"metadata": {"labels": {"by": "tern"}}})["body"]
-            report += [f"{url} => {line}" for line in differences(real.read(url), written)]
-        assert not unknown(report), unknown(report)
+            report += [Difference(f"written {url}", line) for line in differences(real.read(url), written)]
+        unexpected = ledger.unexpected(report)
+        assert not unexpected, unexpected
 
 
-@pytest.mark.parametrize("modes", ["RBAC", "Node", "AlwaysAllow"])
-def test_other_authorization_modes_decide_alike(kube, modes):
+@pytest.mark.parametrize("modes", MODES)
+def test_other_authorization_modes_decide_alike(kube, ledger, modes):
     def scenario(api):
         reviews = "/apis/authorization.k8s.io/v1/selfsubject"
         for user, group in [("somebody", "some"), ("system:node:a", "system:nodes"), ("system:kube-proxy", "some")]:
@@ -510,8 +479,14 @@ def test_other_authorization_modes_decide_alike(kube, modes):
     options = ["--no-controllers", f"--etcd-prefix=/tern-{modes}", f"--authorization-mode={modes}"]
     with Kube(masters=kube.masters, options=options) as tern, real_apiserver(kube, f"/real-{modes}", modes) as real:
         kube.wait_ready(real, timeout=90)
-        report = play(scenario, (real, tern.replicas[0]))
+        report = play(scenario, (real, tern.replicas[0]), ledger)
     assert not report, report
+
+
+def test_every_accepted_difference_still_occurs(ledger):
+    if ledger.comparisons < COMPARISONS:
+        pytest.skip(f"only {ledger.comparisons} of the {COMPARISONS} comparisons in this file have run")
+    assert not ledger.unused(), f"remove these from accepted_differences.py:\n{ledger.unused()}"
 
 
 def test_upstream_controllers_and_scheduler_make_pods_on_a_node():

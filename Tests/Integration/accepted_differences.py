@@ -1,0 +1,382 @@
+"""The differences between kube-apiserver's responses and Tern's that test_upstream.py accepts.
+
+A pattern matches the whole name of a request and the whole text of a difference. Its only wildcard is `*`:
+without alternatives, no part of it can go stale unnoticed. A pattern that matches nothing fails the test.
+"""
+
+import re
+from typing import NamedTuple
+
+
+class Difference(NamedTuple):
+    request: str
+    text: str
+    is_refusal: bool = False
+
+
+class Pattern:
+    def __init__(self, request, text, only_refusals=False):
+        self.description = f"{request} => {text}"
+        self.request, self.text = (
+            re.compile(".*".join(map(re.escape, glob.split("*"))), re.DOTALL) for glob in (request, text)
+        )
+        self.only_refusals = only_refusals
+
+    def matches(self, difference):
+        return bool(
+            (difference.is_refusal or not self.only_refusals)
+            and self.text.fullmatch(difference.text)
+            and self.request.fullmatch(difference.request)
+        )
+
+
+def on(request, *texts):
+    return [Pattern(request, text) for text in texts]
+
+
+def refusal(request, *texts):
+    return [Pattern(request, text, only_refusals=True) for text in texts]
+
+
+def causes(resource, real=(), tern=()):
+    """Causes, each a field and a reason, that only one of the two servers gives when both refuse a write."""
+    request, texts = f"*/{resource}*", []
+    for names, sides in [(real, "real {*, tern nothing"), (tern, "real nothing, tern {*")]:
+        texts += [".body.details.causes.{} FieldValue{}: ".format(*n.rsplit(" ", 1)) + sides for n in names]
+    return refusal(request, *texts)
+
+
+def unowned(request, *fields):
+    """Fields that only kube-apiserver lists for a field manager."""
+    return on(request, *(f".body.metadata.managedFields.*.{f}: real {{}}, tern nothing" for f in fields))
+
+
+def unwarned(request, *warnings):
+    return on(request, *(f".warnings: real [*{warning}*, tern []" for warning in warnings))
+
+
+def status(request, real, tern, message=""):
+    return on(request, f".code: real {real} *{message}*, tern {tern} *")
+
+
+LABELS = "spec.template.metadata.labels Invalid"
+NO_MANAGERS = ".body.metadata.managedFields: real {*, tern nothing"
+SPREAD = "spec.topologySpreadConstraints[{}].{{topologyKey, whenUnsatisfiable}} Duplicate"
+TAINTS = [
+    "taints[1] Duplicate",
+    "taints[0].key Invalid",
+    "taints[0].effect Required",
+    "taints[0].effect NotSupported",
+]
+
+ACCEPTED = {
+    # Differences that clients do not act on.
+    "a refusal has the same code, reason and causes, in other words": [
+        *refusal("*", ".body.message: real *, tern *", ".body.details.causes.*.message: real *, tern *"),
+    ],
+    "the details of a refusal differ": [
+        *refusal("PUT *?dryRun=All *", ".body.details.kind: real '*s', tern '*'"),
+        *refusal('DELETE * {"preconditions"*', ".body.details.kind: real '*', tern '*s'"),
+        *refusal(
+            "POST */subjectaccessreviews *", ".body.details.kind: real nothing, tern 'SubjectAccessReview'"
+        ),
+        *refusal(
+            "PUT */things/full/scale -1",
+            ".body.details.kind: real 'Thing', tern 'Scale'",
+            ".body.details.group: real 'a.io', tern 'autoscaling'",
+        ),
+        *refusal(
+            "PATCH *",
+            ".body.details.causes: real nothing, tern *operation does not apply*",
+            ".body.details.causes: real nothing, tern *test failed*",
+        ),
+        *refusal('PATCH * "application/json" *', ".body.details: real {}, tern nothing"),
+        *refusal('GET * {"accept": "text/html"}', ".body.details: real {}, tern nothing"),
+        *refusal(
+            'POST */configmaps *"w2"*',
+            ".body.reason: real nothing, tern 'InternalError'",
+            ".body.details: real nothing, tern *resourceVersion should not be set*",
+        ),
+    ],
+    "the same refusal names a neighbouring field, or omits or adds a cause that follows from another": [
+        *causes(
+            "pods",
+            real=[
+                "spec.volumes[5].projected.sources[0].serviceAccountToken Forbidden",
+                "spec.volumes[5].projected.path Required",
+                "spec.volumes[8].name Invalid",
+                "spec.containers[0].lifecycle.preStop.sleep Invalid",
+                "spec.schedulingGates[0].name Forbidden",
+                SPREAD.format(0),
+            ],
+            tern=[
+                "spec.volumes[5].projected.sources[0].serviceAccountToken.path Required",
+                "spec.volumes[8].ephemeral.name Invalid",
+                "spec.containers[0].lifecycle.preStop.sleep.seconds Invalid",
+                "spec.schedulingGates[0] Forbidden",
+                SPREAD.format(1),
+            ],
+        ),
+        *causes("daemonsets", real=[LABELS], tern=[LABELS, "spec.selector Required"]),
+        *causes(
+            "deployments",
+            real=[
+                LABELS,
+                "spec.selector Invalid",
+                "spec.strategy NotSupported",
+                "spec.strategy.rollingUpdate.maxUnavailable Invalid",
+            ],
+            tern=[LABELS, "spec.strategy.type NotSupported", "status.fullyLabeledReplicas Invalid"],
+        ),
+        *causes(
+            "replicasets",
+            real=[LABELS, "spec.selector Invalid"],
+            tern=[LABELS, "status.updatedReplicas Invalid"],
+        ),
+        *causes("replicationcontrollers", tern=["status.updatedReplicas Invalid"]),
+        *causes(
+            "statefulsets",
+            real=[
+                LABELS,
+                "spec.selector Invalid",
+                "status.currentReplicas Invalid",
+                "spec.podManagementPolicy Invalid",
+            ],
+            tern=[LABELS, "status.fullyLabeledReplicas Invalid", "spec.podManagementPolicy NotSupported"],
+        ),
+        *causes(
+            "jobs",
+            real=[LABELS, "metadata.name Invalid", "spec.managedBy Required"],
+            tern=[
+                "metadata.labels Invalid",
+                "spec.backoffLimitPerIndex Invalid",
+                "spec.maxFailedIndexes Invalid",
+                "spec.managedBy Invalid",
+            ],
+        ),
+        *causes("services", tern=["spec.ports Required"]),
+        *causes(
+            "nodes",
+            real=[f"metadata.{taint}" for taint in TAINTS] + ["status.capacity.cpu Invalid"],
+            tern=[f"spec.{taint}" for taint in TAINTS] + ["status.capacity[cpu] Invalid"],
+        ),
+        *causes("persistentvolumeclaims", real=["spec.dataSource Invalid"]),
+        *causes("events", tern=["metadata.name Invalid"]),
+        *causes("clusterroles", real=["aggregationRule.clusterRoleSelectors[0] Invalid"]),
+        *causes("csidrivers", real=["spec.attachedRequired Invalid"], tern=["spec.attachRequired Invalid"]),
+        *causes("csinodes", real=["spec.drivers Invalid"], tern=["spec.drivers[0] Invalid"]),
+        *causes(
+            "volumeattachments", real=["spec.attacher Invalid", "spec.source.persistentVolumeName Invalid"]
+        ),
+        *causes(
+            "runtimeclasses", real=["overhead.limits[cpu] Invalid"], tern=["overhead.podFixed[cpu] Invalid"]
+        ),
+        *causes(
+            "resourceclaims",
+            real=["spec.devices.requests[1].name Duplicate", "spec.devices.requests[0].name Invalid"],
+            tern=["spec.devices.requests[1] Duplicate", "spec.devices.requests[0].name Required"],
+        ),
+        *causes(
+            "customresourcedefinitions",
+            real=[
+                "status.storedVersions Invalid",
+                "spec.version Invalid",
+                "spec.validation.openAPIV3Schema.properties[spec].properties[replicas].default TypeInvalid",
+            ],
+            tern=["metadata.name Invalid"],
+        ),
+        *causes("configmaps?dryRun=odd", real=["dryRun NotSupported"], tern=["dryRun[0] NotSupported"]),
+        *causes("things/full/scale -1", real=[".spec.replicas Invalid"]),
+    ],
+    "a client's mistake is a 4xx, not a 500": [
+        *status("PATCH */deployments/*", 500, 400, "does not contain declared merge key"),
+        *status("PATCH */deployments/*", 500, 400, "field not declared in schema"),
+        *status("PATCH */deployments/*", 500, 400, "duplicate entries for key"),
+        *status("POST */binding *", 500, 422, "target.name: Required value"),
+    ],
+    "a request with two mistakes, or one that cannot be decoded, is refused with another code": [
+        *status("POST */things?* replace /kind *", 422, 400, "must be Thing"),
+        *status('PATCH * [{"op": "odd"}]', 422, 400),
+        *status('PATCH * "application/apply-patch+yaml" "b\'{\'"', 422, 400, "fieldManager: Required value"),
+        *status("GET */configmaps/none *as=PartialObjectMetadataList*", 404, 406),
+    ],
+    "fields that Go writes as null or empty are left out, and no field manager owns them": [
+        *on("*", "*: real None, tern nothing"),
+        *on("*/things*", ".body.metadata.continue: real '', tern nothing"),
+        *on(
+            "POST */customresourcedefinitions *",
+            ".body.status.acceptedNames: real {'plural': '', 'kind': ''}, tern nothing",
+        ),
+        *unowned("*", "f:lastTransitionTime", "f:lastProbeTime", "f:lastUpdateTime", "f:lastHeartbeatTime"),
+        *unowned("*/csinodes*", "f:topologyKeys"),
+        *unowned("*/persistentvolumeclaims*", "f:dataSourceRef.f:apiGroup"),
+        *unowned("*/pods* /spec/volumes/5/projected*", "f:projected.f:sources"),
+        *unowned("*/jobs* /spec/podFailurePolicy*", "f:podFailurePolicy..", "f:podFailurePolicy.f:rules"),
+        *unowned("*/endpointslices* /endpoints*", "f:endpoints"),
+        *unowned("*/endpointslices* /ports*", "f:ports"),
+        *unowned("*/clusterroles* /rules*", "f:rules"),
+        *unowned("*{'resources': None, 'args': None}*", "f:args", "f:resources"),
+        *on("*/limitranges* /spec*", NO_MANAGERS),
+        *on("*/roles* /rules*", NO_MANAGERS),
+        *on("*/csinodes* /spec/drivers*", NO_MANAGERS),
+        *on("*/resourceclaims* /spec/devices/requests*", NO_MANAGERS),
+    ],
+    'kube-apiserver sees a change where Go spells the same value differently (1 and "1", null)': [
+        *refusal(
+            "PATCH */pods/container?*fieldManager=a *",
+            ".body.details.causes.*.resources.* FieldManagerConflict: real {*}, tern nothing",
+        ),
+        *status("PATCH */persistentvolumeclaims/full?*fieldManager=a *", 409, 200, ".spec.dataSource"),
+        *status("PATCH */resourcequotas/full?*fieldManager=a *", 409, 200, ".spec.hard.pods"),
+        *status("PATCH */runtimeclasses/full?*fieldManager=a *", 409, 200, ".overhead.podFixed.cpu"),
+        *status("PATCH */controllerrevisions/* /revision *", 422, 200, "data: Invalid value"),
+        *on(
+            "PATCH */events/new?*fieldManager=a *",
+            ".body.metadata.managedFields.tester Update : real nothing, tern {*",
+        ),
+    ],
+    "managedFields records all times, who scaled, and the fields of duplicate list elements": [
+        *on("PATCH *", ".body.metadata.managedFields.* Apply *.time: real nothing, tern '*Z'"),
+        *on("GET *", "*.metadata.managedFields.tester Update scale: real nothing, tern {*"),
+        *on("* add /*/- *", ".body.metadata.managedFields.tester *.k:{*}.*: real nothing, tern {}"),
+        *on(
+            "PATCH */nodes/full/status?* add /status/conditions/- *",
+            ".body.metadata.managedFields.tester Update status.fieldsV1.f:status: real {*}, tern nothing",
+        ),
+    ],
+    "the server's own writes, reviews and tokens have other metadata": [
+        *on(
+            "*/customresourcedefinitions/*",
+            ".body.metadata.managedFields.kube-apiserver Update status: real {*, tern nothing",
+        ),
+        *on(
+            "DELETE */customresourcedefinitions/*",
+            ".body.metadata.generation: real 1, tern 2",
+            ".body.metadata.deletionGracePeriodSeconds: real nothing, tern 0",
+        ),
+        *on("POST */token *", ".body.metadata.uid: real '*', tern nothing", NO_MANAGERS),
+        *on("POST *reviews *", NO_MANAGERS),
+        *on(
+            "GET */default/services/kubernetes ",
+            ".body.metadata.managedFields.kube-apiserver Update : real {*, tern nothing",
+            ".body.metadata.managedFields.tern Update : real nothing, tern {*",
+            ".body.spec.ports[0].targetPort: real *, tern *",
+        ),
+    ],
+    "table columns have no descriptions, and an Event's name column has no format": [
+        *on("GET *", ".body.columnDefinitions[*].description: real *, tern ''"),
+        *on("GET */things*", ".body.columnDefinitions[0].description: real *, tern 'The name, *'"),
+        *on("GET */events/*", ".body.columnDefinitions[9].format: real 'name', tern ''"),
+    ],
+    "discovery lists a custom resource's verbs in another order": on(
+        "GET /apis/a.io/v1 ",
+        ".body.resources[0].verbs[4]: real 'patch', tern 'watch'",
+        ".body.resources[0].verbs[6]: real 'update', tern 'patch'",
+        ".body.resources[0].verbs[7]: real 'watch', tern 'update'",
+    ),
+    "the 404 for an unknown group is a Status, not plain text": on(
+        "GET /apis/odd/v1 ",
+        ".type: real 'text/plain; charset=utf-8', tern 'application/json'",
+        ".body: real \"b'404 '\", tern {'kind': 'Status', *'reason': 'NotFound'*",
+    ),
+    "the behavior annotation of autoscaling/v1 has JSON's field names, not Go's": on(
+        "GET /apis/autoscaling/v1/*",
+        ".body.metadata.annotations.*/behavior: real '{\"ScaleUp\":*', tern '{\"scaleUp\":*'",
+    ),
+    "kube-apiserver completes these objects when it reads them, so its first PUT is a change": [
+        *on("*/persistentvolumeclaims/* is kept by a PUT of itself", ": real False, tern True"),
+        *on("*/jobs/* is kept by a PUT of itself", ": real False, tern True"),
+    ],
+    "a ResourceClaim that kube-apiserver stored is encoded differently, so Tern's first PUT is a change": on(
+        "stored */resourceclaims/full", ".metadata.resourceVersion: real '*', tern '*'"
+    ),
+    "a custom resource's scale subresource behaves like that of a built-in kind": [
+        *on("PATCH */things/full/scale with another uid", ": real 200, tern 409"),
+        *on(
+            "GET */things/full/scale *",
+            ".body.columnDefinitions[0].format: real 'name', tern ''",
+            ".body.columnDefinitions[3].type: real 'date', tern 'string'",
+        ),
+    ],
+    "Tern accepts two more field selectors": [
+        *on("/apis/events.k8s.io/*/events by involvedObject.uid", ": real 400, tern 200"),
+        *on("*/replicasets by status.replicas", ": real 400, tern 200"),
+    ],
+    "kube-apiserver forgets all field managers when a list element lacks its key": on(
+        "*/serviceaccounts* /secrets/0*", ".body.metadata.managedFields: real nothing, tern {*"
+    ),
+    "the kube-apiserver under test is 1.34, and Tern follows 1.36": [
+        *on(
+            "GET */serviceaccounts/full?includeObject=None *",
+            ".body.columnDefinitions: real [*, tern [*",
+            ".body.rows[0].cells: real ['full', 1, '*'], tern ['full', '*']",
+        ),
+        *status("POST */pods?* /spec/initContainers/0/restartPolicy *", 201, 422),
+    ],
+    "kube-apiserver accepts an invalid value": [
+        *on(
+            "POST */limitranges?* /metadata*", ".code: real 201 '', tern 422 *metadata.name: Required value*"
+        ),
+        *status("POST */endpointslices?* /ports/0/port *", 201, 422),
+        *on(
+            "POST */services?* /spec/ports/0/nodePort -1",
+            ".body.spec.healthCheckNodePort: real '*', tern nothing",
+        ),
+    ],
+    # Not implemented yet.
+    "Tern warns about objects that it stores and does not enforce": [
+        *on("*/limitranges*", ".warnings: real [], tern [*limit ranges are not supported yet*]"),
+        *on("*/resourcequotas*", ".warnings: real [], tern [*quotas are not supported yet*]"),
+    ],
+    "some of kube-apiserver's warnings are missing": [
+        *unwarned("*/secrets*", "tls: failed to find any PEM data"),
+        *unwarned("*/endpoints*", "v1 Endpoints is deprecated"),
+        *unwarned("DELETE */jobs/*", "child pods are preserved by default"),
+        *unwarned("* /metadata/ownerReferences/- *", "ownerReferences contains duplicate entries"),
+        *unwarned(
+            "*/pods*",
+            "overlapping paths",
+            "has no sources provided",
+            "duplicate ip",
+            "duplicate name",
+            "invalid empty name",
+            "a null labelSelector",
+        ),
+        *unwarned("PATCH */deployments/*", "unknown field*$retainKeys"),
+        *unwarned("PATCH */services/*", "spec.externalName is ignored"),
+    ],
+    "some validation is missing": [
+        *status("POST */cronjobs?*", 422, 201, "unknown time zone"),
+        *status("POST */pods?*", 422, 201, "exists in both matchLabelKeys and labelSelector"),
+        *status("POST */horizontalpodautoscalers?*", 422, 201, "must specify at least one Policy"),
+        *status("POST */jobs?*", 422, 201, "labels[controller-uid]"),
+    ],
+}
+
+
+class Ledger:
+    """Records which patterns have matched, over all comparisons of a run."""
+
+    def __init__(self):
+        self.comparisons = 0
+        self.used = set()
+
+    def unexpected(self, differences):
+        """The differences of one comparison that no pattern accepts, one on each line."""
+        self.comparisons += 1
+        lines = []
+        for difference in differences:
+            matching = {p for patterns in ACCEPTED.values() for p in patterns if p.matches(difference)}
+            self.used |= matching
+            if not matching:
+                lines.append(f"{difference.request} => {difference.text}")
+        return "\n".join(lines)
+
+    def unused(self):
+        """The patterns that have matched nothing, one on each line."""
+        return "\n".join(
+            f"{reason}: {pattern.description}"
+            for reason, patterns in ACCEPTED.items()
+            for pattern in patterns
+            if pattern not in self.used
+        )
