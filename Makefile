@@ -1,39 +1,55 @@
-# make up      three masters on this machine, with a live view (ARGS="--detach" and the like are passed on)
-# make test    all tests
-# make nemesis real members against faults of network, disk, clock and power; long, as root (ROUNDS=10)
-# make crash-images   a member recovered from 100,000 states that power cuts may leave (CRASH_IMAGES: another number)
-# make simulate  whole clusters in simulated worlds full of faults (ARGS="--time 600" and the like are passed on)
-# make planted   finds bugs that are planted in a build of its own, to see what the simulator is worth
-# make failpoints  real members that die at each failpoint, in the same build (ARGS="-k snapshot" goes to pytest)
-# make fuzz    each decoder fed with mutated bytes, ten minutes each (ARGS="--seconds 60 hpack" and the like)
-# make bench   Tern beside a real etcd, and the API server beside a real kube-apiserver
-# make format  put all files in the project's form
-# make lint    check that they are
+# make up            Build Tern and run a cluster on this machine, with a live view (ARGS="--detach").
+# make build         Build .build/release/tern.
+# make install       Build and install it (PREFIX=/usr/local, DESTDIR).
+# make package       Build a .deb and a tarball in dist/.
+#
+# make check         Lint, build and test what differs from a commit (BASE=commit). Takes minutes.
+# make test          Run what every change must pass, as CI does (STAGES="unit integration"; STAGES=list).
+# make test-deep     Run the rest: release build, fresh seeds, sanitizers, fuzzing, long runs (STAGES).
+# make lint          Check formatting, and lint Python and shell files.
+# make format        Format Swift and Python files.
+#
+# make simulate      Run the deterministic simulator (ARGS="--time 600").
+# make planted       Check that the simulator finds every planted bug.
+# make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
+# make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
+# make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
+# make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
+# make bench         Compare Tern with etcd and with kube-apiserver.
+# make clean         Remove builds and downloaded tools.
 
-.PHONY: up build test nemesis bench format lint clean crash-images simulate planted failpoints fuzz
+.PHONY: up build install package check test test-deep lint format clean
+.PHONY: simulate planted failpoints crash-images nemesis fuzz bench
+
+PREFIX ?= /usr/local
+ROUNDS ?= 10
 
 up: build
 	.build/release/tern up $(ARGS)
 
 build:
-	scripts/setup
-	swift build -c release --product tern
+	scripts/build
+
+install: build
+	PREFIX="$(PREFIX)" DESTDIR="$(DESTDIR)" scripts/install
+
+package: build
+	scripts/package
+
+check:
+	scripts/check
 
 test:
-	scripts/setup test
 	scripts/test $(ARGS)
 
-ROUNDS ?= 10
+test-deep:
+	scripts/test-deep
 
-nemesis: build
-	scripts/setup nemesis
-	TERN_ROUNDS=$(ROUNDS) scripts/nemesis $(ARGS)
+lint:
+	scripts/lint
 
-crash-images:
-	scripts/setup
-	swift build -c release --product crash-images
-	.build/release/crash-images $(ARGS)
-	.build/release/crash-images --faults
+format:
+	scripts/lint --fix
 
 simulate: build
 	.build/release/tern simulate $(ARGS)
@@ -46,6 +62,16 @@ failpoints:
 	scripts/setup test
 	scripts/failpoints $(ARGS)
 
+crash-images:
+	scripts/setup
+	swift build -c release --product crash-images
+	.build/release/crash-images $(ARGS)
+	.build/release/crash-images --faults
+
+nemesis: build
+	scripts/setup nemesis
+	TERN_ROUNDS=$(ROUNDS) scripts/nemesis $(ARGS)
+
 fuzz:
 	scripts/setup
 	scripts/fuzz $(ARGS)
@@ -55,11 +81,5 @@ bench: build
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 
-format:
-	scripts/lint --fix
-
-lint:
-	scripts/lint
-
 clean:
-	rm -rf .build .build-venv .build-tools Benchmarks/.build
+	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist

@@ -1,0 +1,81 @@
+"""scripts/testing: what `make check` selects, and that no failure passes for a success."""
+
+import sys
+
+import pytest
+
+from cluster import ROOT
+
+sys.path.append(str(ROOT / "scripts/testing"))
+
+import changes
+import runner
+from results import Counts, count_swift
+from runner import Runner, Stage
+from swift_tests import PURE_MODULES
+
+
+def test_a_change_selects_its_module_and_the_importers():
+    selection = changes.select_tests(ROOT, ["Sources/Store/Raft/Deleted.swift"])
+    assert {"RaftTests", "MemberTests", "FuzzTests", "CrashImagesTests"} <= selection.swift_modules
+    assert "KubeObjectTests" not in selection.swift_modules
+    assert "Tests/Integration/test_kill.py" in selection.integration_files
+    assert "Tests/Integration/test_kubectl.py" not in selection.integration_files
+
+
+def test_test_data_selects_the_tests_that_import_its_reader():
+    selection = changes.select_tests(ROOT, ["Tests/Integration/upstream.yaml"])
+    assert "Tests/Integration/test_upstream.py" in selection.integration_files
+    assert "Tests/Integration/test_kill.py" not in selection.integration_files
+
+
+def test_the_tables_name_only_what_exists():
+    subjects = " ".join([*changes.SUBJECTS.values(), changes.COMPATIBILITY_SUBJECTS]).split()
+    assert [subject for subject in subjects if not any((ROOT / "Sources").glob(subject))] == []
+    assert [name for name in changes.SUBJECTS if not (ROOT / "Tests/Integration" / name).exists()] == []
+    assert PURE_MODULES - changes.swift_folders(ROOT).keys() == set()
+
+
+def test_swift_tests_are_counted_without_suites_and_cases():
+    log = """
+◇ Test case passing 1 argument n → 1 to "b" started.
+✔ Test "a" passed after 0.001 seconds.
+✔ Test "b" with 2 test cases passed after 0.002 seconds.
+✘ Test c() failed after 1.000 seconds with 1 issue.
+➜ Test "d" skipped: "no etcd"
+✔ Suite "s" passed after 0.002 seconds.
+✘ Test run with 4 tests in 1 suite failed after 1.003 seconds with 1 issue.
+"""
+    assert count_swift(log) == Counts(2, 1, ("no etcd",))
+
+
+@pytest.fixture
+def run(monkeypatch, tmp_path):
+    monkeypatch.setattr(runner, "ROOT", tmp_path)
+    monkeypatch.setattr(runner, "LOGS", tmp_path / "logs")
+
+    def run(*stages, is_ci=False):
+        monkeypatch.setattr(runner, "IS_CI", is_ci)
+        it = Runner(stages, setup_seconds=0)
+        return it.run(), {name: result.failure for name, result in it.results.items() if result.failure}
+
+    return run
+
+
+def test_a_failed_stage_stops_only_the_stages_that_need_it(run, tmp_path):
+    assert run(
+        Stage("build", [["true"], ["false"]], is_background=True),
+        Stage("tests", [["true"]], needs=["build"]),
+        Stage("other", [["touch", "ran"]], after=["build"]),
+    ) == (False, {"build": "exit code 1", "tests": "not run without build"})
+    assert (tmp_path / "ran").exists()
+
+
+@pytest.mark.parametrize("is_ci", [False, True])
+def test_a_skip_fails_only_in_ci(run, is_ci):
+    stage = Stage("tests", [["true"]], count=lambda _: Counts(passed=1, skips=("no helm",)))
+    assert run(stage, is_ci=is_ci)[0] is not is_ci
+
+
+def test_a_stage_without_tests_fails(run):
+    assert run(Stage("tests", [["true"]], count=count_swift)) == (False, {"tests": "no test ran"})

@@ -1,0 +1,140 @@
+"""Finds the files that differ from a commit, and the tests that concern them."""
+
+import dataclasses
+import re
+import subprocess
+from collections.abc import Iterable, Mapping
+from pathlib import Path
+
+STORE = "Store/* Network/HTTP2 Base/* Tools/MasterProcess"
+COMMANDS = "Commands/* Tools/LocalCluster Tools/ClusterControl Tools/MasterProcess Store/Configuration"
+SERVER = "APIServer/APIServer APIServer/Registry"
+# The modules, as Group/Module or Group/*, whose changes each file of Tests/Integration should see.
+# Importers are not followed here, because everything leads to `tern`. A file that is not listed runs for
+# every change in Sources.
+SUBJECTS = {
+    "test_accepted_differences.py": "",
+    "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
+    "test_command_line.py": f"{COMMANDS} Base/CCrash Base/Host Network/LoadBalancer",
+    "test_custom_resources.py": "APIServer/CustomResources APIServer/Catalog Kubernetes/Regex",
+    "test_definitions.py": "APIServer/APIServer APIServer/CustomResources Controllers/*",
+    "test_etcdctl.py": STORE,
+    "test_garbage.py": "Network/HTTP2 Store/EtcdServer Store/Member",
+    "test_guarded_writes.py": f"{SERVER} APIServer/Admission APIServer/KubeAccess",
+    "test_helm.py": "APIServer/KubeDiscovery Kubernetes/KubePatch",
+    "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
+    "test_kill.py": "Store/Raft Store/WriteAheadLog Store/Keyspace Store/LMDB Store/Member",
+    "test_kubectl.py": "APIServer/KubeDiscovery APIServer/Printers Controllers/*",
+    "test_linearizability.py": "",
+    "test_lists_and_watches.py": "APIServer/APIServer APIServer/WatchCache APIServer/KubeStorage",
+    "test_lost_data.py": "Store/Member",
+    "test_python_client.py": STORE,
+    "test_python_kubernetes.py": "APIServer/KubeDiscovery APIServer/WatchCache",
+    "test_real_etcd.py": "APIServer/KubeStorage Store/EtcdClient Kubernetes/KubeObject",
+    "test_replica_options.py": "APIServer/APIServer APIServer/ServiceAllocation Commands/KubeCommands",
+    "test_replicas.py": "APIServer/KubeStorage APIServer/WatchCache Store/EtcdClient",
+    "test_simulate.py": "Tools/Simulator Tools/SimulationRunner Tools/Checkers",
+    "test_test_scripts.py": "",
+    "test_unreadable.py": f"{SERVER} APIServer/KubeStorage",
+    "test_upstream.py": "APIServer/* Kubernetes/KubeObject Kubernetes/KubePatch Kubernetes/KubeSchema",
+    "test_watch_ownership.py": "APIServer/WatchCache Kubernetes/ControllerRuntime",
+}
+# The same for Tests/Compatibility: stored data and the command line.
+COMPATIBILITY_SUBJECTS = f"{COMMANDS} Store/* Base/Metrics APIServer/KubeStorage Kubernetes/KubeObject"
+
+SWIFT_IMPORT = re.compile(r"^\s*(?:@?\w+ )*import (?:[a-z]+ )?(\w+)", re.MULTILINE)
+PYTHON_IMPORT = re.compile(r"^(?:from|import) (\w+)", re.MULTILINE)
+
+
+@dataclasses.dataclass(frozen=True)
+class Selection:
+    swift_modules: frozenset[str]
+    integration_files: list[str]
+    has_compatibility: bool
+
+
+def git(root: Path, *arguments: str) -> str | None:
+    done = subprocess.run(["git", *arguments], cwd=root, capture_output=True, text=True)
+    return done.stdout.strip() if done.returncode == 0 else None
+
+
+def default_base(root: Path) -> str:
+    return git(root, "merge-base", "HEAD", "@{upstream}") or git(root, "merge-base", "HEAD", "main") or "HEAD"
+
+
+def changed_files(root: Path, base: str) -> list[str]:
+    """Includes files that are deleted, uncommitted or untracked."""
+    tracked = git(root, "diff", "--name-only", "--no-renames", "-z", base, "--")
+    if tracked is None:
+        raise SystemExit(
+            f"check: '{base}' is not a commit of a git checkout here. Name one with BASE=commit."
+        )
+    untracked = git(root, "ls-files", "--others", "--exclude-standard", "-z") or ""
+    return sorted({*tracked.split("\0"), *untracked.split("\0")} - {""})
+
+
+def with_importers(changed: Iterable[str], imports: Mapping[str, set[str]]) -> set[str]:
+    affected = set(changed)
+    while more := {name for name, imported in imports.items() if imported & affected} - affected:
+        affected |= more
+    return affected
+
+
+def swift_folders(root: Path) -> dict[str, Path]:
+    """The folder of each module, by its name."""
+    patterns = ["Sources/*/*", "Tests/*/*Tests", "Tests/*Tests", "Tests/TestSupport", "Tests/PowerLoss/*"]
+    folders = {path.name: path for pattern in patterns for path in root.glob(pattern) if path.is_dir()}
+    # Tests/Fuzz/Tests is a part of the module FuzzTests, whose folder is Tests/Fuzz.
+    if fuzz := folders.pop("Tests", None):
+        folders["FuzzTests"] = fuzz.parent
+    return folders
+
+
+def swift_test_modules(root: Path, changed: list[str]) -> frozenset[str]:
+    paths = {root / file for file in changed}
+    imports: dict[str, set[str]] = {}
+    changed_modules = set()
+    for name, folder in swift_folders(root).items():
+        files = list(folder.rglob("*.swift"))
+        imports[name] = {module for file in files for module in SWIFT_IMPORT.findall(file.read_text())}
+        # Test modules share some files through symbolic links.
+        if any(folder in path.parents for path in paths) or any(file.resolve() in paths for file in files):
+            changed_modules.add(name)
+    affected = set(imports) if "Package.swift" in changed else with_importers(changed_modules, imports)
+    if changed:
+        # These read the repository's files instead of importing them.
+        affected |= {"RepositoryTests"} & imports.keys()
+    if "cluster.conf.example" in changed:
+        affected |= {"ConfigurationTests"} & imports.keys()
+    return frozenset(name for name in affected if name.endswith("Tests") and imports[name])
+
+
+def concerns(subjects: str, changed: list[str]) -> bool:
+    folders = tuple(f"Sources/{subject.removesuffix('/*')}/" for subject in subjects.split())
+    return any(file.startswith(folders) for file in changed)
+
+
+def select_tests(root: Path, changed: list[str]) -> Selection:
+    folder = root / "Tests/Integration"
+    imports = {file.stem: set(PYTHON_IMPORT.findall(file.read_text())) for file in folder.glob("*.py")}
+    names = {Path(file).name for file in changed if file.startswith("Tests/Integration/")}
+    # Data such as upstream.yaml belongs to the modules that name it or share its name.
+    data = [name for name in names if not name.endswith(".py")]
+    readers = {file.stem for file in folder.glob("*.py") if any(name in file.read_text() for name in data)}
+    affected = with_importers({Path(name).stem for name in names} | readers, imports)
+    if any(file.startswith("scripts/testing/") for file in changed):
+        affected.add("test_test_scripts")
+    has_sources = any(file.startswith("Sources/") for file in changed)
+    files = [
+        f"Tests/Integration/{file.name}"
+        for file in sorted(folder.glob("test_*.py"))
+        if file.stem in affected
+        or names & {"conftest.py", "pytest.ini", "requirements.txt"}
+        or (concerns(SUBJECTS[file.name], changed) if file.name in SUBJECTS else has_sources)
+    ]
+    has_compatibility = (
+        concerns(COMPATIBILITY_SUBJECTS, changed)
+        or "cluster.py" in names
+        or any(file.startswith("Tests/Compatibility/") for file in changed)
+    )
+    return Selection(swift_test_modules(root, changed), files, has_compatibility)

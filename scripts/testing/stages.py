@@ -1,0 +1,215 @@
+"""The stages of `make test`, `make test-deep` and `make check`."""
+
+import dataclasses
+import os
+import random
+from collections.abc import Sequence
+
+from changes import changed_files, default_base, select_tests
+from results import count_junit, count_swift
+from runner import IS_CI, LOGS, ROOT, Stage
+from swift_tests import PURE_MODULES, pattern
+
+PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]
+INTEGRATION = "Tests/Integration"
+SIMULATE_TESTS = f"{INTEGRATION}/test_simulate.py"
+DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
+RELEASE_TERN = str(ROOT / ".build/release/tern")
+FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
+# An empty value allows warnings, for a compiler that is newer than ours.
+STRICT = {"TERN_WARNINGS_AS_ERRORS": "1"} if os.environ.get("TERN_WARNINGS_AS_ERRORS", "1") else {}
+
+# Both lanes build, and the second build folder begins as a copy of the dependencies in the first.
+RESOLVE = Stage("resolve", [["swift", "package", "resolve"]])
+
+
+def setting(variable: str, default: int) -> str:
+    return os.environ.get(variable) or str(default)
+
+
+def pytest_stage(
+    name: str,
+    command: Sequence[str],
+    needs: str,
+    after: Sequence[str] = (),
+    may_be_empty: bool = False,
+    **environment: str,
+) -> Stage:
+    report = LOGS / f"{name}.xml"
+    return Stage(
+        name,
+        [[*command, "-q", "--durations=5", f"--junitxml={report}"]],
+        environment,
+        needs=[needs],
+        after=after,
+        count=lambda _: count_junit(report),
+        may_be_empty=may_be_empty,
+    )
+
+
+def debug_build() -> Stage:
+    # In CI nobody uses an editor's index or a debugger, and both take time to compile.
+    options = ["--disable-index-store", "-debug-info-format", "none"] if IS_CI else []
+    # Not --build-tests, which would also build tools of our dependencies that nothing uses.
+    products = ["ternPackageTests", "tern"]
+    commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
+    return Stage("build", commands, STRICT)
+
+
+def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
+    """The stages for these Swift test modules; by default for all."""
+    pure = PURE_MODULES if modules is None else modules & PURE_MODULES
+    options = {"unit": ["--parallel", "--filter", pattern(pure)]} if pure else {}
+    if modules is None:
+        options["unit-serial"] = ["--no-parallel", "--skip", pattern(pure)]
+    elif modules - pure:
+        options["unit-serial"] = ["--no-parallel", "--filter", pattern(modules - pure)]
+    return [
+        Stage(name, [["swift", "test", "--skip-build", *rest]], STRICT, needs=["build"], count=count_swift)
+        for name, rest in options.items()
+    ]
+
+
+def integration_tests(arguments: Sequence[str], markers: str, is_filtered: bool) -> tuple[Stage, Stage]:
+    """The tests that may run beside each other, and those with the 100 ms election timeout."""
+    # By file, because the tests of a file share a cluster and some depend on their order.
+    parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)), 4)), "--dist", "loadfile"]
+    relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and ({markers})"]
+    failover = [*PYTEST, *arguments, "-m", f"failover and ({markers})"]
+    return (
+        pytest_stage("integration", relaxed, "build", may_be_empty=is_filtered, TERN=DEBUG_TERN),
+        # A compiler's writes and memory traffic delay members even at idle priority.
+        pytest_stage("failover", failover, "build", ["build-faults"], is_filtered, TERN=DEBUG_TERN),
+    )
+
+
+def compatibility_tests() -> Stage:
+    command = [*PYTEST, "Tests/Compatibility", "-m", "not package"]
+    return pytest_stage("compatibility", command, "build", TERN=DEBUG_TERN)
+
+
+def test(arguments: Sequence[str]) -> list[Stage]:
+    """Two builds, and fixed seeds. `arguments` are the user's, for pytest."""
+    if arguments:
+        # pytest takes only the last -m, so the user's is merged with ours.
+        markers = arguments[arguments.index("-m") + 1] if "-m" in arguments[:-1] else "slow or not slow"
+        integration, failover = integration_tests([INTEGRATION, *arguments], markers, is_filtered=True)
+    else:
+        files = [INTEGRATION, f"--ignore={SIMULATE_TESTS}"]
+        integration, failover = integration_tests(files, "not slow", is_filtered=False)
+    crash_images = ".build/faults/release/crash-images"
+    faults = "build-faults"
+    background = [
+        Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}),
+        Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1500", "--complete"]]),
+        Stage("crash-images", [[crash_images, "--images", "20000"], [crash_images, "--faults"]]),
+    ]
+    return [
+        RESOLVE,
+        Stage(faults, [["scripts/build-faults"]], is_background=True, needs=["resolve"]),
+        Stage("lint", [["scripts/lint"]]),
+        debug_build(),
+        *unit_tests(),
+        integration,
+        compatibility_tests(),
+        failover,
+        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], faults, TERN=FAULTS_TERN),
+        pytest_stage("failpoints", ["scripts/failpoints", *arguments], faults, TERN=FAULTS_TERN),
+        pytest_stage("nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], faults, TERN=FAULTS_TERN),
+        *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
+    ]
+
+
+def test_deep() -> list[Stage]:
+    seed = setting("FIRST_SEED", random.randrange(1, 10**9) * 100_000)
+    announce = ["echo", f"first seed {seed}; FIRST_SEED={seed} repeats this run"]
+    simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000)]
+    crash_images = [".build/release/crash-images", "--seed", seed]
+    release = [
+        ["scripts/build"],
+        ["scripts/build-apart", ".build", "-c", "release", "--product", "crash-images"],
+    ]
+    tsan = ["scripts/build-apart", ".build/tsan", "--sanitize=thread", "--product", "tern-store"]
+    benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
+    builds = ["build-tsan", "benchmarks", "build-fuzz"]
+    return [
+        RESOLVE,
+        Stage("release", release, STRICT),
+        Stage("build-tsan", [tsan], is_background=True, needs=["resolve"]),
+        Stage("benchmarks", [benchmarks], is_background=True),
+        # In .build, where the release build has compiled the dependencies.
+        Stage(
+            "build-fuzz",
+            [["scripts/fuzz", "--list"]],
+            {"TERN_BUILD_IN_PLACE": "1"},
+            is_background=True,
+            after=["resolve", "release"],
+        ),
+        Stage("simulate", [announce, simulate], is_background=True, needs=["release"]),
+        Stage("crash-images", [announce, crash_images], is_background=True, needs=["release"]),
+        pytest_stage(
+            "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], "release", TERN=RELEASE_TERN
+        ),
+        pytest_stage(
+            "slow", [*PYTEST, INTEGRATION, "-m", "slow and not failover"], "release", TERN=RELEASE_TERN
+        ),
+        Stage(
+            "leaks",
+            [["scripts/sanitize", "leaks", setting("LEAK_SECONDS", 60)]],
+            {"TERN_BUILT": "1"},
+            needs=["release"],
+        ),
+        pytest_stage(
+            "tsan",
+            ["scripts/sanitize", "thread", "-k", "test_kill.py or lose_their_data"],
+            "build-tsan",
+            TERN_BUILT="1",
+        ),
+        Stage(
+            "fuzz",
+            [["scripts/fuzz", "--seconds", setting("FUZZ_SECONDS", 10)]],
+            {"TERN_FUZZ_BUILT": "1"},
+            needs=["build-fuzz"],
+        ),
+        pytest_stage(
+            "failover",
+            [*PYTEST, INTEGRATION, "-m", "failover"],
+            "release",
+            builds,
+            TERN=RELEASE_TERN,
+            TERN_SECONDS=setting("TERN_SECONDS", 60),
+            TERN_ROUNDS=setting("TERN_ROUNDS", 60),
+        ),
+        pytest_stage(
+            "nemesis",
+            ["scripts/nemesis"],
+            "release",
+            builds,
+            TERN=RELEASE_TERN,
+            TERN_ROUNDS=setting("ROUNDS", 1),
+        ),
+    ]
+
+
+def check() -> list[Stage]:
+    base = os.environ.get("BASE") or default_base(ROOT)
+    changed = changed_files(ROOT, base)
+    selection = select_tests(ROOT, changed)
+    print(f"check: {len(changed)} files differ from {base}")
+    print("check: Swift tests:", *sorted(selection.swift_modules) or ["none"])
+    print("check: integration tests:", *map(os.path.basename, selection.integration_files or ["none"]))
+    print("check: failpoints, nemesis, planted bugs and crash images are left to `make test`")
+
+    stages = []
+    if {".swift-format", "ruff.toml", "mypy.ini", "scripts/lint", "scripts/lint-requirements.txt"} & {
+        *changed
+    }:
+        stages.append(Stage("lint", [["scripts/lint"]]))
+    elif files := [file for file in changed if (ROOT / file).is_file() and not (ROOT / file).is_symlink()]:
+        stages.append(Stage("lint", [["scripts/lint", *files]]))
+    stages += [debug_build(), *unit_tests(selection.swift_modules)]
+    if selection.integration_files:
+        stages += integration_tests(selection.integration_files, "not slow", is_filtered=True)
+    if selection.has_compatibility:
+        stages.append(compatibility_tests())
+    return stages

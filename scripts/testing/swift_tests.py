@@ -1,0 +1,43 @@
+"""Which Swift test modules may run in parallel.
+
+The others run one test at a time. Beside tests that compute, a test with real timers waits seconds for a
+thread; and a program that one test starts inherits the sockets of all others, and keeps open what they have
+closed.
+"""
+
+# Modules whose tests use no real timers, sockets, child processes or state of the whole process. A module
+# that is not listed runs serially, which is always safe.
+PURE_MODULES = frozenset(
+    {
+        "APIServerTests",
+        "AdmissionTests",
+        "BytesTests",
+        "CheckersTests",
+        "ConfigurationTests",
+        "ConversionsTests",
+        "CustomResourcesTests",
+        "EtcdClientTests",
+        "KeyspaceTests",
+        "KubeAccessTests",
+        "KubeDiscoveryTests",
+        "KubeObjectTests",
+        "KubePatchTests",
+        "KubeSchemaTests",
+        "LMDBTests",
+        "MetricsTests",
+        "PKITests",
+        "PrintersTests",
+        "RaftTests",
+        "RegexTests",
+        "RegistryTests",
+        "RepositoryTests",
+        "StrategiesTests",
+        "WorkloadStrategiesTests",
+        "WriteAheadLogTests",
+    }
+)
+
+
+def pattern(modules: frozenset[str]) -> str:
+    """Matches the tests of these modules, for `swift test --filter` and `--skip`."""
+    return rf"^({'|'.join(sorted(modules))})\."
