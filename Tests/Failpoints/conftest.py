@@ -36,7 +36,7 @@ class Shared:
 
     def get(self):
         if self.cluster is None:
-            self.cluster = Cluster(config=stage.CONFIGURATION)
+            self.cluster = Cluster(config=stage.CONFIGURATION, failover=True)
             try:
                 self.cluster.start()
             except BaseException:

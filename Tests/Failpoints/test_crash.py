@@ -32,7 +32,7 @@ def test_crash(point, shared, record):
 
 @pytest.mark.parametrize("point", [p for p in POINTS if p in SCENARIOS and SCENARIOS[p].founding])
 def test_crash_while_the_cluster_is_founded(point, record):
-    cluster = Cluster(config=stage.CONFIGURATION)
+    cluster = Cluster(config=stage.CONFIGURATION, failover=True)
     try:
         member = cluster.members[0]
         member.environment = {

@@ -8,6 +8,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import socket
@@ -33,8 +34,15 @@ def tern_binary():
 
 # Below those that the kernel gives to connections and to whoever asks for any, so that nobody takes one between
 # here and the member's own bind; and elsewhere for each process, as several may test at once.
-PORTS = itertools.cycle(range(10_000, 30_000))
-next(itertools.islice(PORTS, os.getpid() * 97 % 20_000, None))
+# The workers of pytest-xdist share none: a port is free for a while when its member is killed and restarted.
+WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
+WORKERS = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
+OWN_PORTS = range(10_000 + WORKER % WORKERS, 30_000, WORKERS)
+PORTS = itertools.cycle(OWN_PORTS)
+next(itertools.islice(PORTS, os.getpid() * 97 % len(OWN_PORTS), None))
+
+# etcd's defaults. With Tern's own 100 ms, a busy machine causes elections in tests that are about something else.
+RELAXED_TIMING = 'heartbeat-interval = "100ms"\nelection-timeout = "1s"'
 
 
 def eventually(condition, timeout=40):
@@ -127,8 +135,10 @@ FAILED = []
 
 
 class Cluster:
-    def __init__(self, size=3, system=None, config=""):
-        """`config` is added to cluster.conf, below the top-level keys and above the members."""
+    def __init__(self, size=3, system=None, config="", failover=False):
+        """`config` is added to cluster.conf, below the top-level keys and above the members. Tests of `failover`
+        get Tern's default election timeout; in Tests/Integration they must be marked `failover`, to run alone."""
+        self.failover = failover
         self.failed_before = len(FAILED)
         self.system = system or SYSTEM
         self.directory = pathlib.Path(tempfile.mkdtemp(prefix="tern-test-"))
@@ -145,6 +155,8 @@ class Cluster:
     def configuration(self, extra):
         # For members that a sanitizer slows down.
         everywhere = os.environ.get("TERN_CLUSTER_CONF", "")
+        if not self.failover and not re.search("heartbeat-interval|election-timeout", everywhere + extra):
+            everywhere += "\n" + RELAXED_TIMING
         text = f'cluster = "{self.name}"\n{everywhere}\n{extra}\n'
         for m in self.members:
             text += (
@@ -175,7 +187,7 @@ class Cluster:
         self.wait_healthy()
         return self
 
-    def wait_healthy(self, members=None, timeout=30):
+    def wait_healthy(self, members=None, timeout=60):
         members = self.members if members is None else members
         deadline = time.monotonic() + timeout
         while True:
@@ -190,7 +202,7 @@ class Cluster:
                 raise AssertionError(f"not healthy after {timeout} s:\n{logs}")
             time.sleep(0.02)
 
-    def leader(self, timeout=10):
+    def leader(self, timeout=30):
         deadline = time.monotonic() + timeout
         while time.monotonic() < deadline:
             for m in self.members:

@@ -9,6 +9,7 @@ def pytest_report_header(config):
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "slow: takes a minute or more; left out with -m 'not slow'")
+    config.addinivalue_line("markers", "failover: has the 100 ms election timeout, so no other test runs beside it")
     config.addinivalue_line("markers", "tern: says what Tern does where etcd does otherwise")
 
 

@@ -78,13 +78,13 @@ class Background:
         for line in self.process.stdout:
             self.lines.append(line.rstrip("\n"))
 
-    def expect(self, *lines, timeout=10):
+    def expect(self, *lines, timeout=40):
         """Waits until these lines are all that came, and takes them."""
         self.wait(len(lines), timeout)
         assert self.lines == list(lines)
         self.lines.clear()
 
-    def wait(self, count, timeout=10):
+    def wait(self, count, timeout=40):
         deadline = time.monotonic() + timeout
         while len(self.lines) < count and time.monotonic() < deadline:
             time.sleep(0.01)

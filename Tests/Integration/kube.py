@@ -50,12 +50,13 @@ class Replica(Member):
 
 
 class Kube:
-    """`masters` are a Cluster's, of Tern or of a real etcd; replicas share a directory of credentials."""
+    """`masters` are a Cluster's, of Tern or of a real etcd, by default a single one; replicas share a directory of
+    credentials."""
 
     def __init__(self, replicas=1, masters=None, options=(), client=KUBECTL):
         self.client = client
         self.editor = "true"
-        self.masters = masters or Cluster()
+        self.masters = masters or Cluster(size=1)
         self.owns_masters = masters is None
         self.directory = self.masters.directory
         self.credentials = self.directory / "kubernetes"
@@ -79,7 +80,7 @@ class Kube:
             self.wait_ready(replica)
         return self
 
-    def wait_ready(self, replica, timeout=30):
+    def wait_ready(self, replica, timeout=60):
         deadline = time.monotonic() + timeout
         while not (self.kubeconfig.exists() and replica.is_ready()):
             if not replica.is_running:

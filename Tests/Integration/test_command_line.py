@@ -21,11 +21,11 @@ pytestmark = pytest.mark.tern
 
 
 @pytest.fixture
-def here():
+def here(request):
     """A cluster that is described but not started; its directory is where commands run."""
     if SYSTEM != "tern":
         pytest.skip("about Tern alone")
-    cluster = Cluster()
+    cluster = Cluster(failover=request.node.get_closest_marker("failover") is not None)
     yield cluster
     tern(cluster, "down", "--config", "cluster.conf")
     cluster.close()
@@ -51,18 +51,18 @@ def processes(cluster):
 def test_up_detached_and_down(here):
     done = tern(here, "up", "--detach")
     assert done.returncode == 0, done.stdout + done.stderr
-    assert "the cluster serves at http://127.0.0.1:" in done.stdout
+    assert "the cluster is ready at http://127.0.0.1:" in done.stdout
     assert "tern down" in done.stdout
     assert set(processes(here)) == {"a", "b", "c"}
     assert Etcdctl(here.endpoints)("put", "a", "1") == ["OK"]
 
     again = tern(here, "up", "--detach")
     assert again.returncode == 75
-    assert "runs already" in again.stderr
+    assert "already running" in again.stderr
 
     down = tern(here, "down")
     assert down.returncode == 0
-    assert "stopped 3 members" in down.stdout
+    assert "stopped 3 servers" in down.stdout
     assert processes(here) == {}
     assert "nothing to stop" in tern(here, "down").stdout
 
@@ -70,6 +70,7 @@ def test_up_detached_and_down(here):
     assert Etcdctl(here.endpoints)("get", "a", "--print-value-only") == ["1"], "data outlives the processes"
 
 
+@pytest.mark.failover
 @pytest.mark.parametrize("replica", ["apiserver-1", "apiserver-2"])
 def test_kubectl_goes_on_when_the_leader_and_an_api_server_of_up_are_killed(here, replica):
     balancer, *replicas = (f"127.0.0.1:{port}" for port in free_ports(3))
@@ -97,9 +98,9 @@ def test_up_without_a_terminal_prints_lines_and_stops_on_ctrl_c(here):
     seen = ""
     for line in up.stdout:
         seen += line
-        if "the cluster serves" in line:
+        if "the cluster is ready" in line:
             break
-    assert re.search(r"^\d\d:\d\d:\d\d\.\d{3}  [abc] leads, in term \d+$", seen, re.M), seen
+    assert re.search(r"^\d\d:\d\d:\d\d\.\d{3}  [abc] is leader in term \d+$", seen, re.M), seen
     up.send_signal(signal.SIGINT)
     rest, _ = up.communicate(timeout=30)
     assert up.returncode == 0
@@ -107,6 +108,7 @@ def test_up_without_a_terminal_prints_lines_and_stops_on_ctrl_c(here):
     assert processes(here) == {}
 
 
+@pytest.mark.failover
 def test_up_on_a_terminal_kills_and_restarts_on_a_key(here):
     process, terminal = pty.fork()
     if process == 0:
@@ -114,14 +116,14 @@ def test_up_on_a_terminal_kills_and_restarts_on_a_key(here):
         os.execv(here.binary, ["tern", "up"])
     try:
         screen = Screen(terminal)
-        screen.wait("3 of 3 members serve")
+        screen.wait("3 of 3 members healthy")
         before = processes(here)
         os.write(terminal, b"2k")
         screen.wait("b was killed")
-        screen.wait("2 of 3 members serve")
+        screen.wait("2 of 3 members healthy")
         os.write(terminal, b"r")
-        screen.wait("b is started")
-        screen.wait("3 of 3 members serve")
+        screen.wait("b started")
+        screen.wait("3 of 3 members healthy")
         after = processes(here)
         assert after["b"] != before["b"] and after["a"] == before["a"]
         os.write(terminal, b"q")
@@ -195,7 +197,7 @@ def test_an_unknown_member_and_a_missing_file(here):
     done = tern(here, "master", "--config", "cluster.conf", "--name", "z")
     assert done.returncode == 78 and "a, b, c" in done.stderr
     done = tern(here, "up", "--config", "nowhere.conf")
-    assert done.returncode == 78 and "nowhere.conf: can't be read" in done.stderr
+    assert done.returncode == 78 and "nowhere.conf: cannot be read" in done.stderr
     assert tern(here, "master").returncode == 64
 
 
@@ -219,7 +221,7 @@ def test_check_data(here):
     tern(here, "down")
     whole = tern(here, "check", "data")
     assert whole.returncode == 0, whole.stderr
-    assert whole.stdout.count("whole; ") == 3 and "at revision 22" in whole.stdout
+    assert whole.stdout.count("intact; ") == 3 and "at revision 22" in whole.stdout
 
     database = here.directory / "data" / "a" / "keyspace" / "data.mdb"
     content = bytearray(database.read_bytes())
@@ -230,8 +232,8 @@ def test_check_data(here):
     assert one.returncode == 0, one.stderr
     damaged = tern(here, "check", "data")
     assert damaged.returncode == 1, damaged.stdout
-    assert "data/a: " in damaged.stderr and "damaged" in damaged.stderr
-    assert damaged.stdout.count("whole; ") == 2
+    assert "data/a: " in damaged.stderr and "corrupt" in damaged.stderr
+    assert damaged.stdout.count("intact; ") == 2
 
 
 def test_a_check_that_works_for_another_closes_only_what_is_its_own(here, tmp_path):
@@ -267,9 +269,9 @@ def test_a_suspicion_is_looked_into(here):
     eventually(lambda: "b" not in processes(here), timeout=20)
     directory = here.directory / "data" / "b"
     assert "signal 11" in (directory / "suspect").read_text()
-    assert "has fallen" in (directory / "tern.log").read_text()
+    assert "member b crashed" in (directory / "tern.log").read_text()
     tern(here, "down")
     again = tern(here, "up", "--detach")
     assert again.returncode == 0, again.stderr
     assert not (directory / "suspect").exists()
-    assert "the data is whole" in (directory / "tern.log").read_text()
+    assert "data integrity check passed" in (directory / "tern.log").read_text()

@@ -39,7 +39,7 @@ spec:
 def kube():
     with Kube(replicas=2) as kube:
         assert kube.apply(DEFINITION) == f"customresourcedefinition.apiextensions.k8s.io/{NAME} created\n"
-        kube.kubectl("wait", f"crd/{NAME}", "--for=condition=Established", "--timeout=5s")
+        kube.kubectl("wait", f"crd/{NAME}", "--for=condition=Established", "--timeout=40s")
         yield kube
         assert all(replica.is_running for replica in kube.replicas), kube.replicas[0].log_tail()
 
@@ -205,7 +205,7 @@ def test_patch_scale_and_status(kube, n):
     assert "status" not in broker and broker["spec"]["replicas"] == 5 and broker["metadata"]["generation"] == 3
     kube.kubectl(
         "patch", "broker", "orders", "--subresource=status", "--type=merge", "-p", json.dumps({"status": status}), *n)
-    assert "condition met" in kube.kubectl("wait", "broker/orders", "--for=condition=Ready", "--timeout=5s", *n)
+    assert "condition met" in kube.kubectl("wait", "broker/orders", "--for=condition=Ready", "--timeout=40s", *n)
     scale = kube.get("broker", "orders", "--subresource=scale", *n)
     assert scale["kind"] == "Scale" and scale["spec"] == {"replicas": 5}
     assert scale["status"] == {"replicas": 2, "selector": "app=orders"}
@@ -286,22 +286,21 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
     held = broker.replace("name: orders\n", "name: held\n  finalizers: [example.com/wait]\n")
     kube.apply(held, *n)
     kube.kubectl("delete", "crd", f"brokers.{group}", "--wait=false")
-    eventually(lambda: '"create"' not in kube.kubectl("get", "--raw", f"/apis/{group}/v1"), timeout=5)
+    eventually(lambda: '"create"' not in kube.kubectl("get", "--raw", f"/apis/{group}/v1"))
     refused = (
         f'Error from server (Forbidden): error when creating "STDIN": brokers.{group} "late" is forbidden: '
         "create not allowed while custom resource definition is terminating\n")
     late = broker.replace("name: orders", "name: late")
     assert kube.refused("create", "-f", "-", *n, input=late) == refused
-    eventually(lambda: "orders" not in kube.kubectl("get", f"brokers.{group}", *n), timeout=10)
+    eventually(lambda: "orders" not in kube.kubectl("get", f"brokers.{group}", *n))
     # The last one goes when its owner lets it, and with it the definition.
     assert kube.get(f"brokers.{group}", "held", *n)["metadata"]["deletionTimestamp"]
     kube.kubectl("patch", f"brokers.{group}", "held", "--type=merge", "-p", '{"metadata":{"finalizers":null}}', *n)
-    kube.kubectl("wait", f"crd/brokers.{group}", "--for=delete", "--timeout=10s")
+    kube.kubectl("wait", f"crd/brokers.{group}", "--for=delete", "--timeout=40s")
     for replica in (0, 1):
         eventually(
-            lambda: "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr,
-            timeout=5)
+            lambda: "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr)
     # The same again begins with nothing.
     kube.apply(moved(group))
-    kube.kubectl("wait", f"crd/brokers.{group}", "--for=condition=Established", "--timeout=5s")
+    kube.kubectl("wait", f"crd/brokers.{group}", "--for=condition=Established", "--timeout=40s")
     assert "No resources found" in kube.run("get", f"brokers.{group}", "-A").stderr

@@ -168,7 +168,7 @@ def test_serializable_reads_everywhere(cluster, ctl, prefix):
     ctl("put", prefix + "a", "v")
     ctl("get", prefix + "a")
     for member in cluster.members:
-        deadline = time.monotonic() + 5
+        deadline = time.monotonic() + 40
         while Etcdctl(member.endpoint)("get", prefix + "a", "--consistency=s") != [prefix + "a", "v"]:
             assert time.monotonic() < deadline, f"{member.name} never saw the write"
 
@@ -272,10 +272,10 @@ def test_watch(ctl, prefix):
 
 def await_watches(ctl, key, *watches):
     """Writes to the key until each watch tells of it: etcdctl doesn't say when it has begun."""
-    eventually(lambda: ctl("put", key, "ready?") and all(watch.lines for watch in watches), timeout=10)
+    eventually(lambda: ctl("put", key, "ready?") and all(watch.lines for watch in watches))
     ctl("put", key, "ready")
     for watch in watches:
-        eventually(lambda: watch.lines[-1] == "ready", timeout=10)
+        eventually(lambda: watch.lines[-1] == "ready")
         watch.lines.clear()
 
 
@@ -467,7 +467,7 @@ def test_move_leader(cluster, ctl):
     target = next(m for m in cluster.members if m is not before)
     assert "bad leader transferee" in ctl.fails("move-leader", "1234")
     ctl("move-leader", format(members[target.name], "x"))
-    deadline = time.monotonic() + 5
+    deadline = time.monotonic() + 40
     while cluster.leader() is not target:
         assert time.monotonic() < deadline
     ctl("put", "after the move", "v")

@@ -13,13 +13,15 @@ import pytest
 from cluster import Cluster
 from load import Load, wait_for_progress
 
+pytestmark = pytest.mark.failover
+
 ROUNDS = int(os.environ.get("TERN_ROUNDS", "20"))
 
 
 @pytest.mark.timeout(60 + ROUNDS * 20)
 def test_kill_and_freeze_under_load():
     rng = random.Random(ROUNDS)
-    with Cluster() as cluster, Load(cluster, watchers=2) as load:
+    with Cluster(failover=True) as cluster, Load(cluster, watchers=2) as load:
         for round in range(ROUNDS):
             wait_for_progress(load)
             fault = ["kill the leader", "freeze the leader", "kill any"][round % 3]
@@ -40,7 +42,7 @@ def test_kill_and_freeze_under_load():
 
 @pytest.mark.timeout(180)
 def test_all_killed_at_once():
-    with Cluster() as cluster, Load(cluster) as load:
+    with Cluster(failover=True) as cluster, Load(cluster) as load:
         for _ in range(3):
             wait_for_progress(load)
             for member in cluster.members:
@@ -55,7 +57,7 @@ def test_all_killed_at_once():
 
 @pytest.mark.timeout(120)
 def test_a_clean_stop_loses_nothing_and_ends_with_0():
-    with Cluster() as cluster, Load(cluster) as load:
+    with Cluster(failover=True) as cluster, Load(cluster) as load:
         for _ in range(3):
             wait_for_progress(load)
             leader = cluster.leader()

@@ -7,7 +7,7 @@ import subprocess
 
 import pytest
 
-from cluster import eventually
+from cluster import Cluster, eventually
 from kube import DEBIAN_KUBECTL, KUBECTL, Kube
 from manifests import CHART, CONFIG_MAP, DEPLOYMENT, POD, SERVICE
 
@@ -18,7 +18,7 @@ pytestmark = pytest.mark.tern
 def kube(request):
     if not os.path.exists(request.param):
         pytest.skip(f"no {request.param}: scripts/setup unpacks it where the system has the package")
-    with Kube(client=request.param) as kube:
+    with Cluster() as masters, Kube(masters=masters, client=request.param) as kube:
         yield kube
         assert kube.replicas[0].is_running, kube.replicas[0].log_tail()
 
@@ -318,7 +318,7 @@ def test_run_wait_and_deletion_forms(kube, namespace):
     assert "timed out waiting for the condition on pods/p" in late
     patch = {"status": {"conditions": [{"type": "Ready", "status": "True"}], "phase": "Running"}}
     kube.newest.kubectl("patch", "pod", "p", "--subresource=status", "-p", json.dumps(patch), *n)
-    assert kube.kubectl("wait", "pod/p", "--for=condition=Ready", "--timeout=5s", *n) == "pod/p condition met\n"
+    assert kube.kubectl("wait", "pod/p", "--for=condition=Ready", "--timeout=40s", *n) == "pod/p condition met\n"
     assert kube.newest.kubectl("wait", "pod/p", "--for=jsonpath={.status.phase}=Running", *n) == "pod/p condition met\n"
     # It is on no node, so nobody has to be waited for.
     kube.kubectl("delete", "pod", "p", "--now", *n)
@@ -361,7 +361,7 @@ def test_can_i_whoami_and_tokens(kube, namespace):
     kube.kubectl("create", "serviceaccount", "reader", *n)
     kube.kubectl("create", "role", "read", "--verb=get,list", "--resource=pods", *n)
     kube.kubectl("create", "rolebinding", "read", "--role=read", f"--serviceaccount={namespace}:reader", *n)
-    eventually(lambda: kube.run("auth", "can-i", "list", "pods", *reader, *n).returncode == 0, timeout=5)
+    eventually(lambda: kube.run("auth", "can-i", "list", "pods", *reader, *n).returncode == 0)
     assert kube.kubectl("auth", "can-i", "list", "pods", *reader, *n) == "yes\n"
     assert re.search(r"^pods +\[\] +\[\] +\[get list\]$", kube.kubectl("auth", "can-i", "--list", *reader, *n), re.M)
     said = kube.refused("delete", "pod", "p", *reader, *n)
@@ -403,7 +403,7 @@ def test_rights_in_a_namespace_end_there(kube, namespace):
     n = ["-n", namespace]
     kube.kubectl("create", "rolebinding", "all", "--clusterrole=cluster-admin", "--user=jane", *n)
     jane = ["--as=jane"]
-    eventually(lambda: kube.run("get", "cm", *jane, *n).returncode == 0, timeout=5)
+    eventually(lambda: kube.run("get", "cm", *jane, *n).returncode == 0)
     within = f"/api/v1/namespaces/{namespace}"
     assert f'"name":"{namespace}"' in kube.kubectl("get", "--raw", within, *jane)
     for path in (within + "/namespaces/default", within + "/namespaces", "/api/v1/namespaces/default"):

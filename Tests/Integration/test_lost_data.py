@@ -10,7 +10,7 @@ from cluster import Cluster
 from etcdctl import Etcdctl
 from load import Load, wait_for_progress
 
-pytestmark = [pytest.mark.tern, pytest.mark.timeout(180)]
+pytestmark = [pytest.mark.tern, pytest.mark.failover, pytest.mark.timeout(180)]
 
 
 def member_list(cluster, apart_from=None):
@@ -35,7 +35,7 @@ def wait_for_new_id(cluster, name, old, timeout=30):
 
 
 def test_members_lose_their_data_one_after_the_other():
-    with Cluster() as cluster, Load(cluster, watchers=2) as load:
+    with Cluster(failover=True) as cluster, Load(cluster, watchers=2) as load:
         used = [i for _, i, _ in member_list(cluster)]
         for member in cluster.members * 2:
             wait_for_progress(load)
@@ -59,7 +59,7 @@ def test_members_lose_their_data_one_after_the_other():
 
 @pytest.mark.parametrize("part", ["log", "identity", "keyspace", "a byte of identity"])
 def test_a_part_is_damaged(part):
-    with Cluster() as cluster, Load(cluster) as load:
+    with Cluster(failover=True) as cluster, Load(cluster) as load:
         used = [i for _, i, _ in member_list(cluster)]
         wait_for_progress(load)
         member = next(m for m in cluster.members if not m.is_leader())
@@ -76,14 +76,14 @@ def test_a_part_is_damaged(part):
             shutil.rmtree(member.data / part)
         member.start()
         cluster.wait_healthy()
-        if part == "keyspace" and "set aside" not in member.log.read_text():
+        if part == "keyspace" and "quarantined corrupt data" not in member.log.read_text():
             # The log still had everything from its first entry on.
             assert sorted(i for _, i, _ in member_list(cluster)) == sorted(used)
         else:
             wait_for_new_id(cluster, member.name, used)
             kept = list(member.data.glob("damaged-*"))
             assert len(kept) == 1, kept
-            assert member.log.read_text().count("was set aside") == 1
+            assert member.log.read_text().count("quarantined corrupt data") == 1
         wait_for_progress(load)
         load.stop()
         load.check()

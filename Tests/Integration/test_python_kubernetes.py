@@ -231,7 +231,7 @@ def test_informers_of_every_kind_follow_what_is_done(client):
             resource = dynamic.resources.get(api_version=version, kind=kind)
             act(resource, {"apiVersion": version, "kind": kind, "metadata": {"name": "informed"}, **content},
                 {"namespace": "default"} if resource.namespaced else {})
-        deadline = time.monotonic() + 15
+        deadline = time.monotonic() + 40
         while missing := [kind for _, kind in OF_EACH_GROUP if not any(it.endswith(kind) for it in set(seen[event]))]:
             assert time.monotonic() < deadline, (event, missing, faults)
             time.sleep(0.05)

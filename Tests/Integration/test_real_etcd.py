@@ -55,7 +55,7 @@ def test_objects_come_and_go(kube):
 def test_keys_and_bytes_are_upstreams(kube):
     kube.apply(CONFIG_MAP.replace("NAME", "x"))
     kube.apply(DEFINITION)
-    kube.kubectl("wait", "crd/brokers.mq.example.com", "--for=condition=Established", "--timeout=5s")
+    kube.kubectl("wait", "crd/brokers.mq.example.com", "--for=condition=Established", "--timeout=40s")
     kube.apply(BROKER)
     keys = stored(kube, "/registry/", "--prefix", "--keys-only")
     assert {

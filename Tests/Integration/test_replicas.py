@@ -12,10 +12,11 @@ import time
 
 import pytest
 
+from cluster import Cluster
 from kube import Kube
 from kubeload import Api, KubeLoad
 
-pytestmark = pytest.mark.tern
+pytestmark = [pytest.mark.tern, pytest.mark.failover]
 
 SECONDS = int(os.environ.get("TERN_SECONDS", "15"))
 
@@ -23,7 +24,8 @@ SECONDS = int(os.environ.get("TERN_SECONDS", "15"))
 @pytest.fixture(scope="module")
 def kube():
     # The judge of the watchers reads all history.
-    with Kube(replicas=2, options=["--etcd-compaction-interval=0"]) as kube:
+    options = ["--etcd-compaction-interval=0"]
+    with Cluster(failover=True) as masters, Kube(replicas=2, masters=masters, options=options) as kube:
         yield kube
 
 

@@ -84,7 +84,7 @@ class Specimen:
 
     def what_it_set_aside(self, start):
         text = self.member.log.read_bytes()[start:].decode(errors="replace")
-        return next((line for line in text.splitlines() if "was set aside" in line), None)
+        return next((line for line in text.splitlines() if "quarantined corrupt data" in line), None)
 
     def is_voter(self):
         """Whether the leader has it as one member, under the ID that it has now: a learner stands beside the one

@@ -39,7 +39,7 @@ class World(Cluster):
     def __init__(self, kind=None, config=LIMITS):
         """`kind`: the file systems' kind; None: no disks of their own."""
         self.kind = kind
-        super().__init__(config=config)
+        super().__init__(config=config, failover=True)
 
     def make_members(self, size):
         return [Node(self, name, self.kind) for name in "abcdefg"[:size]]
