@@ -1,0 +1,44 @@
+import Foundation
+import Logging
+import Testing
+
+@testable import Host
+
+@Suite("Log lines")
+struct StandardErrorLogHandlerTests {
+  private func line(
+    _ format: StandardErrorLogHandler.Format, _ message: Logger.Message, _ metadata: Logger.Metadata
+  ) -> String {
+    var handler = StandardErrorLogHandler(name: "a", format: format, logLevel: .info)
+    handler[metadataKey: "term"] = "1"
+    let event = LogEvent(
+      level: .warning, message: message, error: nil, metadata: metadata, source: nil, file: #file,
+      function: #function, line: #line)
+    return handler.line(for: event, at: "2026-01-31T12:00:00.000Z")
+  }
+
+  @Test("given metadata, then it is sorted by key and the event's values override the handler's")
+  func textMetadata() {
+    let text = line(.text, "became leader", ["term": "7", "event": "elected"])
+
+    #expect(text == "2026-01-31T12:00:00.000Z warning a: became leader event=elected term=7")
+  }
+
+  @Test("given newlines in a message or a value, then the text is still one line")
+  func textIsOneLine() {
+    #expect(line(.text, "one\ntwo", ["key": "a\nb"]).hasSuffix(#"a: one\ntwo key=a\nb term=1"#))
+  }
+
+  @Test("given quotes and control characters, then the JSON decodes to the same strings")
+  func jsonEscaping() throws {
+    let message = "\"quoted\" \\ \n\r\t\u{1} é"
+
+    let json = line(.json, "\(message)", ["event": "elected"])
+
+    #expect(
+      try JSONDecoder().decode([String: String].self, from: Data(json.utf8)) == [
+        "time": "2026-01-31T12:00:00.000Z", "level": "warning", "member": "a", "message": message,
+        "event": "elected", "term": "1",
+      ])
+  }
+}
