@@ -1,0 +1,37 @@
+package import ArgumentParser
+import Host
+
+/// The top-level command of an executable.
+package protocol RootCommand: AsyncParsableCommand {}
+
+extension RootCommand {
+  package static var exitCodesHelp: String {
+    """
+    Exit codes of all subcommands:
+      0    success, or graceful shutdown on request
+      1    failure; see standard error (`status`: no quorum)
+      64   invalid command line
+      74   data on disk could not be read (`check`)
+      75   data directory in use, or cluster already running
+      78   invalid configuration; standard error names the file, line and key
+      130  forced exit after a second Ctrl-C (143 after a second SIGTERM)
+    """
+  }
+
+  /// Runs the selected subcommand, and turns a `CommandFailure` into its message and exit code.
+  package static func runSubcommand() async {
+    do {
+      var command = try await asyncParseAsRoot()
+      if var command = command as? any AsyncParsableCommand {
+        try await command.run()
+      } else {
+        try command.run()
+      }
+    } catch let failure as CommandFailure {
+      if !failure.description.isEmpty { StandardError.print(failure.description) }
+      exit(withError: ExitCode(failure.status.rawValue))
+    } catch {
+      exit(withError: error)
+    }
+  }
+}

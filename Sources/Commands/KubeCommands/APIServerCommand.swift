@@ -1,0 +1,260 @@
+import APIServer
+import ArgumentParser
+import CommandSupport
+import Configuration
+import CoreControllers
+import EtcdClient
+import Host
+import KubeAccess
+import KubeClient
+import Logging
+import NIOPosix
+
+struct APIServerCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "apiserver",
+    abstract: "Run one instance of the Kubernetes API server.",
+    discussion: """
+      API servers are stateless: all state is in the store, so any number of them can run, and any of them \
+      can fail at any time. Options that kube-apiserver also has use its names, but durations are whole \
+      seconds (300, not 5m0s).
+
+      With --cert-dir, keys and certificates are read from that directory, and missing ones are generated. \
+      Give all API servers of a cluster the same directory, or copies of it.
+
+      On SIGTERM the server fails /readyz, completes the requests in flight, and exits.
+      """)
+
+  @Option(help: ArgumentHelp("Comma-separated list of the store's client URLs.", valueName: "urls"))
+  var etcdServers = "http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379"
+
+  @Option(help: ArgumentHelp("Prefix of all keys in the store.", valueName: "path"))
+  var etcdPrefix = "/registry"
+
+  @Option(help: ArgumentHelp("IP address to listen on.", valueName: "address"))
+  var bindAddress = "0.0.0.0"
+
+  @Option(help: ArgumentHelp("Port on which to serve HTTPS.", valueName: "port"))
+  var securePort = 6443
+
+  @Option(help: ArgumentHelp("Address at which the cluster reaches this API server.", valueName: "address"))
+  var advertiseAddress = "127.0.0.1"
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Directory with ca.crt, apiserver.crt and the other credentials. Missing files are generated.
+      """, valueName: "directory"), completion: .directory)
+  var certDir: String?
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Address of a load balancer in front of the API servers, for the certificate and kubeconfig in \
+      --cert-dir.
+      """, valueName: "host:port"))
+  var controlPlaneEndpoint: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Serving certificate, followed by any intermediate CA certificates.", valueName: "file"),
+    completion: .file())
+  var tlsCertFile: String?
+
+  @Option(help: ArgumentHelp("Private key for --tls-cert-file.", valueName: "file"), completion: .file())
+  var tlsPrivateKeyFile: String?
+
+  @Option(
+    help: ArgumentHelp("CA bundle for verifying client certificates.", valueName: "file"), completion: .file()
+  )
+  var clientCAFile: String?
+
+  @Option(
+    help: ArgumentHelp("Private key for signing service account tokens.", valueName: "file"),
+    completion: .file())
+  var serviceAccountSigningKeyFile: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Additional key for verifying service account tokens. May be repeated.", valueName: "file"),
+    completion: .file())
+  var serviceAccountKeyFile: [String] = []
+
+  @Option(help: ArgumentHelp("Issuer (`iss` claim) of service account tokens.", valueName: "url"))
+  var serviceAccountIssuer = "https://kubernetes.default.svc.cluster.local"
+
+  @Option(
+    help: ArgumentHelp(
+      """
+      Comma-separated audiences (`aud` claim) of service account tokens. Defaults to the issuer.
+      """, valueName: "name"))
+  var apiAudiences: [String] = []
+
+  @Option(
+    help: ArgumentHelp("Static bearer token file (CSV: token,user,uid,\"groups\").", valueName: "file"),
+    completion: .file())
+  var tokenAuthFile: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Allow unauthenticated requests as system:anonymous. Always off with AlwaysAllow.",
+      valueName: "true|false"))
+  var anonymousAuth = true
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated list of authorizers: Node, RBAC, AlwaysAllow.", valueName: "modes"))
+  var authorizationMode = "Node,RBAC"
+
+  @Option(
+    help: ArgumentHelp(
+      "CIDR range for service cluster IPs. For dual-stack, two ranges separated by a comma.",
+      valueName: "cidrs"))
+  var serviceClusterIPRange = "10.96.0.0/12"
+
+  @Option(help: ArgumentHelp("Port range for NodePort services.", valueName: "from-to"))
+  var serviceNodePortRange = "30000-32767"
+
+  @Option(
+    help: ArgumentHelp("Client certificate for TLS connections to kubelets.", valueName: "file"),
+    completion: .file())
+  var kubeletClientCertificate: String?
+
+  @Option(
+    help: ArgumentHelp("Private key for --kubelet-client-certificate.", valueName: "file"),
+    completion: .file())
+  var kubeletClientKey: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "CA bundle for verifying kubelet certificates. Without it they are not verified.", valueName: "file"),
+    completion: .file())
+  var kubeletCertificateAuthority: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Time to keep accepting connections after /readyz starts to fail at shutdown.", valueName: "seconds"))
+  var shutdownDelayDuration = 0
+
+  @Option(
+    help: ArgumentHelp(
+      "Interval between compactions of the store. 0 disables compaction by this server.", valueName: "seconds"
+    ))
+  var etcdCompactionInterval = 300
+
+  @Flag(
+    inversion: .prefixedNo,
+    help: ArgumentHelp(
+      """
+      Run the core controllers, such as namespace deletion, service accounts and garbage collection.
+      """))
+  var controllers = true
+
+  @Option(help: ArgumentHelp("Number of threads that serve connections.", valueName: "count"))
+  var threads = 2
+
+  @Option(
+    help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
+  var claim: String?
+
+  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
+  var logFormat = LogConfiguration.Format.text
+
+  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
+  var logLevel = LogConfiguration.Level.info
+
+  func run() async throws {
+    let daemon = Daemon()
+    let options = try options()
+    let lock = try claim.map { try DirectoryLock($0) }
+    defer { withExtendedLifetime(lock) {} }
+    let logger = Logger(
+      label: "tern.apiserver", name: "apiserver", LogConfiguration(level: logLevel, format: logFormat))
+    try await daemon.run(logger: logger) { [controllers] in
+      try await Replica.run(options, logger: logger) { loopback in
+        if controllers { await Self.runControllers(loopback, logger) }
+      }
+    }
+  }
+
+  /// Every API server process runs the controllers, and leader election makes one of them active.
+  private static func runControllers(_ loopback: Replica.Loopback, _ logger: Logger) async {
+    let server = ServerAddress(host: loopback.host, port: loopback.port)
+    // The server is this process, so its certificate needs no verification.
+    let config = KubeConfig(server: server, trust: .anyone, token: .text(loopback.token))
+    do {
+      let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
+      await Controllers.run(
+        client: client, options: Controllers.Options(authorities: loopback.authorities), logger: logger)
+    } catch {
+      logger.error("cannot start the controllers: \(error)")
+    }
+  }
+
+  private func options() throws -> ReplicaOptions {
+    var options: ReplicaOptions
+    do {
+      options = ReplicaOptions(stores: try Endpoint.list(parsing: etcdServers))
+    } catch {
+      throw ValidationError("--etcd-servers: \(error)")
+    }
+    let ports = serviceNodePortRange.split(separator: "-").compactMap { Int($0) }
+    guard ports.count == 2, ports[0] > 0, ports[0] <= ports[1], ports[1] < 65536 else {
+      throw ValidationError("--service-node-port-range: expected a port range such as 30000-32767")
+    }
+    options.nodePorts = ports[0]...ports[1]
+    options.storePrefix = etcdPrefix.hasSuffix("/") ? String(etcdPrefix.dropLast()) : etcdPrefix
+    options.host = bindAddress
+    options.port = securePort
+    options.advertisedAddress = advertiseAddress
+    if let certDir { try useCertificateDirectory(certDir, &options) }
+    func put(_ value: String?, _ place: inout String) { if let value { place = value } }
+    put(tlsCertFile, &options.certificateFile)
+    put(tlsPrivateKeyFile, &options.keyFile)
+    put(clientCAFile, &options.clientAuthorityFile)
+    put(serviceAccountSigningKeyFile, &options.accountSigningKeyFile)
+    put(tokenAuthFile, &options.tokenFile)
+    put(kubeletClientCertificate, &options.kubeletCertificateFile)
+    put(kubeletClientKey, &options.kubeletKeyFile)
+    put(kubeletCertificateAuthority, &options.kubeletAuthorityFile)
+    guard !options.certificateFile.isEmpty, !options.keyFile.isEmpty else {
+      throw ValidationError(
+        "either --cert-dir or both --tls-cert-file and --tls-private-key-file are required")
+    }
+    options.accountKeyFiles = serviceAccountKeyFile
+    options.accountIssuer = serviceAccountIssuer
+    options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
+    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
+    options.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
+    guard options.authorizationModes.count == modes.count else {
+      throw ValidationError(
+        "--authorization-mode: '\(authorizationMode)' is not supported; "
+          + "valid modes are Node, RBAC and AlwaysAllow")
+    }
+    // As upstream: else the cluster would be anybody's who reaches the port.
+    options.allowsAnonymous = anonymousAuth && !options.authorizationModes.contains(.alwaysAllow)
+    options.serviceRanges = serviceClusterIPRange.split(separator: ",").map(String.init)
+    options.shutdownDelay = shutdownDelayDuration
+    options.compactionInterval = max(0, etcdCompactionInterval)
+    options.threads = max(1, threads)
+    return options
+  }
+
+  private func useCertificateDirectory(_ directory: String, _ options: inout ReplicaOptions) throws {
+    try Directories.create(directory)
+    let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
+    let url = "https://" + (controlPlaneEndpoint ?? "\(host):\(securePort)")
+    let balancer = controlPlaneEndpoint.flatMap { _ in ServerAddress(url: url)?.host }
+    guard controlPlaneEndpoint == nil || balancer != nil else {
+      throw ValidationError(
+        "--control-plane-endpoint: expected host:port, such as cluster.example:6443")
+    }
+    do {
+      try options.use(
+        ClusterCredentials(directory: directory), server: url,
+        hosts: [advertiseAddress] + (balancer.map { [$0] } ?? []))
+    } catch {
+      throw CommandFailure("--cert-dir: \(error)")
+    }
+  }
+}

@@ -1,0 +1,70 @@
+import ArgumentParser
+import CommandSupport
+import Configuration
+import Glibc
+import Host
+import LoadBalancer
+import Logging
+import NIOCore
+import NIOPosix
+
+struct BalanceCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "balance",
+    abstract: "Run a TCP load balancer for several API servers.",
+    discussion: """
+      Run it on the same machine as kubectl or any other client that accepts only one server address. Each \
+      connection is forwarded unchanged to an API server that is ready. If a server stops responding, its \
+      connections are closed so that their clients reconnect to another. `tern up` starts a load balancer \
+      itself.
+      """)
+
+  @Option(help: ArgumentHelp("Address to listen on.", valueName: "host:port"))
+  var listen = "127.0.0.1:6443"
+
+  @Option(help: ArgumentHelp("Comma-separated list of API server addresses.", valueName: "host:port,…"))
+  var servers: String
+
+  @Option(
+    help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
+  var claim: String?
+
+  func run() async throws {
+    Signals.ignoreBrokenPipes()
+    let signals = Signals.pipe([SIGTERM, SIGINT])
+    let lock = try claim.map { try DirectoryLock($0) }
+    defer { withExtendedLifetime(lock) {} }
+    guard let address = Address(listen) else {
+      throw ValidationError("--listen: expected host:port, not '\(listen)'")
+    }
+    let targets = try servers.split(separator: ",").map { text in
+      guard let server = Address(text) else {
+        throw ValidationError("--servers: expected host:port, not '\(text)'")
+      }
+      return LoadBalancer.Server(host: server.host, port: server.port)
+    }
+    guard !targets.isEmpty else { throw ValidationError("--servers: at least one server is required") }
+    let logger = Logger(
+      label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let balancer: LoadBalancer
+    do {
+      (balancer, _) = try await LoadBalancer.start(
+        host: address.host, port: address.port, servers: targets, group: group)
+    } catch {
+      logger.critical("cannot listen on \(address): \(error)")
+      throw ExitCode.failure
+    }
+    logger.info("serving", metadata: ["address": "\(address)"])
+    let probing = Task {
+      await balancer.probe { server, isReady in
+        logger.notice(
+          isReady ? "API server is ready again" : "API server is silent or not ready; routing to the others",
+          metadata: ["server": "\(server.host):\(server.port)"])
+      }
+    }
+    Signals.watch(signals) { _ in probing.cancel() }
+    await probing.value
+    try await group.shutdownGracefully()
+  }
+}

@@ -1,0 +1,97 @@
+import APILoadGenerator
+import ArgumentParser
+import CommandSupport
+import Host
+import KubeClient
+
+extension APILoad.Workload: ExpressibleByArgument {}
+
+struct BenchAPICommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "bench-api",
+    abstract: "Benchmark any Kubernetes API server.",
+    discussion: """
+      Workloads:
+        create  each client creates ConfigMaps, one after another
+        lease   each client renews its own Lease, as a kubelet does
+        get     clients read one ConfigMap repeatedly
+        fill    creates the missing pods of --objects; ignores --duration
+        list    clients list all pods; --objects pods are created first
+        watch   ConfigMap updates, timed until each watcher receives the event
+
+      The clients share --connections HTTP/2 connections. All objects are in the namespace `bench`, which is \
+      not deleted afterwards.
+      """)
+
+  @Argument(help: "Workload to run.")
+  var workload: APILoad.Workload
+
+  @Option(
+    help: ArgumentHelp("Kubeconfig file. Defaults to $KUBECONFIG.", valueName: "file"), completion: .file())
+  var kubeconfig: String?
+
+  @Option(help: ArgumentHelp("API server URL. Overrides the kubeconfig.", valueName: "url"))
+  var server: String?
+
+  @Option(help: ArgumentHelp("Number of connections.", valueName: "count"))
+  var connections = 8
+
+  @Option(help: ArgumentHelp("Number of clients. Each has one request in flight.", valueName: "count"))
+  var clients = 64
+
+  @Option(help: ArgumentHelp("Number of watchers in the `watch` workload.", valueName: "count"))
+  var watchers = 1000
+
+  @Option(help: ArgumentHelp("Number of pods in the `fill` and `list` workloads.", valueName: "count"))
+  var objects = 10_000
+
+  @Option(help: ArgumentHelp("Total requests per second. 0 means no limit.", valueName: "number"))
+  var rate = 0.0
+
+  @Option(help: ArgumentHelp("Length of the measurement.", valueName: "seconds"))
+  var duration = 10.0
+
+  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func validate() throws {
+    for (option, value) in [("--connections", connections), ("--clients", clients), ("--watchers", watchers)]
+    {
+      guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
+    }
+    guard objects >= 0 else { throw ValidationError("--objects must not be negative") }
+    guard rate >= 0 else { throw ValidationError("--rate must not be negative") }
+    guard duration > 0, duration < 1e6 else {
+      throw ValidationError("--duration must be greater than 0 and less than 1000000")
+    }
+  }
+
+  func run() async throws {
+    let load = APILoad(
+      try loadKubeconfig(), workload: workload, connections: connections, clients: clients,
+      watchers: watchers,
+      objects: objects, rate: rate, seconds: duration)
+    let report: APILoad.Report
+    do {
+      report = try await load.measure()
+    } catch {
+      throw CommandFailure("\(error)")
+    }
+    try output.print(report, text: report.text)
+  }
+
+  private func loadKubeconfig() throws -> KubeConfig {
+    do {
+      var config = try KubeConfig.load(path: kubeconfig)
+      if let server {
+        guard let address = ServerAddress(url: server) else {
+          throw ValidationError("--server: '\(server)' is not a valid URL")
+        }
+        config.servers = [address]
+      }
+      return config
+    } catch let error as KubeConfigError {
+      throw CommandFailure("\(error)", status: .configuration)
+    }
+  }
+}

@@ -1,0 +1,55 @@
+import ArgumentParser
+import ClusterControl
+import CommandSupport
+import EtcdClient
+import LocalCluster
+import NIOCore
+
+struct StatusCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "status",
+    abstract: "Show the status of a cluster's members and API servers.",
+    discussion: """
+      The member list comes from the first endpoint that responds. API servers are shown if their \
+      credentials are in the data directory and --endpoints is not set.
+
+      Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
+      quorum.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated list of host:port endpoints to use instead of the configuration file.",
+      valueName: "list"))
+  var endpoints: String?
+
+  @Option(help: ArgumentHelp("Timeout for each request to a member.", valueName: "seconds"))
+  var timeout = 2.0
+
+  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func validate() throws {
+    guard timeout > 0, timeout < 1e6 else {
+      throw ValidationError("--timeout must be greater than 0 and less than 1000000")
+    }
+    if let endpoints {
+      do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
+    }
+  }
+
+  func run() async throws {
+    let timeout = TimeAmount.nanoseconds(Int64(timeout * 1e9))
+    let report: StatusReport
+    if let endpoints {
+      report = StatusReport(
+        await ClusterSurvey.take(endpoints: try Endpoint.list(parsing: endpoints), timeout: timeout))
+    } else {
+      report = try await ClusterStatus.report(of: cluster.selection, timeout: timeout)
+    }
+    try output.print(report, text: report.text())
+    guard report.hasQuorum else { throw ExitCode.failure }
+  }
+}

@@ -1,0 +1,27 @@
+import ArgumentParser
+import CommandSupport
+import LocalCluster
+
+struct UpCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "up",
+    abstract: "Run a complete cluster on this machine, with a live view.",
+    discussion: """
+      Starts a process for each member in the configuration file, for each API server in its [kubernetes] \
+      section, and for a load balancer in front of the API servers. It writes a kubeconfig next to their \
+      certificates and prints its path.
+
+      On a terminal it shows the leader, terms, indexes, write rate and lag, and has keys to kill, pause and \
+      restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \
+      gracefully. Each server logs to tern.log in its directory.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Flag(help: "Return when the cluster is ready, and leave it running until `tern down`.")
+  var detach = false
+
+  func run() throws {
+    try ClusterStartup.run(cluster.selection, detach: detach)
+  }
+}

@@ -1,0 +1,167 @@
+import ArgumentParser
+import CommandSupport
+import EtcdClient
+import Foundation
+import Host
+import LoadGenerator
+import NIOCore
+
+extension BenchPlan.Workload: ExpressibleByArgument {}
+extension BenchPlan.KeyDistribution: ExpressibleByArgument {}
+extension BenchPlan.Consistency: ExpressibleByArgument {}
+
+struct BenchCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "bench",
+    abstract: "Benchmark any etcd v3 endpoint.",
+    discussion: """
+      Workloads:
+        put     puts
+        range   single-key reads; all keys are written first
+        txn     transactions with one comparison and one put
+        mixed   reads and puts, in the proportion given by --read-ratio
+        watch   puts, timed until each of the --watchers receives the event
+        lease   alternating lease grants and revocations
+
+      Without --rate the load is a closed loop: each client sends its next request when it has the previous \
+      response. With --rate it is an open loop: requests arrive at that rate regardless of responses, and \
+      latency is measured from arrival, so a stall counts against every request that it delays.
+
+      Each client uses one connection. Each connection uses one endpoint, and moves to the next endpoint if \
+      it is closed. Endpoints that do not respond at the start are reported and skipped.
+
+      The timeline in --output json has the operation count, p50 and p99 (in microseconds) for each second.
+
+      Keys have the prefix "bench/" and remain in the store afterwards.
+      """)
+
+  @Argument(help: "Workload to run.")
+  var workload: BenchPlan.Workload
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated list of host:port endpoints, assigned to connections round-robin.", valueName: "list"))
+  var endpoints = "127.0.0.1:2379"
+
+  @Option(help: ArgumentHelp("Number of connections.", valueName: "count"))
+  var connections = 1
+
+  @Option(
+    help: ArgumentHelp(
+      "Number of clients, spread over the connections. Each has one request in flight.", valueName: "count"))
+  var clients = 1
+
+  @Option(help: ArgumentHelp("Number of watchers in the `watch` workload.", valueName: "count"))
+  var watchers = 100
+
+  @Option(help: ArgumentHelp("Requests per second. Selects an open loop.", valueName: "number"))
+  var rate: Double?
+
+  @Option(help: ArgumentHelp("Key size.", valueName: "bytes"))
+  var keySize = 32
+
+  @Option(help: ArgumentHelp("Value size.", valueName: "bytes"))
+  var valueSize = 256
+
+  @Option(help: ArgumentHelp("Number of distinct keys.", valueName: "count"))
+  var keys = 10_000
+
+  @Option(help: "Distribution of key accesses.")
+  var keyDistribution = BenchPlan.KeyDistribution.uniform
+
+  @Option(help: "Consistency of reads.")
+  var consistency = BenchPlan.Consistency.linearizable
+
+  @Option(
+    help: ArgumentHelp("Fraction of reads in the `mixed` workload, from 0 to 1.", valueName: "fraction"))
+  var readRatio = 0.9
+
+  @Option(help: ArgumentHelp("Length of the measurement. (default: 10)", valueName: "seconds"))
+  var duration: Double?
+
+  @Option(help: ArgumentHelp("Measure this many requests instead of a duration.", valueName: "number"))
+  var total: Int?
+
+  @Option(help: ArgumentHelp("Length of the warm-up before the measurement.", valueName: "seconds"))
+  var warmup = 1.0
+
+  @Option(help: ArgumentHelp("Request timeout.", valueName: "seconds"))
+  var timeout = 30.0
+
+  @Option(help: ArgumentHelp("Number of load generator threads.", valueName: "count"))
+  var threads = 1
+
+  @Option(help: "Random seed. The same seed selects the same keys.")
+  var seed: UInt64 = 1
+
+  @Flag(inversion: .prefixedNo, help: "Write all keys before the `range` and `mixed` workloads.")
+  var preload = true
+
+  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  var output = OutputFormat.text
+
+  @Option(
+    help: ArgumentHelp("Plot throughput and latency percentiles to this SVG file.", valueName: "file"),
+    completion: .file())
+  var plot: String?
+
+  func validate() throws {
+    _ = try plan()
+  }
+
+  func run() async throws {
+    let report = try await Benchmark.run(plan())
+    if let plot {
+      do {
+        try BenchPlot.render(report).write(toFile: plot, atomically: true, encoding: .utf8)
+      } catch {
+        StandardError.print("cannot write \(plot): \(error)")
+      }
+    }
+    try output.print(report, text: BenchText.render(report))
+    if report.operations == 0 { throw ExitCode.failure }
+  }
+
+  private func plan() throws -> BenchPlan {
+    func positive(_ value: Int, _ option: String) throws -> Int {
+      guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
+      return value
+    }
+    func seconds(_ value: Double, _ option: String, least: Double) throws -> TimeAmount {
+      guard value >= least, value < 1e6 else {
+        throw ValidationError(
+          "\(option) must be at least \(least) and less than 1000000 seconds, not \(value)")
+      }
+      return .nanoseconds(Int64(value * 1e9))
+    }
+    guard duration == nil || total == nil else {
+      throw ValidationError("--duration and --total are mutually exclusive")
+    }
+    guard keySize >= BenchPlan.minKeySize, keySize <= 1 << 16 else {
+      throw ValidationError("--key-size must be \(BenchPlan.minKeySize) to 65536 bytes, not \(keySize)")
+    }
+    let leastValue = workload == .watch ? 8 : 0
+    guard valueSize >= leastValue, valueSize <= 64 << 20 else {
+      throw ValidationError("--value-size must be \(leastValue) to 67108864 bytes, not \(valueSize)")
+    }
+    guard (0...1).contains(readRatio) else { throw ValidationError("--read-ratio must be from 0 to 1") }
+    if let rate, !(rate > 0 && rate <= 1e7) {
+      throw ValidationError("--rate must be greater than 0 and at most 10000000")
+    }
+    let extent: BenchPlan.Extent =
+      if let total { .total(try positive(total, "--total")) } else {
+        .duration(try seconds(duration ?? 10, "--duration", least: 0.1))
+      }
+    let list: [Endpoint]
+    do { list = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
+    return BenchPlan(
+      workload: workload, endpoints: list, connections: try positive(connections, "--connections"),
+      clients: try positive(clients, "--clients"), watchers: try positive(watchers, "--watchers"), rate: rate,
+      keySize: keySize, valueSize: valueSize, keys: try positive(keys, "--keys"),
+      distribution: keyDistribution,
+      consistency: consistency, readRatio: readRatio, extent: extent,
+      warmup: try seconds(warmup, "--warmup", least: 0),
+      timeout: try seconds(timeout, "--timeout", least: 0.01),
+      threads: min(try positive(threads, "--threads"), 64), seed: seed, preloads: preload)
+  }
+}

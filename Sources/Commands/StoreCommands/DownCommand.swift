@@ -1,0 +1,21 @@
+import ArgumentParser
+import ClusterControl
+import CommandSupport
+
+struct DownCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "down",
+    abstract: "Stop the cluster that `tern up` started.",
+    discussion: """
+      The cluster is found through its data directory, so pass the same --config or --data-dir as to `tern \
+      up`. Members transfer leadership and shut down gracefully. A server that has not stopped after 15 \
+      seconds (20 for a detached cluster) is killed. Data is kept.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+
+  func run() throws {
+    let selection = cluster.selection
+    try ClusterShutdown.run(dataDirectory: selection.dataDirectory(of: selection.load()))
+  }
+}

@@ -1,0 +1,35 @@
+import ArgumentParser
+import CommandSupport
+import Configuration
+import Logging
+import MasterProcess
+
+struct MasterCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "master",
+    abstract: "Run one member of the cluster.",
+    discussion: """
+      Logs go to standard error. On SIGTERM or SIGINT the member transfers leadership and shuts down \
+      gracefully; a second signal makes it exit immediately. It locks tern.pid in its data directory, so \
+      that two masters cannot use the same directory.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(help: ArgumentHelp("Name of the member to run, as in the configuration file.", valueName: "member"))
+  var name: String
+
+  @Option(help: ArgumentHelp("Log format. Overrides the configuration file.", valueName: "format"))
+  var logFormat: LogConfiguration.Format?
+
+  @Option(help: ArgumentHelp("Minimum log level. Overrides the configuration file.", valueName: "level"))
+  var logLevel: LogConfiguration.Level?
+
+  func run() async throws {
+    try await Master.run(name: name, cluster: cluster.selection, version: TernVersion.current) { defaults in
+      Logger(
+        label: "tern.master", name: name,
+        LogConfiguration(level: logLevel ?? defaults.level, format: logFormat ?? defaults.format))
+    }
+  }
+}

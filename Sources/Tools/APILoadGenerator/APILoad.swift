@@ -1,0 +1,296 @@
+import HTTP
+import Histogram
+import Host
+package import KubeClient
+import KubeObject
+import KubeSchema
+import NIOCore
+import NIOPosix
+import Synchronization
+
+/// Clients of an API server that do one thing as often as they can.
+package struct APILoad: Sendable {
+  package enum Workload: String, CaseIterable, Sendable {
+    case create, lease, get, fill, list, watch
+  }
+
+  package struct Report: Codable, Sendable {
+    var workload: String
+    var clients: Int
+    var seconds: Double
+    var operations: Int
+    var operationsPerSecond: Double
+    var errors: Int
+    /// Microseconds.
+    var p50: Double
+    var p99: Double
+    var max: Double
+    /// What the load itself took of the processors, for each operation.
+    var clientProcessorMicrosecondsPerOperation: Double
+
+    package var text: String {
+      """
+      \(workload): \(Int(operationsPerSecond)) operations/s (\(operations) in \(Int(seconds)) s, \
+      \(errors) errors)
+      p50 \(Int(p50)) µs · p99 \(Int(p99)) µs · max \(Int(max)) µs
+      client CPU: \(Int(clientProcessorMicrosecondsPerOperation)) µs per operation
+      """
+    }
+  }
+
+  private struct Measurements {
+    /// Nanoseconds.
+    var histogram = Histogram<UInt32>(
+      lowestDiscernibleValue: 1_000, highestTrackableValue: 120_000_000_000,
+      numberOfSignificantValueDigits: .three)
+    var errors = 0
+    var lastError = ""
+  }
+
+  /// What all clients measured.
+  private final class SharedMeasurements: Sendable {
+    private let state = Mutex(Measurements())
+
+    var result: Measurements { state.withLock { $0 } }
+
+    func record(_ nanoseconds: UInt64) {
+      state.withLock { _ = $0.histogram.record(min(max(nanoseconds, 1_000), 100_000_000_000)) }
+    }
+
+    func failed(_ message: String) {
+      state.withLock { state in
+        state.errors += 1
+        state.lastError = message
+      }
+    }
+  }
+
+  private static let namespace = "/api/v1/namespaces/bench"
+  private static let leases = "/apis/coordination.k8s.io/v1/namespaces/bench/leases"
+
+  private let executor = LoopTaskExecutor(MultiThreadedEventLoopGroup.singleton.next())
+  private let config: KubeConfig
+  private let workload: Workload
+  private let connections: Int
+  private let clients: Int
+  private let watchers: Int
+  private let objects: Int
+  /// Of all clients; 0: as many as can be.
+  private let rate: Double
+  private let seconds: Double
+
+  package init(
+    _ config: KubeConfig, workload: Workload, connections: Int, clients: Int, watchers: Int,
+    objects: Int, rate: Double, seconds: Double
+  ) {
+    self.config = config
+    self.workload = workload
+    self.connections = min(connections, max(clients, workload == .watch ? watchers : 1))
+    self.clients = clients
+    self.watchers = watchers
+    self.objects = objects
+    self.rate = rate
+    self.seconds = seconds
+  }
+
+  /// On one thread with its connections, as `tern bench` by default: it shares the cores with what it measures.
+  package func measure() async throws -> Report {
+    try await withTaskExecutorPreference(executor) { try await measureOnLoop() }
+  }
+
+  private func measureOnLoop() async throws -> Report {
+    let pool = try (0..<connections).map { _ in try KubeClient(config, group: executor.loop) }
+    // Connecting is no part of what is measured.
+    for client in pool { _ = try await client.raw("GET", "/version") }
+    try await ignoringConflict {
+      _ = try await pool[0].raw("POST", "/api/v1/namespaces", body: Self.named("bench"))
+    }
+    // Pods need it, and the server may run without the controller that makes it.
+    try await ignoringConflict {
+      _ = try await pool[0].raw("POST", Self.namespace + "/serviceaccounts", body: Self.named("default"))
+    }
+    if workload == .list { try await makePods(pool, SharedMeasurements()) }
+    if workload == .get { try await put(pool[0], "get", "0") }
+    let measurements = SharedMeasurements()
+    let run = String(UInt32.random(in: 0 ... .max), radix: 36)
+    var watchTasks: [Task<Void, Never>] = []
+    if workload == .watch { watchTasks = try await startWatches(pool, measurements) }
+    let began = ContinuousClock.now
+    let used = Clocks.cpuSeconds()
+    if workload == .fill {
+      try await makePods(pool, measurements)
+    } else {
+      let end = began + .nanoseconds(Int64(seconds * 1e9))
+      await withTaskGroup { tasks in
+        for index in 0..<clients {
+          let client = pool[index % pool.count]
+          tasks.addTask(executorPreference: executor) {
+            await work(client, index, "\(run)-\(index)", until: end, measurements)
+          }
+        }
+      }
+    }
+    let seconds = workload == .fill ? (ContinuousClock.now - began) / .seconds(1) : seconds
+    if workload == .watch { try await Task.sleep(for: .milliseconds(500)) }
+    for task in watchTasks { task.cancel() }
+    let result = measurements.result
+    guard result.histogram.totalCount > 0 else {
+      throw CommandFailure(
+        "no operation succeeded" + (result.lastError.isEmpty ? "" : "; last error: \(result.lastError)"))
+    }
+    return Report(
+      workload: workload.rawValue, clients: clients, seconds: seconds,
+      operations: Int(result.histogram.totalCount),
+      operationsPerSecond: Double(result.histogram.totalCount) / seconds, errors: result.errors,
+      p50: Double(result.histogram.valueAtPercentile(50)) / 1000,
+      p99: Double(result.histogram.valueAtPercentile(99)) / 1000, max: Double(result.histogram.max) / 1000,
+      clientProcessorMicrosecondsPerOperation: (Clocks.cpuSeconds() - used) * 1e6
+        / Double(result.histogram.totalCount))
+  }
+
+  private func ignoringConflict(_ body: () async throws -> Void) async throws {
+    do {
+      try await body()
+    } catch let error as APIStatus where error.reason == "AlreadyExists" {
+      return
+    }
+  }
+
+  // MARK: One client
+
+  private func work(
+    _ client: KubeClient, _ number: Int, _ name: String, until end: ContinuousClock.Instant,
+    _ measurements: SharedMeasurements
+  ) async {
+    var count = 0
+    var version = ""
+    let start = ContinuousClock.now
+    while true {
+      if rate > 0 {
+        let turn = Double(count * clients + number) / rate
+        try? await Task.sleep(until: start + .seconds(turn), clock: .continuous)
+      }
+      guard ContinuousClock.now < end else { return }
+      let began = ContinuousClock.now
+      do throws(APIStatus) {
+        try await act(client, name, count, &version)
+        if workload != .watch { Self.note(began, measurements) }
+      } catch {
+        measurements.failed(error.message)
+        version = ""
+      }
+      count += 1
+    }
+  }
+
+  private func act(_ client: KubeClient, _ name: String, _ count: Int, _ version: inout String)
+    async throws(APIStatus)
+  {
+    switch workload {
+    case .create:
+      _ = try await client.raw("POST", Self.namespace + "/configmaps", body: Self.named("\(name)-\(count)"))
+    case .get: _ = try await client.raw("GET", Self.namespace + "/configmaps/get")
+    case .fill: break
+    case .list: _ = try await client.raw("GET", Self.namespace + "/pods?resourceVersion=0")
+    case .watch: try await put(client, name, "\(Self.microseconds)")
+    case .lease:
+      let isNew = version.isEmpty
+      let body = Self.lease(name, version, count)
+      let response = try await client.raw(
+        isNew ? "POST" : "PUT", isNew ? Self.leases : Self.leases + "/" + name, body: body)
+      version = Self.version(in: response.body)
+    }
+  }
+
+  private func put(_ client: KubeClient, _ name: String, _ value: String) async throws(APIStatus) {
+    let body = Array(#"{"metadata":{"name":"\#(name)"},"data":{"at":"\#(value)"}}"#.utf8)
+    do throws(APIStatus) {
+      _ = try await client.raw("PUT", Self.namespace + "/configmaps/" + name, body: body)
+    } catch  where error.code == 404 {
+      _ = try await client.raw("POST", Self.namespace + "/configmaps", body: body)
+    }
+  }
+
+  private static func note(_ began: ContinuousClock.Instant, _ measurements: SharedMeasurements) {
+    let parts = (ContinuousClock.now - began).components
+    let nanoseconds = UInt64(parts.seconds) * 1_000_000_000 + UInt64(parts.attoseconds / 1_000_000_000)
+    measurements.record(nanoseconds)
+  }
+
+  // MARK: Watching
+
+  /// Returns when all watches are established.
+  private func startWatches(_ pool: [KubeClient], _ measurements: SharedMeasurements) async throws -> [Task<
+    Void, Never
+  >] {
+    let start = try await pool[0].list(.configMaps, in: "bench", ListOptions(limit: 1)).resourceVersion
+    var options = ListOptions()
+    options.resourceVersion = start
+    var tasks: [Task<Void, Never>] = []
+    for index in 0..<watchers {
+      let opened = try await pool[index % pool.count].watch(.configMaps, in: "bench", options)
+      tasks.append(Task(executorPreference: executor) { await Self.note(opened, measurements) })
+    }
+    return tasks
+  }
+
+  private static func note(_ opened: Watch, _ measurements: SharedMeasurements) async {
+    var watch = opened
+    while let event = try? await watch.next() {
+      guard let sent = event.object.at("data", "at")?.string.flatMap({ Int64($0) }) else { continue }
+      measurements.record(UInt64(max(microseconds - sent, 1)) * 1000)
+    }
+  }
+
+  private static var microseconds: Int64 { Int64(Clocks.monotonicNanoseconds() / 1000) }
+
+  // MARK: Objects
+
+  private func makePods(_ pool: [KubeClient], _ measurements: SharedMeasurements) async throws {
+    let total = objects
+    let workers = min(clients, total)
+    try await withThrowingTaskGroup { tasks in
+      for index in 0..<workers {
+        let client = pool[index % pool.count]
+        tasks.addTask {
+          for number in stride(from: index, to: total, by: workers) {
+            try await ignoringConflict {
+              let began = ContinuousClock.now
+              _ = try await client.raw("POST", Self.namespace + "/pods", body: Self.pod(number))
+              Self.note(began, measurements)
+            }
+          }
+        }
+      }
+      try await tasks.waitForAll()
+    }
+  }
+
+  private static func named(_ name: String) -> [UInt8] {
+    Array(#"{"metadata":{"name":"\#(name)"},"data":{"key":"value"}}"#.utf8)
+  }
+
+  private static func lease(_ name: String, _ version: String, _ count: Int) -> [UInt8] {
+    let time =
+      "2026-01-01T00:00:\(count / 1000 % 60 / 10)\(count / 1000 % 10).\(String(count % 1000 + 1000).dropFirst())000Z"
+    return Array(
+      """
+      {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"\(name)","namespace":"bench",\
+      "resourceVersion":"\(version)"},"spec":{"holderIdentity":"\(name)","leaseDurationSeconds":40,\
+      "renewTime":"\(time)"}}
+      """.utf8)
+  }
+
+  private static func pod(_ number: Int) -> [UInt8] {
+    Array(
+      """
+      {"metadata":{"name":"pod-\(number)","labels":{"app":"bench","number":"\(number)"}},"spec":{"containers":[\
+      {"name":"main","image":"registry.example/bench:1.2.3","args":["--number","\(number)"],"resources":{"limits":\
+      {"cpu":"100m","memory":"64Mi"}},"ports":[{"containerPort":8080}],"env":[{"name":"A","value":"B"}]}]}}
+      """.utf8)
+  }
+
+  private static func version(in body: [UInt8]) -> String {
+    (try? JSONTape(body))?.root["metadata"]?["resourceVersion"]?.string ?? ""
+  }
+}

@@ -1,0 +1,58 @@
+package import Configuration
+import Glibc
+package import Host
+
+/// The cluster that a command operates on, as chosen by `--config` and `--data-dir`.
+package struct ClusterSelection: Sendable {
+  private static let defaultFile = "cluster.conf"
+
+  private let file: String?
+  private let dataDirectoryOverride: String?
+
+  package init(file: String?, dataDirectory: String?) {
+    self.file = file
+    dataDirectoryOverride = dataDirectory
+  }
+
+  /// Where the configuration comes from, for messages.
+  package var source: String {
+    if let file { return file }
+    return hasDefaultFile ? Self.defaultFile : "built-in example (./\(Self.defaultFile) not found)"
+  }
+
+  /// The options that select the same cluster in a child process.
+  package var arguments: [String] {
+    (file.map { ["--config", $0] } ?? []) + (dataDirectoryOverride.map { ["--data-dir", $0] } ?? [])
+  }
+
+  package func load() throws(CommandFailure) -> ClusterConfiguration {
+    do {
+      if let file { return try ClusterConfiguration.read(file: file) }
+      if hasDefaultFile { return try ClusterConfiguration.read(file: Self.defaultFile) }
+      return try ClusterConfiguration.parse(ClusterConfiguration.exampleText)
+    } catch {
+      throw CommandFailure("\(error)", status: .configuration)
+    }
+  }
+
+  package func member(
+    named name: String, in cluster: ClusterConfiguration
+  ) throws(CommandFailure) -> MemberConfiguration {
+    do {
+      return try cluster.member(named: name)
+    } catch {
+      throw CommandFailure("\(source): \(error)", status: .configuration)
+    }
+  }
+
+  /// The directory that contains the members' data directories.
+  package func dataDirectory(of cluster: ClusterConfiguration) -> String {
+    dataDirectoryOverride ?? cluster.dataDirectory
+  }
+
+  package func dataDirectory(of member: MemberConfiguration, in cluster: ClusterConfiguration) -> String {
+    cluster.dataDirectory(of: member, overriding: dataDirectoryOverride)
+  }
+
+  private var hasDefaultFile: Bool { access(Self.defaultFile, F_OK) == 0 }
+}

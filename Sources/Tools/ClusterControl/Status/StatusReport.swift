@@ -1,0 +1,142 @@
+import EtcdAPI
+import EtcdClient
+import Reporting
+
+/// The state of a cluster as `tern status --output json` writes it. Fields are only ever added.
+package struct StatusReport: Codable, Sendable {
+  struct Member: Codable, Sendable {
+    var name: String
+    /// Hexadecimal, as etcdctl shows it.
+    var id: String
+    var endpoint: String?
+    /// `leader`, `follower`, `learner`, or `unreachable`.
+    var role: String
+    var version: String?
+    /// Bytes of the store's file, and those of it in use.
+    var dbSize: Int64?
+    var dbSizeInUse: Int64?
+    /// The leader that this member follows; absent when it knows none.
+    var leader: String?
+    var term: UInt64?
+    var raftIndex: UInt64?
+    var appliedIndex: UInt64?
+    /// Entries that it has yet to apply, by the furthest member's log.
+    var lag: UInt64?
+    var errors: [String]
+  }
+
+  package struct APIServer: Codable, Sendable {
+    var endpoint: String
+    /// `ready`, `not ready` or `unreachable`.
+    var state: String
+    /// Watches that it serves, and the memory that it takes, in bytes.
+    var watches: Int?
+    var memory: UInt64?
+
+    package init(endpoint: String, state: String, watches: Int?, memory: UInt64?) {
+      self.endpoint = endpoint
+      self.state = state
+      self.watches = watches
+      self.memory = memory
+    }
+  }
+
+  var schema = 1
+  var clusterID: String?
+  /// A majority responds and follows one leader in one term.
+  package var hasQuorum: Bool
+  var leader: String?
+  var members: [Member]
+  /// Absent where their keys are not on this machine, so that they can't be asked.
+  package var apiServers: [APIServer]?
+
+  package init(_ survey: ClusterSurvey) {
+    clusterID = survey.clusterID.map(Self.hexadecimal)
+    let responses = survey.members.compactMap { try? $0.response.get() }
+    let furthest = responses.map(\.raftIndex).max() ?? 0
+    members = survey.members.map { Member($0, furthest: furthest) }
+
+    struct Leadership: Hashable {
+      var leader: UInt64
+      var term: UInt64
+    }
+    var followers: [Leadership: Int] = [:]
+    for member in survey.members where !member.isLearner {
+      guard let response = try? member.response.get(), response.leader != 0 else { continue }
+      followers[Leadership(leader: response.leader, term: response.raftTerm), default: 0] += 1
+    }
+    let voters = survey.members.count { !$0.isLearner }
+    let largest = followers.max { $0.value < $1.value }
+    hasQuorum = (largest?.value ?? 0) * 2 > voters
+    leader = hasQuorum ? largest.map { Self.hexadecimal($0.key.leader) } : nil
+  }
+
+  static func hexadecimal(_ number: UInt64) -> String {
+    String(number, radix: 16)
+  }
+
+  package func text() -> String {
+    var table = Table([
+      ("NAME", .left), ("ID", .left), ("ENDPOINT", .left), ("ROLE", .left), ("VERSION", .left),
+      ("DB SIZE", .right), ("IN USE", .right), ("TERM", .right), ("INDEX", .right), ("APPLIED", .right),
+      ("LAG", .right), ("ERRORS", .left),
+    ])
+    for member in members {
+      let numbers = [member.term, member.raftIndex, member.appliedIndex, member.lag].map { number in
+        number.map(String.init) ?? "-"
+      }
+      table.add(
+        [
+          member.name.isEmpty ? "-" : member.name, member.id, member.endpoint ?? "-", member.role,
+          member.version ?? "-", member.dbSize.map(Text.bytes) ?? "-",
+          member.dbSizeInUse.map(Text.bytes) ?? "-",
+        ] + numbers + [member.errors.joined(separator: "; ")])
+    }
+    let responding = members.count { $0.role != "unreachable" }
+    let verdict =
+      if hasQuorum {
+        "quorum: \(responding) of \(members.count) members reachable; leader is \(leader ?? "-")"
+      } else {
+        "NO QUORUM: \(responding) of \(members.count) members reachable, and no majority agrees on a leader. "
+          + "Check the logs of the members that are down, and restart them."
+      }
+    return table.text() + "\n\n" + verdict + apiServersText()
+  }
+
+  private func apiServersText() -> String {
+    guard let apiServers else { return "" }
+    var table = Table([("API SERVER", .left), ("STATE", .left), ("WATCHES", .right), ("MEMORY", .right)])
+    for server in apiServers {
+      table.add([
+        server.endpoint, server.state, server.watches.map(String.init) ?? "-",
+        server.memory.map { Text.bytes(Int64(clamping: $0)) } ?? "-",
+      ])
+    }
+    return "\n\n" + table.text()
+  }
+}
+
+extension StatusReport.Member {
+  init(_ member: ClusterSurvey.Member, furthest: UInt64) {
+    name = member.name
+    id = StatusReport.hexadecimal(member.id)
+    endpoint = member.endpoint?.description
+    switch member.response {
+    case .failure(let failure):
+      role = "unreachable"
+      errors = ["\(failure)"]
+    case .success(let response):
+      let leads = response.leader == response.header.memberID && response.leader != 0
+      role = leads ? "leader" : response.isLearner || member.isLearner ? "learner" : "follower"
+      version = response.version
+      dbSize = response.dbSize
+      dbSizeInUse = response.dbSizeInUse
+      leader = response.leader == 0 ? nil : StatusReport.hexadecimal(response.leader)
+      term = response.raftTerm
+      raftIndex = response.raftIndex
+      appliedIndex = response.raftAppliedIndex
+      lag = furthest - min(response.raftAppliedIndex, furthest)
+      errors = response.errors + (response.leader == 0 ? ["knows no leader"] : [])
+    }
+  }
+}

@@ -1,0 +1,223 @@
+package import ClusterControl
+import EtcdAPI
+import EtcdClient
+import Host
+import NIOCore
+import NIOPosix
+import Synchronization
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+#if canImport(Glibc)
+  import Glibc
+#endif
+
+/// `tern failover`: injects faults into a cluster's leader while clients write, then verifies their writes.
+package struct FailoverRun: Sendable {
+  /// Within which a leader must be found again and writes come through.
+  static let timeout: TimeAmount = .seconds(30)
+  static let writers = 6
+
+  var faults: [Fault]
+  var rounds: Int
+  /// Where to save what the members log during the run.
+  var logDirectory: String?
+  let log: @Sendable (String) -> Void
+  /// Set by Ctrl-C: the current round is the last, and the cluster is restored after it.
+  private let interruption = Interruption()
+
+  /// `log` receives a line for each round.
+  package init(faults: [Fault], rounds: Int, logDirectory: String?, log: @escaping @Sendable (String) -> Void)
+  {
+    self.faults = faults
+    self.rounds = rounds
+    self.logDirectory = logDirectory
+    self.log = log
+  }
+
+  /// Makes the current round the last.
+  package func interrupt() {
+    interruption.request()
+  }
+
+  /// Tests a Tern cluster that is running on this machine.
+  package func testTern(_ cluster: ClusterSelection) async throws -> FailoverReport {
+    var target = try TernTarget(cluster)
+    return try await runSavingLogs(&target)
+  }
+
+  /// Tests a temporary etcd cluster. Without `executable`, it uses the etcd in PATH.
+  package func testEtcd(executable: String?) async throws -> FailoverReport {
+    log("etcd, three members:")
+    var target = try EtcdTarget(executable: executable)
+    defer { target.remove() }
+    return try await runSavingLogs(&target)
+  }
+
+  /// The logs are saved even if the run fails.
+  private func runSavingLogs(_ target: inout some TargetCluster) async throws -> FailoverReport {
+    let logs = try logDirectory.map { try MemberLogs(of: target, into: $0) }
+    defer {
+      for problem in logs?.save() ?? [] { StandardError.print(problem) }
+    }
+    return try await run(&target)
+  }
+
+  private func run(_ target: inout some TargetCluster) async throws -> FailoverReport {
+    let endpoints = target.members.map(\.endpoint)
+    _ = try await waitForStableLeader(endpoints)
+    let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
+    let pings = target.allowsFrequentPings
+    let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
+    let writers = try await eventLoop.submit {
+      let writers = RegisterWriters(
+        count: Self.writers, endpoints: endpoints, prefix: prefix, pings: pings, on: eventLoop)
+      writers.start()
+      return NIOLoopBound(writers, eventLoop: eventLoop)
+    }.get()
+    var done: [FailoverReport.Round] = []
+    for fault in faults {
+      for _ in 0..<rounds where !interruption.isRequested {
+        let round = try await self.round(fault, &target, writers, eventLoop)
+        done.append(round)
+        log(round.line(done.count))
+      }
+    }
+    _ = try await waitForStableLeader(endpoints)
+    let registers = try await eventLoop.flatSubmit { writers.value.stop() }.get()
+    let (acknowledged, failed, outOfOrder) = try await eventLoop.submit {
+      (writers.value.acknowledged, writers.value.failed, writers.value.outOfOrder)
+    }.get()
+    let lost = try await missing(registers, endpoints, prefix)
+    return FailoverReport(
+      cluster: target.title, rounds: done, acknowledged: acknowledged, failed: failed, lost: lost,
+      outOfOrder: outOfOrder)
+  }
+
+  private func round(
+    _ fault: Fault, _ target: inout some TargetCluster, _ writers: NIOLoopBound<RegisterWriters>,
+    _ eventLoop: any EventLoop
+  ) async throws -> FailoverReport.Round {
+    let endpoints = target.members.map(\.endpoint)
+    let leadership = try await waitForStableLeader(endpoints)
+    try await eventLoop.submit { writers.value.leaveLastFault() }.get()
+    let deadline = NIODeadline.now() + Self.timeout
+    while NIODeadline.now() < deadline {
+      if try await eventLoop.submit({ writers.value.isFreeOfLastFault }).get() { break }
+      try await Task.sleep(for: .milliseconds(10))
+    }
+    // Not always at the same point of a heartbeat.
+    try await Task.sleep(for: .milliseconds(Int.random(in: 300...600)))
+    let leader = leadership.names[leadership.leader] ?? ""
+    guard let process = target.process(of: leader) else {
+      throw CommandFailure("cannot find the process of the leader, member \(leader), on this machine")
+    }
+    let survivors = target.members.filter { $0.name != leader }.map(\.endpoint)
+    let time = CurrentTime.rfc3339()
+    let began = try await eventLoop.submit {
+      writers.value.injectFault { _ = kill(process, fault.signal) }
+    }.get()
+    let watch = ElectionObserver(
+      survivors: survivors, formerLeader: leadership.leader,
+      formerTerm: leadership.term)
+    let observation = await watch.watch(until: began + Self.timeout)
+    var effect = try await waitForFirstWrite(writers, eventLoop, until: began + Self.timeout)
+    // Trouble that comes a little later is the fault's, too.
+    try await Task.sleep(for: .milliseconds(300))
+    effect = try await eventLoop.submit { writers.value.observe() }.get() ?? effect
+    try await repair(fault, process, leader, &target)
+
+    func milliseconds(_ time: NIODeadline?) -> Double? { time.map { Double(($0 - began).nanoseconds) / 1e6 } }
+    return FailoverReport.Round(
+      fault: fault, began: time, leader: leader, suspected: milliseconds(observation.suspected),
+      elected: milliseconds(observation.elected),
+      newLeader: observation.leader.flatMap { leadership.names[$0] },
+      firstWrite: milliseconds(effect?.firstWrite),
+      longestSilence: Double((effect?.longestSilence ?? .zero).nanoseconds) / 1e6,
+      failures: effect?.failures ?? [])
+  }
+
+  /// Waits for the first write after the fault.
+  private func waitForFirstWrite(
+    _ writers: NIOLoopBound<RegisterWriters>, _ eventLoop: any EventLoop, until end: NIODeadline
+  ) async throws -> RegisterWriters.Observation? {
+    while true {
+      let observation = try await eventLoop.submit { writers.value.observe() }.get()
+      if observation?.firstWrite != nil || NIODeadline.now() >= end { return observation }
+      try await Task.sleep(for: .milliseconds(5))
+    }
+  }
+
+  private func repair(
+    _ fault: Fault, _ process: Int32, _ member: String, _ target: inout some TargetCluster
+  ) async throws {
+    if fault == .stop {
+      _ = kill(process, SIGCONT)
+      return
+    }
+    let end = NIODeadline.now() + Self.timeout
+    while target.process(of: member) != nil {
+      if NIODeadline.now() >= end {
+        throw CommandFailure(
+          "\(member) (process \(process)) did not exit after \(fault.title); see its log")
+      }
+      try await Task.sleep(for: .milliseconds(10))
+    }
+    try target.restart(member)
+  }
+
+  struct Leadership {
+    var leader: UInt64
+    var term: UInt64
+    var names: [UInt64: String]
+  }
+
+  /// Waits until every member responds and follows one leader.
+  private func waitForStableLeader(_ endpoints: [Endpoint]) async throws -> Leadership {
+    let end = NIODeadline.now() + Self.timeout
+    var problem = ""
+    while NIODeadline.now() < end {
+      let survey = await ClusterSurvey.take(endpoints: endpoints, timeout: .seconds(1))
+      let responses = survey.members.compactMap { try? $0.response.get() }
+      if responses.count == endpoints.count, let first = responses.first, first.leader != 0,
+        responses.allSatisfy({ $0.leader == first.leader && $0.raftTerm == first.raftTerm })
+      {
+        let names = Dictionary(survey.members.map { ($0.id, $0.name) }) { first, _ in first }
+        return Leadership(leader: first.leader, term: first.raftTerm, names: names)
+      }
+      problem = StatusReport(survey).text()
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    throw CommandFailure("timed out waiting for all members to agree on a leader:\n\(problem)")
+  }
+
+  private func missing(_ registers: [Register], _ endpoints: [Endpoint], _ prefix: String) async throws
+    -> [String]
+  {
+    let client = try await EtcdClient.make(endpoints: endpoints)
+    var lost: [String] = []
+    for register in registers {
+      let found = try await client.get(Data(register.key.utf8))
+      let place = found.map { (value: String(decoding: $0.value, as: UTF8.self), revision: $0.modRevision) }
+      if case .lost(let what) = register.verdict(found: place) { lost.append(what) }
+    }
+    if lost.isEmpty {
+      _ = try await client.delete(Data(prefix.utf8), rangeEnd: KeySpan.end(ofPrefix: Data(prefix.utf8)))
+    }
+    await client.shutdown()
+    return lost
+  }
+}
+
+/// A flag that a signal sets and the rounds look at.
+private final class Interruption: Sendable {
+  private let flag = Atomic<Bool>(false)
+  var isRequested: Bool { flag.load(ordering: .relaxed) }
+
+  func request() {
+    flag.store(true, ordering: .relaxed)
+  }
+}

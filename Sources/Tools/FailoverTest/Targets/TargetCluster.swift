@@ -1,0 +1,17 @@
+import EtcdClient
+
+/// A cluster of local processes into which faults are injected.
+protocol TargetCluster {
+  /// As the reader knows it.
+  var title: String { get }
+  /// The members' names and where they serve.
+  var members: [(name: String, endpoint: Endpoint)] { get }
+  /// Its members put up with pings each tenth of a second. (An etcd closes the connection.)
+  var allowsFrequentPings: Bool { get }
+  /// The member's living process.
+  func process(of member: String) -> Int32?
+  /// Where the member logs; its own name of it, also while nothing is there.
+  func logFile(of member: String) -> String
+  /// Starts a member whose process has ended.
+  mutating func restart(_ member: String) throws
+}

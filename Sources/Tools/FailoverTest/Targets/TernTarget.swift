@@ -1,0 +1,50 @@
+import ClusterControl
+import Configuration
+import EtcdClient
+import Host
+
+/// The cluster that `tern up` or `tern master` runs on this machine.
+struct TernTarget: TargetCluster {
+  let title = "tern"
+  let allowsFrequentPings = true
+  private let cluster: ClusterConfiguration
+  private let selection: ClusterSelection
+  /// Those that were restarted here, and so are this process's children.
+  private var children: [String: ServerProcess] = [:]
+
+  init(_ selection: ClusterSelection) throws {
+    self.selection = selection
+    cluster = try selection.load()
+    for member in cluster.members where process(of: member.name) == nil {
+      throw CommandFailure(
+
+        "member \(member.name) is not running on this machine: "
+          + "no process has locked \(directory(of: member.name)). "
+          + "Start the cluster with `tern up --detach`, using the same --config and --data-dir.")
+    }
+  }
+
+  var members: [(name: String, endpoint: Endpoint)] {
+    cluster.members.map { ($0.name, Endpoint(host: $0.client.host, port: $0.client.port)) }
+  }
+
+  func process(of member: String) -> Int32? {
+    DirectoryLock.holder(of: directory(of: member))
+  }
+
+  func logFile(of member: String) -> String {
+    ServerProcess(name: member, directory: directory(of: member)).logFile
+  }
+
+  mutating func restart(_ member: String) throws {
+    _ = children[member]?.reap()
+    var process = ServerProcess(name: member, directory: directory(of: member))
+    try process.start(selection.arguments)
+    children[member] = process
+  }
+
+  private func directory(of name: String) -> String {
+    guard let member = cluster.members.first(where: { $0.name == name }) else { return name }
+    return selection.dataDirectory(of: member, in: cluster)
+  }
+}

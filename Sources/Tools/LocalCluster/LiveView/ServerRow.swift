@@ -1,0 +1,24 @@
+import ClusterControl
+import Host
+
+/// The row of an API server or the load balancer in the live view.
+struct ServerRow {
+  var name: String
+  var address: String
+  var process: ServerProcess.State
+  var isReady: Bool
+  var sample: APIServerSample?
+
+  var hasExited: Bool { if case .ended = process { true } else { false } }
+  var isHealthy: Bool { if case .running = process { isReady } else { false } }
+
+  var state: String {
+    switch process {
+    case .notStarted: "starting"
+    case .running: isReady ? "ready" : "not ready"
+    case .paused: "paused"
+    case .ended(.signal(let signal)): "killed (\(signal))"
+    case .ended(.code(let code)): "exited (\(code))"
+    }
+  }
+}

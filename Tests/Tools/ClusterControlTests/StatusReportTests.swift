@@ -1,0 +1,48 @@
+import EtcdAPI
+import EtcdClient
+import HTTP2
+import SwiftProtobuf
+import Testing
+
+@testable import ClusterControl
+
+@Suite("Status report")
+struct StatusReportTests {
+  private func member(
+    _ id: UInt64, leader: UInt64, term: UInt64 = 2, index: UInt64 = 10, isLearner: Bool = false
+  ) -> ClusterSurvey.Member {
+    let response = Etcdserverpb_StatusResponse.with {
+      $0.header.memberID = id
+      $0.leader = leader
+      $0.raftTerm = term
+      $0.raftIndex = index
+      $0.raftAppliedIndex = index
+    }
+    return .init(name: "m\(id)", id: id, endpoint: nil, isLearner: isLearner, response: .success(response))
+  }
+
+  private let unreachable = ClusterSurvey.Member(
+    name: "down", id: 9, endpoint: nil, isLearner: false,
+    response: .failure(CallFailure(GRPCStatus(.unavailable, "refused"), isSurelyUndone: true)))
+
+  private func report(_ members: ClusterSurvey.Member...) -> StatusReport {
+    StatusReport(ClusterSurvey(clusterID: 1, members: members))
+  }
+
+  @Test("given two of three members that agree on a leader, then there is a quorum")
+  func quorum() {
+    let report = report(member(0xA, leader: 0xA), member(0xB, leader: 0xA, index: 7), unreachable)
+
+    #expect(report.hasQuorum)
+    #expect(report.members.map(\.role) == ["leader", "follower", "unreachable"])
+    #expect(report.members.map(\.lag) == [0, 3, nil])
+    #expect(report.text().hasSuffix("quorum: 2 of 3 members reachable; leader is a"))
+  }
+
+  @Test("given different terms, no leader, or agreement only with a learner, then there is no quorum")
+  func noQuorum() {
+    #expect(!report(member(1, leader: 1), member(2, leader: 1, term: 1), unreachable).hasQuorum)
+    #expect(!report(member(1, leader: 0), member(2, leader: 0), member(3, leader: 0)).hasQuorum)
+    #expect(!report(member(1, leader: 1), member(2, leader: 1, isLearner: true), unreachable).hasQuorum)
+  }
+}
