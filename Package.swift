@@ -79,6 +79,10 @@ let cModules: [Target] = [
   cLibrary("CChecksum", in: .base),
   cLibrary("CCrash", in: .base),
   cLibrary("CScheduling", in: .base),
+  // `tern --version` names the commit. As a define of one C file, a new commit recompiles nothing else.
+  .target(
+    name: "CBuildInfo", path: "Sources/Commands/CBuildInfo",
+    cSettings: Context.environment["TERN_COMMIT"].map { [.define("TERN_COMMIT", to: "\"\($0)\"")] }),
   cLibrary("COpenSSL", in: .network, links: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
   cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
   .systemLibrary(
@@ -88,11 +92,13 @@ let cModules: [Target] = [
 let modules: [Target] = [
   library("Bytes", in: .base, ["CChecksum"]),
   library("Failpoints", in: .base),
+  library("Host", in: .base, ["CCrash", logging]),
+  library("Metrics", in: .base),
   library("PlantedBugs", in: .base),
 
-  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", deque, nio, nioPosix]),
-  library("HTTP2", in: .network, [deque, nio, nioPosix]),
-  library("LoadBalancer", in: .network, ["HTTP", nio, nioPosix]),
+  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", "TLS", deque, nio, nioPosix]),
+  library("HTTP2", in: .network, ["Bytes", deque, nio, nioPosix]),
+  library("LoadBalancer", in: .network, ["HTTP", "TLS", nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
   library("TLS", in: .network, ["COpenSSL", "PKI", nio]),
 
@@ -101,8 +107,11 @@ let modules: [Target] = [
   library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
   library(
     "EtcdServer", in: .store,
-    ["EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Raft", logging, nio, nioPosix, protobuf]),
-  library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque]),
+    [
+      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio,
+      nioPosix, protobuf,
+    ]),
+  library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
   library(
     "Member", in: .store,
@@ -113,44 +122,88 @@ let modules: [Target] = [
   library("Raft", in: .store, ["PlantedBugs", deque]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
-  library("ControllerRuntime", in: .kubernetes, ["KubeObject", "KubeSchema", "PKI", deque]),
-  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "KubeObject", "KubeSchema", "PKI", nio]),
+  library(
+    "ControllerRuntime", in: .kubernetes,
+    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "PKI", deque, heap]),
+  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
   library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
-  library("KubePatch", in: .kubernetes, ["KubeSchema"]),
+  library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
   library("Regex", in: .kubernetes),
 
   library(
     "APIServer", in: .apiServer,
     [
-      "Admission", "Bytes", "CustomResources", "EtcdClient", "Forwarding", "HTTP", "KubeAccess",
-      "KubeDiscovery", "KubeObject", "KubeSchema", "KubeStorage", "PKI", "ServiceAllocation", "Strategies",
-      "WatchCache", logging, nio, nioPosix,
+      "Admission", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient", "Forwarding", "HTTP",
+      "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI",
+      "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache",
+      logging, nio, nioPosix,
     ]),
-  library(
-    "Admission", in: .apiServer, ["Bytes", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema", "PKI"]),
+  library("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
-  library("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "Strategies"]),
-  library("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", nio]),
+  library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
+  library(
+    "CustomResources", in: .apiServer,
+    ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
+  library("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
   library("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
-  library("KubeDiscovery", in: .apiServer, ["Bytes", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
-  library("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
-  library("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
+  library(
+    "KubeDiscovery", in: .apiServer,
+    ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
+  library("KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
+  library("Printers", in: .apiServer, ["Conversions", "KubeObject", "KubeSchema", "ValidationCore"]),
   library(
     "Registry", in: .apiServer,
     [
-      "Admission", "CustomResources", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema",
-      "ServiceAllocation", "Strategies",
+      "Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch",
+      "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore",
     ]),
   library(
     "ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
-  library("Strategies", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema"]),
-  library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema"]),
-  library("WatchCache", in: .apiServer, ["KubeStorage"]),
+  library(
+    "Strategies", in: .apiServer,
+    [
+      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore",
+      "WorkloadStrategies",
+    ]),
+  library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
+  library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
+  library("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
 
-  library("CoreControllers", in: .controllers, ["KubeClient", "KubeObject", "KubeSchema", logging]),
+  library(
+    "CoreControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", logging]),
 
+  library(
+    "APILoadGenerator", in: .tools,
+    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
   library("Checkers", in: .tools),
+  library(
+    "ClusterControl", in: .tools,
+    ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
+  library(
+    "FailoverTest", in: .tools,
+    [
+      "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
+      protobuf,
+    ]),
+  library(
+    "LoadGenerator", in: .tools,
+    ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
+  library(
+    "LocalCluster", in: .tools,
+    [
+      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "PKI", "TLS", nio,
+      nioPosix,
+    ]),
+  library(
+    "MasterProcess", in: .tools,
+    [
+      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Member",
+      "Metrics", "Raft", logging, nio, nioPosix,
+    ]),
+  library("Reporting", in: .tools),
+  library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
     [
@@ -158,23 +211,37 @@ let modules: [Target] = [
       "WriteAheadLog", heap, logging, nio,
     ]),
 
-  executable(
-    "tern",
+  library(
+    "CommandSupport", in: .commands,
+    ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
+  library(
+    "KubeCommands", in: .commands,
     [
-      "APIServer", "Bytes", "CAllocator", "CCrash", "Configuration", "CoreControllers", "EtcdAPI",
-      "EtcdClient", "EtcdServer", "Failpoints", "HTTP", "HTTP2", "KubeAccess", "KubeClient", "KubeObject",
-      "KubeSchema", "LoadBalancer", "Member", "PKI", "PlantedBugs", "Raft", "Simulator", arguments, histogram,
-      logging, nio, nioPosix, protobuf,
+      "APILoadGenerator", "APIServer", "ClusterControl", "CommandSupport", "Configuration", "CoreControllers",
+      "EtcdClient", "Host", "KubeAccess", "KubeClient", "LoadBalancer", "LocalCluster", arguments, logging,
+      nio, nioPosix,
     ]),
+  library(
+    "StoreCommands", in: .commands,
+    [
+      "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
+      "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging,
+      nio,
+    ]),
+  executable(
+    "tern", ["CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "StoreCommands", arguments]),
+  executable("tern-store", ["CAllocator", "CBuildInfo", "CommandSupport", "StoreCommands", arguments]),
 ]
 
 let moduleTests: [Target] = [
   tests("Bytes", in: .base),
+  tests("Host", in: .base, [logging]),
+  tests("Metrics", in: .base),
   tests("HTTP2", in: .network, [nio, nioEmbedded, nioPosix], exclude: ["interop"]),
-  tests("HTTP", in: .network, ["PKI", nio, nioPosix]),
+  tests("HTTP", in: .network, ["PKI", "TLS", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
   tests("PKI", in: .network),
-  tests("Configuration", in: .store),
+  tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
   tests(
@@ -185,32 +252,52 @@ let moduleTests: [Target] = [
   tests(
     "Member", in: .store,
     ["Configuration", "Keyspace", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
-  tests("Raft", in: .store, exclude: ["Scenarios"]),
+  tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
-  tests("KubeClient", in: .kubernetes, ["HTTP", "KubeObject", "KubeSchema", "PKI", nio, nioPosix]),
+  tests(
+    "ControllerRuntime", in: .kubernetes,
+    ["HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "TLS", nio, nioPosix]),
+  tests(
+    "KubeClient", in: .kubernetes,
+    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "PKI", "TLS", nio, nioPosix]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("KubeSchema", in: .kubernetes),
-  tests("Regex", in: .kubernetes, ["CustomResources"]),
-  tests("APIServer", in: .apiServer, ["KubeAccess", "KubeObject", "KubeSchema", "Strategies"]),
+  tests("Regex", in: .kubernetes),
   tests(
-    "Admission", in: .apiServer, ["Bytes", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema", "PKI"]),
-  tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema"]),
-  tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", nio, nioPosix]),
-  tests("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
-  tests("KubeDiscovery", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
-  tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", nio, nioPosix]),
-  tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema", "Strategies"]),
+    "APIServer", in: .apiServer, ["KubeAccess", "KubeObject", "KubeSchema", "Strategies", "ValidationCore"]),
+  tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
+  tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
+  tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
+  tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
+  tests("KubeAccess", in: .apiServer, ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI"]),
+  tests("KubeDiscovery", in: .apiServer, ["Catalog", "CustomResources", "KubeObject", "KubeSchema"]),
+  tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
+  tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests(
     "Registry", in: .apiServer,
-    ["APIServer", "Admission", "KubeAccess", "KubeDiscovery", "KubeObject", "KubeSchema"]),
-  tests("ServiceAllocation", in: .apiServer, ["EtcdClient", "KubeObject", "KubeStorage", nio, nioPosix]),
-  tests("Strategies", in: .apiServer, ["KubeObject", "KubeSchema"]),
-  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", nioPosix]),
+    ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
+  tests(
+    "ServiceAllocation", in: .apiServer,
+    ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
+  tests("Strategies", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema", "ValidationCore"]),
+  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
+  tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
     "CoreControllers", in: .controllers,
-    ["HTTP", "KubeClient", "KubeObject", "KubeSchema", logging, nio, nioPosix]),
+    [
+      "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "TLS", logging, nio,
+      nioPosix,
+    ]),
   tests("Checkers", in: .tools),
+  tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
+  tests("FailoverTest", in: .tools),
+  tests("LoadGenerator", in: .tools, [nio]),
+  tests("LocalCluster", in: .tools, ["ClusterControl"]),
+  tests("Reporting", in: .tools),
+  tests("SimulationRunner", in: .tools),
+  tests("Simulator", in: .tools),
+  tests("CommandSupport", in: .commands),
 ]
 
 /// Recovery from every state that a power loss can leave on disk: a test library and a program that runs it.
@@ -218,7 +305,7 @@ let powerLoss: [Target] = [
   .target(name: "CFileRecorder", path: "Tests/PowerLoss/CFileRecorder"),
   .target(
     name: "CrashImages", dependencies: ["CFileRecorder", "Keyspace", "Member", "Raft", "WriteAheadLog"],
-    path: "Tests/PowerLoss/CrashImages", exclude: ["found.md"],
+    path: "Tests/PowerLoss/CrashImages",
     // It models a disk sector by sector, which is ten times as fast when optimised.
     swiftSettings: strict + [.unsafeFlags(["-O"], .when(configuration: .debug))]),
   .executableTarget(
@@ -239,11 +326,11 @@ let fuzz: Target = {
   guard let fuzzing else {
     return .testTarget(
       name: "FuzzTests", dependencies: dependencies, path: "Tests/Fuzz",
-      exclude: ["Program", "Corpus", "found.md"],
+      exclude: ["Program", "Corpus"],
       swiftSettings: strict)
   }
   return .executableTarget(
-    name: "fuzz", dependencies: dependencies, path: "Tests/Fuzz", exclude: ["Tests", "Corpus", "found.md"],
+    name: "fuzz", dependencies: dependencies, path: "Tests/Fuzz", exclude: ["Tests", "Corpus"],
     swiftSettings: strict,
     linkerSettings: [
       .unsafeFlags(["-sanitize=address", fuzzing, "-lstdc++"])
@@ -253,7 +340,8 @@ let fuzz: Target = {
 let package = Package(
   name: "tern",
   products: [
-    .executable(name: "tern", targets: ["tern"])
+    .executable(name: "tern", targets: ["tern"]),
+    .executable(name: "tern-store", targets: ["tern-store"]),
   ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
