@@ -246,7 +246,7 @@ let moduleTests: [Target] = [
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
   tests(
     "EtcdServer", in: .store,
-    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Raft", logging, nio, nioPosix, protobuf]),
+    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
   tests("Keyspace", in: .store, ["Bytes", "LMDB"]),
   tests("LMDB", in: .store),
   tests(

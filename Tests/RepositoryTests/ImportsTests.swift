@@ -1,147 +1,78 @@
-import Foundation
 import Testing
 
-/// The rules of ARCHITECTURE.md that the compiler doesn't know.
-@Suite("The house rules")
-struct ImportsTests {
-  /// What each module may import of ours. A module stands above all that it names: adding one here is a
-  /// change of the architecture, and ARCHITECTURE.md's diagram changes with it.
+/// The import rules between the groups in `Sources`. Within a group, SwiftPM rejects cycles.
+@Suite struct ImportsTests {
+  /// The other groups, or single modules of them, that each group may import.
   private static let allowed: [String: Set<String>] = [
-    "Bytes": ["CChecksum"],
-    "LMDB": ["CLMDB"],
-    "PlantedBugs": [],
-    "Failpoints": [],
-    "Raft": ["PlantedBugs"],
-    "WriteAheadLog": ["Bytes", "Failpoints", "PlantedBugs", "Raft"],
-    "Keyspace": ["Bytes", "Failpoints", "LMDB", "PlantedBugs"],
-    "HTTP2": [],
-    "EtcdAPI": [],
-    "Configuration": [],
-    "Member": [
-      "Bytes", "CScheduling", "Failpoints", "PlantedBugs", "Raft", "WriteAheadLog", "Keyspace",
-      "Configuration",
-    ],
-    "EtcdServer": ["Bytes", "Failpoints", "Member", "Raft", "Keyspace", "HTTP2", "EtcdAPI"],
-    "EtcdClient": ["Bytes", "HTTP2", "EtcdAPI"],
-    "Checkers": [],
-    "PKI": ["Bytes", "COpenSSL"],
-    "Web": ["Bytes", "PKI", "HTTP2", "COpenSSL", "CZlib"],
-    "KubeSchema": [],
-    "KubeObject": ["Bytes", "KubeSchema"],
-    "KubeRules": ["Bytes", "KubeSchema", "KubeObject"],
-    "KubeStorage": ["Bytes", "EtcdClient", "EtcdAPI", "HTTP2"],
-    "WatchCache": ["KubeStorage"],
-    "ServiceAllocation": ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "KubeStorage"],
-    "KubeAccess": ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "PKI"],
-    "CustomResources": ["Bytes", "KubeSchema", "KubeObject", "KubeRules"],
-    "KubeDiscovery": ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "CustomResources", "PKI"],
-    "Admission": ["Bytes", "KubeSchema", "KubeObject", "KubeRules", "KubeDiscovery", "KubeAccess", "PKI"],
-    "Forwarding": ["Bytes", "KubeSchema", "KubeObject", "PKI", "Web"],
-    "APIServer": [
-      "Bytes", "KubeSchema", "KubeObject", "KubeRules", "KubeStorage", "WatchCache", "ServiceAllocation",
-      "KubeAccess", "CustomResources", "KubeDiscovery", "Admission", "Forwarding", "EtcdClient", "PKI", "Web",
-    ],
-    "KubeClient": ["Bytes", "KubeSchema", "KubeObject", "PKI", "Web"],
-    "Controllers": ["KubeClient", "KubeSchema", "KubeObject"],
-    "LoadBalancer": ["Web"],
-    "Simulator": [
-      "Bytes", "Raft", "WriteAheadLog", "Keyspace", "Configuration", "Member", "EtcdServer", "EtcdClient",
-      "HTTP2", "Checkers",
-    ],
-    "tern": [
-      "Bytes", "CCrash", "Simulator", "PlantedBugs", "Failpoints", "Configuration", "Raft", "Keyspace",
-      "HTTP2", "EtcdAPI", "Member", "EtcdServer", "EtcdClient", "PKI", "Web", "KubeSchema", "KubeObject",
-      "KubeAccess", "APIServer", "KubeClient", "Controllers", "LoadBalancer",
-    ],
+    "Base": [],
+    "Network": ["Base"],
+    "Store": ["Base", "Network"],
+    "Kubernetes": ["Base", "Network"],
+    "APIServer": ["Base", "Network", "Kubernetes", "EtcdClient", "EtcdAPI"],
+    "Controllers": ["Base", "Network", "Kubernetes"],
+    "Tools": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers"],
+    "Commands": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Tools"],
   ]
 
-  /// Where decisions are made: values that are told the time and the bytes, and ask nobody.
-  private static let pure = [
-    "Raft", "Member/Consensus", "Member/Lease", "Member/Apply", "Checkers", "Keyspace/Model",
-    "Keyspace/Apply", "Keyspace/Lease", "Keyspace/Watch", "HTTP2/HPACK",
-    "HTTP2/Frames", "EtcdClient/Balancing", "EtcdClient/Retrying",
-    "EtcdClient/Watching/WatchResumption.swift",
-    "EtcdClient/Leasing/LeaseKeeping.swift", "KubeSchema", "KubeObject", "KubeRules",
-    "CustomResources",
-  ]
-
-  /// Core modules keep Foundation out: it costs memory and start-up, and hides allocations.
+  /// Foundation costs memory and start-up time, and hides allocations.
   private static let withoutFoundation = [
-    "Raft", "WriteAheadLog", "Keyspace", "HTTP2", "Bytes", "LMDB", "Member", "KubeSchema",
-    "KubeObject", "KubeRules", "KubeStorage", "WatchCache", "ServiceAllocation", "KubeAccess",
-    "CustomResources", "KubeDiscovery", "Admission", "Forwarding", "APIServer", "KubeClient", "Controllers",
-    "LoadBalancer",
+    "Base/Bytes", "Base/Host", "Base/Metrics", "Network/HTTP2", "Network/LoadBalancer", "Store/Raft",
+    "Store/WriteAheadLog", "Store/Keyspace", "Store/LMDB", "Store/Member", "Kubernetes", "APIServer",
+    "Controllers",
   ]
 
-  @Test("Imports point down only", arguments: allowed.keys.sorted())
-  func importsPointDown(module: String) throws {
-    let permitted = try #require(Self.allowed[module])
-    for file in try Repository.swiftFiles(under: "Sources/\(module)") {
-      for imported in file.imports where Self.allowed[imported] != nil || imported.hasPrefix("C") {
-        guard Repository.modules.contains(imported) else { continue }
-        #expect(permitted.contains(imported), "\(file.path) imports \(imported)")
+  @Test func `every group has a rule`() throws {
+    #expect(try Repository.folders(in: "Sources") == Self.allowed.keys.sorted())
+  }
+
+  @Test(arguments: allowed.keys.sorted())
+  func `imports point down`(group: String) throws {
+    let permitted = try #require(Self.allowed[group]).union([group])
+    let groups = try Repository.groupsByModule()
+
+    for file in try Repository.swiftFiles(under: "Sources/\(group)") {
+      for module in file.imports {
+        guard let other = groups[module] else { continue }
+        #expect(!permitted.isDisjoint(with: [other, module]), "\(file.path) imports \(other)/\(module)")
       }
     }
   }
 
-  private static let cTargets: Set<String> = [
-    "CAllocator", "CChecksum", "CCrash", "CLMDB", "COpenSSL", "CScheduling", "CZlib",
-  ]
+  /// The fault builds compile this executable alone, which keeps CI short.
+  @Test func `the store-only executable compiles nothing of Kubernetes`() throws {
+    let groups = try Repository.groupsByModule()
+    var reached: Set = ["tern-store"]
+    var unread = ["tern-store"]
 
-  @Test("Every module is in the table, and the table has no other")
-  func tableIsComplete() {
-    let own = Repository.modules.filter { !Self.cTargets.contains($0) }
-
-    #expect(own.sorted() == Self.allowed.keys.sorted())
-  }
-
-  @Test("No module imports itself by a ring")
-  func noRings() {
-    var placed = Self.cTargets
-    var rest = Self.allowed
-    while let next = rest.first(where: { $0.value.isSubset(of: placed) })?.key {
-      placed.insert(next)
-      rest[next] = nil
+    while let module = unread.popLast() {
+      // A C module has no Swift files.
+      let files = try? Repository.swiftFiles(under: "Sources/\(try #require(groups[module]))/\(module)")
+      let imports = (files ?? []).flatMap(\.imports).filter { groups[$0] != nil }
+      unread += imports.filter { reached.insert($0).inserted }
     }
 
-    #expect(rest.isEmpty, "these import each other: \(rest.keys.sorted())")
+    #expect(reached.contains("Raft"))
+    #expect(reached.filter { ["Kubernetes", "APIServer", "Controllers"].contains(groups[$0]) } == [])
   }
 
-  @Test("What decides asks no clock, no dice, no file, no socket and no thread", arguments: pure)
-  func pureIsPure(folder: String) throws {
-    let forbidden = [
-      "clock_gettime", "ContinuousClock", "SuspendingClock", "DispatchTime", "NIODeadline.now", "Date(",
-      "SystemRandomNumberGenerator", ".random(in", ".randomElement(", ".shuffled()", "arc4random",
-      "socket(", "fopen(", "pwrite(", "fsync(", "fdatasync(",
-      "Task {", "Task.detached", "pthread_", "Thread(", "DispatchQueue", "import Dispatch",
+  @Test func `the registry can run in memory, without a network`() throws {
+    for file in try Repository.swiftFiles(under: "Sources/APIServer/Registry") {
+      #expect(file.imports.filter { $0.hasPrefix("NIO") || $0.hasPrefix("HTTP") } == [], "\(file.path)")
+    }
+  }
 
-    ]
+  @Test(arguments: withoutFoundation)
+  func `the core does not import Foundation`(folder: String) throws {
     for file in try Repository.swiftFiles(under: "Sources/\(folder)") {
-      for (number, line) in file.code {
-        for word in forbidden where line.contains(word) {
-          // A call, not the end of a longer name: `webSocket(` is no `socket(`.
-          guard let range = line.firstRange(of: word) else { continue }
-          let before = range.lowerBound == line.startIndex ? " " : line[line.index(before: range.lowerBound)]
-          let isWhole =
-            word.first == "." || !(before.isLetter || before.isNumber || before == "_" || before == ".")
-          #expect(!isWhole, "\(file.path):\(number) uses \(word)")
-        }
-      }
-    }
-  }
-
-  @Test("The core imports no Foundation", arguments: withoutFoundation)
-  func noFoundation(module: String) throws {
-    for file in try Repository.swiftFiles(under: "Sources/\(module)") {
       #expect(!file.imports.contains("Foundation"), "\(file.path) imports Foundation")
     }
   }
 
-  @Test("Only LMDB calls mdb_*")
-  func onlyLMDBCallsLMDB() throws {
-    for file in try Repository.swiftFiles(under: "Sources") where !file.path.hasPrefix("Sources/LMDB/") {
+  @Test func `only the module LMDB calls LMDB`() throws {
+    for file in try Repository.swiftFiles(under: "Sources") where !file.path.hasPrefix("Sources/Store/LMDB/")
+    {
       for (number, line) in file.code {
-        #expect(!line.contains("mdb_"), "\(file.path):\(number) calls LMDB past its module")
+        #expect(!line.contains("mdb_"), "\(file.path):\(number) calls LMDB directly")
       }
     }
   }

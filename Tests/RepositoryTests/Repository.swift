@@ -1,16 +1,25 @@
 import Foundation
+import TestSupport
 
 /// The files of this checkout.
 enum Repository {
-  static let root = URL(filePath: #filePath)
-    .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
+  private static let root = Checkout.root
 
-  /// The folders in Sources, one a module.
-  static let modules: [String] = {
-    let names =
-      (try? FileManager.default.contentsOfDirectory(atPath: root.appending(path: "Sources").path)) ?? []
-    return names.filter { !$0.hasPrefix(".") }
-  }()
+  /// Returns the names of the folders in a folder, which must exist.
+  static func folders(in path: String) throws -> [String] {
+    try FileManager.default.contentsOfDirectory(
+      at: root.appending(path: path), includingPropertiesForKeys: nil
+    )
+    .filter(\.hasDirectoryPath).map(\.lastPathComponent).sorted()
+  }
+
+  /// Returns the group of each module: `Sources/Store/Raft` is in the group `Store`.
+  static func groupsByModule() throws -> [String: String] {
+    let pairs = try folders(in: "Sources").flatMap { group in
+      try folders(in: "Sources/\(group)").map { ($0, group) }
+    }
+    return Dictionary(uniqueKeysWithValues: pairs)
+  }
 
   struct SwiftFile {
     /// From the root of the repository.

@@ -28,7 +28,7 @@ final class ThreeCores {
   init() {
     guard let command = try? CommandCodec.encode(Samples.put(1)) else { fatalError("a put does not encode") }
     payload = command
-    let founding = RestoredState(founding: Membership(voters: Self.members))
+    let founding = RestoredState(initialMembership: Membership(voters: Self.members))
     cores = Self.members.map { id in
       Raft(
         configuration: RaftConfiguration(id: id, seed: id.rawValue), restoring: founding,

@@ -18,16 +18,18 @@ package struct AdmissionRequest: Sendable {
   /// nil for a creation.
   package var old: JSONValue?
   /// False for a POST, whose body alone has the name: RBAC's `resourceNames` never allow one.
-  package var isNamedByPath = true
+  package var isNamedByPath: Bool
 
   package init(
-    operation: Operation, scope: ObjectScope, user: UserInfo, isDryRun: Bool, old: JSONValue?
+    operation: Operation, scope: ObjectScope, user: UserInfo, isDryRun: Bool, old: JSONValue?,
+    isNamedByPath: Bool
   ) {
     self.operation = operation
     self.scope = scope
     self.user = user
     self.isDryRun = isDryRun
     self.old = old
+    self.isNamedByPath = isNamedByPath
   }
 }
 

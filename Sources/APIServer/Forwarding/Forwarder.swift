@@ -24,7 +24,7 @@ package final class Forwarder: Sendable {
       return WebClient(group: group, options: made)
     }
     let identity = options.kubeletIdentity
-    kubelets = try client(options.kubeletAuthorities.map { .authorities($0) } ?? .anyone, identity)
+    kubelets = try client(options.kubeletCAs.map { .caBundle($0) } ?? .anyone, identity)
     unverifiedKubelets = try client(.anyone, identity)
     others = try client(.anyone, nil)
   }

@@ -5,7 +5,7 @@ package import TLS
 /// How an API server reaches the kubelets of its nodes.
 package struct ForwardingOptions: Sendable {
   /// --kubelet-certificate-authority; nil: any certificate is taken, as upstream does.
-  package var kubeletAuthorities: [Certificate]?
+  package var kubeletCAs: [Certificate]?
   /// --kubelet-client-certificate: whom a kubelet sees.
   package var kubeletIdentity: TLSIdentity?
   /// --kubelet-preferred-address-types: the first that a node has is used.

@@ -27,10 +27,10 @@ package enum DeletionPlan: Sendable {
     if kind.group.isEmpty, kind.kind == "Namespace" { return namespace(object, options, now) }
     var object = object
     if kind.isCRD, object.at("metadata", "deletionTimestamp")?.string == nil {
-      object = DefinitionStatus.terminating(object, now: now)
+      object = CRDStatus.terminating(object, now: now)
     }
     let finalizers = self.finalizers(object, options, kind)
-    let strategy = KindRules.of(kind)
+    let strategy = Strategy.of(kind)
     let graceful: Int64?
     switch grace(&object, options, strategy, now) {
     case .none: graceful = nil
@@ -85,7 +85,7 @@ package enum DeletionPlan: Sendable {
 
   /// Sets time and period of a graceful deletion. One that is under way can only be shortened.
   private static func grace(
-    _ object: inout JSONValue, _ options: DeleteOptions, _ strategy: KindRules, _ now: Timestamp
+    _ object: inout JSONValue, _ options: DeleteOptions, _ strategy: Strategy, _ now: Timestamp
   ) -> Grace {
     guard let wanted = strategy.gracePeriodSeconds(object, options.gracePeriodSeconds) else { return .none }
     guard let text = object.at("metadata", "deletionTimestamp")?.string else {

@@ -11,25 +11,25 @@ internal import ValidationCore
 final class ObjectStrategy: Sendable {
   private let kind: GroupVersionKind
   private let custom: CustomVersion?
-  private let builtIn: KindRules
+  private let builtIn: Strategy
   private let hasStatus: Bool
 
   init(_ served: ServedResource) {
     kind = served.storedAs
     custom = served.custom
-    builtIn = KindRules.of(served.storedAs)
+    builtIn = Strategy.of(served.storedAs)
     hasStatus = served.subresource("status") != nil
   }
 
   var allowsCreateOnUpdate: Bool { custom == nil && builtIn.allowsCreateOnUpdate }
   var allowsUnconditionalUpdate: Bool { custom == nil && builtIn.allowsUnconditionalUpdate }
 
-  func prepareForCreate(_ object: inout JSONValue, _ context: RuleContext) {
+  func prepareForCreate(_ object: inout JSONValue, _ context: StrategyContext) {
     Preparation.create(&object, context)
     custom?.prepareForCreate(&object)
   }
 
-  func prepareForUpdate(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
+  func prepareForUpdate(_ new: inout JSONValue, _ old: JSONValue, _ context: StrategyContext) {
     Preparation.update(&new, old, context)
     custom?.prepareForUpdate(&new, old, subresource: context.subresource)
   }
@@ -45,18 +45,19 @@ final class ObjectStrategy: Sendable {
     }
   }
 
-  func errors(ofNew object: JSONValue, isNamespaced: Bool, _ context: RuleContext) throws(APIStatus)
+  func errors(ofNew object: JSONValue, isNamespaced: Bool, _ context: StrategyContext) throws(APIStatus)
     -> [FieldError]
   {
     if let custom { return custom.validateCreate(object) }
     let errors = Validation.create(object, isNamespaced: isNamespaced, context)
-    return errors.isEmpty && kind.isCRD ? try DefinitionCheck.errors(in: object, old: nil) : errors
+    return errors.isEmpty && kind.isCRD ? try CRDCompiledSchemaCheck.errors(in: object, old: nil) : errors
   }
 
-  func errors(of new: JSONValue, old: JSONValue, _ context: RuleContext) throws(APIStatus) -> [FieldError] {
+  func errors(of new: JSONValue, old: JSONValue, _ context: StrategyContext) throws(APIStatus) -> [FieldError]
+  {
     if let custom { return custom.validateUpdate(new, old, subresource: context.subresource) }
     let errors = Validation.update(new, old, context)
-    return errors.isEmpty && kind.isCRD ? try DefinitionCheck.errors(in: new, old: old) : errors
+    return errors.isEmpty && kind.isCRD ? try CRDCompiledSchemaCheck.errors(in: new, old: old) : errors
   }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {

@@ -74,10 +74,9 @@ extension Registry {
   ) async throws(APIStatus) -> PreparedWrite {
     let scope = call.scope
     let isDryRun = call.options.isDryRun
-    var request = AdmissionRequest(
+    let request = AdmissionRequest(
       operation: old == nil ? .create : .update, scope: scope, user: call.user, isDryRun: isDryRun,
-      old: old?.object)
-    request.isNamedByPath = !call.pathName.isEmpty
+      old: old?.object, isNamedByPath: !call.pathName.isEmpty)
     try await environment.admission.mutate(&new, request)
 
     var context = context(call)

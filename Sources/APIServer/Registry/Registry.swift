@@ -27,8 +27,8 @@ package final class Registry: Sendable {
     self.allocator = allocator
   }
 
-  func context(_ call: WriteCall) -> RuleContext {
-    var context = RuleContext(
+  func context(_ call: WriteCall) -> StrategyContext {
+    var context = StrategyContext(
       now: environment.now(), kind: codec.storedAs, subresource: call.scope.subresource)
     context.group = call.scope.served.kind.group
     context.resource = call.scope.resource.resource

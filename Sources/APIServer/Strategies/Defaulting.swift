@@ -7,7 +7,7 @@ internal import ValidationCore
 package enum Defaulting {
   package static func apply(_ object: inout JSONValue, as kind: GroupVersionKind) {
     if let type = Schema.shared.type(of: kind) { fill(&object, as: type) }
-    KindRules.of(kind).defaults(&object)
+    Strategy.of(kind).defaults(&object)
   }
 
   /// Applies the tables' defaults alone.

@@ -4,7 +4,7 @@ package import ValidationCore
 /// The server's hand on an object before it is checked and stored.
 package enum Preparation {
   /// Sets what every new object has; the name must have been made of `generateName` before.
-  package static func create(_ object: inout JSONValue, _ context: RuleContext) {
+  package static func create(_ object: inout JSONValue, _ context: StrategyContext) {
     if object["metadata"] == nil { object["metadata"] = [:] }
     object.updateIfPresent("metadata") { metadata in
       metadata["deletionTimestamp"] = nil
@@ -12,7 +12,7 @@ package enum Preparation {
       metadata["selfLink"] = nil
       dropRepeatedOwners(&metadata)
     }
-    KindRules.of(context.kind).prepareForCreate(&object, context)
+    Strategy.of(context.kind).prepareForCreate(&object, context)
     object.updateIfPresent("metadata") { metadata in
       metadata["creationTimestamp"] = .string(context.now.text)
       if !context.generateUID.isEmpty { metadata["uid"] = .string(context.generateUID) }
@@ -28,7 +28,7 @@ package enum Preparation {
   }
 
   /// Brings over from the old object what a client may leave out, or can't set.
-  package static func update(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
+  package static func update(_ new: inout JSONValue, _ old: JSONValue, _ context: StrategyContext) {
     if new["metadata"] == nil { new["metadata"] = [:] }
     new.updateIfPresent("metadata") { metadata in
       let before = old.value(at: "metadata")
@@ -42,6 +42,6 @@ package enum Preparation {
         metadata[name] = before[name]
       }
     }
-    KindRules.of(context.kind).prepareForUpdate(&new, old, context)
+    Strategy.of(context.kind).prepareForUpdate(&new, old, context)
   }
 }

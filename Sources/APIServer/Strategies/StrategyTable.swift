@@ -5,7 +5,7 @@ internal import WorkloadStrategies
 
 /// The strategies of all built-in kinds, merged from the tables of the API groups.
 enum StrategyTable {
-  static let rules: [GroupKind: KindRules] = {
+  static let rules: [GroupKind: Strategy] = {
     let tables = [
       PodStrategy.table, AppsStrategies.table, BatchStrategies.table,
       CoreConfigStrategies.table, ServiceStrategy.table, NodeStrategy.table,
@@ -17,17 +17,17 @@ enum StrategyTable {
       RegistrationStrategies.table, CRDStrategy.table, FlowControlStrategies.table,
       StorageVersionStrategy.table,
     ]
-    var all: [GroupKind: KindRules] = [:]
+    var all: [GroupKind: Strategy] = [:]
     for table in tables { all.merge(table) { first, _ in first } }
     return all
   }()
 }
 
-extension KindRules {
+extension Strategy {
   /// Returns the strategy of a kind, which all its versions share.
-  package static func of(_ kind: GroupKind) -> KindRules { StrategyTable.rules[kind] ?? .plain }
+  package static func of(_ kind: GroupKind) -> Strategy { StrategyTable.rules[kind] ?? .plain }
 
-  package static func of(_ kind: GroupVersionKind) -> KindRules {
+  package static func of(_ kind: GroupVersionKind) -> Strategy {
     of(GroupKind(group: kind.group, kind: kind.kind))
   }
 }

@@ -6,9 +6,9 @@ package import ValidationCore
 /// `Preparation`.
 package enum Validation {
   package static func create(
-    _ object: JSONValue, isNamespaced: Bool, _ context: RuleContext
+    _ object: JSONValue, isNamespaced: Bool, _ context: StrategyContext
   ) -> [FieldError] {
-    let rules = KindRules.of(context.kind)
+    let rules = Strategy.of(context.kind)
     var errors = FieldErrors()
     if !isReview(rules) {
       MetadataValidation.check(
@@ -20,22 +20,22 @@ package enum Validation {
   }
 
   package static func update(
-    _ new: JSONValue, _ old: JSONValue, _ context: RuleContext
+    _ new: JSONValue, _ old: JSONValue, _ context: StrategyContext
   ) -> [FieldError] {
     var errors = FieldErrors()
     MetadataValidation.checkUpdate(new.value(at: "metadata"), old.value(at: "metadata"), &errors)
     MetadataValidation.checkFinalizerNames(new.value(at: "metadata"), &errors)
-    KindRules.of(context.kind).validateUpdate(new, old, &errors, context)
+    Strategy.of(context.kind).validateUpdate(new, old, &errors, context)
     guard !errors.isEmpty, new["spec"] == old["spec"] else { return errors.errors }
     // A spec that was stored under laxer rules must not keep its object from losing a finalizer.
     var existing = FieldErrors()
-    KindRules.of(context.kind).validateUpdate(old, old, &existing, context)
+    Strategy.of(context.kind).validateUpdate(old, old, &existing, context)
     let tolerated = Set(existing.errors.map(\.path).filter { $0.description.hasPrefix("spec.") })
     return errors.errors.filter { !tolerated.contains($0.path) }
   }
 
   /// Questions that are asked by posting an object have no name and are never stored.
-  private static func isReview(_ rules: KindRules) -> Bool {
+  private static func isReview(_ rules: Strategy) -> Bool {
     if case .anything = rules.nameRule { return true }
     return false
   }

@@ -2,6 +2,13 @@ internal import Glibc
 
 /// The process as Linux's `/proc` describes it.
 package enum ProcessMetrics {
+  /// For a page that has no registry of its own.
+  package static func write(into text: inout MetricText) {
+    let registry = MetricsRegistry()
+    register(in: registry)
+    registry.write(into: &text)
+  }
+
   package static func register(in registry: MetricsRegistry) {
     registry.register("process_resident_memory_bytes", "Resident memory in bytes.", .gauge) {
       "\(residentBytes() ?? 0)"

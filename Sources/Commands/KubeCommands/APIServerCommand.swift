@@ -171,30 +171,30 @@ struct APIServerCommand: AsyncParsableCommand {
     let logger = Logger(
       label: "tern.apiserver", name: "apiserver", LogConfiguration(level: logLevel, format: logFormat))
     try await daemon.run(logger: logger) { [controllers] in
-      try await Replica.run(options, logger: logger) { loopback in
+      try await APIServerInstance.run(options, logger: logger) { loopback in
         if controllers { await Self.runControllers(loopback, logger) }
       }
     }
   }
 
   /// Every API server process runs the controllers, and leader election makes one of them active.
-  private static func runControllers(_ loopback: Replica.Loopback, _ logger: Logger) async {
+  private static func runControllers(_ loopback: APIServerInstance.Loopback, _ logger: Logger) async {
     let server = ServerAddress(host: loopback.host, port: loopback.port)
     // The server is this process, so its certificate needs no verification.
     let config = KubeConfig(server: server, trust: .anyone, token: .text(loopback.token))
     do {
       let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
       await Controllers.run(
-        client: client, options: Controllers.Options(authorities: loopback.authorities), logger: logger)
+        client: client, options: Controllers.Options(caBundle: loopback.caBundle), logger: logger)
     } catch {
       logger.error("cannot start the controllers: \(error)")
     }
   }
 
-  private func options() throws -> ReplicaOptions {
-    var options: ReplicaOptions
+  private func options() throws -> APIServerOptions {
+    var options: APIServerOptions
     do {
-      options = ReplicaOptions(stores: try Endpoint.list(parsing: etcdServers))
+      options = APIServerOptions(stores: try Endpoint.list(parsing: etcdServers))
     } catch {
       throw ValidationError("--etcd-servers: \(error)")
     }
@@ -211,12 +211,12 @@ struct APIServerCommand: AsyncParsableCommand {
     func put(_ value: String?, _ place: inout String) { if let value { place = value } }
     put(tlsCertFile, &options.certificateFile)
     put(tlsPrivateKeyFile, &options.keyFile)
-    put(clientCAFile, &options.clientAuthorityFile)
+    put(clientCAFile, &options.clientCAFile)
     put(serviceAccountSigningKeyFile, &options.accountSigningKeyFile)
     put(tokenAuthFile, &options.tokenFile)
     put(kubeletClientCertificate, &options.kubeletCertificateFile)
     put(kubeletClientKey, &options.kubeletKeyFile)
-    put(kubeletCertificateAuthority, &options.kubeletAuthorityFile)
+    put(kubeletCertificateAuthority, &options.kubeletCAFile)
     guard !options.certificateFile.isEmpty, !options.keyFile.isEmpty else {
       throw ValidationError(
         "either --cert-dir or both --tls-cert-file and --tls-private-key-file are required")
@@ -240,7 +240,7 @@ struct APIServerCommand: AsyncParsableCommand {
     return options
   }
 
-  private func useCertificateDirectory(_ directory: String, _ options: inout ReplicaOptions) throws {
+  private func useCertificateDirectory(_ directory: String, _ options: inout APIServerOptions) throws {
     try Directories.create(directory)
     let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
     let url = "https://" + (controlPlaneEndpoint ?? "\(host):\(securePort)")

@@ -9,7 +9,7 @@ package import Logging
 package enum Controllers {
   package struct Options: Sendable {
     /// The certificates, in PEM, by which pods know the API servers; empty: namespaces get none.
-    package var authorities: String
+    package var caBundle: String
     /// Between a namespace's deletion and that of its contents. Upstream has five seconds; here what a
     /// server's cache lags behind is milliseconds.
     package var namespaceDelay: Duration = .seconds(1)
@@ -17,7 +17,7 @@ package enum Controllers {
     package var leaseName = "tern-controllers"
     package var timing = LeaderElection.Timing()
 
-    package init(authorities: String) { self.authorities = authorities }
+    package init(caBundle: String) { self.caBundle = caBundle }
   }
 
   /// Until the task is cancelled. Any number of processes may call it: one at a time does the work.
@@ -41,9 +41,9 @@ package enum Controllers {
         await NamespaceController(client: client, namespaces: namespaces, delay: options.namespaceDelay).run()
       }
       group.addTask { await ServiceAccountController().run(client, namespaces: namespaces) }
-      if !options.authorities.isEmpty {
+      if !options.caBundle.isEmpty {
         group.addTask {
-          await RootCAPublisher(caBundle: options.authorities).run(client, namespaces: namespaces)
+          await RootCAPublisher(caBundle: options.caBundle).run(client, namespaces: namespaces)
         }
       }
       group.addTask { await GarbageCollector(client).run() }

@@ -48,7 +48,7 @@ package struct Certificate: Sendable {
   /// Seconds since 1970.
   package let notBefore: Int64
   package let notAfter: Int64
-  package let isAuthority: Bool
+  package let isCA: Bool
   /// Of the extended key usages, nil without such an extension.
   package let allowsServer: Bool?
   package let allowsClient: Bool?
@@ -66,7 +66,7 @@ package struct Certificate: Sendable {
     serial = taken(tern_certificate_serial(handle.pointer)) ?? []
     notBefore = facts.not_before
     notAfter = facts.not_after
-    isAuthority = facts.is_ca != 0
+    isCA = facts.is_ca != 0
     let usage = Int(facts.extended_usage)
     allowsServer = usage < 0 ? nil : usage & (TERN_EKU_SERVER | TERN_EKU_ANY) != 0
     allowsClient = usage < 0 ? nil : usage & (TERN_EKU_CLIENT | TERN_EKU_ANY) != 0

@@ -18,7 +18,7 @@ package struct CertificateAuthority: Sendable {
     if let key { own = key } else { own = try PrivateKey.generateP256() }
     let certificate = try CertificateTemplate(
       subject: DistinguishedName(commonName: commonName), notBefore: notBefore, notAfter: notAfter,
-      isAuthority: true
+      isCA: true
     ).sign(for: own.publicKey, issuer: nil, issuerKey: own)
     return CertificateAuthority(certificate: certificate, key: own)
   }
@@ -35,19 +35,19 @@ package struct CertificateTemplate: Sendable {
   /// Seconds since 1970.
   package var notBefore: Int64
   package var notAfter: Int64
-  package var isAuthority: Bool
+  package var isCA: Bool
   package var forServer: Bool
   package var forClient: Bool
 
   package init(
     subject: DistinguishedName, alternativeNames: AlternativeNames = AlternativeNames(), notBefore: Int64,
-    notAfter: Int64, isAuthority: Bool = false, forServer: Bool = false, forClient: Bool = false
+    notAfter: Int64, isCA: Bool = false, forServer: Bool = false, forClient: Bool = false
   ) {
     self.subject = subject
     self.alternativeNames = alternativeNames
     self.notBefore = notBefore
     self.notAfter = notAfter
-    self.isAuthority = isAuthority
+    self.isCA = isCA
     self.forServer = forServer
     self.forClient = forClient
   }
@@ -59,7 +59,7 @@ package struct CertificateTemplate: Sendable {
     var serial = SecureRandom.bytes(16)
     serial[0] = serial[0] & 0x7f | 0x40
     var usage = TERN_KU_DIGITAL_SIGNATURE | TERN_KU_KEY_ENCIPHERMENT
-    if isAuthority { usage |= TERN_KU_CERT_SIGN | TERN_KU_CRL_SIGN }
+    if isCA { usage |= TERN_KU_CERT_SIGN | TERN_KU_CRL_SIGN }
     let extended = (forServer ? TERN_EKU_SERVER : 0) | (forClient ? TERN_EKU_CLIENT : 0)
     let made = subject.withPointer { name in
       alternativeNames.withPointer { sans in
@@ -74,7 +74,7 @@ package struct CertificateTemplate: Sendable {
           request.serial_length = serial.count
           request.not_before = notBefore
           request.not_after = notAfter
-          request.is_ca = isAuthority ? 1 : 0
+          request.is_ca = isCA ? 1 : 0
           request.key_usage = Int32(usage)
           request.extended_usage = Int32(extended)
           return withExtendedLifetime((key, issuer, issuerKey)) { taken(tern_certificate_make(&request)) }

@@ -44,7 +44,7 @@ package final class TLSServerContext: Sendable {
     /// --tls-sni-cert-key: for clients that name such a host. Later ones come first.
     var named: [TLSIdentity]
     /// nil: no certificate is asked for.
-    var clientAuthorities: [Certificate]?
+    var clientCAs: [Certificate]?
     var requiresClientCertificate: Bool
     var offersHTTP2: Bool
     var handle: TLSContextHandle?
@@ -52,16 +52,16 @@ package final class TLSServerContext: Sendable {
 
   private let state: Mutex<State>
 
-  /// With `clientAuthorities` (also an empty list) clients are asked for a certificate; none and unverified
+  /// With `clientCAs` (also an empty list) clients are asked for a certificate; none and unverified
   /// ones are let in (Go's RequestClientCert): the authenticator decides. With
   /// `requiresClientCertificate` the
   /// handshake fails without one (RequireAnyClientCert).
   package init(
-    chain: [Certificate], key: PrivateKey, named: [TLSIdentity] = [], clientAuthorities: [Certificate]? = nil,
+    chain: [Certificate], key: PrivateKey, named: [TLSIdentity] = [], clientCAs: [Certificate]? = nil,
     requiresClientCertificate: Bool = false, offersHTTP2: Bool = true
   ) throws(TLSError) {
     var state = State(
-      standard: TLSIdentity(chain: chain, key: key), named: named, clientAuthorities: clientAuthorities,
+      standard: TLSIdentity(chain: chain, key: key), named: named, clientCAs: clientCAs,
       requiresClientCertificate: requiresClientCertificate, offersHTTP2: offersHTTP2)
     state.handle = try Self.make(state)
     self.state = Mutex(state)
@@ -75,8 +75,8 @@ package final class TLSServerContext: Sendable {
     }
   }
 
-  package func reload(clientAuthorities: [Certificate]) throws(TLSError) {
-    try change { $0.clientAuthorities = clientAuthorities }
+  package func reload(clientCAs: [Certificate]) throws(TLSError) {
+    try change { $0.clientCAs = clientCAs }
   }
 
   private func change(_ body: (inout State) -> Void) throws(TLSError) {
@@ -122,8 +122,8 @@ package final class TLSServerContext: Sendable {
       throw TLSError("the private key does not match the certificate")
     }
     _ = tern_tls_alpn_accept(handle.pointer, state.offersHTTP2 ? 1 : 0)
-    if let authorities = state.clientAuthorities {
-      let asked = Certificate.withPointers(authorities) {
+    if let caBundle = state.clientCAs {
+      let asked = Certificate.withPointers(caBundle) {
         tern_tls_request_client_certificate(
           handle.pointer, $0, $0.count, state.requiresClientCertificate ? 1 : 0) == 1
       }
@@ -137,7 +137,7 @@ package final class TLSServerContext: Sendable {
 package final class TLSClientContext: Sendable {
   package enum Trust: Sendable {
     case system
-    case authorities([Certificate])
+    case caBundle([Certificate])
     /// Anyone: insecure-skip-tls-verify, and kubelets without --kubelet-certificate-authority, as upstream.
     case anyone
   }
@@ -159,7 +159,7 @@ package final class TLSClientContext: Sendable {
     var trusted = true
     switch trust {
     case .system: trusted = tern_tls_trust(handle.pointer, nil, 0, 1) == 1
-    case .authorities(let roots):
+    case .caBundle(let roots):
       trusted = Certificate.withPointers(roots) { tern_tls_trust(handle.pointer, $0, $0.count, 0) == 1 }
     case .anyone: break
     }

@@ -1,6 +1,7 @@
 package import HTTP2
 package import Logging
 package import Member
+package import Metrics
 package import NIOCore
 
 /// Where a server listens and what bounds it.

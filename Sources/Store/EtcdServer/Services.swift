@@ -3,6 +3,7 @@ package import HTTP2
 import Keyspace
 package import Logging
 package import Member
+package import Metrics
 package import NIOCore
 
 /// The service table: every method of etcd's API, and what answers it.

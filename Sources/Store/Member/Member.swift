@@ -21,7 +21,7 @@ package final class Member: ServingMember {
     package var seed: UInt64
     package var diskTiming: DiskTiming
     /// What a check of the directory has found wrong with it, beforehand.
-    package var knownDamage: String?
+    package var knownCorruption: String?
     /// For snapshots that peers send.
     package var inspectSnapshot: SnapshotInspection
     /// Called once, on any thread, when the member can no longer keep its promises. The process must end: no
@@ -30,7 +30,7 @@ package final class Member: ServingMember {
 
     package init(
       configuration: ClusterConfiguration, member: MemberConfiguration, dataDirectory: String, logger: Logger,
-      seed: UInt64, diskTiming: DiskTiming = DiskTiming(), knownDamage: String? = nil,
+      seed: UInt64, diskTiming: DiskTiming = DiskTiming(), knownCorruption: String? = nil,
       inspectSnapshot: @escaping SnapshotInspection = DataCheck.inspect(snapshot:),
       onFatal: @escaping @Sendable (any Error) -> Void
     ) {
@@ -40,7 +40,7 @@ package final class Member: ServingMember {
       self.logger = logger
       self.seed = seed
       self.diskTiming = diskTiming
-      self.knownDamage = knownDamage
+      self.knownCorruption = knownCorruption
       self.inspectSnapshot = inspectSnapshot
       self.onFatal = onFatal
     }
@@ -107,10 +107,10 @@ package final class Member: ServingMember {
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try SmallFile.makeFolder(snapshotFolder)
     let fatal = OnceFatal { error in
-      guard DamagedData.isDamage(error) else { return options.onFatal(error) }
+      guard Quarantine.isCorruption(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.
       if options.quarantinesCorruptData || error is LostEntries {
-        DamagedData.note("\(error)", in: options.dataDirectory, options.logger)
+        Quarantine.note("\(error)", in: options.dataDirectory, options.logger)
       } else {
         Suspicion.write("\(error)", in: options.dataDirectory)
       }

@@ -36,7 +36,7 @@ package struct RestoredState: Sendable {
   }
 
   /// A member that starts for the first time in a cluster founded with `membership`.
-  package init(founding membership: Membership) {
+  package init(initialMembership membership: Membership) {
     self.init(
       hardState: HardState(), commit: 0,
       snapshot: SnapshotDescriptor(position: .origin, membership: membership), termRuns: [], lastIndex: 0,

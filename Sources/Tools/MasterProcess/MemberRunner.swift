@@ -26,7 +26,8 @@ func runMember(
       Member.Options(
         configuration: configuration, member: own, dataDirectory: dataDirectory, logger: logger,
         // The seed must differ at each start, and grow from one start to the next.
-        seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry), knownDamage: knownCorruption,
+        seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry),
+        knownCorruption: knownCorruption,
         inspectSnapshot: { try snapshots.inspect($0) },
         onFatal: { error in
           logger.critical("stopped: \(error)")

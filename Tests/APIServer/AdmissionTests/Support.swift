@@ -117,7 +117,8 @@ struct Cluster {
     let scope = ObjectScope(
       ServedResource(info), subresource: subresource, namespace: info.namespaced ? object.namespace : "",
       name: object.name)
-    return AdmissionRequest(operation: operation, scope: scope, user: user, isDryRun: false, old: old)
+    return AdmissionRequest(
+      operation: operation, scope: scope, user: user, isDryRun: false, old: old, isNamedByPath: true)
   }
 }
 

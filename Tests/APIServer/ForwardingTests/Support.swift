@@ -91,12 +91,12 @@ struct World {
     let node = try await WebServer.start(
       host: "127.0.0.1", port: 0, group: group,
       tls: try TLSServerContext(
-        chain: trust.kubelet.chain, key: trust.kubelet.key, clientAuthorities: [trust.authority.certificate]),
+        chain: trust.kubelet.chain, key: trust.kubelet.key, clientCAs: [trust.authority.certificate]),
       handler: { await kubelet.response($0) })
     let nodePort = node.port
     if !kubeletIsAlive { await node.drain(deadline: .now()) }
     var options = ForwardingOptions()
-    options.kubeletAuthorities = [trust.authority.certificate]
+    options.kubeletCAs = [trust.authority.certificate]
     options.kubeletIdentity = trust.client
     let forwarder = try Forwarder(options, group: group)
     let api = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: nil) { request in

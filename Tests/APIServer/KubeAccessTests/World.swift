@@ -73,7 +73,7 @@ struct Cluster {
 
   func authenticator(tokens: String? = nil, allowsAnonymous: Bool = true) throws -> Authenticator {
     Authenticator(
-      clientAuthorities: [authority.certificate], staticTokens: try tokens.map(StaticTokens.init(csv:)),
+      clientCAs: [authority.certificate], staticTokens: try tokens.map(StaticTokens.init(csv:)),
       issuers: [Self.issuer], keys: TokenKeys([key.publicKey]), reader: world,
       allowsAnonymous: allowsAnonymous)
   }

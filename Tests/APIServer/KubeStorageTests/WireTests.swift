@@ -40,7 +40,7 @@ import Testing
   @Test func `A revision in pieces is told whole, and what came before it at once`() throws {
     var position = WatchPosition(after: 10)
     func hear(_ revisions: [Int64], fragment: Bool = false) -> [Int64]? {
-      var answer = WatchAnswer()
+      var answer = WatchResponse()
       answer.watchID = 4
       answer.isFragment = fragment
       answer.changes = revisions.map {
@@ -50,7 +50,7 @@ import Testing
       guard case .changes(let changes, _) = position.received(answer) else { return nil }
       return changes.map(\.object.modRevision)
     }
-    var created = WatchAnswer()
+    var created = WatchResponse()
     created.isCreated = true
     created.watchID = 4
     _ = position.received(created)
@@ -73,15 +73,15 @@ import Testing
     range.count = 2
     range.header.revision = 301
     let whole = Array(ProtobufBytes.encode(range).readableBytesView)
-    #expect((try? RangeAnswer(decoding: ByteBuffer(bytes: whole)))?.objects.count == 2)
-    for length in 0..<whole.count { _ = try? RangeAnswer(decoding: ByteBuffer(bytes: whole[..<length])) }
+    #expect((try? RangeResponse(decoding: ByteBuffer(bytes: whole)))?.objects.count == 2)
+    for length in 0..<whole.count { _ = try? RangeResponse(decoding: ByteBuffer(bytes: whole[..<length])) }
     for at in whole.indices {
       for bit in 0..<8 {
         var bytes = whole
         bytes[at] ^= 1 << UInt8(bit)
-        _ = try? RangeAnswer(decoding: ByteBuffer(bytes: bytes))
-        _ = try? WatchAnswer(decoding: ByteBuffer(bytes: bytes))
-        _ = try? WriteAnswer(decoding: ByteBuffer(bytes: bytes))
+        _ = try? RangeResponse(decoding: ByteBuffer(bytes: bytes))
+        _ = try? WatchResponse(decoding: ByteBuffer(bytes: bytes))
+        _ = try? WriteResponse(decoding: ByteBuffer(bytes: bytes))
       }
     }
   }

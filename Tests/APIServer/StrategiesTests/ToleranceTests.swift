@@ -9,7 +9,7 @@ struct ToleranceTests {
   @Test("given a spec that is invalid by now, then its finalizer can go, but a changed spec is checked")
   func finalizer() {
     let kind = GroupVersionKind(group: "coordination.k8s.io", version: "v1", kind: "Lease")
-    let context = RuleContext(now: Timestamp(seconds: 0), kind: kind, subresource: "")
+    let context = StrategyContext(now: Timestamp(seconds: 0), kind: kind, subresource: "")
     let old: JSONValue = [
       "metadata": ["name": "a", "resourceVersion": "1", "finalizers": ["a.io/b"]],
       "spec": ["leaseDurationSeconds": -1],

@@ -16,7 +16,7 @@ import Testing
     let server = try await cluster.serve()
     let address = ServerAddress(host: "127.0.0.1", port: server.port, isSecure: false)
     let client = try KubeClient(KubeConfig(server: address), group: clientGroup)
-    var options = Controllers.Options(authorities: "pem")
+    var options = Controllers.Options(caBundle: "pem")
     options.namespaceDelay = .milliseconds(100)
     let running = Task { [options] in
       await Controllers.run(client: client, options: options, logger: Logger(label: "controllers"))

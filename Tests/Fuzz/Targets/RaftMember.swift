@@ -42,7 +42,8 @@ private struct LiedTo {
     configuration.maxMessageBytes = 100
     configuration.maxInflightMessages = 3
     configuration.maxUncommittedBytes = 1000
-    raft = Raft(configuration: configuration, restoring: RestoredState(founding: Self.membership), at: now)
+    raft = Raft(
+      configuration: configuration, restoring: RestoredState(initialMembership: Self.membership), at: now)
   }
 
   mutating func step(_ script: inout Script) throws {

@@ -1,3 +1,4 @@
+import Bytes
 import EtcdAPI
 import Foundation
 import HTTP2

@@ -128,7 +128,7 @@ private final class DeadPort {
     let config = KubeConfig(
       server: ServerAddress(host: "127.0.0.1", port: servers[0].port),
       more: [ServerAddress(host: "127.0.0.1", port: servers[1].port)],
-      trust: .authorities(.bytes(Array(authority.certificate.pem.utf8))), token: .text("secret"))
+      trust: .caBundle(.bytes(Array(authority.certificate.pem.utf8))), token: .text("secret"))
     let client = try KubeClient(config, group: clientGroup)
     var watch = try await client.watch(.configMaps)
     _ = try await client.create(.configMaps, configMap("first"))

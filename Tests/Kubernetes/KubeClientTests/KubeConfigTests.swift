@@ -57,7 +57,7 @@ import Testing
       #expect(
         config.servers.map(\.description)
           == ["https://127.0.0.1:6443", "https://127.0.0.1:6444", "https://[::1]:6445/sub"])
-      #expect(config.trust == .authorities(.file("\(directory)/ca.crt")))
+      #expect(config.trust == .caBundle(.file("\(directory)/ca.crt")))
       #expect(config.serverName == "kubernetes" && config.namespace == "shop")
       #expect(config.token == .file("\(directory)/token", fallback: "old"))
       #expect(config.impersonation?.groups == ["a", "b"])
@@ -105,7 +105,7 @@ import Testing
       }
       #expect(config.servers.map(\.description) == ["https://[fd00::1]:443"])
       #expect(config.namespace == "shop" && config.token == .file("\(directory)/token", fallback: "t"))
-      #expect(config.trust == .authorities(.file("\(directory)/ca.crt")))
+      #expect(config.trust == .caBundle(.file("\(directory)/ca.crt")))
     }
   }
 }

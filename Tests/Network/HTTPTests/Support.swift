@@ -37,13 +37,13 @@ struct Trust {
 
   func serverContext(http2: Bool = true) throws -> TLSServerContext {
     try TLSServerContext(
-      chain: [server.certificate], key: server.key, clientAuthorities: [authority.certificate],
+      chain: [server.certificate], key: server.key, clientCAs: [authority.certificate],
       offersHTTP2: http2)
   }
 
   func clientContext(shows: Bool = false, http2: Bool = true) throws -> TLSClientContext {
     try TLSClientContext(
-      trust: .authorities([authority.certificate]), chain: shows ? [client.certificate] : [],
+      trust: .caBundle([authority.certificate]), chain: shows ? [client.certificate] : [],
       key: shows ? client.key : nil, offersHTTP2: http2)
   }
 }

@@ -134,7 +134,7 @@ import Testing
       group: clientGroup,
       options: .init(
         tls: try TLSClientContext(
-          trust: .authorities([trust.authority.certificate]), serverName: "elsewhere.example")))
+          trust: .caBundle([trust.authority.certificate]), serverName: "elsewhere.example")))
     await #expect(throws: WebError.self) { try await strict.send(self.request(server, "/")) }
     let careless = WebClient(group: clientGroup, options: .init(tls: try TLSClientContext(trust: .anyone)))
     #expect(try await careless.send(request(server, "/", host: "localhost")).status == 200)
@@ -168,7 +168,7 @@ import Testing
       group: clientGroup,
       options: .init(
         tls: try TLSClientContext(
-          trust: .authorities([other.authority.certificate]), serverName: "a.example.org")))
+          trust: .caBundle([other.authority.certificate]), serverName: "a.example.org")))
     #expect(try await named.send(request(server, "/")).status == 200)
     #expect(try await client(trust).send(request(server, "/")).status == 200)
     named.close()
@@ -304,7 +304,7 @@ import Testing
     let trust = try Trust()
     let context = try TLSServerContext(
       chain: [trust.server.certificate], key: trust.server.key,
-      clientAuthorities: [trust.authority.certificate], requiresClientCertificate: true)
+      clientCAs: [trust.authority.certificate], requiresClientCertificate: true)
     let server = try await WebServer.start(
       host: "127.0.0.1", port: 0, group: group, tls: context, handler: handler(Seen()))
     let without = try client(trust)

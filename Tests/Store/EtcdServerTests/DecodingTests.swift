@@ -1,6 +1,7 @@
 import Bytes
 import EtcdAPI
 import Foundation
+import HTTP2
 import Keyspace
 import NIOCore
 import SwiftProtobuf

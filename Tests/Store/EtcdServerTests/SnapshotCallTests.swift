@@ -1,5 +1,6 @@
 import HTTP2
 import Logging
+import Metrics
 import NIOCore
 import NIOPosix
 import Testing

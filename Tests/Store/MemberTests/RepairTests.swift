@@ -82,7 +82,7 @@ struct RepairTests {
       let corrupt = try await follower(of: cluster)
       _ = try await cluster.put("a", "1", on: corrupt)
       await cluster.stop(corrupt)
-      try DamagedData.note("a page is not what it was", in: cluster.folder + "/" + corrupt)
+      try Quarantine.note("a page is not what it was", in: cluster.folder + "/" + corrupt)
       for _ in 0..<2 {
         try await cluster.start(corrupt)
         try await cluster.waitForVoters()
@@ -120,7 +120,7 @@ struct RepairTests {
       let corrupt = Array(cluster.names.prefix(2))
       _ = try await cluster.put("a", "1", on: corrupt[0])
       for name in cluster.names { await cluster.stop(name) }
-      for name in corrupt { try DamagedData.note("a test", in: cluster.folder + "/" + name) }
+      for name in corrupt { try Quarantine.note("a test", in: cluster.folder + "/" + name) }
       try await cluster.start(cluster.names[2])
       let starts = try corrupt.map(cluster.beginStart)
       try await Task.sleep(for: .seconds(3))
@@ -147,7 +147,7 @@ struct RepairTests {
       await cluster.stop("b")
       try cluster.moveData(of: "a", to: "old")
       try cluster.moveData(of: "b", to: "a")
-      try DamagedData.note("a test", in: cluster.folder + "/a")
+      try Quarantine.note("a test", in: cluster.folder + "/a")
       await #expect(throws: ForeignData.self) { try await cluster.start("a") }
       #expect(!cluster.hasQuarantined("a"))
       try cluster.moveData(of: "a", to: "b")

@@ -7,7 +7,7 @@ internal import PKI
 /// Publishes this API server in the endpoints of the Service `kubernetes`, and renews its identity Lease.
 struct EndpointReconciler: Sendable {
   let components: ServerComponents
-  let options: ReplicaOptions
+  let options: APIServerOptions
   let writer: SystemWriter
   let logger: Logger
 

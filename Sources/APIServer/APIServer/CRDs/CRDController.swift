@@ -26,7 +26,7 @@ final class CRDController: Sendable {
     /// By name, as stored.
     var objects: [String: JSONValue] = [:]
     /// Read once for each state.
-    var crds: [String: CustomDefinition] = [:]
+    var crds: [String: CRD] = [:]
     /// Whole groups: a name that one CRD gives up may be what another waits for.
     var dirtyGroups: Set<String> = []
     /// UIDs of those whose end is under way.
@@ -45,7 +45,7 @@ final class CRDController: Sendable {
     let (changes, changed) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     async let reconciling: Void = reconcile(at: changes, again: changed, handler)
     await CacheInformer(handler: handler).run { _, name, object in
-      let crd = object.flatMap { try? CustomDefinition($0) }
+      let crd = object.flatMap { try? CRD($0) }
       let isReady = self.known.withLock { known in
         if let any = object ?? known.objects[name] { known.dirtyGroups.insert(Self.group(of: any)) }
         known.objects[name] = object
@@ -119,14 +119,14 @@ final class CRDController: Sendable {
     var isDone = true
     for (at, object) in objects.enumerated() {
       let others = Array(objects[..<at] + objects[(at + 1)...])
-      let wanted = DefinitionStatus.settled(object, others: others, now: SystemClock.now())
+      let wanted = CRDStatus.reconciled(object, others: others, now: SystemClock.now())
       guard wanted["status"] != object["status"] else { continue }
       let scope = ObjectScope(handler.served, subresource: "status", name: object.name)
       let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
       do throws(APIStatus) {
         objects[at] = try await handler.registry.guaranteedUpdate(call) { (current) throws(APIStatus) in
           guard let current else { throw scope.notFound() }
-          return DefinitionStatus.settled(current, others: others, now: SystemClock.now())
+          return CRDStatus.reconciled(current, others: others, now: SystemClock.now())
         }.object(handler.registry.codec)
       } catch {
         guard error.reason != "NotFound" else { continue }

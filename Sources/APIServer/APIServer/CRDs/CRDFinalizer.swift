@@ -18,7 +18,7 @@ struct CRDFinalizer: Sendable {
   let crd: JSONValue
   let logger: Logger
 
-  private static let finalizer = JSONValue.string(DefinitionStatus.cleanupFinalizer)
+  private static let finalizer = JSONValue.string(CRDStatus.cleanupFinalizer)
   private var scope: ObjectScope { ObjectScope(handler.served, name: crd.name) }
 
   static func isWanted(by crd: JSONValue) -> Bool {
@@ -45,7 +45,7 @@ struct CRDFinalizer: Sendable {
 
   /// Whether there were any. From the store itself: a CRD may have objects and no served version.
   private func deleteObjects() async throws(APIStatus) -> Bool {
-    let custom = try CustomDefinition(crd)
+    let custom = try CRD(crd)
     guard custom.isEstablished, let version = custom.version(custom.storageVersion),
       let objects = components.builder.uncached(custom: ServedResource(custom, version))
     else { return false }

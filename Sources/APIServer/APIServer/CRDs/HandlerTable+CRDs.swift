@@ -23,7 +23,7 @@ extension HandlerTable {
       let conditions = crd.at("status", "conditions")?.array ?? []
       let isReconciled = conditions.contains { $0["type"] == "NamesAccepted" }
       if isReconciled,
-        try !CustomDefinition(crd).served.contains(where: { $0.kind.version == name.version })
+        try !CRD(crd).served.contains(where: { $0.kind.version == name.version })
       {
         throw .noSuchPath
       }

@@ -4,7 +4,7 @@ internal import KubeSchema
 
 extension ServedResource {
   /// A version of a custom resource.
-  convenience init(_ crd: CustomDefinition, _ version: CustomVersion) {
+  convenience init(_ crd: CRD, _ version: CustomVersion) {
     let kind = version.kind
     var verbs = ["delete", "deletecollection", "get", "list", "watch"]
     // Only what discovery says; objects of a CRD that goes can still be changed, so that they can go.

@@ -19,8 +19,8 @@ package struct ClusterCredentials: Sendable {
 
   package init(directory: String) { self.directory = directory }
 
-  package var authorityFile: String { path("ca.crt") }
-  package var authorityKeyFile: String { path("ca.key") }
+  package var caFile: String { path("ca.crt") }
+  package var caKeyFile: String { path("ca.key") }
   package var serverFile: String { path("apiserver.crt") }
   package var serverKeyFile: String { path("apiserver.key") }
   package var kubeletClientFile: String { path("apiserver-kubelet-client.crt") }
@@ -69,15 +69,15 @@ package struct ClusterCredentials: Sendable {
   }
 
   private func ensureCA(_ now: Int64) throws -> CertificateAuthority {
-    if let pem = Files.read(authorityFile), let key = Files.read(authorityKeyFile),
+    if let pem = Files.read(caFile), let key = Files.read(caKeyFile),
       let certificate = try Certificate.all(pem: pem).first
     {
       return CertificateAuthority(certificate: certificate, key: try PrivateKey(pem: key))
     }
     let made = try CertificateAuthority.make(
       commonName: "kubernetes", notBefore: now - 300, notAfter: now + Self.caLifetime)
-    try write(authorityKeyFile, made.key.pem, isSecret: true)
-    try write(authorityFile, made.certificate.pem, isSecret: false)
+    try write(caKeyFile, made.key.pem, isSecret: true)
+    try write(caFile, made.certificate.pem, isSecret: false)
     return made
   }
 
@@ -122,7 +122,7 @@ package struct ClusterCredentials: Sendable {
       clusters:
       - name: tern
         cluster:
-          certificate-authority-data: \(try encoded(authorityFile))
+          certificate-authority-data: \(try encoded(caFile))
           server: \(server)
       users:
       - name: kubernetes-admin

@@ -18,10 +18,10 @@ struct ServerCredentials: Sendable {
   let kubeletIdentity: (chain: [Certificate], key: PrivateKey)?
   let kubeletCAs: [Certificate]?
 
-  init(_ options: ReplicaOptions) throws {
+  init(_ options: APIServerOptions) throws {
     chain = try Certificate.all(pem: try Self.read(options.certificateFile))
     key = try PrivateKey(pem: try Self.read(options.keyFile))
-    let caBundle = options.clientAuthorityFile.isEmpty ? [] : try Self.read(options.clientAuthorityFile)
+    let caBundle = options.clientCAFile.isEmpty ? [] : try Self.read(options.clientCAFile)
     clientCAs = try Certificate.all(pem: caBundle)
     clientCABundle = String(decoding: caBundle, as: UTF8.self)
     signingKey =
@@ -47,8 +47,8 @@ struct ServerCredentials: Sendable {
         try PrivateKey(pem: try Self.read(options.kubeletKeyFile))
       )
     kubeletCAs =
-      options.kubeletAuthorityFile.isEmpty
-      ? nil : try Certificate.all(pem: try Self.read(options.kubeletAuthorityFile))
+      options.kubeletCAFile.isEmpty
+      ? nil : try Certificate.all(pem: try Self.read(options.kubeletCAFile))
   }
 
   private static func read(_ file: String) throws -> [UInt8] {

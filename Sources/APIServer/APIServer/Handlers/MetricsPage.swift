@@ -1,5 +1,4 @@
 internal import Catalog
-internal import Glibc
 internal import KubeSchema
 internal import KubeStorage
 internal import Metrics
@@ -38,23 +37,7 @@ struct MetricsPage: Sendable {
     for (labels, figures) in figures {
       text.sample("apiserver_resource_size_estimate_bytes", labels, Double(figures.storedBytes))
     }
-    text.family("process_resident_memory_bytes", .gauge, "Resident memory size in bytes.")
-    text.sample("process_resident_memory_bytes", "", Double(Self.residentBytes))
-    text.family("process_cpu_seconds_total", .counter, "Total user and system CPU time spent in seconds.")
-    text.sample("process_cpu_seconds_total", "", Self.processorSeconds)
+    ProcessMetrics.write(into: &text)
     return text.bytes
-  }
-
-  private static var residentBytes: Int {
-    guard let bytes = Files.read("/proc/self/statm") else { return 0 }
-    let words = String(decoding: bytes, as: UTF8.self).split(separator: " ")
-    return words.count > 1 ? (Int(words[1]) ?? 0) * Int(sysconf(Int32(_SC_PAGESIZE))) : 0
-  }
-
-  private static var processorSeconds: Double {
-    var usage = rusage()
-    getrusage(__rusage_who_t(RUSAGE_SELF.rawValue), &usage)
-    func seconds(_ time: timeval) -> Double { Double(time.tv_sec) + Double(time.tv_usec) / 1e6 }
-    return seconds(usage.ru_utime) + seconds(usage.ru_stime)
   }
 }

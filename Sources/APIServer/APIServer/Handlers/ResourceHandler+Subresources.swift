@@ -133,7 +133,7 @@ extension ResourceHandler {
     _ object: inout JSONValue, _ scope: ObjectScope, _ call: APICall, isDryRun: Bool = false
   ) async throws(APIStatus) {
     let request = AdmissionRequest(
-      operation: .create, scope: scope, user: call.user, isDryRun: isDryRun, old: nil)
+      operation: .create, scope: scope, user: call.user, isDryRun: isDryRun, old: nil, isNamedByPath: true)
     try await registry.environment.admission.mutate(&object, request)
     try await registry.environment.admission.validate(object, request)
   }

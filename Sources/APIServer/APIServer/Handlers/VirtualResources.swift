@@ -61,7 +61,7 @@ struct VirtualResources: Sendable {
     let isLocal = kind.kind == "LocalSubjectAccessReview"
     if isLocal { try object.place(in: call.info.namespace) }
     let errors = Validation.create(
-      object, isNamespaced: isLocal, RuleContext(now: SystemClock.now(), kind: kind))
+      object, isNamespaced: isLocal, StrategyContext(now: SystemClock.now(), kind: kind))
     guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
     return RequestBody(object: object, warnings: body?.warnings ?? [])
   }

@@ -10,7 +10,7 @@ internal import Synchronization
 /// the endpoint reconciler, the repair of allocations, and compaction.
 struct PostStartHooks: Sendable {
   private let components: ServerComponents
-  private let options: ReplicaOptions
+  private let options: APIServerOptions
   private let credentials: ServerCredentials
   private let logger: Logger
   private let isPrepared: ReadyFlag
@@ -20,8 +20,9 @@ struct PostStartHooks: Sendable {
   private let crdController: CRDController
 
   /// Before the server listens: without the checks that this adds, `/readyz` says yes.
-  init(components: ServerComponents, options: ReplicaOptions, credentials: ServerCredentials, logger: Logger)
-  {
+  init(
+    components: ServerComponents, options: APIServerOptions, credentials: ServerCredentials, logger: Logger
+  ) {
     self.components = components
     self.options = options
     self.credentials = credentials

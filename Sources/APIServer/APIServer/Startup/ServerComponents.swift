@@ -31,7 +31,7 @@ final class ServerComponents: Sendable {
   let loopbackToken: String
 
   init(
-    _ options: ReplicaOptions, _ credentials: ServerCredentials, store: EtcdStore, group: any EventLoopGroup
+    _ options: APIServerOptions, _ credentials: ServerCredentials, store: EtcdStore, group: any EventLoopGroup
   ) throws {
     self.store = store
     loopbackToken = Hex.encode(SecureRandom.bytes(32))
@@ -63,7 +63,7 @@ final class ServerComponents: Sendable {
       credentials.tokens
       + "\n\(loopbackToken),system:apiserver,\(SecureRandom.uuid()),\(KnownGroup.masters)\n"
     let authenticator = Authenticator(
-      clientAuthorities: credentials.clientCAs, staticTokens: try StaticTokens(csv: tokens),
+      clientCAs: credentials.clientCAs, staticTokens: try StaticTokens(csv: tokens),
       issuers: issuers,
       audiences: audiences, keys: keys, reader: reader, allowsAnonymous: options.allowsAnonymous)
     let identity = RequestIdentity(authenticator: authenticator, authorizer: authorizer)
@@ -81,7 +81,7 @@ final class ServerComponents: Sendable {
         issuer: options.accountIssuer, audiences: audiences, key: credentials.signingKey, reader: reader),
       health: health)
     var forwarding = ForwardingOptions()
-    forwarding.kubeletAuthorities = credentials.kubeletCAs
+    forwarding.kubeletCAs = credentials.kubeletCAs
     forwarding.kubeletIdentity = credentials.kubeletIdentity.map { TLSIdentity(chain: $0.chain, key: $0.key) }
     let connections = ForwardedConnections(forwarder: try Forwarder(forwarding, group: group), reader: reader)
     pipeline = RequestPipeline(

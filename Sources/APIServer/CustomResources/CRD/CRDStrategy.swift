@@ -4,11 +4,11 @@ package import ValidationCore
 
 /// The strategy of CustomResourceDefinitions.
 package enum CRDStrategy {
-  package static let table: [GroupKind: KindRules] = [
+  package static let table: [GroupKind: Strategy] = [
     GroupKind(group: "apiextensions.k8s.io", kind: "CustomResourceDefinition"): rules
   ]
 
-  private static let rules = KindRules.made { rules in
+  private static let rules = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.hasGeneration = true
     rules.defaults = { CRDDefaults.fill(&$0) }

@@ -30,14 +30,14 @@ package final class Authenticator: Sendable {
   private let allowsAnonymous: Bool
   private let known = Mutex(ExpiringCache<TokenIdentity>(capacity: 4096))
 
-  /// - clientAuthorities: who may sign clients' certificates.
+  /// - clientCAs: who may sign clients' certificates.
   /// - issuers: of service-account tokens; all are taken, the first gives new ones.
   /// - audiences: the server's own names in tokens, by default the issuers.
   package init(
-    clientAuthorities: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
+    clientCAs: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
     audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true
   ) {
-    certificates = ClientCertificates(caBundle: clientAuthorities)
+    certificates = ClientCertificates(caBundle: clientCAs)
     self.staticTokens = staticTokens
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(

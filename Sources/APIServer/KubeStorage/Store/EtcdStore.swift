@@ -78,10 +78,10 @@ package final class EtcdStore: ObjectStore {
     return try await withUnsafeContinuation { asker in lane.enter { $0.revisions.ask(asker) } }.get()
   }
 
-  func range(_ request: ByteBuffer) async throws(StoreFailure) -> RangeAnswer {
+  func range(_ request: ByteBuffer) async throws(StoreFailure) -> RangeResponse {
     let result = await lane.call(RPC.KV.range, request, kind: .read)
     do throws(CallFailure) {
-      return try RangeAnswer(result.get())
+      return try RangeResponse(result.get())
     } catch {
       throw StoreFailure(error)
     }
@@ -98,7 +98,7 @@ package final class EtcdStore: ObjectStore {
     var size = PageSize()
     while let from = page.nextKey, limit <= 0 || page.objects.count < limit {
       let wanted = limit <= 0 ? size.objects : min(size.objects, limit - page.objects.count)
-      let response: RangeAnswer
+      let response: RangeResponse
       do throws(StoreFailure) {
         response = try await range(
           StoreRequests.range(
@@ -181,7 +181,7 @@ package final class EtcdStore: ObjectStore {
   }
 
   func outcome(_ result: Result<ByteBuffer, CallFailure>) throws(CallFailure) -> WriteOutcome {
-    let response = try WriteAnswer(result.get())
+    let response = try WriteResponse(result.get())
     return response.isDone ? .done(revision: response.revision) : .conflict(current: response.found)
   }
 }

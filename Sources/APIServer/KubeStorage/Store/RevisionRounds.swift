@@ -37,7 +37,7 @@ final class RevisionRounds {
 
   private static func revision(_ result: Result<ByteBuffer, CallFailure>) -> Result<Int64, StoreFailure> {
     do throws(CallFailure) {
-      return .success(try RangeAnswer(result.get()).revision)
+      return .success(try RangeResponse(result.get()).revision)
     } catch {
       return .failure(StoreFailure(error))
     }

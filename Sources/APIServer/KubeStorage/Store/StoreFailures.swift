@@ -32,14 +32,14 @@ extension StoreFailure {
   }
 }
 
-extension RangeAnswer {
+extension RangeResponse {
   /// For an answer's place in the code, where all that can go wrong is a `CallFailure`.
   init(_ bytes: ByteBuffer) throws(CallFailure) {
     do throws(WireError) { try self.init(decoding: bytes) } catch { throw .undecodable }
   }
 }
 
-extension WriteAnswer {
+extension WriteResponse {
   init(_ bytes: ByteBuffer) throws(CallFailure) {
     do throws(WireError) { try self.init(decoding: bytes) } catch { throw .undecodable }
   }

@@ -85,7 +85,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
 
   func received(_ message: ByteBuffer) {
     guard case .running = phase else { return }
-    guard let response = try? WatchAnswer(decoding: message) else {
+    guard let response = try? WatchResponse(decoding: message) else {
       call?.cancel()
       return
     }

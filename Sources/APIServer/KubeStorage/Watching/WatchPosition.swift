@@ -34,7 +34,7 @@ struct WatchPosition {
     partial = []
   }
 
-  mutating func received(_ response: WatchAnswer) -> Output? {
+  mutating func received(_ response: WatchResponse) -> Output? {
     if response.isCancelled {
       // A member that refuses a watch names none.
       guard watchID == nil || response.watchID == watchID || response.watchID == -1 else { return nil }
@@ -62,7 +62,7 @@ struct WatchPosition {
     return true
   }
 
-  private mutating func changed(_ response: WatchAnswer) -> Output? {
+  private mutating func changed(_ response: WatchResponse) -> Output? {
     var changes = response.changes
     if let first = changes.first, first.object.modRevision < next {
       changes.removeAll { $0.object.modRevision < next }

@@ -29,7 +29,7 @@ extension Registry {
       scope.name = prefix.isEmpty ? name : GeneratedName.make(prefix: prefix, random: environment.random)
       if !prefix.isEmpty { object.set("metadata", "name", to: .string(scope.name)) }
       if scope.served.custom?.isTerminating ?? false {
-        throw .forbidden(scope.resource, scope.name, CustomDefinition.isGoingAway)
+        throw .forbidden(scope.resource, scope.name, CRD.isGoingAway)
       }
       let attempt = try await write(call.with(scope), at: scope.key, over: nil) { [object] _ in object }
       if case .written(let written) = attempt { return written }

@@ -29,7 +29,8 @@ extension Registry {
         return try await removeUnreadable(stored, scope, options, why: error)
       }
       let request = AdmissionRequest(
-        operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object)
+        operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
+        isNamedByPath: true)
       try await environment.admission.validate(nil, request)
       let plan: DeletionPlan
       do {

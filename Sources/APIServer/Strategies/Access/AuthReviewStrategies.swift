@@ -4,7 +4,7 @@ internal import ValidationCore
 
 /// Reviews of access and of tokens: questions that are answered, not stored.
 enum AuthReviewStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: access, kind: "SubjectAccessReview"): subjectReview,
     GroupKind(group: access, kind: "LocalSubjectAccessReview"): localReview,
     GroupKind(group: access, kind: "SelfSubjectAccessReview"): selfReview,
@@ -17,9 +17,9 @@ enum AuthReviewStrategies {
   private static let tokens = "authentication.k8s.io"
   private static let spec = FieldPath("spec")
 
-  private static let nameless = KindRules.made { $0.nameRule = .anything }
+  private static let nameless = Strategy.made { $0.nameRule = .anything }
 
-  private static let subjectReview = KindRules.made { rules in
+  private static let subjectReview = Strategy.made { rules in
     rules.nameRule = .anything
     rules.validate = { review, errors, _ in
       checkAttributes(review, &errors)
@@ -28,7 +28,7 @@ enum AuthReviewStrategies {
     }
   }
 
-  private static let selfReview = KindRules.made { rules in
+  private static let selfReview = Strategy.made { rules in
     rules.nameRule = .anything
     rules.validate = { review, errors, _ in
       checkAttributes(review, &errors)
@@ -36,7 +36,7 @@ enum AuthReviewStrategies {
     }
   }
 
-  private static let localReview = KindRules.made { rules in
+  private static let localReview = Strategy.made { rules in
     rules.nameRule = .anything
     rules.validate = { review, errors, _ in
       checkAttributes(review, &errors)
@@ -58,7 +58,7 @@ enum AuthReviewStrategies {
     }
   }
 
-  private static let tokenRequest = KindRules.made { rules in
+  private static let tokenRequest = Strategy.made { rules in
     rules.nameRule = .anything
     rules.defaults = { request in
       if request["spec"] == nil { request["spec"] = [:] }

@@ -16,7 +16,7 @@ enum CertificateConditions {
   }
 
   /// Fills in when a condition was written and when it changed.
-  static func stamp(_ new: inout JSONValue, _ old: JSONValue, _ context: RuleContext) {
+  static func stamp(_ new: inout JSONValue, _ old: JSONValue, _ context: StrategyContext) {
     let now: JSONValue = .string(context.now.text)
     var former: [ExactText: JSONValue] = [:]
     for condition in old.array(at: "status", "conditions") {

@@ -6,7 +6,7 @@ internal import ValidationCore
 
 /// Certificate requests, their approval and their fulfilment, and trust bundles.
 enum CertificateStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: group, kind: "CertificateSigningRequest"): request,
     GroupKind(group: group, kind: "ClusterTrustBundle"): bundle,
     GroupKind(group: group, kind: "PodCertificateRequest"): podRequest,
@@ -15,7 +15,7 @@ enum CertificateStrategies {
 
   /// The requester's name, groups and extra are the registry's to write: they come from authentication, and
   /// what a client sends for them is dropped here.
-  private static let request = KindRules.made { rules in
+  private static let request = Strategy.made { rules in
     // Kubelets name theirs in base64.
     rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = true
@@ -53,7 +53,7 @@ enum CertificateStrategies {
     }
   }
 
-  private static let bundle = KindRules.made { rules in
+  private static let bundle = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.validate = { object, errors, _ in CertificateValidation.checkBundle(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
@@ -63,7 +63,7 @@ enum CertificateStrategies {
     }
   }
 
-  private static let podRequest = KindRules.made { rules in
+  private static let podRequest = Strategy.made { rules in
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in
       let signer = object.string(at: "spec", "signerName")

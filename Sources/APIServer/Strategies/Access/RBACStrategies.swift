@@ -4,7 +4,7 @@ internal import ValidationCore
 
 /// Roles, their bindings, and service accounts.
 enum RBACStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: group, kind: "Role"): role,
     GroupKind(group: group, kind: "ClusterRole"): clusterRole,
     GroupKind(group: group, kind: "RoleBinding"): binding(namespaced: true),
@@ -13,14 +13,14 @@ enum RBACStrategies {
   ]
   private static let group = "rbac.authorization.k8s.io"
 
-  private static let role = KindRules.made { rules in
+  private static let role = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
     rules.validateBoth { checkRules($0, namespaced: true, &$1) }
   }
 
-  private static let clusterRole = KindRules.made { rules in
+  private static let clusterRole = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
@@ -30,8 +30,8 @@ enum RBACStrategies {
     }
   }
 
-  private static func binding(namespaced: Bool) -> KindRules {
-    KindRules.made { rules in
+  private static func binding(namespaced: Bool) -> Strategy {
+    Strategy.made { rules in
       rules.nameRule = .pathSegment
       rules.allowsCreateOnUpdate = true
       rules.allowsUnconditionalUpdate = true
@@ -46,7 +46,7 @@ enum RBACStrategies {
     }
   }
 
-  private static let serviceAccount = KindRules.made { rules in
+  private static let serviceAccount = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.prepareForCreate = { account, _ in cleanSecrets(&account) }
     rules.prepareForUpdate = { new, _, _ in cleanSecrets(&new) }

@@ -4,20 +4,20 @@ internal import ValidationCore
 
 /// Lease, LeaseCandidate, and events in both their groups.
 enum CoordinationStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "coordination.k8s.io", kind: "Lease"): lease,
     GroupKind(group: "coordination.k8s.io", kind: "LeaseCandidate"): leaseCandidate,
     GroupKind(group: "", kind: "Event"): event,
     GroupKind(group: "events.k8s.io", kind: "Event"): event,
   ]
 
-  private static let lease = KindRules.made { rules in
+  private static let lease = Strategy.made { rules in
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = false
     rules.validateBoth { checkLease($0, &$1) }
   }
 
-  private static let leaseCandidate = KindRules.made { rules in
+  private static let leaseCandidate = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.validate = { object, errors, _ in checkCandidate(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
@@ -27,7 +27,7 @@ enum CoordinationStrategies {
     }
   }
 
-  private static let event = KindRules.made { rules in
+  private static let event = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true

@@ -5,7 +5,7 @@ internal import WorkloadStrategies
 
 /// PriorityClass, RuntimeClass, and the kinds of gang scheduling.
 enum SchedulingStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "scheduling.k8s.io", kind: "PriorityClass"): priorityClass,
     GroupKind(group: "scheduling.k8s.io", kind: "Workload"): workload,
     GroupKind(group: "scheduling.k8s.io", kind: "PodGroup"): podGroup,
@@ -17,7 +17,7 @@ enum SchedulingStrategies {
     "system-node-critical": 2_000_001_000, "system-cluster-critical": 2_000_000_000,
   ]
 
-  private static let priorityClass = KindRules.made { rules in
+  private static let priorityClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.hasGeneration = true
     rules.defaults = { $0.setDefault("preemptionPolicy", "PreemptLowerPriority") }
@@ -57,7 +57,7 @@ enum SchedulingStrategies {
     return nil
   }
 
-  private static let runtimeClass = KindRules.made { rules in
+  private static let runtimeClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.allowsCreateOnUpdate = true
     rules.validate = { object, errors, _ in checkRuntime(object, &errors) }
@@ -81,7 +81,7 @@ enum SchedulingStrategies {
       &errors)
   }
 
-  private static let workload = KindRules.made { rules in
+  private static let workload = Strategy.made { rules in
     rules.separateStatus()
     rules.validate = { _, _, _ in }
     rules.validateUpdate = { new, old, errors, _ in
@@ -91,7 +91,7 @@ enum SchedulingStrategies {
     }
   }
 
-  private static let podGroup = KindRules.made { rules in
+  private static let podGroup = Strategy.made { rules in
     rules.separateStatus()
     rules.validate = { object, errors, _ in
       let path = FieldPath("spec").child("schedulingPolicy")

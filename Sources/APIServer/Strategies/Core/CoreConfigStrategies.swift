@@ -4,7 +4,7 @@ internal import ValidationCore
 
 /// ConfigMap, Secret, Namespace, LimitRange, ResourceQuota, Endpoints, ComponentStatus, Binding.
 enum CoreConfigStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "", kind: "ConfigMap"): configMap,
     GroupKind(group: "", kind: "Secret"): secret,
     GroupKind(group: "", kind: "Namespace"): namespace,
@@ -15,7 +15,7 @@ enum CoreConfigStrategies {
     GroupKind(group: "", kind: "Binding"): binding,
   ]
 
-  private static let configMap = KindRules.made { rules in
+  private static let configMap = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.validate = { object, errors, _ in ConfigMapValidation.check(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
@@ -24,7 +24,7 @@ enum CoreConfigStrategies {
     }
   }
 
-  private static let secret = KindRules.made { rules in
+  private static let secret = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { secret in
       secret.setDefaultIfEmpty("type", "Opaque")
@@ -38,7 +38,7 @@ enum CoreConfigStrategies {
     }
   }
 
-  private static let namespace = KindRules.made { rules in
+  private static let namespace = Strategy.made { rules in
     rules.nameRule = .dnsLabel
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { namespace in
@@ -72,14 +72,14 @@ enum CoreConfigStrategies {
     }
   }
 
-  private static let limitRange = KindRules.made { rules in
+  private static let limitRange = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.allowsCreateOnUpdate = true
     rules.defaults = { LimitRangeValidation.fillDefaults(&$0) }
     rules.validateBoth { LimitRangeValidation.check($0, &$1) }
   }
 
-  private static let resourceQuota = KindRules.made { rules in
+  private static let resourceQuota = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in QuotaValidation.check(object, &errors) }
@@ -96,7 +96,7 @@ enum CoreConfigStrategies {
     }
   }
 
-  private static let endpoints = KindRules.made { rules in
+  private static let endpoints = Strategy.made { rules in
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { endpoints in
@@ -105,7 +105,7 @@ enum CoreConfigStrategies {
     rules.validateBoth { EndpointsValidation.check($0, &$1) }
   }
 
-  private static let binding = KindRules.made { rules in
+  private static let binding = Strategy.made { rules in
     rules.validate = { binding, errors, _ in
       let target = FieldPath("target")
       let kind = binding.string(at: "target", "kind")
@@ -122,7 +122,7 @@ enum NamespaceValidation {
   /// Every namespace carries its name as a label, so that selectors can name one (KEP-2161).
   static let nameLabel = "kubernetes.io/metadata.name"
 
-  static func prepare(_ namespace: inout JSONValue, _ context: RuleContext) {
+  static func prepare(_ namespace: inout JSONValue, _ context: StrategyContext) {
     namespace["status"] = ["phase": "Active"]
     var finalizers = namespace.array(at: "spec", "finalizers")
     if !finalizers.contains("kubernetes") { finalizers.append("kubernetes") }

@@ -4,9 +4,9 @@ internal import ValidationCore
 
 /// Node: what its kubelet registers, and what may be changed of it later.
 enum NodeStrategy {
-  static let table: [GroupKind: KindRules] = [GroupKind(group: "", kind: "Node"): node]
+  static let table: [GroupKind: Strategy] = [GroupKind(group: "", kind: "Node"): node]
 
-  private static let node = KindRules.made { rules in
+  private static let node = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { fillDefaults(&$0) }
     rules.prepareForUpdate = { new, old, context in

@@ -4,9 +4,9 @@ internal import ValidationCore
 
 /// Service: defaults, and what an update may leave out or has to give up when the type changes.
 enum ServiceStrategy {
-  static let table: [GroupKind: KindRules] = [GroupKind(group: "", kind: "Service"): service]
+  static let table: [GroupKind: Strategy] = [GroupKind(group: "", kind: "Service"): service]
 
-  private static let service = KindRules.made { rules in
+  private static let service = Strategy.made { rules in
     rules.nameRule = .dns1035Label
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true

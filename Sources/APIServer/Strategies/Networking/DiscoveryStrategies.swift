@@ -4,14 +4,14 @@ internal import ValidationCore
 
 /// EndpointSlice (KEP-752).
 enum DiscoveryStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "discovery.k8s.io", kind: "EndpointSlice"): slice
   ]
   private static let maximumEndpoints = 1000
   private static let maximumAddresses = 100
   private static let maximumPorts = 20000
 
-  private static let slice = KindRules.made { rules in
+  private static let slice = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.hasGeneration = true
     rules.defaults = { slice in

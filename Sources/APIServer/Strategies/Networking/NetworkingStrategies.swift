@@ -4,7 +4,7 @@ internal import ValidationCore
 
 /// Ingress, IngressClass, NetworkPolicy, IPAddress, ServiceCIDR.
 enum NetworkingStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: group, kind: "Ingress"): ingress,
     GroupKind(group: group, kind: "IngressClass"): ingressClass,
     GroupKind(group: group, kind: "NetworkPolicy"): networkPolicy,
@@ -13,7 +13,7 @@ enum NetworkingStrategies {
   ]
   private static let group = "networking.k8s.io"
 
-  private static let ingress = KindRules.made { rules in
+  private static let ingress = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus()
     rules.validate = { object, errors, _ in
@@ -30,7 +30,7 @@ enum NetworkingStrategies {
     }
   }
 
-  private static let ingressClass = KindRules.made { rules in
+  private static let ingressClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus()
     rules.defaults = { object in
@@ -46,14 +46,14 @@ enum NetworkingStrategies {
     }
   }
 
-  private static let networkPolicy = KindRules.made { rules in
+  private static let networkPolicy = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus()
     rules.defaults = { NetworkPolicyValidation.fillDefaults(&$0) }
     rules.validateBoth { NetworkPolicyValidation.check($0, &$1) }
   }
 
-  private static let ipAddress = KindRules.made { rules in
+  private static let ipAddress = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.prepareForUpdate = { _, _, _ in }
     rules.validate = { object, errors, _ in
@@ -66,7 +66,7 @@ enum NetworkingStrategies {
     }
   }
 
-  private static let serviceCIDR = KindRules.made { rules in
+  private static let serviceCIDR = Strategy.made { rules in
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in AddressValidation.checkRanges(object, &errors) }
     rules.validateUpdate = { new, old, errors, context in

@@ -4,14 +4,14 @@ internal import ValidationCore
 
 /// FlowSchema and PriorityLevelConfiguration (KEP-1040).
 enum FlowControlStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: group, kind: "FlowSchema"): flowSchema,
     GroupKind(group: group, kind: "PriorityLevelConfiguration"): priorityLevel,
   ]
   private static let group = "flowcontrol.apiserver.k8s.io"
   private static let spec = FieldPath("spec")
 
-  private static let flowSchema = KindRules.made { rules in
+  private static let flowSchema = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus()
     rules.defaults = { object in
@@ -22,7 +22,7 @@ enum FlowControlStrategies {
     rules.validateBoth { checkSchema($0, &$1) }
   }
 
-  private static let priorityLevel = KindRules.made { rules in
+  private static let priorityLevel = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus()
     rules.defaults = { object in

@@ -5,7 +5,7 @@ internal import ValidationCore
 
 /// The strategies of the kinds that extend the API server: APIService, webhook configurations and admission policies.
 enum RegistrationStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "apiregistration.k8s.io", kind: "APIService"): apiService,
     GroupKind(group: admission, kind: "MutatingWebhookConfiguration"): webhooks(mutating: true),
     GroupKind(group: admission, kind: "ValidatingWebhookConfiguration"): webhooks(mutating: false),
@@ -16,7 +16,7 @@ enum RegistrationStrategies {
   ]
   private static let admission = "admissionregistration.k8s.io"
 
-  private static let apiService = KindRules.made { rules in
+  private static let apiService = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus(generation: false)
@@ -30,8 +30,8 @@ enum RegistrationStrategies {
     }
   }
 
-  private static func webhooks(mutating: Bool) -> KindRules {
-    KindRules.made { rules in
+  private static func webhooks(mutating: Bool) -> Strategy {
+    Strategy.made { rules in
       rules.allowsUnconditionalUpdate = false
       rules.hasGeneration = true
       rules.defaults = { WebhookValidation.fillDefaults(&$0, mutating: mutating) }
@@ -45,8 +45,8 @@ enum RegistrationStrategies {
     }
   }
 
-  private static func policy(mutating: Bool) -> KindRules {
-    KindRules.made { rules in
+  private static func policy(mutating: Bool) -> Strategy {
+    Strategy.made { rules in
       rules.separateStatus()
       rules.defaults = { object in
         if object["spec"] == nil { object["spec"] = [:] }
@@ -62,8 +62,8 @@ enum RegistrationStrategies {
     }
   }
 
-  private static func policyBinding(mutating: Bool) -> KindRules {
-    KindRules.made { rules in
+  private static func policyBinding(mutating: Bool) -> Strategy {
+    Strategy.made { rules in
       rules.separateStatus()
       rules.defaults = { object in
         object.updateIfPresent("spec") { spec in

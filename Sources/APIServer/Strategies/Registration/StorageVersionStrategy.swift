@@ -5,12 +5,12 @@ internal import ValidationCore
 /// StorageVersion and StorageVersionMigration: in which version objects lie in the store, and their
 /// rewriting.
 enum StorageVersionStrategy {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "internal.apiserver.k8s.io", kind: "StorageVersion"): storageVersion,
     GroupKind(group: "storagemigration.k8s.io", kind: "StorageVersionMigration"): migration,
   ]
 
-  private static let storageVersion = KindRules.made { rules in
+  private static let storageVersion = Strategy.made { rules in
     rules.nameRule = .pathSegment
     rules.separateStatus(generation: false)
     rules.validateUpdate = { new, old, errors, context in
@@ -22,7 +22,7 @@ enum StorageVersionStrategy {
     }
   }
 
-  private static let migration = KindRules.made { rules in
+  private static let migration = Strategy.made { rules in
     rules.separateStatus()
     rules.validate = { object, errors, _ in
       if object.string(at: "spec", "resource", "resource").isEmpty {

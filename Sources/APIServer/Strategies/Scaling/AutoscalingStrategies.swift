@@ -4,11 +4,11 @@ internal import ValidationCore
 
 /// HorizontalPodAutoscaler, in its stored version v2. (v1 is converted before rules apply.)
 enum AutoscalingStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "autoscaling", kind: "HorizontalPodAutoscaler"): autoscaler
   ]
 
-  private static let autoscaler = KindRules.made { rules in
+  private static let autoscaler = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus(generation: false)
     rules.defaults = { fillDefaults(&$0) }

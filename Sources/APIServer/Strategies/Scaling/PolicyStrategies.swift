@@ -4,12 +4,12 @@ internal import ValidationCore
 
 /// PodDisruptionBudget and Eviction.
 enum PolicyStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "policy", kind: "PodDisruptionBudget"): budget,
     GroupKind(group: "policy", kind: "Eviction"): .plain,
   ]
 
-  private static let budget = KindRules.made { rules in
+  private static let budget = Strategy.made { rules in
     rules.separateStatus()
     rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = false

@@ -4,7 +4,7 @@ internal import ValidationCore
 
 /// The kinds of resource.k8s.io (KEP-4381), in their stored versions.
 enum ResourceClaimStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: group, kind: "ResourceClaim"): claim,
     GroupKind(group: group, kind: "ResourceClaimTemplate"): template,
     GroupKind(group: group, kind: "DeviceClass"): deviceClass,
@@ -15,7 +15,7 @@ enum ResourceClaimStrategies {
   private static let group = "resource.k8s.io"
   private static let spec = FieldPath("spec")
 
-  private static let claim = KindRules.made { rules in
+  private static let claim = Strategy.made { rules in
     rules.separateStatus(generation: false)
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { object in object.updateIfPresent("spec") { fillDefaults(&$0) } }
@@ -29,7 +29,7 @@ enum ResourceClaimStrategies {
     }
   }
 
-  private static let template = KindRules.made { rules in
+  private static let template = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { object in
       object.updateIfPresent("spec") { outer in outer.updateIfPresent("spec") { fillDefaults(&$0) } }
@@ -41,7 +41,7 @@ enum ResourceClaimStrategies {
     }
   }
 
-  private static let deviceClass = KindRules.made { rules in
+  private static let deviceClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.hasGeneration = true
     rules.prepareForCreate = { object, _ in object.set("metadata", "generation", to: 1) }
@@ -51,7 +51,7 @@ enum ResourceClaimStrategies {
     }
   }
 
-  private static let slice = KindRules.made { rules in
+  private static let slice = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.hasGeneration = true
     rules.prepareForCreate = { object, context in
@@ -75,7 +75,7 @@ enum ResourceClaimStrategies {
     }
   }
 
-  private static let taintRule = KindRules.made { rules in
+  private static let taintRule = Strategy.made { rules in
     rules.separateStatus()
     rules.allowsUnconditionalUpdate = true
     let prepare = rules.prepareForCreate
@@ -98,7 +98,7 @@ enum ResourceClaimStrategies {
     }
   }
 
-  private static let poolRequest = KindRules.made { rules in
+  private static let poolRequest = Strategy.made { rules in
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in
       Checks.csiDriverName(object.string(at: "spec", "driver"), spec.child("driver"), &errors)

@@ -5,7 +5,7 @@ internal import ValidationCore
 
 /// PersistentVolume, PersistentVolumeClaim and the kinds of storage.k8s.io.
 enum VolumeStrategies {
-  static let table: [GroupKind: KindRules] = [
+  static let table: [GroupKind: Strategy] = [
     GroupKind(group: "", kind: "PersistentVolume"): persistentVolume,
     GroupKind(group: "", kind: "PersistentVolumeClaim"): persistentVolumeClaim,
     GroupKind(group: group, kind: "StorageClass"): storageClass,
@@ -17,7 +17,7 @@ enum VolumeStrategies {
   ]
   private static let group = "storage.k8s.io"
 
-  private static let persistentVolume = KindRules.made { rules in
+  private static let persistentVolume = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { PersistentVolumeValidation.fillDefaults(&$0) }
     rules.prepareForCreate = { volume, context in
@@ -41,7 +41,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let persistentVolumeClaim = KindRules.made { rules in
+  private static let persistentVolumeClaim = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { claim in
       if claim["status"] == nil { claim["status"] = [:] }
@@ -70,7 +70,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let storageClass = KindRules.made { rules in
+  private static let storageClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { object in
       object.setDefault("reclaimPolicy", "Delete")
@@ -88,7 +88,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let volumeAttributesClass = KindRules.made { rules in
+  private static let volumeAttributesClass = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = true
     rules.validate = { object, errors, _ in
       Checks.csiDriverName(object.string(at: "driverName"), FieldPath("driverName"), &errors)
@@ -101,7 +101,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let volumeAttachment = KindRules.made { rules in
+  private static let volumeAttachment = Strategy.made { rules in
     rules.resetFields = { $1 == "status" ? $0.without(["metadata"]) : $0 }
     rules.allowsUnconditionalUpdate = false
     rules.separateStatus(generation: false, statusKeepsMetadata: true)
@@ -112,7 +112,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let csiDriver = KindRules.made { rules in
+  private static let csiDriver = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.defaults = { object in
       if object["spec"] == nil { object["spec"] = [:] }
@@ -140,7 +140,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let csiNode = KindRules.made { rules in
+  private static let csiNode = Strategy.made { rules in
     rules.allowsUnconditionalUpdate = false
     rules.validate = { object, errors, _ in CSIValidation.checkNode(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
@@ -149,7 +149,7 @@ enum VolumeStrategies {
     }
   }
 
-  private static let csiStorageCapacity = KindRules.made { rules in
+  private static let csiStorageCapacity = Strategy.made { rules in
     rules.validate = { object, errors, _ in CSIValidation.checkCapacity(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
       CSIValidation.checkCapacity(new, &errors)

@@ -4,7 +4,7 @@ package import ValidationCore
 
 /// Deployments, ReplicaSets, StatefulSets, DaemonSets, their revisions, and ReplicationControllers.
 package enum AppsStrategies {
-  package static let table: [GroupKind: KindRules] = [
+  package static let table: [GroupKind: Strategy] = [
     GroupKind(group: "apps", kind: "Deployment"): DeploymentStrategy.rules,
     GroupKind(group: "apps", kind: "ReplicaSet"): replicaSet,
     GroupKind(group: "apps", kind: "StatefulSet"): StatefulSetStrategy.rules,
@@ -15,7 +15,7 @@ package enum AppsStrategies {
 
   private static let spec = FieldPath("spec")
 
-  private static let replicaSet = KindRules.made { rules in
+  private static let replicaSet = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = { object in
       object.updateIfPresent("spec") { $0.setDefault("replicas", 1) }
@@ -58,7 +58,7 @@ package enum AppsStrategies {
     }
   }
 
-  private static let controllerRevision = KindRules.made { rules in
+  private static let controllerRevision = Strategy.made { rules in
     rules.validate = { object, errors, _ in checkRevision(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
       checkRevision(new, &errors)
@@ -71,7 +71,7 @@ package enum AppsStrategies {
     Checks.notNegative(object.int64(at: "revision"), FieldPath("revision"), &errors)
   }
 
-  private static let replicationController = KindRules.made { rules in
+  private static let replicationController = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = { object in
       let labels = object.object(at: "spec", "template", "metadata", "labels")

@@ -4,7 +4,7 @@ package import ValidationCore
 
 /// Jobs and CronJobs.
 package enum BatchStrategies {
-  package static let table: [GroupKind: KindRules] = [
+  package static let table: [GroupKind: Strategy] = [
     GroupKind(group: "batch", kind: "Job"): job,
     GroupKind(group: "batch", kind: "CronJob"): cronJob,
   ]
@@ -12,7 +12,7 @@ package enum BatchStrategies {
   private static let spec = FieldPath("spec")
   private static let uidLabel = "batch.kubernetes.io/controller-uid"
 
-  private static let job = KindRules.made { rules in
+  private static let job = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = fillJob
     rules.prepareForCreate = { object, context in
@@ -153,7 +153,7 @@ package enum BatchStrategies {
     }
   }
 
-  private static let cronJob = KindRules.made { rules in
+  private static let cronJob = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = { object in
       object.updateIfPresent("spec") { spec in

@@ -4,7 +4,7 @@ internal import ValidationCore
 enum DaemonSetStrategy {
   private static let spec = FieldPath("spec")
 
-  static let rules = KindRules.made { rules in
+  static let rules = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = { object in
       object.updateIfPresent("spec", fill)

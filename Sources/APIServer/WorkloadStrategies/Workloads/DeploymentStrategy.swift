@@ -5,7 +5,7 @@ internal import ValidationCore
 enum DeploymentStrategy {
   private static let spec = FieldPath("spec")
 
-  static let rules = KindRules.made { rules in
+  static let rules = Strategy.made { rules in
     rules.resetFields = { $1 == "status" ? $0.without("labels", in: "metadata") : $0 }
     rules.hasGeneration = true
     rules.defaults = { object in object.updateIfPresent("spec", fill) }

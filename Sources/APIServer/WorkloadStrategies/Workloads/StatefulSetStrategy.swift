@@ -9,7 +9,7 @@ enum StatefulSetStrategy {
     "persistentVolumeClaimRetentionPolicy", "minReadySeconds",
   ]
 
-  static let rules = KindRules.made { rules in
+  static let rules = Strategy.made { rules in
     rules.separateStatus()
     rules.nameRule = .dnsLabel
     rules.defaults = { object in object.updateIfPresent("spec", fill) }

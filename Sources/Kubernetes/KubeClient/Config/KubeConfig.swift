@@ -16,7 +16,7 @@ package struct KubeConfig: Sendable {
 
   package enum Trust: Sendable, Hashable {
     case system
-    case authorities(Material)
+    case caBundle(Material)
     /// insecure-skip-tls-verify.
     case anyone
   }

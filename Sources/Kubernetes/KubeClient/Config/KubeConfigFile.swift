@@ -47,7 +47,7 @@ extension KubeConfig {
     let hasCA = FileReading.exists(directory + "/ca.crt")
     var config = KubeConfig(
       server: ServerAddress(host: host, port: port),
-      trust: hasCA ? .authorities(.file(directory + "/ca.crt")) : .system,
+      trust: hasCA ? .caBundle(.file(directory + "/ca.crt")) : .system,
       token: .file(directory + "/token", fallback: TokenSource.trimmed(token)))
     if let name = try? FileReading.bytes(directory + "/namespace") {
       let text = TokenSource.trimmed(name)
@@ -136,7 +136,7 @@ struct KubeConfigFiles {
     if cluster["insecure-skip-tls-verify"]?.bool == true {
       trust = .anyone
     } else if let ca = try material(cluster, "certificate-authority", directory) {
-      trust = .authorities(ca)
+      trust = .caBundle(ca)
     }
     var config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: trust)
     if let serverName = cluster["tls-server-name"]?.string, !serverName.isEmpty {

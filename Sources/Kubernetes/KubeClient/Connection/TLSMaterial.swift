@@ -9,7 +9,7 @@ struct TLSMaterial: Sendable, Equatable {
   private var key: [UInt8]?
 
   init(_ config: KubeConfig) throws(KubeConfigError) {
-    if case .authorities(let material) = config.trust { caBundle = try Self.read(material) }
+    if case .caBundle(let material) = config.trust { caBundle = try Self.read(material) }
     if let identity = config.identity {
       certificate = try Self.read(identity.certificate)
       key = try Self.read(identity.key)
@@ -28,14 +28,14 @@ struct TLSMaterial: Sendable, Equatable {
     switch config.trust {
     case .system: trust = .system
     case .anyone: trust = .anyone
-    case .authorities:
+    case .caBundle:
       let found = try Self.pki("the CA bundle") { () throws(PKIError) in
         try Certificate.all(pem: caBundle ?? [])
       }
       guard !found.isEmpty else {
         throw KubeConfigError("the CA bundle contains no certificates")
       }
-      trust = .authorities(found)
+      trust = .caBundle(found)
     }
     var chain: [Certificate] = []
     var own: PrivateKey?

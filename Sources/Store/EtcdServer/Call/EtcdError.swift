@@ -1,3 +1,4 @@
+package import Bytes
 package import HTTP2
 package import Keyspace
 package import Member

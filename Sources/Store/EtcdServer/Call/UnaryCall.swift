@@ -2,6 +2,7 @@ import Failpoints
 import HTTP2
 import Keyspace
 import Member
+import Metrics
 import NIOCore
 import NIOPosix
 

@@ -1,6 +1,8 @@
+import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
+import Metrics
 import NIOCore
 
 extension KVService {

@@ -1,5 +1,7 @@
+import Bytes
 import HTTP2
 import Keyspace
+import Metrics
 import NIOCore
 
 extension KVService {

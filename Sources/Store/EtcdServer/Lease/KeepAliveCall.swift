@@ -1,3 +1,4 @@
+import Bytes
 import Failpoints
 import HTTP2
 import Keyspace

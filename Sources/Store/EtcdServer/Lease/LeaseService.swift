@@ -1,3 +1,4 @@
+import Bytes
 import EtcdAPI
 import Failpoints
 import HTTP2

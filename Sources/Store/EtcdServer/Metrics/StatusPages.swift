@@ -1,4 +1,5 @@
 import HTTP2
+import Metrics
 import Raft
 
 /// What plain HTTP shows on the metrics address, and on the client address beside gRPC as etcd does:

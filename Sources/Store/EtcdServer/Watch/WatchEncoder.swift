@@ -1,3 +1,5 @@
+import Bytes
+import HTTP2
 package import Keyspace
 package import NIOCore
 

@@ -3,6 +3,7 @@ import HTTP2
 import Keyspace
 import Logging
 import Member
+import Metrics
 import NIOCore
 import NIOPosix
 import Raft

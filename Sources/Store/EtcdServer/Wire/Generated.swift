@@ -1,3 +1,4 @@
+import Bytes
 import EtcdAPI
 import HTTP2
 import NIOCore

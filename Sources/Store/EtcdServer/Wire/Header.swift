@@ -1,3 +1,4 @@
+import Bytes
 import NIOCore
 
 /// The `ResponseHeader` of one answer: who says it, and at which revision and term.

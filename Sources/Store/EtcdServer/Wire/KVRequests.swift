@@ -1,3 +1,5 @@
+import Bytes
+
 /// The KV requests as they stand on the wire, field for field. `merge` follows protobuf: a later value of a
 /// field replaces an earlier one, a later message is merged into it, unknown fields are skipped.
 package struct RangeFields: Hashable, Sendable {

@@ -1,9 +1,11 @@
+import Bytes
+import HTTP2
 package import Keyspace
 package import NIOCore
 
 /// The answers of the KV service, each measured and then written at once. Without a header they are the parts
 /// of a txn's answer.
-enum PutAnswer {
+enum PutEncoding {
   static func size(_ header: Header?, previous: KeyValue?) -> Int {
     (header.map { WireSize.message($0.size) } ?? 0) + (previous.map { WireSize.message($0.wireSize()) } ?? 0)
   }
@@ -16,7 +18,7 @@ enum PutAnswer {
   }
 }
 
-enum RangeAnswer {
+enum RangeEncoding {
   static func size(_ header: Header?, _ result: RangeResult) -> Int {
     var size = (header.map { WireSize.message($0.size) } ?? 0)
     for keyValue in result.keyValues { size += WireSize.message(keyValue.wireSize()) }
@@ -34,7 +36,7 @@ enum RangeAnswer {
   }
 }
 
-enum DeleteAnswer {
+enum DeleteEncoding {
   static func size(_ header: Header?, deleted: Int64, previous: [KeyValue]) -> Int {
     var size = (header.map { WireSize.message($0.size) } ?? 0) + WireSize.field(deleted)
     for keyValue in previous { size += WireSize.message(keyValue.wireSize()) }
@@ -52,7 +54,7 @@ enum DeleteAnswer {
 }
 
 /// etcd gives each part of a txn's answer a header that holds the revision alone.
-enum TxnAnswer {
+enum TxnEncoding {
   static func size(_ header: Header?, _ result: TxnResult, part: Header) -> Int {
     var size = (header.map { WireSize.message($0.size) } ?? 0) + WireSize.field(result.succeeded)
     for operation in result.results {
@@ -70,13 +72,13 @@ enum TxnAnswer {
       switch operation {
       case .range(let range):
         writer.message(0x0A, size: inner)
-        RangeAnswer.write(part, range, to: &writer)
+        RangeEncoding.write(part, range, to: &writer)
       case .put(let previous):
         writer.message(0x12, size: inner)
-        PutAnswer.write(part, previous: previous, to: &writer)
+        PutEncoding.write(part, previous: previous, to: &writer)
       case .delete(let deleted, let previous):
         writer.message(0x1A, size: inner)
-        DeleteAnswer.write(part, deleted: deleted, previous: previous, to: &writer)
+        DeleteEncoding.write(part, deleted: deleted, previous: previous, to: &writer)
       case .txn(let txn):
         writer.message(0x22, size: inner)
         write(part, txn, part: part, to: &writer)
@@ -86,9 +88,9 @@ enum TxnAnswer {
 
   private static func size(of operation: TxnResult.OperationResult, _ part: Header) -> Int {
     switch operation {
-    case .range(let range): RangeAnswer.size(part, range)
-    case .put(let previous): PutAnswer.size(part, previous: previous)
-    case .delete(let deleted, let previous): DeleteAnswer.size(part, deleted: deleted, previous: previous)
+    case .range(let range): RangeEncoding.size(part, range)
+    case .put(let previous): PutEncoding.size(part, previous: previous)
+    case .delete(let deleted, let previous): DeleteEncoding.size(part, deleted: deleted, previous: previous)
     case .txn(let txn): size(part, txn, part: part)
     }
   }
@@ -97,25 +99,27 @@ enum TxnAnswer {
 /// What tests and handlers call: one whole message.
 package enum KVEncoding {
   package static func put(_ header: Header, previous: KeyValue?) -> ByteBuffer {
-    WireWriter.buffer(size: PutAnswer.size(header, previous: previous)) {
-      PutAnswer.write(header, previous: previous, to: &$0)
+    WireWriter.buffer(size: PutEncoding.size(header, previous: previous)) {
+      PutEncoding.write(header, previous: previous, to: &$0)
     }
   }
 
   package static func range(_ header: Header, _ result: RangeResult) -> ByteBuffer {
-    WireWriter.buffer(size: RangeAnswer.size(header, result)) { RangeAnswer.write(header, result, to: &$0) }
+    WireWriter.buffer(size: RangeEncoding.size(header, result)) {
+      RangeEncoding.write(header, result, to: &$0)
+    }
   }
 
   package static func delete(_ header: Header, deleted: Int64, previous: [KeyValue]) -> ByteBuffer {
-    WireWriter.buffer(size: DeleteAnswer.size(header, deleted: deleted, previous: previous)) {
-      DeleteAnswer.write(header, deleted: deleted, previous: previous, to: &$0)
+    WireWriter.buffer(size: DeleteEncoding.size(header, deleted: deleted, previous: previous)) {
+      DeleteEncoding.write(header, deleted: deleted, previous: previous, to: &$0)
     }
   }
 
   package static func txn(_ header: Header, _ result: TxnResult) -> ByteBuffer {
     let part = Header(clusterID: 0, memberID: 0, revision: header.revision, term: 0)
-    return WireWriter.buffer(size: TxnAnswer.size(header, result, part: part)) {
-      TxnAnswer.write(header, result, part: part, to: &$0)
+    return WireWriter.buffer(size: TxnEncoding.size(header, result, part: part)) {
+      TxnEncoding.write(header, result, part: part, to: &$0)
     }
   }
 

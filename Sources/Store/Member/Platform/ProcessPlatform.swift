@@ -37,7 +37,7 @@ final class ProcessPlatform: Platform {
   }
 
   func moveLog(_ directory: String, to target: String) throws {
-    try DamagedData.move(directory, to: target)
+    try Quarantine.move(directory, to: target)
   }
 
   func makeCheckpointer(_ checkpointing: Checkpointing) -> any Checkpointer {

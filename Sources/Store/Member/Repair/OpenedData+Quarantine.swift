@@ -24,15 +24,15 @@ extension OpenedData {
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     // Whose data it is comes first: what is another's, or can't be read now, is no damage, whatever a note says.
     let found = try StoredIdentity(options)
-    if found.isAdmitted == true { try DamagedData.checkMounts(options.dataDirectory) }
+    if found.isAdmitted == true { try Quarantine.checkMounts(options.dataDirectory) }
     do {
       if let corruption { throw corruption.cause }
-      if let corruption = options.knownDamage { throw RecordedCorruption(reason: corruption) }
-      try DamagedData.checkNote(in: options.dataDirectory)
+      if let corruption = options.knownCorruption { throw RecordedCorruption(reason: corruption) }
+      try Quarantine.checkNote(in: options.dataDirectory)
       return try open(options, found.identity(), on: platform)
-    } catch  where DamagedData.isDamage(error) {
+    } catch  where Quarantine.isCorruption(error) {
       guard options.quarantinesCorruptData else { throw options.explained(error) }
-      try DamagedData.checkMovable(options.dataDirectory, error, now: options.now)
+      try Quarantine.checkMovable(options.dataDirectory, error, now: options.now)
       // One that was never admitted has neither voted nor acknowledged anything.
       let hasNothingToLose = found.isAdmitted == false && !(error is LostData)
       guard corruption != nil || hasNothingToLose else { throw PendingQuarantine(cause: error) }
@@ -47,7 +47,7 @@ extension OpenedData {
     _ options: Member.Options, _ found: DataIdentity?, on platform: any Platform
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     let directory = options.dataDirectory
-    if found == nil, try DamagedData.holdsData(directory) {
+    if found == nil, try Quarantine.holdsData(directory) {
       throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
     }
     let identity =
@@ -63,7 +63,7 @@ extension OpenedData {
     _ options: Member.Options, because cause: any Error, keepingIdentity: Bool, on platform: any Platform
   ) throws {
     let directory = options.dataDirectory
-    let folder = try DamagedData.quarantine(
+    let folder = try Quarantine.quarantine(
       directory: directory, because: "\(cause)", at: options.now,
       moveLog: { try platform.moveLog(directory + "/log", to: $0) },
       replaceIdentity: {

@@ -20,10 +20,10 @@ struct APIServerProbe: Sendable {
   private let client: WebClient
 
   init(credentials: ClusterCredentials) throws {
-    let authorities = try Certificate.all(pem: Files.read(credentials.authorityFile) ?? [])
+    let caBundle = try Certificate.all(pem: Files.read(credentials.caFile) ?? [])
     let chain = try Certificate.all(pem: Files.read(credentials.administratorFile) ?? [])
     let key = try Files.read(credentials.administratorKeyFile).map { try PrivateKey(pem: $0) }
-    let tls = try TLSClientContext(trust: .authorities(authorities), chain: chain, key: key)
+    let tls = try TLSClientContext(trust: .caBundle(caBundle), chain: chain, key: key)
     client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: .init(tls: tls))
   }
 

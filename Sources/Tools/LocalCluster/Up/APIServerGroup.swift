@@ -18,7 +18,7 @@ final class APIServerGroup: Sendable {
     self.credentials = credentials
     try Directories.create(credentials.directory)
     let endpoints = stores.map { "\($0.clientURL)" }.joined(separator: ",")
-    var options = ReplicaOptions(stores: [])
+    var options = APIServerOptions(stores: [])
     do {
       try options.use(
         credentials, server: "https://\(configuration.address)",

@@ -56,7 +56,7 @@ package enum OfflineCheck {
       return nil
     } catch {
       StandardError.print("\(directory): \(error)")
-      return DamagedData.isDamage(error) ? .failure : .unreadable
+      return Quarantine.isCorruption(error) ? .failure : .unreadable
     }
   }
 }

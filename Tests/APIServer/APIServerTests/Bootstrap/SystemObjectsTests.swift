@@ -27,7 +27,7 @@ struct SystemObjectsTests {
       #expect(object.kind == info.kind && object.apiVersion == kind.apiVersion)
       var prepared = object
       Defaulting.apply(&prepared, as: kind)
-      var context = RuleContext(now: now, kind: kind)
+      var context = StrategyContext(now: now, kind: kind)
       context.name = object.name
       context.namespace = object.namespace
       Preparation.create(&prepared, context)

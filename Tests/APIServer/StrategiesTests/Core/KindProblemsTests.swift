@@ -30,7 +30,7 @@ struct Refusal: Sendable, CustomTestStringConvertible {
 
 @Suite("What is refused, in upstream's words")
 struct KindProblemsTests {
-  private static let tables: [GroupKind: KindRules] = {
+  private static let tables: [GroupKind: Strategy] = {
     let all = [
       CoreConfigStrategies.table, NodeStrategy.table, VolumeStrategies.table, NetworkingStrategies.table,
       RBACStrategies.table,

@@ -28,7 +28,7 @@ struct StrategyTests {
   func namespace() throws {
     let trial = try StrategyFixture("", "v1", "Namespace", in: CoreConfigStrategies.table)
     var object = try trial.defaulted(#"{"metadata":{"name":"n"},"status":{"phase":"Terminating"}}"#)
-    trial.rules.prepareForCreate(&object, RuleContext(now: try StrategyFixture.now(), kind: trial.kind))
+    trial.rules.prepareForCreate(&object, StrategyContext(now: try StrategyFixture.now(), kind: trial.kind))
     #expect(
       object == [
         "metadata": ["name": "n", "labels": ["kubernetes.io/metadata.name": "n"]],
@@ -109,15 +109,15 @@ struct StrategyTests {
        "shortNames":["f"]},"versions":[{"name":"v1","storage":true}]}}
       """#)
     let now = try StrategyFixture.now()
-    trial.rules.prepareForCreate(&object, RuleContext(now: now, kind: trial.kind))
+    trial.rules.prepareForCreate(&object, StrategyContext(now: now, kind: trial.kind))
     #expect(object.at("spec", "names", "singular") == "foo")
     #expect(object.at("spec", "names", "listKind") == "FooList")
     #expect(object.at("spec", "conversion", "strategy") == "None")
     #expect(object.at("status", "storedVersions") == ["v1"])
-    let free = DefinitionStatus.settled(object, others: [], now: now)
+    let free = CRDStatus.reconciled(object, others: [], now: now)
     #expect(free.at("status", "acceptedNames") == object.at("spec", "names"))
     #expect(free.holds("Established"))
-    let taken = DefinitionStatus.settled(
+    let taken = CRDStatus.reconciled(
       object,
       others: [["status": ["acceptedNames": ["plural": "bars", "shortNames": ["f"], "kind": "Bar"]]]],
       now: now)

@@ -7,10 +7,10 @@ import ValidationCore
 struct StrategyFixture {
   static let moment = "2026-05-01T12:00:00Z"
   let kind: GroupVersionKind
-  let rules: KindRules
+  let rules: Strategy
 
   /// The rules of a kind as this module's tables have them.
-  init(_ group: String, _ version: String, _ kind: String, in table: [GroupKind: KindRules]) throws {
+  init(_ group: String, _ version: String, _ kind: String, in table: [GroupKind: Strategy]) throws {
     self.kind = GroupVersionKind(group: group, version: version, kind: kind)
     rules = try #require(table[GroupKind(group: group, kind: kind)])
   }
@@ -47,7 +47,7 @@ struct StrategyFixture {
     return (new, errors.errors.map { "\($0)" })
   }
 
-  private func context(_ subresource: String) throws -> RuleContext {
-    RuleContext(now: try Self.now(), kind: kind, subresource: subresource)
+  private func context(_ subresource: String) throws -> StrategyContext {
+    StrategyContext(now: try Self.now(), kind: kind, subresource: subresource)
   }
 }

@@ -90,7 +90,7 @@ struct WorkloadStrategyTests {
     let trial = try trial("batch", "Job")
     #expect(try trial.create(job) == [])
     var object = try trial.defaulted(job)
-    var context = RuleContext(now: try StrategyFixture.now(), kind: trial.kind)
+    var context = StrategyContext(now: try StrategyFixture.now(), kind: trial.kind)
     context.generateUID = "u"
     trial.rules.prepareForCreate(&object, context)
     #expect(object.at("spec", "selector", "matchLabels", "batch.kubernetes.io/controller-uid") == "u")

@@ -30,7 +30,7 @@ struct ShutdownTests {
   /// For tests in which the client is quick, but perhaps not the machine.
   private static var patient: ServerLimits {
     var limits = ServerLimits()
-    limits.shutdownPatience = .seconds(3)
+    limits.shutdownTimeout = .seconds(3)
     return limits
   }
 

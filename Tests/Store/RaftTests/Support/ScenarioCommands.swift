@@ -29,7 +29,7 @@ extension Scenario {
       learners: learners.prefix { $0 != "outside" }.map(id))
     for name in names {
       let isNew = rest.drop { $0 != "anew" }.contains(name)
-      let restored = RestoredState(founding: isNew ? .none : founding)
+      let restored = RestoredState(initialMembership: isNew ? .none : founding)
       let disk = World.Disk(snapshot: restored.snapshot)
       nodes[name] = Node(raft: core(name, restored), disk: disk)
       takeOutputs(of: name)

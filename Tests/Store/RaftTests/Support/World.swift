@@ -57,7 +57,8 @@ struct World {
       let disk = Disk(snapshot: SnapshotDescriptor(position: .origin, membership: known))
       seeds += 1
       let raft = Raft(
-        configuration: Self.configuration(id, seed: seeds), restoring: RestoredState(founding: known),
+        configuration: Self.configuration(id, seed: seeds),
+        restoring: RestoredState(initialMembership: known),
         at: MonotonicTime(nanoseconds: time))
       nodes[id] = Node(raft: raft, disk: disk)
     }

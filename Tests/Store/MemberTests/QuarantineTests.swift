@@ -7,7 +7,7 @@ import WriteAheadLog
 @testable import Member
 
 @Suite("A damaged data directory")
-struct DamagedDataTests {
+struct QuarantineTests {
   private let slot = MemberSlot(initialID: MemberID(0x0102_0300_0000_0004))
 
   private func withDirectory(_ body: (String) throws -> Void) throws {
@@ -21,17 +21,17 @@ struct DamagedDataTests {
         try Data(folder.utf8).write(to: URL(fileURLWithPath: "\(directory)/\(folder)/file"))
       }
       try Data("1".utf8).write(to: URL(fileURLWithPath: directory + "/tern.pid"))
-      try DamagedData.note("a test", in: directory)
+      try Quarantine.note("a test", in: directory)
       try body(directory)
     }
   }
 
   private func quarantine(_ directory: String, failingAt step: String = "") throws -> String {
-    try DamagedData.quarantine(
+    try Quarantine.quarantine(
       directory: directory, because: "a test", at: 1_769_860_800,
       moveLog: {
         if step == "log" { throw Timeout(what: "the log") }
-        try DamagedData.move(directory + "/log", to: $0)
+        try Quarantine.move(directory + "/log", to: $0)
       },
       replaceIdentity: {
         if step == "identity" { throw Timeout(what: "the identity") }
@@ -56,7 +56,7 @@ struct DamagedDataTests {
       #expect(!identity.hasInitialID && !identity.isAdmitted && identity.incarnation == 2)
       let old = try #require(try DataIdentity.read(directory: folder, clusterID: 9, slot: slot))
       #expect(old.hasInitialID && old.isAdmitted && old.incarnation == 1)
-      #expect(try !DamagedData.holdsData(directory))
+      #expect(try !Quarantine.holdsData(directory))
     }
   }
 
@@ -67,13 +67,13 @@ struct DamagedDataTests {
       #expect(throws: Timeout.self) { try quarantine(directory, failingAt: step) }
       let identity = try #require(try DataIdentity.read(directory: directory, clusterID: 9, slot: slot))
       #expect(identity.isAdmitted)
-      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
+      #expect(throws: RecordedCorruption.self) { try Quarantine.checkNote(in: directory) }
 
       _ = try quarantine(directory)
-      try DamagedData.checkNote(in: directory)
+      try Quarantine.checkNote(in: directory)
       // A try that moved nothing leaves no folder.
       #expect(try names(directory).count == (step == "log" ? 3 : 4))
-      #expect(try !DamagedData.holdsData(directory))
+      #expect(try !Quarantine.holdsData(directory))
     }
   }
 
@@ -83,19 +83,19 @@ struct DamagedDataTests {
       try FileManager.default.removeItem(atPath: directory + "/damage")
       try FileManager.default.removeItem(atPath: directory + "/identity")
       #expect(throws: Timeout.self) { try quarantine(directory, failingAt: "identity") }
-      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
+      #expect(throws: RecordedCorruption.self) { try Quarantine.checkNote(in: directory) }
     }
   }
 
   @Test("is not moved where a part of it is a link to another place")
   func isElsewhere() throws {
     try withDirectory { directory in
-      try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
+      try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
       try FileManager.default.moveItem(atPath: directory + "/log", toPath: directory + "/elsewhere")
       try FileManager.default.createSymbolicLink(
         atPath: directory + "/log", withDestinationPath: directory + "/elsewhere")
       #expect(throws: Unmovable.self) {
-        try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
+        try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800)
       }
     }
   }
@@ -104,25 +104,25 @@ struct DamagedDataTests {
   func isQuarantinedTwiceADay() throws {
     try withDirectory { directory in
       for _ in 0..<2 {
-        try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
+        try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
         _ = try quarantine(directory)
       }
       #expect(throws: RepeatedCorruption.self) {
-        try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
+        try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 80_000)
       }
-      try DamagedData.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 90_000)
+      try Quarantine.checkMovable(directory, LostData("a test"), now: 1_769_860_800 + 90_000)
     }
   }
 
   @Test("is not what a folder shows that is empty, as where a disk is not mounted")
   func isNotMounted() throws {
     try withDirectory { directory in
-      try DamagedData.checkMounts(directory)
+      try Quarantine.checkMounts(directory)
       try FileManager.default.removeItem(atPath: directory + "/log")
-      try DamagedData.checkMounts(directory)
+      try Quarantine.checkMounts(directory)
       try FileManager.default.createDirectory(
         atPath: directory + "/log", withIntermediateDirectories: false)
-      #expect(throws: EmptyFolder.self) { try DamagedData.checkMounts(directory) }
+      #expect(throws: EmptyFolder.self) { try Quarantine.checkMounts(directory) }
     }
   }
 
@@ -133,8 +133,8 @@ struct DamagedDataTests {
       try FileManager.default.createDirectory(
         atPath: directory + "/damage.new", withIntermediateDirectories: true)
       #expect(try Suspicion.read(in: directory) == nil)
-      DamagedData.note("a page", in: directory, Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
-      #expect(throws: RecordedCorruption.self) { try DamagedData.checkNote(in: directory) }
+      Quarantine.note("a page", in: directory, Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+      #expect(throws: RecordedCorruption.self) { try Quarantine.checkNote(in: directory) }
     }
   }
 
@@ -154,8 +154,8 @@ struct DamagedDataTests {
       LogError.inUse(path: "x"), LogError.incompatible(segment: "x", detail: "y"),
       FileError(action: "open", path: "x", errno: 13), UnknownIdentity(path: "x", version: 9),
     ]
-    for error in others { #expect(!DamagedData.isDamage(error)) }
-    #expect(DamagedData.isDamage(LogError.corrupted(segment: "x", offset: 1, detail: "y")))
-    #expect(DamagedData.isDamage(CorruptFile(path: "x")))
+    for error in others { #expect(!Quarantine.isCorruption(error)) }
+    #expect(Quarantine.isCorruption(LogError.corrupted(segment: "x", offset: 1, detail: "y")))
+    #expect(Quarantine.isCorruption(CorruptFile(path: "x")))
   }
 }

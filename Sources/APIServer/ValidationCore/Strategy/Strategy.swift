@@ -3,20 +3,23 @@ package import KubePatch
 
 /// A kind's strategy: how an object of it is completed, what is the server's in it, and what makes it
 /// invalid.
-package struct KindRules: Sendable {
+package struct Strategy: Sendable {
   /// Rules of a kind that has none but the tables'.
-  package static let plain = KindRules()
+  package static let plain = Strategy()
 
   /// What the tables of types can't express of a kind's defaults.
   package var defaults: @Sendable (inout JSONValue) -> Void = { _ in }
-  package var prepareForCreate: @Sendable (inout JSONValue, RuleContext) -> Void = { _, _ in }
+  package var prepareForCreate: @Sendable (inout JSONValue, StrategyContext) -> Void = { _, _ in }
   /// Keeps in the new object what isn't the client's to change, and counts generations.
-  package var prepareForUpdate: @Sendable (_ new: inout JSONValue, _ old: JSONValue, RuleContext) -> Void = {
-    _, _, _ in
-  }
-  package var validate: @Sendable (JSONValue, inout FieldErrors, RuleContext) -> Void = { _, _, _ in }
+  package var prepareForUpdate:
+    @Sendable (_ new: inout JSONValue, _ old: JSONValue, StrategyContext) -> Void = {
+      _, _, _ in
+    }
+  package var validate: @Sendable (JSONValue, inout FieldErrors, StrategyContext) -> Void = { _, _, _ in }
   package var validateUpdate:
-    @Sendable (_ new: JSONValue, _ old: JSONValue, inout FieldErrors, RuleContext) -> Void = { _, _, _, _ in }
+    @Sendable (_ new: JSONValue, _ old: JSONValue, inout FieldErrors, StrategyContext) -> Void = {
+      _, _, _, _ in
+    }
   package var warnings: @Sendable (_ new: JSONValue, _ old: JSONValue?) -> [String] = { _, _ in [] }
   /// Takes away the fields that a write doesn't come to own, beyond what separates spec and status in all kinds.
   package var resetFields: @Sendable (FieldSet, _ subresource: String) -> FieldSet = { fields, _ in fields }
@@ -33,10 +36,10 @@ package struct KindRules: Sendable {
   package init() {}
 }
 
-extension KindRules {
+extension Strategy {
   /// Returns the default strategy with the given changes.
-  package static func made(_ change: (inout KindRules) -> Void) -> KindRules {
-    var rules = KindRules.plain
+  package static func made(_ change: (inout Strategy) -> Void) -> Strategy {
+    var rules = Strategy.plain
     change(&rules)
     return rules
   }

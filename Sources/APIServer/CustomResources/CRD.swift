@@ -3,7 +3,7 @@ package import KubeObject
 internal import KubeSchema
 
 /// A CustomResourceDefinition as the server serves it. Made once for each state of the definition.
-package struct CustomDefinition: Sendable {
+package struct CRD: Sendable {
   package let uid: String
   package let group: String
   /// The accepted names; other CRDs of the group may have taken those in the spec.

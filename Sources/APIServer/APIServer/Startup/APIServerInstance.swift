@@ -13,20 +13,20 @@ internal import TLS
 internal import WatchCache
 
 /// One API server, from its start to its end. All that it knows beyond its options is in the store.
-package enum Replica {
+package enum APIServerInstance {
   /// How a program beside the server in its process reaches it, with every right.
   package struct Loopback: Sendable {
     package var host: String
     package var port: Int
     package var token: String
     /// PEM; what pods are to know the servers by. Empty where there is none.
-    package var authorities: String
+    package var caBundle: String
   }
 
   /// Serves until the task is cancelled; then says that it goes, answers what it was asked, and returns.
   /// - companion: runs beside the server, from when it is ready to its end.
   package static func run(
-    _ options: ReplicaOptions, logger: Logger,
+    _ options: APIServerOptions, logger: Logger,
     companion: @escaping @Sendable (Loopback) async -> Void = { _ in }
   ) async throws {
     let credentials = try ServerCredentials(options)
@@ -34,7 +34,7 @@ package enum Replica {
     let store = EtcdStore(endpoints: options.stores, on: group)
     let components = try ServerComponents(options, credentials, store: store, group: group)
     let tls = try TLSServerContext(
-      chain: credentials.chain, key: credentials.key, clientAuthorities: credentials.clientCAs)
+      chain: credentials.chain, key: credentials.key, clientCAs: credentials.clientCAs)
     let hooks = PostStartHooks(
       components: components, options: options, credentials: credentials, logger: logger)
     let pipeline = components.pipeline
@@ -46,7 +46,7 @@ package enum Replica {
     let isLocal = ["0.0.0.0", "::"].contains(options.host)
     let loopback = Loopback(
       host: isLocal ? "127.0.0.1" : options.host, port: server.port, token: components.loopbackToken,
-      authorities: credentials.clientCABundle)
+      caBundle: credentials.clientCABundle)
     let work = Task {
       await hooks.run { await companion(loopback) }
     }

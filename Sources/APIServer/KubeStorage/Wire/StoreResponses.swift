@@ -4,7 +4,7 @@ internal import NIOCore
 
 /// The fields of etcd's responses that the API server reads. The field numbers are those of rpc.proto and
 /// kv.proto.
-struct RangeAnswer {
+struct RangeResponse {
   var revision: Int64 = 0
   var objects: [StoredObject] = []
   /// Of all keys in the range, whatever the limit.
@@ -29,7 +29,7 @@ struct RangeAnswer {
 }
 
 /// Of a transaction with one comparison.
-struct WriteAnswer {
+struct WriteResponse {
   var revision: Int64 = 0
   var isDone = false
   /// What stands there where it isn't done.
@@ -52,7 +52,7 @@ struct WriteAnswer {
             continue
           }
           var range = try operation.message()
-          found = try RangeAnswer(&range).objects.first
+          found = try RangeResponse(&range).objects.first
         }
       default: try reader.skip(field)
       }
@@ -61,7 +61,7 @@ struct WriteAnswer {
 }
 
 /// One message of a watch's stream.
-struct WatchAnswer {
+struct WatchResponse {
   var revision: Int64 = 0
   /// −1 stands for every watch of the stream.
   var watchID: Int64 = 0

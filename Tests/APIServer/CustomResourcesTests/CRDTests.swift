@@ -5,7 +5,7 @@ import Testing
 @testable import CustomResources
 
 @Suite("Definitions of custom resources")
-struct CustomDefinitionTests {
+struct CRDTests {
   /// With the names that it wishes for.
   private func settled(_ crd: JSONValue) -> JSONValue {
     var result = crd
@@ -16,18 +16,18 @@ struct CustomDefinitionTests {
     return result
   }
 
-  private func established() throws -> CustomDefinition {
-    try CustomDefinition(settled(CustomTrial.value(CredentialCRD.text)))
+  private func established() throws -> CRD {
+    try CRD(settled(CustomTrial.value(CredentialCRD.text)))
   }
 
   @Test("a definition is served once its names are its own, however it is stored")
   func serving() throws {
     let object = try CustomTrial.value(CredentialCRD.text)
-    #expect(try CustomDefinition(object).served.isEmpty)
-    let stored = try CustomDefinition.converted(settled(object), to: "v1beta1")
+    #expect(try CRD(object).served.isEmpty)
+    let stored = try CRD.converted(settled(object), to: "v1beta1")
     #expect(stored.at("spec", "versions")?[1]?["subresources"] != nil)
     for form in [settled(object), stored] {
-      let crd = try CustomDefinition(form)
+      let crd = try CRD(form)
       #expect(crd.served.map(\.kind.version) == ["v1beta1", "v1"])
       #expect(crd.storageVersion == "v1")
       #expect(crd.shortNames == ["cred"])
@@ -89,7 +89,7 @@ struct CustomDefinitionTests {
   func webhooks() throws {
     var object = try CustomTrial.value(CredentialCRD.text)
     object.set("spec", "conversion", to: ["strategy": "Webhook"])
-    let crd = try CustomDefinition(settled(object))
+    let crd = try CRD(settled(object))
     let credential = try CustomTrial.value(CredentialCRD.object)
     #expect(try crd.version("v1")?.versioned(credential) == credential)
     #expect { try crd.version("v1beta1")?.versioned(credential) } throws: {
@@ -126,7 +126,7 @@ struct CustomDefinitionTests {
           "spec": ["group": "x.io", "versions": [["name": "v1", "schema": ["openAPIV3Schema": schema]]]]
         ]
       }
-      return try DefinitionCheck.errors(in: crd(schema), old: old.map(crd)).map(\.message)
+      return try CRDCompiledSchemaCheck.errors(in: crd(schema), old: old.map(crd)).map(\.message)
     }
     let wrong = #"{"type":"object","properties":{"a":{"type":"string","pattern":"["}}}"#
     #expect(

@@ -11,7 +11,7 @@ internal import WriteAheadLog
 /// What a data directory holds of a member whose data has changed or is missing is never mended in place: all of
 /// it is set aside, and the member comes back from its peers under an identity of its own. The damage may have
 /// cost it a vote or an entry that it acknowledged, so it must not go on as who it was.
-package enum DamagedData {
+package enum Quarantine {
   private static let noteName = "damage"
   private static let prefix = "damaged-"
   /// Stays: it locks the directory while the process lives.
@@ -21,7 +21,7 @@ package enum DamagedData {
   /// Whether the error says that what was durable has changed or is missing. A disk that refuses, is full or is
   /// not allowed, data of another program's version, or data in use are no damage: they may be there again
   /// tomorrow, whole.
-  package static func isDamage(_ error: any Error) -> Bool {
+  package static func isCorruption(_ error: any Error) -> Bool {
     switch error {
     case let error as LogError:
       if case .corrupted = error { true } else { false }

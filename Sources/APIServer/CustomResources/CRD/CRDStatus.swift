@@ -2,11 +2,11 @@ package import KubeObject
 
 /// The conditions of a CustomResourceDefinition: whether its names are free, and whether it is served. Pure:
 /// the server says which others there are, and writes what comes out.
-package enum DefinitionStatus {
+package enum CRDStatus {
   /// The definition with `status.acceptedNames`, NamesAccepted and Established brought up to date, as
   /// upstream's naming and establishing controllers do in turn. `others`: the definitions of the same group,
   /// without this one.
-  package static func settled(_ crd: JSONValue, others: [JSONValue], now: Timestamp) -> JSONValue {
+  package static func reconciled(_ crd: JSONValue, others: [JSONValue], now: Timestamp) -> JSONValue {
     var result = crd
     let accepted = Names(others: others.map { $0.value(at: "status", "acceptedNames") })
     let wanted = crd.value(at: "spec", "names")

@@ -3,7 +3,7 @@ package import KubeSchema
 
 /// What the rules may know of a request besides the objects. Everything comes in: no rule asks a clock or for
 /// chance.
-package struct RuleContext: Sendable {
+package struct StrategyContext: Sendable {
   package var now: Timestamp
   /// The storage version of the kind that the object is in.
   package var kind: GroupVersionKind

@@ -3,14 +3,14 @@ internal import Regex
 
 /// The validation of a CRD that needs its compiled schema: patterns that are not regular expressions, and
 /// defaults that the schema itself rejects. It runs after `CRDStrategy` has accepted the object.
-package struct DefinitionCheck {
+package struct CRDCompiledSchemaCheck {
   private var errors: [FieldError] = []
 
   /// - old: the CRD before an update; an unchanged schema is not validated again.
   package static func errors(in crd: JSONValue, old: JSONValue?) throws(APIStatus) -> [FieldError] {
     let new = try schemas(of: crd)
     let before = try old.map { old throws(APIStatus) in try schemas(of: old) } ?? []
-    var check = DefinitionCheck()
+    var check = CRDCompiledSchemaCheck()
     for (path, schema) in new where !before.contains(where: { $0.path == path && $0.schema == schema }) {
       check.checkPatterns(schema, path)
       guard check.errors.isEmpty else { continue }
@@ -24,7 +24,7 @@ package struct DefinitionCheck {
   private static func schemas(
     of crd: JSONValue
   ) throws(APIStatus) -> [(path: FieldPath, schema: JSONValue)] {
-    let spec = try CustomDefinition.converted(crd, to: "v1beta1")["spec"] ?? .null
+    let spec = try CRD.converted(crd, to: "v1beta1")["spec"] ?? .null
     let path = FieldPath("spec")
     var schemas: [(path: FieldPath, schema: JSONValue)] = []
     if let common = spec.at("validation", "openAPIV3Schema") {

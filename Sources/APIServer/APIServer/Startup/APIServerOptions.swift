@@ -4,7 +4,7 @@ internal import KubeObject
 internal import ServiceAllocation
 
 /// How a replica is run. What is left out has the value that kubeadm or kube-apiserver gives it.
-package struct ReplicaOptions: Sendable {
+package struct APIServerOptions: Sendable {
   /// The store's members.
   package var stores: [Endpoint]
   /// What all keys in the store begin with, without a slash at its end.
@@ -17,7 +17,7 @@ package struct ReplicaOptions: Sendable {
   package var certificateFile = ""
   package var keyFile = ""
   /// Whose certificates tell who a client is; empty: nobody's.
-  package var clientAuthorityFile = ""
+  package var clientCAFile = ""
 
   package var accountIssuer = "https://kubernetes.default.svc.cluster.local"
   package var accountSigningKeyFile = ""
@@ -35,7 +35,7 @@ package struct ReplicaOptions: Sendable {
 
   package var kubeletCertificateFile = ""
   package var kubeletKeyFile = ""
-  package var kubeletAuthorityFile = ""
+  package var kubeletCAFile = ""
 
   package var maxReadOnlyInFlight = 3000
   package var maxMutatingInFlight = 3000
@@ -49,7 +49,7 @@ package struct ReplicaOptions: Sendable {
   package init(stores: [Endpoint]) { self.stores = stores }
 }
 
-extension ReplicaOptions {
+extension APIServerOptions {
   /// Takes all keys and certificates from one directory; makes what is missing.
   /// - server: what its kubeconfig names, if there is none yet.
   package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws {
@@ -64,7 +64,7 @@ extension ReplicaOptions {
       server: server, hosts: names + (first.map { [$0] } ?? []) + hosts, now: SystemClock.now().seconds)
     certificateFile = credentials.serverFile
     keyFile = credentials.serverKeyFile
-    clientAuthorityFile = credentials.authorityFile
+    clientCAFile = credentials.caFile
     accountSigningKeyFile = credentials.accountKeyFile
     kubeletCertificateFile = credentials.kubeletClientFile
     kubeletKeyFile = credentials.kubeletClientKeyFile
