@@ -64,6 +64,7 @@ func tests(
 let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
+let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let protobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -319,9 +320,9 @@ let powerLoss: [Target] = [
 /// The fuzzer's targets: tests of what the fuzzer kept, or the fuzzer.
 let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
-    "Bytes", "Raft", "WriteAheadLog", "LMDB", "Keyspace", "HTTP2", "EtcdAPI", "Configuration", "Member",
-    "EtcdServer",
-    "Checkers", "KubeSchema", "KubeObject", nio, nioPosix, nioEmbedded, logging, protobuf,
+    "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdServer", "HTTP2", "Keyspace", "KubeObject",
+    "KubePatch", "KubeSchema", "LMDB", "Member", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
+    protobuf,
   ]
   guard let fuzzing else {
     return .testTarget(
