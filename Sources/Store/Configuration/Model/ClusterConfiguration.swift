@@ -20,11 +20,14 @@ package struct ClusterConfiguration: Hashable, Sendable {
   package var logging: LogConfiguration
   /// nil: `tern up` runs the store alone.
   package var kubernetes: KubernetesConfiguration?
+  /// nil: no snapshots are scheduled.
+  package var snapshots: SnapshotConfiguration?
 
   package init(
     name: String, members: [MemberConfiguration], dataDirectory: String = "data", timing: Timing = Timing(),
     repair: Repair = .automatic, checkInterval: Duration = .seconds(6 * 3600), limits: Limits = Limits(),
-    logging: LogConfiguration = LogConfiguration(), kubernetes: KubernetesConfiguration? = nil
+    logging: LogConfiguration = LogConfiguration(), kubernetes: KubernetesConfiguration? = nil,
+    snapshots: SnapshotConfiguration? = nil
   ) {
     self.name = name
     self.members = members
@@ -35,6 +38,7 @@ package struct ClusterConfiguration: Hashable, Sendable {
     self.limits = limits
     self.logging = logging
     self.kubernetes = kubernetes
+    self.snapshots = snapshots
   }
 
   /// So many members are a majority.

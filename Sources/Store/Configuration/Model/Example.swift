@@ -75,6 +75,14 @@ extension ClusterConfiguration {
     # One address per API server. API servers are stateless, so any of them can fail at any time.
     replicas = ["127.0.0.1:16443", "127.0.0.1:26443"]
 
+    # Scheduled snapshots, for `tern snapshot restore`. Without this section none are saved.
+    #[snapshots]
+    # Where snapshots are saved. Use another disk than that of data-dir, and copy them off the machine.
+    #directory = "/var/backups/tern"
+    # The time between two snapshots, and how many to retain. Older ones are deleted.
+    #interval = "1h"
+    #keep = 24
+
     # Members log to standard error.
     [log]
     # Minimum log level: trace, debug, info, notice, warning, error or critical.

@@ -58,8 +58,27 @@ struct ClusterReader {
     if let kubernetes = root.table("kubernetes", &findings) {
       configuration.kubernetes = apiServers(kubernetes, &findings)
     }
+    if let table = root.table("snapshots", &findings) {
+      configuration.snapshots = snapshots(table, &findings)
+    }
     root.reportUnknownKeys(&findings)
     return configuration
+  }
+
+  private func snapshots(_ table: TableReader, _ findings: inout Findings) -> SnapshotConfiguration {
+    var table = table
+    if table.value("directory") == nil {
+      findings.add(
+        .missingKey, table.path(of: "directory"), "is missing",
+        "Add a line such as directory = \"/var/backups/tern\".")
+    }
+    var snapshots = SnapshotConfiguration(directory: table.string("directory", &findings) ?? "")
+    if let interval = table.duration("interval", from: "1s", to: "720h", &findings) {
+      snapshots.interval = interval
+    }
+    if let keep = table.integer("keep", within: 1...10_000, &findings) { snapshots.keep = keep }
+    table.reportUnknownKeys(&findings)
+    return snapshots
   }
 
   private func apiServers(_ table: TableReader, _ findings: inout Findings) -> KubernetesConfiguration? {
