@@ -139,7 +139,8 @@ let modules: [Target] = [
       "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache",
       logging, nio, nioPosix,
     ]),
-  library("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
+  library(
+    "Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   library(
@@ -260,7 +261,7 @@ let moduleTests: [Target] = [
   tests(
     "KubeClient", in: .kubernetes,
     ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "PKI", "TLS", nio, nioPosix]),
-  tests("KubeObject", in: .kubernetes, ["KubeSchema"]),
+  tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("KubeSchema", in: .kubernetes),
   tests("Regex", in: .kubernetes),
@@ -270,8 +271,12 @@ let moduleTests: [Target] = [
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
-  tests("KubeAccess", in: .apiServer, ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI"]),
-  tests("KubeDiscovery", in: .apiServer, ["Catalog", "CustomResources", "KubeObject", "KubeSchema"]),
+  tests(
+    "KubeAccess", in: .apiServer,
+    ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),
+  tests(
+    "KubeDiscovery", in: .apiServer,
+    ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
   tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
   tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests(
@@ -319,9 +324,9 @@ let powerLoss: [Target] = [
 /// The fuzzer's targets: tests of what the fuzzer kept, or the fuzzer.
 let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
-    "Bytes", "Raft", "WriteAheadLog", "LMDB", "Keyspace", "HTTP2", "EtcdAPI", "Configuration", "Member",
-    "EtcdServer",
-    "Checkers", "KubeSchema", "KubeObject", nio, nioPosix, nioEmbedded, logging, protobuf,
+    "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdServer", "HTTP2", "Keyspace", "KubeObject",
+    "KubePatch", "KubeSchema", "LMDB", "Member", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
+    protobuf,
   ]
   guard let fuzzing else {
     return .testTarget(

@@ -40,7 +40,10 @@ SUBJECTS = {
     "test_watch_ownership.py": "APIServer/WatchCache Kubernetes/ControllerRuntime",
 }
 # The same for Tests/Compatibility: stored data and the command line.
-COMPATIBILITY_SUBJECTS = f"{COMMANDS} Store/* Base/Metrics APIServer/KubeStorage Kubernetes/KubeObject"
+COMPATIBILITY_SUBJECTS = (
+    f"{COMMANDS} Store/* Base/Metrics APIServer/APIServer APIServer/KubeStorage Kubernetes/KubeObject "
+    "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner"
+)
 
 SWIFT_IMPORT = re.compile(r"^\s*(?:@?\w+ )*import (?:[a-z]+ )?(\w+)", re.MULTILINE)
 PYTHON_IMPORT = re.compile(r"^(?:from|import) (\w+)", re.MULTILINE)
@@ -135,6 +138,7 @@ def select_tests(root: Path, changed: list[str]) -> Selection:
     has_compatibility = (
         concerns(COMPATIBILITY_SUBJECTS, changed)
         or "cluster.py" in names
+        or "Makefile" in changed
         or any(file.startswith("Tests/Compatibility/") for file in changed)
     )
     return Selection(swift_test_modules(root, changed), files, has_compatibility)

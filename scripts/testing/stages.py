@@ -123,7 +123,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
 def test_deep() -> list[Stage]:
     seed = setting("FIRST_SEED", random.randrange(1, 10**9) * 100_000)
     announce = ["echo", f"first seed {seed}; FIRST_SEED={seed} repeats this run"]
-    simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000)]
+    simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000), "--complete"]
     crash_images = [".build/release/crash-images", "--seed", seed]
     release = [
         ["scripts/build"],

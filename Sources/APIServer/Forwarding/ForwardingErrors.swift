@@ -1,5 +1,5 @@
-internal import KubeObject
 internal import HTTP
+internal import KubeObject
 
 extension APIStatus {
   /// What upstream answers for an error that has no reason of its own.

@@ -5,7 +5,7 @@ internal import WorkloadStrategies
 
 /// The strategies of all built-in kinds, merged from the tables of the API groups.
 enum StrategyTable {
-  static let rules: [GroupKind: Strategy] = {
+  static let strategies: [GroupKind: Strategy] = {
     let tables = [
       PodStrategy.table, AppsStrategies.table, BatchStrategies.table,
       CoreConfigStrategies.table, ServiceStrategy.table, NodeStrategy.table,
@@ -25,7 +25,7 @@ enum StrategyTable {
 
 extension Strategy {
   /// Returns the strategy of a kind, which all its versions share.
-  package static func of(_ kind: GroupKind) -> Strategy { StrategyTable.rules[kind] ?? .plain }
+  package static func of(_ kind: GroupKind) -> Strategy { StrategyTable.strategies[kind] ?? .plain }
 
   package static func of(_ kind: GroupVersionKind) -> Strategy {
     of(GroupKind(group: kind.group, kind: kind.kind))

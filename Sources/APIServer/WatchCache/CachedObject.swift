@@ -6,7 +6,7 @@ internal import Synchronization
 /// There may be 100,000 of them, so it holds little besides the stored bytes: attributes are read from these
 /// when a selector asks. All but what is derived is fixed when it is made, so it is read without a lock.
 package final class CachedObject: Sendable {
-  private final class KeptAttributes: Sendable {
+  private final class CachedAttributes: Sendable {
     let attributes: ObjectAttributes?
 
     init(_ attributes: ObjectAttributes?) { self.attributes = attributes }
@@ -14,7 +14,7 @@ package final class CachedObject: Sendable {
 
   private struct Derived: Sendable {
     var formats: [Int: [UInt8]] = [:]
-    var attributes: KeptAttributes?
+    var attributes: CachedAttributes?
   }
 
   /// About what attributes take: two dictionaries and their strings.
@@ -46,7 +46,7 @@ package final class CachedObject: Sendable {
     }
     let attributes = reader.read(object)
     fieldValue = attributes.map { Array(($0.fields[path] ?? "").utf8) }
-    derived = Mutex(Derived(attributes: isNews ? KeptAttributes(attributes) : nil))
+    derived = Mutex(Derived(attributes: isNews ? CachedAttributes(attributes) : nil))
     if isNews { reader.memory.charge(self, bytes: Self.attributeBytes) }
   }
 
@@ -60,7 +60,7 @@ package final class CachedObject: Sendable {
   /// The same, kept for the next who asks: for objects in events, which many watchers look at.
   var sharedAttributes: ObjectAttributes? {
     if let kept = derived.withLock({ $0.attributes }) { return kept.attributes }
-    let made = KeptAttributes(reader.read(stored))
+    let made = CachedAttributes(reader.read(stored))
     derived.withLock { $0.attributes = made }
     reader.memory.charge(self, bytes: Self.attributeBytes)
     return made.attributes

@@ -11,7 +11,7 @@ package final class DerivedMemory: Sendable {
     var second: Int
   }
 
-  private struct Kept: Sendable {
+  private struct Retained: Sendable {
     var entries = Deque<Entry>()
     var peakCount = 0
     var bytes = 0
@@ -35,7 +35,7 @@ package final class DerivedMemory: Sendable {
   private let clock = SecondsClock()
   private let timer = DeadlineTimer()
   /// Keeps the sum with its parts. Objects are told to drop what they have after it is released.
-  private let kept = Mutex(Kept())
+  private let kept = Mutex(Retained())
 
   package init(bytes limit: Int = 16 << 20) { self.limit = limit }
 

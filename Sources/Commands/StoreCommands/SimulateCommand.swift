@@ -119,10 +119,7 @@ struct SimulateCommand: AsyncParsableCommand {
   private func findPlantedBug(_ name: String) async throws {
     guard Planted.isPossible else {
       throw CommandFailure(
-        """
-        this build has no planted bugs. To build with them:
-          TERN_FAULTS=1 swift build -c release --product tern-store --scratch-path .build/planted
-        """)
+        "this build has no planted bugs. Run `make planted`, which builds one that has them.")
     }
     if name == "all" {
       let foundAll = try PlantedBugSearch.findAll(

@@ -1,7 +1,7 @@
+import HTTP
 import KubeObject
 import Synchronization
 import Testing
-import HTTP
 
 @testable import Forwarding
 

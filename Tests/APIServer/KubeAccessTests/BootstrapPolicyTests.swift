@@ -1,6 +1,7 @@
 import Foundation
 import KubeObject
 import KubeSchema
+import TestSupport
 import Testing
 
 @testable import CoreControllers
@@ -8,9 +9,7 @@ import Testing
 
 /// Upstream's own listing of the policy. It lies beside the repository, where it is developed.
 private enum Facts {
-  static let folder =
-    "/" + URL(fileURLWithPath: #filePath).pathComponents.dropFirst().dropLast(5).joined(separator: "/")
-    + "/shared/facts/kubernetes-1.36/rbac"
+  static let folder = Checkout.shared("facts/kubernetes-1.36/rbac")
 
   static func objects() throws -> [JSONValue] {
     try [
@@ -27,7 +26,7 @@ private enum Facts {
 struct BootstrapPolicyTests {
   @Test(
     "it is upstream's, object by object",
-    .disabled(if: !FileManager.default.fileExists(atPath: Facts.folder), "../shared is not there"))
+    .enabled(if: Checkout.shouldTest(with: Facts.folder), "../shared is not there"))
   func facts() throws {
     var ours: [String: JSONValue] = [:]
     for object in BootstrapPolicy.objects.map(\.object) {

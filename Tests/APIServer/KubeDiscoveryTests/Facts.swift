@@ -2,16 +2,15 @@ import Catalog
 import Foundation
 import KubeObject
 import KubeSchema
+import TestSupport
 
 @testable import KubeDiscovery
 
 /// What upstream serves, as files that lie beside the repository, where it is developed.
 enum Facts {
-  private static let folder =
-    "/" + URL(fileURLWithPath: #filePath).pathComponents.dropFirst().dropLast(5).joined(separator: "/")
-    + "/shared/facts/kubernetes-1.36"
+  private static let folder = Checkout.shared("facts/kubernetes-1.36")
 
-  static let areMissing = !FileManager.default.fileExists(atPath: folder)
+  static let areMissing = !Checkout.shouldTest(with: folder)
 
   static func load(_ name: String) throws -> JSONValue {
     let bytes = try Data(contentsOf: URL(fileURLWithPath: "\(folder)/\(name).json"))

@@ -17,13 +17,13 @@ enum URIText {
     guard rest.first == UInt8(ascii: "/") else { return hasScheme }
     if hasScheme, rest.dropFirst().first == UInt8(ascii: "/") {
       let authority = rest.dropFirst(2).prefix { $0 != UInt8(ascii: "/") }
-      guard isCA(authority) else { return false }
+      guard isAuthority(authority) else { return false }
       rest = rest.dropFirst(2 + authority.count)
     }
     return hasValidEscapes(rest)
   }
 
-  private static func isCA(_ text: ArraySlice<UInt8>) -> Bool {
+  private static func isAuthority(_ text: ArraySlice<UInt8>) -> Bool {
     var host = text
     if let at = text.lastIndex(of: UInt8(ascii: "@")) { host = text[(at + 1)...] }
     var port: ArraySlice<UInt8> = []

@@ -21,7 +21,7 @@ extension StoreFailure {
     case .outOfRange where text.hasSuffix("has been compacted"): self = .compacted(oldest: 0)
     case .outOfRange where text.hasSuffix("is a future revision"): self = .futureRevision
     case .invalidArgument where text.hasSuffix("request is too large"): self = .tooLarge
-    case .resourceExhausted where text.contains("larger than max") || text.hasPrefix("a response of"):
+    case .resourceExhausted where text.contains("larger than max"):
       self = .tooLarge
     case .cancelled where failure.isSurelyUndone: self = .cancelled
     case .unavailable, .deadlineExceeded, .unknown, .internalError, .cancelled, .aborted:

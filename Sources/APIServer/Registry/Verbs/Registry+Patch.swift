@@ -101,9 +101,9 @@ extension Registry {
       do throws(APIStatus) {
         return try await guaranteedUpdate(call, change)
       } catch  where error.reason == "NotFound" && scope.subresource.isEmpty {
-        if !(applied.at("metadata", "uid")?.string ?? "").isEmpty {
+        if let uid = applied.optionalString(at: "metadata", "uid"), !uid.isEmpty {
           throw scope.conflict(
-            "uid mismatch: the provided object specified a UID, and no existing object was found")
+            "uid mismatch: the provided object specified uid \(uid), and no existing object was found")
         }
         try await call.mayCreate?()
         let new = try versioned(try await change(nil), as: scope.served.kind)

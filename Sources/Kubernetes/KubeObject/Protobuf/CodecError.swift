@@ -1,4 +1,4 @@
-package import Bytes
+internal import Bytes
 
 typealias KubeWireReader = ProtobufReader<CodecError>
 

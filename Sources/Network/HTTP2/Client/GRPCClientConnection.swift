@@ -225,7 +225,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       case .settingsChanged, .request, .notHTTP2: break
       case .failed(let error):
         flush()
-        ended(GRPCStatus(.unavailable, "\(address) broke HTTP/2: \(error.reason)"))
+        ended(GRPCStatus(.unavailable, "HTTP/2 protocol violation by \(address): \(error.reason)"))
         context?.close(promise: nil)
         return
       }
@@ -254,7 +254,8 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
       case .tooLarge(let bytes):
         let bound = limits.maxMessageBytes
         end(
-          call, GRPCStatus(.resourceExhausted, "a response of \(bytes) bytes exceeds the limit of \(bound)"))
+          call,
+          GRPCStatus(.resourceExhausted, "grpc: received message larger than max (\(bytes) vs. \(bound))"))
       }
     }
     if endStream { end(call, GRPCStatus(.internalError, "the server ended the call without trailers")) }

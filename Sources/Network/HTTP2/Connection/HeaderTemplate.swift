@@ -17,7 +17,7 @@ final class HeaderTemplate: Sendable {
 
 /// Encoded blocks of templates, good while the encoder's table stays as it is.
 struct EncodedBlocks {
-  private struct Kept {
+  private struct CachedBlock {
     var template: HeaderTemplate
     var generation: UInt64
     var block: [UInt8]
@@ -26,7 +26,7 @@ struct EncodedBlocks {
   private static let most = 32
 
   private var encoder = HPACKEncoder()
-  private var kept: [Kept] = []
+  private var kept: [CachedBlock] = []
   private var oldest = 0
 
   mutating func setTableLimit(_ bytes: Int) {
@@ -53,12 +53,12 @@ struct EncodedBlocks {
     encoder.beginBlock(into: &block)
     for item in template.fields { encoder.encode(item.field, item.indexing, into: &block) }
     if template.isReused, !sayingSize, encoder.generation == before {
-      keep(Kept(template: template, generation: before, block: block))
+      keep(CachedBlock(template: template, generation: before, block: block))
     }
     return block
   }
 
-  private mutating func keep(_ new: Kept) {
+  private mutating func keep(_ new: CachedBlock) {
     if let index = kept.firstIndex(where: { $0.template === new.template }) {
       kept[index] = new
     } else if kept.count < Self.most {

@@ -275,7 +275,7 @@ extension Hello.MembershipState {
     case 0: self = .bootstrapping
     case 1: self = .joining
     case 2: self = .member(since: try reader.fixed())
-    default: throw .invalid("standing")
+    default: throw .invalid("membership state")
     }
   }
 }

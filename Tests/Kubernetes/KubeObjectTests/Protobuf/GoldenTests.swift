@@ -1,5 +1,6 @@
 import Foundation
 import KubeSchema
+import TestSupport
 import Testing
 
 @testable import KubeObject
@@ -7,12 +8,10 @@ import Testing
 /// Objects with every field set, and the bytes that upstream makes of them. They lie beside the repository, where it
 /// is developed.
 enum Goldens {
-  static let folder =
-    URL(fileURLWithPath: #filePath).pathComponents.dropLast(6).joined(separator: "/").dropFirst()
-    + "/shared/goldens/kubernetes-1.36"
+  static let folder = Checkout.shared("goldens/kubernetes-1.36")
 
   static let names: [String] =
-    ((try? FileManager.default.contentsOfDirectory(atPath: String(folder))) ?? [])
+    ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? [])
     .filter { $0.hasSuffix(".json") }.map { String($0.dropLast(5)) }.sorted()
 
   static func bytes(_ name: String, _ ending: String) throws -> [UInt8] {
@@ -33,7 +32,8 @@ enum Goldens {
   }
 }
 
-@Suite("What upstream writes", .disabled(if: Goldens.names.isEmpty, "../shared is not there"))
+@Suite(
+  "What upstream writes", .enabled(if: Checkout.shouldTest(with: Goldens.folder), "../shared is not there"))
 struct GoldenTests {
   @Test("all 129 objects are there")
   func count() { #expect(Goldens.names.count == 129) }
