@@ -48,8 +48,8 @@ def pytest_stage(
 
 
 def debug_build() -> Stage:
-    # In CI nobody uses an editor's index or a debugger, and both take time to compile.
-    options = ["--disable-index-store", "-debug-info-format", "none"] if IS_CI else []
+    # In CI nobody uses a debugger. The index store must stay: SwiftPM discovers tests from it.
+    options = ["-debug-info-format", "none"] if IS_CI else []
     # Not --build-tests, which would also build tools of our dependencies that nothing uses.
     products = ["ternPackageTests", "tern"]
     commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
