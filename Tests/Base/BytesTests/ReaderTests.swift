@@ -73,7 +73,7 @@ import Testing
     var reader = ByteReader(writer.bytes)
     #expect(throws: ByteReaderError.self) { try reader.count(limit: 1000) }
     var other = ByteReader([2])
-    #expect(throws: ByteReaderError.invalid("a flag of 2")) { try other.flag() }
+    #expect(throws: ByteReaderError.invalid("invalid boolean value 2")) { try other.flag() }
   }
 
   @Test func `never traps on random bytes`() {

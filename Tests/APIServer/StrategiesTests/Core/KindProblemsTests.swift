@@ -30,18 +30,7 @@ struct Refusal: Sendable, CustomTestStringConvertible {
 
 @Suite("What is refused, in upstream's words")
 struct KindProblemsTests {
-  private static let tables: [GroupKind: Strategy] = {
-    let all = [
-      CoreConfigStrategies.table, NodeStrategy.table, VolumeStrategies.table, NetworkingStrategies.table,
-      RBACStrategies.table,
-      AutoscalingStrategies.table, PolicyStrategies.table, CoordinationStrategies.table,
-      DiscoveryStrategies.table,
-      SchedulingStrategies.table, CertificateStrategies.table, RegistrationStrategies.table,
-      FlowControlStrategies.table,
-      ResourceClaimStrategies.table, AuthReviewStrategies.table, StorageVersionStrategy.table,
-    ]
-    return all.reduce(into: [:]) { $0.merge($1) { first, _ in first } }
-  }()
+  private static let tables = StrategyTable.strategies
 
   @Test("and only that", arguments: core + volumes + networking + access + scaling + registration)
   func refused(_ refusal: Refusal) throws {
