@@ -48,8 +48,8 @@ def pytest_stage(
 
 
 def debug_build() -> Stage:
-    # In CI nobody uses an editor's index or a debugger, and both take time to compile.
-    options = ["--disable-index-store", "-debug-info-format", "none"] if IS_CI else []
+    # In CI nobody uses a debugger. The index store must stay: SwiftPM discovers tests from it.
+    options = ["-debug-info-format", "none"] if IS_CI else []
     # Not --build-tests, which would also build tools of our dependencies that nothing uses.
     products = ["ternPackageTests", "tern"]
     commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
@@ -123,7 +123,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
 def test_deep() -> list[Stage]:
     seed = setting("FIRST_SEED", random.randrange(1, 10**9) * 100_000)
     announce = ["echo", f"first seed {seed}; FIRST_SEED={seed} repeats this run"]
-    simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000)]
+    simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000), "--complete"]
     crash_images = [".build/release/crash-images", "--seed", seed]
     release = [
         ["scripts/build"],
