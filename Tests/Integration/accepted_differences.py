@@ -265,7 +265,7 @@ ACCEPTED = {
     ],
     "table columns have no descriptions, and an Event's name column has no format": [
         *on("GET *", ".body.columnDefinitions[*].description: real *, tern ''"),
-        *on("GET */things*", ".body.columnDefinitions[0].description: real *, tern 'The name, *'"),
+        *on("GET */things*", ".body.columnDefinitions[0].description: real *, tern 'The name of *'"),
         *on("GET */events/*", ".body.columnDefinitions[9].format: real 'name', tern ''"),
     ],
     "discovery lists a custom resource's verbs in another order": on(
