@@ -41,4 +41,20 @@ struct StandardErrorLogHandlerTests {
         "event": "elected", "term": "1",
       ])
   }
+
+  @Test(
+    "given text that could end a line or control a terminal, then both formats escape it",
+    arguments: [
+      ("\r\n", #"\r\n"#), ("\r", #"\r"#), ("\n\u{301}", "\\n\u{301}"), ("\u{1B}[2J", #"\u001b[2J"#),
+      ("\0\u{8}\u{B}\u{C}\u{7F}", #"\u0000\u0008\u000b\u000c\u007f"#), ("\u{85}\u{9B}", #"\u0085\u009b"#),
+      ("\u{2028}\u{2029}\u{202E}", #"\u2028\u2029\u202e"#),
+    ])
+  func forgery(text: String, escaped: String) throws {
+    let plain = line(.text, "<\(text)>", ["k\(text)": "<\(text)>"])
+    let json = line(.json, "<\(text)>", [:])
+
+    #expect(plain.hasSuffix("a: <\(escaped)> k\(escaped)=<\(escaped)> term=1"))
+    #expect(json.contains("\"<\(escaped)>\""))
+    #expect(try JSONDecoder().decode([String: String].self, from: Data(json.utf8))["message"] == "<\(text)>")
+  }
 }

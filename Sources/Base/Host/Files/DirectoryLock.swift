@@ -47,6 +47,14 @@ package final class DirectoryLock: Sendable {
     return readProcess(descriptor)
   }
 
+  /// Throws if the lock file exists but cannot be read, in which case `holder` cannot see a holder.
+  package static func checkReadable(_ directory: String) throws(CommandFailure) {
+    let path = file(in: directory)
+    guard access(path, R_OK) != 0, errno != ENOENT else { return }
+    throw CommandFailure(
+      "\(FileError(.read, path, code: errno)). Run the command as the user who owns the data directory.")
+  }
+
   private static func file(in directory: String) -> String { directory + "/tern.pid" }
 
   private static func readProcess(_ descriptor: Int32) -> Int32? {

@@ -42,36 +42,15 @@ package struct StandardErrorLogHandler: LogHandler {
   ) -> String {
     var line = "\(time) \(event.level) \(name): \(event.message)"
     for (key, value) in metadata { line += " \(key)=\(value)" }
-    return line.replacing("\n", with: "\\n")
+    return line.escapingControlCharacters
   }
 
   private func json(
     _ event: LogEvent, at time: String, _ metadata: [(key: String, value: Logger.MetadataValue)]
   ) -> String {
-    var line = "{\"time\":\"\(time)\",\"level\":\"\(event.level)\",\"member\":\(JSONString.quoted(name))"
-    line += ",\"message\":\(JSONString.quoted("\(event.message)"))"
-    for (key, value) in metadata { line += ",\(JSONString.quoted(key)):\(JSONString.quoted("\(value)"))" }
+    var line = "{\"time\":\"\(time)\",\"level\":\"\(event.level)\",\"member\":\(name.quotedAsJSON)"
+    line += ",\"message\":\(event.message.description.quotedAsJSON)"
+    for (key, value) in metadata { line += ",\(key.quotedAsJSON):\(value.description.quotedAsJSON)" }
     return line + "}"
-  }
-}
-
-private enum JSONString {
-  /// RFC 8259 §7: quotation mark, backslash and control characters are escaped.
-  static func quoted(_ text: String) -> String {
-    var result = "\""
-    for scalar in text.unicodeScalars {
-      switch scalar {
-      case "\"": result += "\\\""
-      case "\\": result += "\\\\"
-      case "\n": result += "\\n"
-      case "\r": result += "\\r"
-      case "\t": result += "\\t"
-      case _ where scalar.value < 0x20:
-        let digits = String(scalar.value, radix: 16)
-        result += "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
-      default: result.unicodeScalars.append(scalar)
-      }
-    }
-    return result + "\""
   }
 }
