@@ -1,3 +1,5 @@
+import Host
+
 /// Everything that is wrong with a configuration, in the file's order.
 package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConvertible {
   /// The path as the user gave it; nil where no file is at fault.
@@ -16,7 +18,7 @@ package struct ConfigurationError: Error, Hashable, Sendable, CustomStringConver
       if file != nil, let line = issue.line { place += ":\(line)" }
       if !place.isEmpty { place += ": " }
       if let key = issue.key { place += "\(key): " }
-      return "\(place)\(issue.problem). \(issue.remedy)"
+      return "\(place)\(issue.problem). \(issue.remedy)".escapingControlCharacters
     }.joined(separator: "\n")
   }
 }

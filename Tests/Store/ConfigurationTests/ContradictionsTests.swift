@@ -51,11 +51,15 @@ struct ContradictionsTests {
         "members[1].advertise-client"
       ),
       ("peer = \"127.0.0.1:22380\"", "peer = \"127.0.0.1\"", .badAddress, "members[1].peer"),
-      ("peer = \"127.0.0.1:22380\"", "peer = \"http://127.0.0.1:22380\"", .badAddress, "members[1].peer"),
+      (
+        "peer = \"127.0.0.1:22380\"", "peer = \"http://127.0.0.1:22380/raft\"", .badAddress, "members[1].peer"
+      ),
       ("peer = \"127.0.0.1:22380\"", "peer = \"https://127.0.0.1:22380\"", .notSupported, "members[1].peer"),
       ("peer = \"127.0.0.1:22380\"", "peer = \"127.0.0.1:99999\"", .badAddress, "members[1].peer"),
       ("peer = \"127.0.0.1:22380\"", "peer = 22380", .wrongType, "members[1].peer"),
       ("#priority", "priority = 101", .outOfRange, "members[0].priority"),
+      ("data-dir", "data-dir = \"\"", .badName, "data-dir"),
+      ("data-dir", "data-dir = \"~no-such-user/data\"", .badName, "data-dir"),
       ("repair", "repair = \"never\"", .outOfRange, "repair"),
       ("level", "level = \"loud\"", .outOfRange, "log.level"),
       ("cluster", "", .missingKey, "cluster"),
@@ -126,6 +130,7 @@ struct ContradictionsTests {
 
   @Test("No members are refused")
   func noMembers() {
+    #expect(issues(in: "cluster = \"x\"\nmembers = []").map(\.kind) == [.noMembers])
     #expect(issues(in: "cluster = \"x\"").map(\.kind) == [.noMembers])
     #expect(issues(in: "cluster = \"x\"\nmembers = \"a,b\"").map(\.kind) == [.wrongType])
     #expect(issues(in: "cluster = \"x\"\nmembers = [1]").map(\.kind).contains(.wrongType))
@@ -186,5 +191,15 @@ struct ContradictionsTests {
 
     #expect(found.map(\.kind) == [.notTOML])
     #expect(found.first?.line == 3)
+  }
+
+  @Test(
+    "Mistakes in [snapshots] are named",
+    arguments: [
+      ("keep = 3", "snapshots.directory"), ("directory = \"x\"\nkeep = 0", "snapshots.keep"),
+      ("directory = \"x\"\ninterval = \"10ms\"", "snapshots.interval"),
+    ])
+  func snapshots(section: String, key: String) {
+    #expect(issues(in: ClusterConfiguration.exampleText + "[snapshots]\n" + section).map(\.key) == [key])
   }
 }

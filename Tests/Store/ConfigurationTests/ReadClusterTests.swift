@@ -99,4 +99,46 @@ struct ReadClusterTests {
     #expect(error?.issues.map(\.kind) == [.unreadable])
     #expect(error?.description.hasPrefix("/nonexistent/cluster.conf: cannot be read: No such file") == true)
   }
+
+  @Test("The commented [snapshots] section shows the defaults")
+  func snapshots() throws {
+    let text = ["[snapshots]", "directory =", "interval =", "keep ="].reduce(ClusterConfiguration.exampleText)
+    {
+      $0.replacing("#" + $1, with: $1)
+    }
+
+    #expect(try ClusterConfiguration.parse(ClusterConfiguration.exampleText).snapshots == nil)
+    #expect(
+      try ClusterConfiguration.parse(text).snapshots == SnapshotConfiguration(directory: "/var/backups/tern"))
+  }
+
+  @Test("Paths, durations, sizes and addresses are read as people type them")
+  func typedByPeople() throws {
+    let home = try #require(ProcessInfo.processInfo.environment["HOME"])
+    let cluster = try ClusterConfiguration.parse(
+      """
+      \u{FEFF}cluster = "prod"\r
+      data-dir = "~/tern"
+      election-timeout = "1.5s"
+      limits.delta-bytes = "4MB"
+      snapshots = { directory = "$HOME/backups", interval = "1h30m" }
+      kubernetes = { address = "https://localhost:6443", replicas = ["https://[::1]:6444/"] }
+      [[members]]
+      name = "only"
+      data-dir = "~"
+      client = "http://127.0.0.1:2379"
+      peer = " HTTP://[::1]:2380/ "
+      metrics = "http://localhost:2381"
+      """)
+
+    #expect(cluster.dataDirectory == home + "/tern")
+    #expect(cluster.members[0].dataDirectory == home)
+    #expect(cluster.timing.electionTimeout == .milliseconds(1500))
+    #expect(cluster.limits.deltaBytes == 4_000_000)
+    #expect(
+      cluster.snapshots == SnapshotConfiguration(directory: home + "/backups", interval: .seconds(5400)))
+    #expect(cluster.members[0].client == Address(host: "127.0.0.1", port: 2379))
+    #expect(cluster.members[0].peer == Address(host: "::1", port: 2380))
+    #expect(cluster.kubernetes?.replicas == [Address(host: "::1", port: 6444)])
+  }
 }

@@ -22,8 +22,8 @@ struct StableIdentifierTests {
   }
 }
 
-@Suite("Addresses and quantities")
-struct QuantitiesTests {
+@Suite("Addresses")
+struct AddressTests {
   @Test(
     "host:port is read and written alike",
     arguments: ["127.0.0.1:2379", "localhost:1", "[::1]:65535", "a-b.example.org:80"])
@@ -36,17 +36,5 @@ struct QuantitiesTests {
     arguments: ["", ":", "a", "a:", ":1", "a:0", "a:65536", "a:+1", "::1:2379", "[a]:1", "a b:1", "[]:1"])
   func noAddress(text: String) {
     #expect(Address(text) == nil)
-  }
-
-  @Test("Durations and sizes have units")
-  func units() {
-    #expect(Quantities.duration("20ms") == .milliseconds(20))
-    #expect(Quantities.duration("2 s") == .seconds(2))
-    #expect(Quantities.duration("20") == nil)
-    #expect(Quantities.duration("9999999999999999m") == nil)
-    #expect(Quantities.size("3KiB") == 3072)
-    #expect(Quantities.size("-3KiB") == nil)
-    #expect(Quantities.size("9999999999999GiB") == nil)
-    #expect(Quantities.size("99999999999999999999B") == nil)
   }
 }

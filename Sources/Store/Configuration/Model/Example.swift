@@ -17,7 +17,8 @@ extension ClusterConfiguration {
     # derived from the name, so it cannot be changed once there is data.
     cluster = "tern"
 
-    # Each member stores its data in data-dir/NAME. Relative paths are resolved from the working directory.
+    # Each member stores its data in data-dir/NAME. Relative paths are resolved from the working directory, and ~ is
+    # the home directory.
     data-dir = "data"
 
     # The leader's heartbeat interval, and the election timeout: a follower that hears no heartbeat starts an election
@@ -77,9 +78,9 @@ extension ClusterConfiguration {
 
     # Scheduled snapshots, for `tern snapshot restore`. Without this section none are saved.
     #[snapshots]
-    # Where snapshots are saved. Use another disk than that of data-dir, and copy them off the machine.
+    # Where each member saves its snapshots. Use another disk than that of data-dir, and copy them off the machine.
     #directory = "/var/backups/tern"
-    # The time between two snapshots, and how many to retain. Older ones are deleted.
+    # The time between two snapshots, and how many each member retains. Older ones are deleted.
     #interval = "1h"
     #keep = 24
 
@@ -90,8 +91,8 @@ extension ClusterConfiguration {
     # text, or json for one object per line.
     format = "text"
 
-    # All keys below are optional; the values shown are the defaults. Sizes are numbers of bytes, or strings with B,
-    # KiB, MiB or GiB. All members should use the same limits.
+    # All keys below are optional; the values shown are the defaults. Sizes are numbers of bytes, or strings with KiB,
+    # MiB or GiB (powers of 1024) or with kB, MB or GB (powers of 1000). All members should use the same limits.
     [limits]
     # Maximum size of a client request, and therefore of a value.
     max-request-bytes = "1536KiB"

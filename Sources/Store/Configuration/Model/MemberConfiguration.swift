@@ -66,6 +66,16 @@ package struct Address: Hashable, Sendable, CustomStringConvertible {
     self.init(host: host, port: port)
   }
 
+  /// Also accepts `http://` or `https://` before the address, a slash after it, and surrounding whitespace.
+  package init?(url text: some StringProtocol) {
+    var rest = String(text).drop(while: \.isWhitespace)
+    while rest.last?.isWhitespace == true { rest.removeLast() }
+    for scheme in ["http://", "https://"] where rest.prefix(scheme.count).lowercased() == scheme {
+      rest.removeFirst(scheme.count)
+    }
+    self.init(rest.hasSuffix("/") ? rest.dropLast() : rest)
+  }
+
   private static func mayStandInHost(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),

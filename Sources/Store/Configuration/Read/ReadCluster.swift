@@ -1,7 +1,17 @@
+import Host
+
 extension ClusterConfiguration {
   /// Reads and checks the file. Throws everything that is wrong with it at once.
   package static func read(file path: String) throws(ConfigurationError) -> ClusterConfiguration {
-    let text = try TextFile.read(path)
+    let text: String
+    do {
+      text = try SmallFile.readText(path, limit: 1 << 20)
+    } catch {
+      let issue = ConfigurationIssue(
+        kind: .unreadable, problem: "cannot be read: \(error.cause)",
+        remedy: "Pass a readable file with --config; cluster.conf.example is a starting point.")
+      throw ConfigurationError(file: path, issues: [issue])
+    }
     return try parse(text, file: path)
   }
 
@@ -37,7 +47,7 @@ struct ClusterReader {
     var root = root
     var configuration = ClusterConfiguration(name: "", members: [])
     configuration.name = root.name("cluster", &findings) ?? ""
-    if let directory = root.string("data-dir", &findings) { configuration.dataDirectory = directory }
+    if let directory = root.directory("data-dir", &findings) { configuration.dataDirectory = directory }
     if let interval = root.duration("heartbeat-interval", &findings) {
       configuration.timing.heartbeatInterval = interval
     }
@@ -72,7 +82,7 @@ struct ClusterReader {
         .missingKey, table.path(of: "directory"), "is missing",
         "Add a line such as directory = \"/var/backups/tern\".")
     }
-    var snapshots = SnapshotConfiguration(directory: table.string("directory", &findings) ?? "")
+    var snapshots = SnapshotConfiguration(directory: table.directory("directory", &findings) ?? "")
     if let interval = table.duration("interval", from: "1s", to: "720h", &findings) {
       snapshots.interval = interval
     }
@@ -83,7 +93,7 @@ struct ClusterReader {
 
   private func apiServers(_ table: TableReader, _ findings: inout Findings) -> KubernetesConfiguration? {
     var table = table
-    let address = table.address("address", &findings)
+    let address = table.address("address", servesTLS: true, &findings)
     let replicas = table.addresses("replicas", &findings)
     table.reportUnknownKeys(&findings)
     guard let address, !replicas.isEmpty else { return nil }
@@ -102,6 +112,10 @@ struct ClusterReader {
         .wrongType, "members", "is of type \(value.typeName) and must be a list of sections",
         "Write [[members]], with two brackets, above each member's keys.")
       return []
+    }
+    if elements.isEmpty {
+      findings.add(
+        .noMembers, "members", "no members are defined", "Add a [[members]] section for each member.")
     }
     var members: [MemberConfiguration] = []
     for (index, element) in elements.enumerated() {

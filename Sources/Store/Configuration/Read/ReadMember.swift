@@ -1,3 +1,5 @@
+import Host
+
 extension TableReader {
   /// One `[[members]]` section. Placeholders stand in for what can't be read; it has been reported then.
   mutating func member(_ findings: inout Findings) -> MemberConfiguration {
@@ -10,7 +12,7 @@ extension TableReader {
     member.advertisedClient = address("advertise-client", isRequired: false, &findings)
     member.advertisedPeer = address("advertise-peer", isRequired: false, &findings)
     member.priority = integer("priority", within: 0...100, &findings) ?? 0
-    member.dataDirectory = string("data-dir", &findings)
+    member.dataDirectory = directory("data-dir", &findings)
     reportUnknownKeys(&findings)
     return member
   }
@@ -35,21 +37,36 @@ extension TableReader {
     return name
   }
 
-  /// `host:port`; `http://` before it is let pass where others are told the address.
+  /// An optional path, in which `~` stands for the home directory.
+  mutating func directory(_ key: String, _ findings: inout Findings) -> String? {
+    guard let text = string(key, &findings) else { return nil }
+    guard !text.isEmpty else {
+      findings.add(
+        .badName, path(of: key), "is empty", "Name a directory, or write \".\" for the working directory.")
+      return nil
+    }
+    guard let expanded = HomeDirectory.expand(text) else {
+      findings.add(
+        .badName, path(of: key), "the home directory in '\(text)' is unknown", "Write the path in full.")
+      return nil
+    }
+    return expanded
+  }
+
+  /// `host:port`, or a URL of that form.
   mutating func address(
-    _ key: String, isRequired: Bool = true, _ findings: inout Findings
+    _ key: String, isRequired: Bool = true, servesTLS: Bool = false, _ findings: inout Findings
   ) -> Address? {
     let example = "\(key) = \"127.0.0.1:2379\""
     let text =
       isRequired ? required(key, "Add a line such as \(example).", &findings) : string(key, &findings)
     guard let text else { return nil }
-    if text.hasPrefix("https://") {
+    if !servesTLS, text.lowercased().drop(while: \.isWhitespace).hasPrefix("https://") {
       findings.add(
         .notSupported, path(of: key), "TLS is not supported yet", "Write the address as host:port.")
       return nil
     }
-    let bare = !isRequired && text.hasPrefix("http://") ? text.dropFirst("http://".count) : Substring(text)
-    guard let address = Address(bare) else {
+    guard let address = Address(url: text) else {
       findings.add(
         .badAddress, path(of: key), "'\(text)' is not host:port",
         "Write it as \(example), with a port from 1 to 65535, IPv6 as \"[::1]:2379\".")
@@ -66,7 +83,7 @@ extension TableReader {
       return []
     }
     return elements.enumerated().compactMap { index, element in
-      if case .string(let text) = element, let address = Address(text) { return address }
+      if case .string(let text) = element, let address = Address(url: text) { return address }
       findings.add(.badAddress, "\(path(of: key))[\(index)]", "is not host:port", "Write them as \(example).")
       return nil
     }

@@ -21,7 +21,7 @@ extension TableReader {
       guard let bytes = Quantities.size(text) else {
         findings.add(
           .badSize, path(of: key), "'\(text)' is not a size",
-          "Write a number of bytes, or an integer with B, KiB, MiB or GiB, such as \"64MiB\".")
+          "Write a number of bytes, or a number with a unit (KiB, MiB, GiB, kB, MB, GB), such as \"64MiB\".")
         return nil
       }
       return checked(bytes, key, within: range, &findings)
@@ -41,7 +41,7 @@ extension TableReader {
     guard case .string(let text) = value, let duration = Quantities.duration(text) else {
       findings.add(
         .badDuration, path(of: key), "is not a duration",
-        "Write an integer and a unit (us, ms, s, m, h) in quotes, such as \"100ms\".")
+        "Write a number and a unit (us, ms, s, m, h, d) in quotes, such as \"100ms\" or \"1.5s\".")
       return nil
     }
     guard Quantities.duration(least).map({ $0 <= duration }) == true,
