@@ -8,6 +8,7 @@ import Host
 import KubeAccess
 import KubeClient
 import Logging
+import NIOCore
 import NIOPosix
 
 struct APIServerCommand: AsyncParsableCommand {
@@ -16,11 +17,14 @@ struct APIServerCommand: AsyncParsableCommand {
     abstract: "Run one instance of the Kubernetes API server.",
     discussion: """
       API servers are stateless: all state is in the store, so any number of them can run, and any of them \
-      can fail at any time. Options that kube-apiserver also has use its names, but durations are whole \
-      seconds (300, not 5m0s).
+      can fail at any time. Options that kube-apiserver also has use its names.
+
+      \(DurationArgument.help)
 
       With --cert-dir, keys and certificates are read from that directory, and missing ones are generated. \
-      Give all API servers of a cluster the same directory, or copies of it.
+      Give all API servers of a cluster the same directory, or copies of it. Generated certificates \
+      are renewed 60 days before they expire. All keys, certificates and token files are reloaded when they \
+      change.
 
       On SIGTERM the server fails /readyz, completes the requests in flight, and exits.
       """)
@@ -65,8 +69,9 @@ struct APIServerCommand: AsyncParsableCommand {
   var tlsPrivateKeyFile: String?
 
   @Option(
-    help: ArgumentHelp("CA bundle for verifying client certificates.", valueName: "file"), completion: .file()
-  )
+    help: ArgumentHelp(
+      "CA bundle for verifying client certificates. Without it or --cert-dir, clients need tokens.",
+      valueName: "file"), completion: .file())
   var clientCAFile: String?
 
   @Option(
@@ -133,14 +138,15 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Time to keep accepting connections after /readyz starts to fail at shutdown.", valueName: "seconds"))
-  var shutdownDelayDuration = 0
+      "Time to keep accepting connections after /readyz starts to fail at shutdown.", valueName: "duration"))
+  var shutdownDelayDuration: DurationArgument = 0
 
   @Option(
     help: ArgumentHelp(
-      "Interval between compactions of the store. 0 disables compaction by this server.", valueName: "seconds"
+      "Interval between compactions of the store. 0 disables compaction by this server.",
+      valueName: "duration"
     ))
-  var etcdCompactionInterval = 300
+  var etcdCompactionInterval: DurationArgument = 300
 
   @Flag(
     inversion: .prefixedNo,
@@ -165,12 +171,14 @@ struct APIServerCommand: AsyncParsableCommand {
 
   func run() async throws {
     let daemon = Daemon()
-    let options = try options()
+    FileLimit.raise()
+    var options = try options()
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
     let logger = Logger(
       label: "tern.apiserver", name: "apiserver", LogConfiguration(level: logLevel, format: logFormat))
-    try await daemon.run(logger: logger) { [controllers] in
+    try selectCredentials(&options, logger)
+    try await daemon.run(logger: logger) { [options, controllers] in
       try await APIServerInstance.run(options, logger: logger) { loopback in
         if controllers { await Self.runControllers(loopback, logger) }
       }
@@ -198,16 +206,69 @@ struct APIServerCommand: AsyncParsableCommand {
     } catch {
       throw ValidationError("--etcd-servers: \(error)")
     }
-    let ports = serviceNodePortRange.split(separator: "-").compactMap { Int($0) }
-    guard ports.count == 2, ports[0] > 0, ports[0] <= ports[1], ports[1] < 65536 else {
-      throw ValidationError("--service-node-port-range: expected a port range such as 30000-32767")
+    guard (0...65535).contains(securePort) else {
+      throw ValidationError("--secure-port must be between 0 and 65535, not \(securePort)")
     }
-    options.nodePorts = ports[0]...ports[1]
+    guard (1...1024).contains(threads) else {
+      throw ValidationError("--threads must be between 1 and 1024, not \(threads)")
+    }
+    for (flag, host) in [("--bind-address", bindAddress), ("--advertise-address", advertiseAddress)] {
+      let isName = !host.contains(":") && !host.allSatisfy { $0.isNumber || $0 == "." }
+      guard
+        isName
+          ? Address("\(host):1") != nil
+          : (try? SocketAddress(ipAddress: String(host.prefix { $0 != "%" }), port: 0)) != nil
+      else {
+        throw ValidationError("\(flag): expected an IP address without a port, not '\(host)'")
+      }
+    }
+    guard !serviceAccountIssuer.isEmpty else {
+      throw ValidationError("--service-account-issuer must not be empty")
+    }
+    options.nodePorts = try nodePorts()
     options.storePrefix = etcdPrefix.hasSuffix("/") ? String(etcdPrefix.dropLast()) : etcdPrefix
     options.host = bindAddress
     options.port = securePort
     options.advertisedAddress = advertiseAddress
-    if let certDir { try useCertificateDirectory(certDir, &options) }
+    options.accountKeyFiles = serviceAccountKeyFile
+    options.accountIssuer = serviceAccountIssuer
+    options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
+    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
+    options.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
+    guard options.authorizationModes.count == modes.count else {
+      throw ValidationError(
+        "--authorization-mode: '\(authorizationMode)' is not supported; "
+          + "valid modes are Node, RBAC and AlwaysAllow")
+    }
+    // As upstream: else the cluster would be anybody's who reaches the port.
+    options.allowsAnonymous = anonymousAuth && !options.authorizationModes.contains(.alwaysAllow)
+    options.serviceRanges = serviceClusterIPRange.split(separator: ",").map { $0.filter { $0 != " " } }
+    if let problem = APIServerOptions.problem(ofServiceRanges: options.serviceRanges) {
+      throw ValidationError("--service-cluster-ip-range: \(problem)")
+    }
+    options.shutdownDelay = shutdownDelayDuration.duration
+    options.compactionInterval = etcdCompactionInterval.duration
+    options.threads = threads
+    return options
+  }
+
+  /// Accepts the forms of kube-apiserver: `FIRST-LAST`, `FIRST+OFFSET` and a single port.
+  private func nodePorts() throws -> ClosedRange<Int> {
+    let text = serviceNodePortRange.filter { $0 != " " }
+    let numbers = text.split(omittingEmptySubsequences: false) { $0 == "-" || $0 == "+" }.map { UInt16($0) }
+    if numbers.count <= 2, let first = numbers[0].map(Int.init),
+      let second = numbers[numbers.count - 1].map(Int.init)
+    {
+      let last = text.contains("+") ? first + second : second
+      if first > 0, first <= last, last < 65536 { return first...last }
+    }
+    throw ValidationError(
+      "--service-node-port-range: expected a port range such as 30000-32767, not '\(serviceNodePortRange)'")
+  }
+
+  /// The flags for single files override --cert-dir.
+  private func selectCredentials(_ options: inout APIServerOptions, _ logger: Logger) throws {
+    if let certDir { try useCertificateDirectory(certDir, &options, logger) }
     func put(_ value: String?, _ place: inout String) { if let value { place = value } }
     put(tlsCertFile, &options.certificateFile)
     put(tlsPrivateKeyFile, &options.keyFile)
@@ -221,38 +282,32 @@ struct APIServerCommand: AsyncParsableCommand {
       throw ValidationError(
         "either --cert-dir or both --tls-cert-file and --tls-private-key-file are required")
     }
-    options.accountKeyFiles = serviceAccountKeyFile
-    options.accountIssuer = serviceAccountIssuer
-    options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
-    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
-    options.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
-    guard options.authorizationModes.count == modes.count else {
-      throw ValidationError(
-        "--authorization-mode: '\(authorizationMode)' is not supported; "
-          + "valid modes are Node, RBAC and AlwaysAllow")
+    guard options.kubeletCertificateFile.isEmpty == options.kubeletKeyFile.isEmpty else {
+      throw ValidationError("--kubelet-client-certificate and --kubelet-client-key must be given together")
     }
-    // As upstream: else the cluster would be anybody's who reaches the port.
-    options.allowsAnonymous = anonymousAuth && !options.authorizationModes.contains(.alwaysAllow)
-    options.serviceRanges = serviceClusterIPRange.split(separator: ",").map(String.init)
-    options.shutdownDelay = shutdownDelayDuration
-    options.compactionInterval = max(0, etcdCompactionInterval)
-    options.threads = max(1, threads)
-    return options
   }
 
-  private func useCertificateDirectory(_ directory: String, _ options: inout APIServerOptions) throws {
-    try Directories.create(directory)
+  private func useCertificateDirectory(
+    _ directory: String, _ options: inout APIServerOptions, _ logger: Logger
+  ) throws {
+    guard !directory.isEmpty else { throw ValidationError("--cert-dir must not be empty") }
     let host = advertiseAddress.contains(":") ? "[\(advertiseAddress)]" : advertiseAddress
-    let url = "https://" + (controlPlaneEndpoint ?? "\(host):\(securePort)")
-    let balancer = controlPlaneEndpoint.flatMap { _ in ServerAddress(url: url)?.host }
-    guard controlPlaneEndpoint == nil || balancer != nil else {
+    let endpoint = controlPlaneEndpoint.map { Address(url: $0)?.description ?? $0 }
+    let url = "https://" + (endpoint ?? "\(host):\(securePort)")
+    let balancer = endpoint.flatMap { _ in ServerAddress(url: url)?.host }
+    guard endpoint == nil || balancer != nil else {
       throw ValidationError(
         "--control-plane-endpoint: expected host:port, such as cluster.example:6443")
     }
+    try Directories.create(directory)
     do {
-      try options.use(
+      let warnings = try options.use(
         ClusterCredentials(directory: directory), server: url,
         hosts: [advertiseAddress] + (balancer.map { [$0] } ?? []))
+      // A running server logs them itself. Here they explain why it is about to fail.
+      if (try? SmallFile.read(tlsCertFile ?? options.certificateFile)) == nil {
+        for warning in warnings { logger.warning("\(warning)") }
+      }
     } catch {
       throw CommandFailure("--cert-dir: \(error)")
     }

@@ -30,15 +30,16 @@ struct BalanceCommand: AsyncParsableCommand {
   var claim: String?
 
   func run() async throws {
+    FileLimit.raise()
     Signals.ignoreBrokenPipes()
     let signals = Signals.pipe([SIGTERM, SIGINT])
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
-    guard let address = Address(listen) else {
+    guard let address = Address(url: listen) else {
       throw ValidationError("--listen: expected host:port, not '\(listen)'")
     }
     let targets = try servers.split(separator: ",").map { text in
-      guard let server = Address(text) else {
+      guard let server = Address(url: text) else {
         throw ValidationError("--servers: expected host:port, not '\(text)'")
       }
       return LoadBalancer.Server(host: server.host, port: server.port)
@@ -47,10 +48,15 @@ struct BalanceCommand: AsyncParsableCommand {
     let logger = Logger(
       label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    var limits = LoadBalancer.Limits()
+    limits.onConnectionLimit = { [limit = limits.maxConnections] in
+      logger.warning(
+        "too many connections; closing idle ones or refusing new ones", metadata: ["limit": "\(limit)"])
+    }
     let balancer: LoadBalancer
     do {
       (balancer, _) = try await LoadBalancer.start(
-        host: address.host, port: address.port, servers: targets, group: group)
+        host: address.host, port: address.port, servers: targets, group: group, limits: limits)
     } catch {
       logger.critical("cannot listen on \(address): \(error)")
       throw ExitCode.failure

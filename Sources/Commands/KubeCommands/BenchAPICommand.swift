@@ -21,6 +21,8 @@ struct BenchAPICommand: AsyncParsableCommand {
 
       The clients share --connections HTTP/2 connections. All objects are in the namespace `bench`, which is \
       not deleted afterwards.
+
+      \(DurationArgument.help)
       """)
 
   @Argument(help: "Workload to run.")
@@ -48,8 +50,8 @@ struct BenchAPICommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Total requests per second. 0 means no limit.", valueName: "number"))
   var rate = 0.0
 
-  @Option(help: ArgumentHelp("Length of the measurement.", valueName: "seconds"))
-  var duration = 10.0
+  @Option(help: ArgumentHelp("Length of the measurement.", valueName: "duration"))
+  var duration: DurationArgument = 10
 
   @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
@@ -60,8 +62,10 @@ struct BenchAPICommand: AsyncParsableCommand {
       guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
     }
     guard objects >= 0 else { throw ValidationError("--objects must not be negative") }
-    guard rate >= 0 else { throw ValidationError("--rate must not be negative") }
-    guard duration > 0, duration < 1e6 else {
+    guard rate >= 0, rate.isFinite else {
+      throw ValidationError("--rate must be a number that is not negative")
+    }
+    guard duration.seconds > 0, duration.seconds < 1e6 else {
       throw ValidationError("--duration must be greater than 0 and less than 1000000")
     }
   }
@@ -70,7 +74,7 @@ struct BenchAPICommand: AsyncParsableCommand {
     let load = APILoad(
       try loadKubeconfig(), workload: workload, connections: connections, clients: clients,
       watchers: watchers,
-      objects: objects, rate: rate, seconds: duration)
+      objects: objects, rate: rate, seconds: duration.seconds)
     let report: APILoad.Report
     do {
       report = try await load.measure()

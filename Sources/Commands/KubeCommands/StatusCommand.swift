@@ -15,6 +15,8 @@ struct StatusCommand: AsyncParsableCommand {
 
       Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
       quorum.
+
+      \(DurationArgument.help)
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -25,14 +27,14 @@ struct StatusCommand: AsyncParsableCommand {
       valueName: "list"))
   var endpoints: String?
 
-  @Option(help: ArgumentHelp("Timeout for each request to a member.", valueName: "seconds"))
-  var timeout = 2.0
+  @Option(help: ArgumentHelp("Timeout for each request to a member.", valueName: "duration"))
+  var timeout: DurationArgument = 2
 
   @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
   var output = OutputFormat.text
 
   func validate() throws {
-    guard timeout > 0, timeout < 1e6 else {
+    guard timeout.seconds > 0, timeout.seconds < 1e6 else {
       throw ValidationError("--timeout must be greater than 0 and less than 1000000")
     }
     if let endpoints {
@@ -41,7 +43,7 @@ struct StatusCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let timeout = TimeAmount.nanoseconds(Int64(timeout * 1e9))
+    let timeout = TimeAmount.nanoseconds(Int64(timeout.seconds * 1e9))
     let report: StatusReport
     if let endpoints {
       report = StatusReport(

@@ -33,6 +33,8 @@ struct BenchCommand: AsyncParsableCommand {
       The timeline in --output json has the operation count, p50 and p99 (in microseconds) for each second.
 
       Keys have the prefix "bench/" and remain in the store afterwards.
+
+      \(DurationArgument.help)
       """)
 
   @Argument(help: "Workload to run.")
@@ -76,17 +78,17 @@ struct BenchCommand: AsyncParsableCommand {
     help: ArgumentHelp("Fraction of reads in the `mixed` workload, from 0 to 1.", valueName: "fraction"))
   var readRatio = 0.9
 
-  @Option(help: ArgumentHelp("Length of the measurement. (default: 10)", valueName: "seconds"))
-  var duration: Double?
+  @Option(help: ArgumentHelp("Length of the measurement. (default: 10s)", valueName: "duration"))
+  var duration: DurationArgument?
 
   @Option(help: ArgumentHelp("Measure this many requests instead of a duration.", valueName: "number"))
   var total: Int?
 
-  @Option(help: ArgumentHelp("Length of the warm-up before the measurement.", valueName: "seconds"))
-  var warmup = 1.0
+  @Option(help: ArgumentHelp("Length of the warm-up before the measurement.", valueName: "duration"))
+  var warmup: DurationArgument = 1
 
-  @Option(help: ArgumentHelp("Request timeout.", valueName: "seconds"))
-  var timeout = 30.0
+  @Option(help: ArgumentHelp("Request timeout.", valueName: "duration"))
+  var timeout: DurationArgument = 30
 
   @Option(help: ArgumentHelp("Number of load generator threads.", valueName: "count"))
   var threads = 1
@@ -127,7 +129,8 @@ struct BenchCommand: AsyncParsableCommand {
       guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
       return value
     }
-    func seconds(_ value: Double, _ option: String, least: Double) throws -> TimeAmount {
+    func seconds(_ argument: DurationArgument, _ option: String, least: Double) throws -> TimeAmount {
+      let value = argument.seconds
       guard value >= least, value < 1e6 else {
         throw ValidationError(
           "\(option) must be at least \(least) and less than 1000000 seconds, not \(value)")

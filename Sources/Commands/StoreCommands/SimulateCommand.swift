@@ -20,6 +20,8 @@ struct SimulateCommand: AsyncParsableCommand {
       clients observed is checked.
 
       Exits with 1 if an invariant was violated.
+
+      \(DurationArgument.help)
       """)
 
   @Option(help: "Run only this seed, and print its trace if it fails.")
@@ -31,16 +33,16 @@ struct SimulateCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("First seed to run.", valueName: "seed"))
   var first: UInt64 = 1
 
-  @Option(help: ArgumentHelp("Start no new seeds after this much real time.", valueName: "seconds"))
-  var time: Int?
+  @Option(help: ArgumentHelp("Start no new seeds after this much real time.", valueName: "duration"))
+  var time: DurationArgument?
 
   @Option(help: ArgumentHelp("Number of seeds to run in parallel.", valueName: "count"))
   var jobs = max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)))
 
   @Option(
     help: ArgumentHelp(
-      "Simulated length of the fault phase. By default the seed selects it.", valueName: "seconds"))
-  var duration: Int?
+      "Simulated length of the fault phase. By default the seed selects it.", valueName: "duration"))
+  var duration: DurationArgument?
 
   @Option(help: ArgumentHelp("Inject at most this many faults in each run.", valueName: "count"))
   var maxFaults: Int?
@@ -113,7 +115,8 @@ struct SimulateCommand: AsyncParsableCommand {
   private func simulate(maxFailures: Int) async throws -> SimulationReport {
     let runner = SeedRunner(folder: folder, adjust: try adjustment())
     if let seed { return try runner.run(seed: seed, printsTrace: story, shrinks: shrink) }
-    return try await runner.run(first: first, count: seeds, jobs: jobs, seconds: time, stopAfter: maxFailures)
+    return try await runner.run(
+      first: first, count: seeds, jobs: jobs, seconds: time?.wholeSeconds, stopAfter: maxFailures)
   }
 
   private func findPlantedBug(_ name: String) async throws {
@@ -123,7 +126,7 @@ struct SimulateCommand: AsyncParsableCommand {
     }
     if name == "all" {
       let foundAll = try PlantedBugSearch.findAll(
-        first: first, seeds: seeds, seconds: time ?? 600, jobs: jobs)
+        first: first, seeds: seeds, seconds: time?.wholeSeconds ?? 600, jobs: jobs)
       if !foundAll { throw ExitCode.failure }
       return
     }
@@ -153,7 +156,7 @@ struct SimulateCommand: AsyncParsableCommand {
     let selected = try selectedFaults()
     return { [duration, maxFaults, members, clients, watchers] options in
       if let selected { options.faults = selected }
-      if let duration { options.seconds = duration }
+      if let duration { options.seconds = duration.wholeSeconds }
       if let members { options.members = members }
       if let clients { options.clients = clients }
       if let watchers { options.watchers = watchers }

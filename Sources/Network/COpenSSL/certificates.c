@@ -35,7 +35,9 @@ tern_bytes tern_name_entry(const X509_NAME *name, int index, const char **type) 
   X509_NAME_ENTRY *entry = X509_NAME_get_entry(name, index);
   if (entry == NULL) return written(NULL, -1);
   int nid = OBJ_obj2nid(X509_NAME_ENTRY_get_object(entry));
+  static _Thread_local char dotted[128];
   if (nid != NID_undef) *type = OBJ_nid2sn(nid);
+  else if (OBJ_obj2txt(dotted, sizeof dotted, X509_NAME_ENTRY_get_object(entry), 1) > 0) *type = dotted;
   unsigned char *text = NULL;
   int length = ASN1_STRING_to_UTF8(&text, X509_NAME_ENTRY_get_data(entry));
   return written(text, length);
@@ -154,6 +156,20 @@ EVP_PKEY *tern_certificate_key(X509 *certificate) {
   return key;
 }
 
+int tern_certificate_matches_key(X509 *certificate, EVP_PKEY *key) {
+  int match = X509_check_private_key(certificate, key);
+  ERR_clear_error();
+  return match == 1;
+}
+
+int tern_certificate_is_issued_by(X509 *certificate, X509 *issuer) {
+  EVP_PKEY *key = X509_get0_pubkey(issuer);
+  int good = key != NULL && X509_NAME_cmp(X509_get_issuer_name(certificate), X509_get_subject_name(issuer)) == 0
+             && X509_verify(certificate, key) == 1;
+  ERR_clear_error();
+  return good;
+}
+
 int tern_certificate_matches_host(X509 *certificate, const char *host) {
   unsigned flags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
   int match = X509_check_host(certificate, host, 0, flags, NULL);
@@ -222,7 +238,7 @@ static int fill(X509 *certificate, const tern_certificate_request *request) {
   if (request->sans != NULL && sk_GENERAL_NAME_num(request->sans) > 0
       && X509_add1_ext_i2d(certificate, NID_subject_alt_name, request->sans, 0, X509V3_ADD_DEFAULT) != 1)
     return 0;
-  return X509_sign(certificate, request->issuer_key, EVP_sha256()) > 0;
+  return X509_sign(certificate, request->issuer_key, tern_key_digest(request->issuer_key)) > 0;
 }
 
 tern_bytes tern_certificate_make(const tern_certificate_request *request) {
@@ -328,7 +344,7 @@ tern_bytes tern_csr_make(EVP_PKEY *key, const X509_NAME *subject, tern_sans *san
   if (good && sans != NULL && sk_GENERAL_NAME_num(sans) > 0)
     good = X509V3_add1_i2d(&extensions, NID_subject_alt_name, sans, 0, X509V3_ADD_DEFAULT) == 1
            && X509_REQ_add_extensions(csr, extensions) == 1;
-  if (good && X509_REQ_sign(csr, key, EVP_sha256()) > 0) length = i2d_X509_REQ(csr, &der);
+  if (good && X509_REQ_sign(csr, key, tern_key_digest(key)) > 0) length = i2d_X509_REQ(csr, &der);
   sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
   X509_REQ_free(csr);
   return written(der, length);

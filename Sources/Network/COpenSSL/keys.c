@@ -111,6 +111,15 @@ int tern_key_kind(const EVP_PKEY *key) {
 
 int tern_key_bits(const EVP_PKEY *key) { return EVP_PKEY_get_bits(key); }
 
+const EVP_MD *tern_key_digest(const EVP_PKEY *key) {
+  switch (tern_key_kind(key)) {
+  case TERN_KEY_ED25519: return NULL;
+  case TERN_KEY_P384: return EVP_sha384();
+  case TERN_KEY_P521: return EVP_sha512();
+  default: return EVP_sha256();
+  }
+}
+
 tern_bytes tern_key_pkcs8(const EVP_PKEY *key) {
   PKCS8_PRIV_KEY_INFO *info = EVP_PKEY2PKCS8(key);
   if (info == NULL) return written(NULL, -1);
@@ -166,7 +175,7 @@ EVP_PKEY *tern_key_rsa_public(const void *n, size_t n_length, const void *e, siz
 
 tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length) {
   EVP_MD_CTX *context = EVP_MD_CTX_new();
-  const EVP_MD *digest = EVP_PKEY_get_base_id(key) == EVP_PKEY_ED25519 ? NULL : EVP_sha256();
+  const EVP_MD *digest = tern_key_digest(key);
   size_t size = 0;
   tern_bytes signature = no_bytes;
   if (context != NULL && EVP_DigestSignInit(context, NULL, digest, NULL, key) == 1
@@ -187,7 +196,7 @@ tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length) {
 int tern_key_verify(
   EVP_PKEY *key, const void *bytes, size_t length, const void *signature, size_t signature_length) {
   EVP_MD_CTX *context = EVP_MD_CTX_new();
-  const EVP_MD *digest = EVP_PKEY_get_base_id(key) == EVP_PKEY_ED25519 ? NULL : EVP_sha256();
+  const EVP_MD *digest = tern_key_digest(key);
   int good = context != NULL && EVP_DigestVerifyInit(context, NULL, digest, NULL, key) == 1
              && EVP_DigestVerify(context, signature, signature_length, bytes, length) == 1;
   EVP_MD_CTX_free(context);

@@ -92,6 +92,15 @@ package struct Certificate: Sendable {
     return PublicKey(key)
   }
 
+  package func matches(key: PrivateKey) -> Bool {
+    key.withPointer { tern_certificate_matches_key(handle.pointer, $0) == 1 }
+  }
+
+  /// Whether `issuer` signed this certificate, regardless of when either is valid.
+  package func isIssued(by issuer: Certificate) -> Bool {
+    tern_certificate_is_issued_by(handle.pointer, issuer.handle.pointer) == 1
+  }
+
   package func matches(host: String) -> Bool {
     guard !host.utf8.contains(0) else { return false }
     return tern_certificate_matches_host(handle.pointer, host) == 1
@@ -121,10 +130,13 @@ package struct Certificate: Sendable {
         handle.pointer, betweenPointers, betweenPointers.count, rootPointers, rootPointers.count, now,
         Int32(use))
     }
+    // The certificate that is out of date may be a CA's.
+    let chain = [self] + between + roots
     switch Int(code) {
     case TERN_V_OK: return .success(())
-    case TERN_V_NOT_YET_VALID: return .failure(.notYetValid(from: notBefore))
-    case TERN_V_EXPIRED: return .failure(.expired(at: notAfter))
+    case TERN_V_NOT_YET_VALID:
+      return .failure(.notYetValid(from: chain.map(\.notBefore).first { $0 > now } ?? notBefore))
+    case TERN_V_EXPIRED: return .failure(.expired(at: chain.map(\.notAfter).first { $0 <= now } ?? notAfter))
     case TERN_V_UNKNOWN_AUTHORITY: return .failure(.unknownAuthority)
     case TERN_V_BAD_SIGNATURE: return .failure(.badSignature)
     case TERN_V_BAD_USAGE: return .failure(.badUsage)

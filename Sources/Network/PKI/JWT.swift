@@ -1,7 +1,7 @@
 internal import Bytes
 internal import COpenSSL
 
-/// Signed tokens (RFC 7515, RFC 7519) in their compact form, by ES256 or RS256.
+/// Signed tokens (RFC 7515, RFC 7519) in their compact form, by RS256, ES256, ES384 or ES512.
 package enum JWT {
   /// A token's parts, not verified.
   package struct Token: Sendable {
@@ -16,7 +16,19 @@ package enum JWT {
   package static func algorithm(of kind: KeyKind) -> String? {
     switch kind {
     case .p256: "ES256"
+    case .p384: "ES384"
+    case .p521: "ES512"
     case .rsa: "RS256"
+    default: nil
+    }
+  }
+
+  /// The curve's name in a JSON Web Key, and the bytes of one coordinate (RFC 7518, 3.4 and 6.2.1).
+  private static func curve(of kind: KeyKind) -> (name: String, width: Int)? {
+    switch kind {
+    case .p256: ("P-256", 32)
+    case .p384: ("P-384", 48)
+    case .p521: ("P-521", 66)
     default: nil
     }
   }
@@ -31,8 +43,8 @@ package enum JWT {
     text.append(UInt8(ascii: "."))
     Base64.encode(claims, .url, into: &text)
     var signature = try key.sign(text)
-    if key.kind == .p256 {
-      guard let raw = taken(tern_ecdsa_raw(signature, signature.count, 32)) else {
+    if let curve = curve(of: key.kind) {
+      guard let raw = taken(tern_ecdsa_raw(signature, signature.count, curve.width)) else {
         throw PKIError("signing with the key failed")
       }
       signature = raw
@@ -57,8 +69,8 @@ package enum JWT {
   package static func verify(_ token: Token, key: PublicKey, algorithm: String) -> Bool {
     let kind = key.kind
     guard Self.algorithm(of: kind) == algorithm else { return false }
-    guard kind == .p256 else { return key.verify(token.signed, signature: token.signature) }
-    guard token.signature.count == 64,
+    guard let curve = curve(of: kind) else { return key.verify(token.signed, signature: token.signature) }
+    guard token.signature.count == 2 * curve.width,
       let der = taken(tern_ecdsa_der(token.signature, token.signature.count))
     else { return false }
     return key.verify(token.signed, signature: der)
@@ -69,7 +81,7 @@ package enum JWT {
     Base64.encode(SHA256.hash(key.der), .url)
   }
 
-  /// A JSON Web Key Set (RFC 7517) of P-256 and RSA keys, as /openid/v1/jwks serves one.
+  /// A JSON Web Key Set (RFC 7517) of ECDSA and RSA keys, as /openid/v1/jwks serves one.
   package static func keySet(_ keys: [PublicKey]) -> String {
     let members = keys.compactMap { key -> String? in
       let id = keyID(of: key)
@@ -78,22 +90,21 @@ package enum JWT {
         guard let n = key.number("n"), let e = key.number("e") else { return nil }
         return "{\"use\":\"sig\",\"kty\":\"RSA\",\"kid\":\"\(id)\",\"alg\":\"RS256\","
           + "\"n\":\"\(Base64.encode(n, .url))\",\"e\":\"\(Base64.encode(e, .url))\"}"
-      case .p256:
-        guard let x = key.number("qx"), let y = key.number("qy"), x.count <= 32, y.count <= 32 else {
-          return nil
-        }
-        return "{\"use\":\"sig\",\"kty\":\"EC\",\"kid\":\"\(id)\",\"crv\":\"P-256\",\"alg\":\"ES256\","
-          + "\"x\":\"\(Base64.encode(padded(x), .url))\",\"y\":\"\(Base64.encode(padded(y), .url))\"}"
       default:
-        return nil
+        guard let curve = curve(of: key.kind), let algorithm = algorithm(of: key.kind),
+          let x = key.number("qx").map({ padded($0, to: curve.width) }),
+          let y = key.number("qy").map({ padded($0, to: curve.width) })
+        else { return nil }
+        return "{\"use\":\"sig\",\"kty\":\"EC\",\"kid\":\"\(id)\",\"crv\":\"\(curve.name)\","
+          + "\"alg\":\"\(algorithm)\",\"x\":\"\(Base64.encode(x, .url))\",\"y\":\"\(Base64.encode(y, .url))\"}"
       }
     }
     return "{\"keys\":[\(members.joined(separator: ","))]}"
   }
 
   /// RFC 7518, 6.2.1.2: coordinates have their full width.
-  private static func padded(_ number: [UInt8]) -> [UInt8] {
-    [UInt8](repeating: 0, count: max(0, 32 - number.count)) + number
+  private static func padded(_ number: [UInt8], to width: Int) -> [UInt8] {
+    [UInt8](repeating: 0, count: max(0, width - number.count)) + number
   }
 
   private static func escaped(_ text: String) -> String {

@@ -84,7 +84,7 @@ package struct PublicKey: Sendable {
 
   func number(_ name: String) -> [UInt8]? { taken(tern_key_number(handle.pointer, name)) }
 
-  /// With SHA-256; an elliptic curve's signature as a DER sequence.
+  /// The digest is SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is in DER.
   package func verify(_ bytes: [UInt8], signature: [UInt8]) -> Bool {
     tern_key_verify(handle.pointer, bytes, bytes.count, signature, signature.count) == 1
   }
@@ -109,8 +109,12 @@ package struct PrivateKey: Sendable {
   /// The first private key of `pem`; not an encrypted one.
   package init(pem: some Sequence<UInt8>) throws(PKIError) {
     let labels = ["PRIVATE KEY", "EC PRIVATE KEY", "RSA PRIVATE KEY"]
+    let pem = Array(pem)
+    guard !pem.contains("BEGIN ENCRYPTED".utf8), !pem.contains("Proc-Type: 4,ENCRYPTED".utf8) else {
+      throw PKIError("the private key is encrypted; decrypt it with `openssl pkey`")
+    }
     guard let block = PEM.blocks(pem).first(where: { labels.contains($0.label) }) else {
-      throw PKIError("data does not contain a valid RSA or ECDSA private key")
+      throw PKIError("data does not contain a valid RSA, ECDSA or Ed25519 private key")
     }
     try self.init(der: block.der)
   }
@@ -131,7 +135,7 @@ package struct PrivateKey: Sendable {
     return PEM.encode(label, taken(tern_key_traditional(handle.pointer)) ?? [])
   }
 
-  /// With SHA-256; an elliptic curve's signature as a DER sequence.
+  /// The digest is SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is in DER.
   package func sign(_ bytes: [UInt8]) throws(PKIError) -> [UInt8] {
     guard let signature = taken(tern_key_sign(handle.pointer, bytes, bytes.count)) else {
       throw PKIError("signing with the key failed")

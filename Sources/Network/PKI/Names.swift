@@ -3,9 +3,14 @@ internal import COpenSSL
 /// A distinguished name, as far as Kubernetes reads one.
 package struct DistinguishedName: Hashable, Sendable {
   package struct Part: Hashable, Sendable {
-    /// A short name: "CN", "O"; empty for a kind that OpenSSL doesn't know.
+    /// A short name such as "CN" or "O", or the dotted OID of a type that OpenSSL doesn't know.
     package let type: String
     package let value: String
+
+    package init(type: String, value: String) {
+      self.type = type
+      self.value = value
+    }
   }
 
   package var parts: [Part]
@@ -81,6 +86,17 @@ package struct AlternativeNames: Hashable, Sendable {
   }
 
   package var isEmpty: Bool { dns.isEmpty && addresses.isEmpty && emails.isEmpty && uris.isEmpty }
+
+  /// These names, followed by those of `other` that are new.
+  package func union(_ other: AlternativeNames) -> AlternativeNames {
+    func distinct<Name: Hashable>(_ names: [Name]) -> [Name] {
+      var seen: Set<Name> = []
+      return names.filter { seen.insert($0).inserted }
+    }
+    return AlternativeNames(
+      dns: distinct(dns + other.dns), addresses: distinct(addresses + other.addresses),
+      emails: distinct(emails + other.emails), uris: distinct(uris + other.uris))
+  }
 
   /// Calls `body` with GENERAL_NAMES that live as long as the call.
   func withPointer<R>(_ body: (OpaquePointer?) -> R) -> R? {

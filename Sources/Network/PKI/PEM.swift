@@ -12,7 +12,10 @@ package enum PEM {
     var blocks: [Block] = []
     var label: [UInt8]?
     var body: [UInt8] = []
-    for line in Array(text).split(whereSeparator: { $0 == 0x0A || $0 == 0x0D }) {
+    let bytes = Array(text)
+    let byteOrderMark = "\u{FEFF}".utf8
+    let start = bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0
+    for line in bytes[start...].split(whereSeparator: { $0 == 0x0A || $0 == 0x0D }) {
       if let begun = name(in: line, after: "-----BEGIN ") {
         label = begun
         body = []

@@ -16,9 +16,15 @@ final class TLSContextHandle: @unchecked Sendable {
     tern_tls_context_free(pointer)
   }
 
-  fileprivate func use(_ chain: [Certificate], _ key: PrivateKey) -> Bool {
-    Certificate.withPointers(chain) { certificates in
+  fileprivate func use(_ chain: [Certificate], _ key: PrivateKey) throws(TLSError) {
+    guard chain.first?.matches(key: key) == true else {
+      throw TLSError("the private key does not match the certificate")
+    }
+    let isAccepted = Certificate.withPointers(chain) { certificates in
       key.withPointer { tern_tls_use(pointer, certificates, certificates.count, $0) == 1 }
+    }
+    guard isAccepted else {
+      throw TLSError("a key or signature in the certificate chain is too weak for OpenSSL's security level")
     }
   }
 }
@@ -118,9 +124,7 @@ package final class TLSServerContext: Sendable {
 
   private static func make(_ identity: TLSIdentity, _ state: State) throws(TLSError) -> TLSContextHandle {
     guard let handle = TLSContextHandle(isServer: true) else { throw TLSError("cannot create a TLS context") }
-    guard handle.use(identity.chain, identity.key) else {
-      throw TLSError("the private key does not match the certificate")
-    }
+    try handle.use(identity.chain, identity.key)
     _ = tern_tls_alpn_accept(handle.pointer, state.offersHTTP2 ? 1 : 0)
     if let caBundle = state.clientCAs {
       let asked = Certificate.withPointers(caBundle) {
@@ -166,11 +170,7 @@ package final class TLSClientContext: Sendable {
     if case .anyone = trust { verifies = false } else { verifies = true }
     guard trusted else { throw TLSError("the CA bundle cannot be used") }
     tern_tls_verify_server(handle.pointer, verifies ? 1 : 0)
-    if let key {
-      guard handle.use(chain, key) else {
-        throw TLSError("the private key does not match the certificate")
-      }
-    }
+    if let key { try handle.use(chain, key) }
     let both: [UInt8] = [2] + Array("h2".utf8) + [8] + Array("http/1.1".utf8)
     let offered = offersHTTP2 ? both : Array(both.dropFirst(3))
     _ = tern_tls_alpn_offer(handle.pointer, offered, offered.count)

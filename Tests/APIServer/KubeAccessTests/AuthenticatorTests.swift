@@ -143,4 +143,63 @@ struct AuthenticatorTests {
         + "[\"https://kubernetes.default.svc\"]")
     #expect(try await status(["token": "x"]) == ["user": [:], "error": "invalid bearer token"])
   }
+
+  @Test("an expired certificate is rejected with the time of its expiry, or of its CA's")
+  func expiry() async throws {
+    let now = Cluster.now
+    let brief = try CertificateAuthority.make(
+      commonName: "brief", notBefore: now.seconds - 10, notAfter: now.seconds + 100)
+    let authenticator = try cluster.authenticator()
+    authenticator.reload(clientCAs: [cluster.authority.certificate, brief.certificate])
+    func outcome(_ der: [UInt8], after seconds: Int64) async -> String {
+      await refusal { () async throws(APIStatus) in
+        _ = try await authenticator.user(
+          AuthenticationInput(certificates: [der], now: now.adding(seconds: seconds)))
+      }
+    }
+    let ann = try certificate(DistinguishedName(commonName: "ann"))
+    let bo = try certificate(DistinguishedName(commonName: "bo"), by: brief)
+
+    #expect(await outcome(bo, after: 0) == "")
+    #expect(
+      await outcome(bo, after: 101)
+        == "401: Unauthorized: the CA of the client certificate \"bo\" expired at \(now.adding(seconds: 100).text)"
+    )
+    #expect(
+      await outcome(ann, after: 5001)
+        == "401: Unauthorized: the client certificate \"ann\" expired at \(now.adding(seconds: 5000).text)")
+  }
+
+  @Test("a reload revokes certificates and tokens at once, although they are cached")
+  func reload() async throws {
+    let authenticator = try cluster.authenticator(tokens: "old,ann,1")
+    let der = try certificate(DistinguishedName(commonName: "ann"))
+    let token = "Bearer " + (try await cluster.token())
+    let other = try Cluster()
+    _ = try await (user(authenticator, [der]), user(authenticator, [], "Bearer old"))
+
+    authenticator.reload(clientCAs: [other.authority.certificate])
+    authenticator.reload(staticTokens: try StaticTokens(csv: "new,bo,2"))
+    await #expect(throws: APIStatus.self) { try await user(authenticator, [der]) }
+    await #expect(throws: APIStatus.self) { try await user(authenticator, [], "Bearer old") }
+
+    _ = try await user(authenticator, [], token)
+    authenticator.reload(keys: [other.key.publicKey])
+    await #expect(throws: APIStatus.self) { try await user(authenticator, [], token) }
+    #expect(try await user(authenticator, [], "Bearer " + other.token()).uid == "u-account")
+    #expect(try await user(authenticator, [], "Bearer new").name == "bo")
+  }
+
+  @Test("a certificate's subject may hold one UID")
+  func uid() async throws {
+    let authenticator = try cluster.authenticator()
+    let uid = DistinguishedName.Part(type: "1.3.6.1.4.1.57683.2", value: "u-7")
+    var name = DistinguishedName(commonName: "ann")
+
+    name.parts.append(uid)
+    #expect(try await user(authenticator, [certificate(name)]).uid == "u-7")
+    name.parts.append(uid)
+    let ambiguous = try certificate(name)
+    await #expect(throws: APIStatus.self) { try await user(authenticator, [ambiguous]) }
+  }
 }

@@ -95,4 +95,18 @@ struct TokenIssuerTests {
     let set = try JSONValue.parse(Array(keys.keySet.utf8))
     #expect(set["keys"]?[0]?["kid"]?.string == JWT.keyID(of: cluster.key.publicKey))
   }
+
+  @Test("a request that names another UID than the service account's is a conflict")
+  func uid() async throws {
+    func request(_ uid: JSONValue) async -> String {
+      await refusal { () async throws(APIStatus) in
+        _ = try await cluster.issuer().response(
+          ["metadata": ["uid": uid], "spec": [:]], namespace: "dev", name: "build", now: Cluster.now)
+      }
+    }
+
+    #expect(await request("u-account") == "")
+    #expect(
+      await request("other").hasPrefix("409: Operation cannot be fulfilled on TokenRequest.authentication"))
+  }
 }

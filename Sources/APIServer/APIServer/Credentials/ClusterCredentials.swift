@@ -1,21 +1,22 @@
-internal import Bytes
 internal import Glibc
+internal import Host
 internal import KubeObject
 internal import PKI
 
-/// The keys and certificates of a cluster whose servers run from one directory: a CA, the servers'
-/// certificate, one with which they reach kubelets, the key that signs service accounts' tokens, and an
-/// administrator with a kubeconfig. Made where they are missing; names of files are kubeadm's.
+/// The directory of `--cert-dir`: a CA, the serving certificate, a client certificate for kubelets, the key
+/// that signs service account tokens, and an administrator with a kubeconfig. The file names are kubeadm's.
 ///
-/// Invariant: a file is whole or not there, and none but its owner reads a key.
+/// Invariants: a key or a CA certificate is never replaced. Another certificate is replaced only if it was
+/// made here, which means that this CA issued it for the common name that Tern uses. Files are written
+/// atomically, and only their owner can read keys.
 package struct ClusterCredentials: Sendable {
   package let directory: String
 
-  /// Ten years, and one: as kubeadm.
+  /// Ten years and one year, as in kubeadm.
   private static let caLifetime: Int64 = 3650 * 86400
   private static let lifetime: Int64 = 365 * 86400
-  /// A certificate that ends sooner is made anew at a start.
-  private static let renewal: Int64 = 60 * 86400
+  /// New certificates start this many seconds in the past, for machines whose clocks are behind.
+  private static let clockSkew: Int64 = 300
 
   package init(directory: String) { self.directory = directory }
 
@@ -32,117 +33,210 @@ package struct ClusterCredentials: Sendable {
 
   private func path(_ name: String) -> String { directory + "/" + name }
 
-  package struct Failure: Error, CustomStringConvertible {
-    package let description: String
-  }
-
-  /// - server: the address that the kubeconfig names, `https://127.0.0.1:6443`.
-  /// - hosts: names and addresses by which clients reach the servers.
-  /// - now: seconds since 1970.
-  package func ensure(server: String, hosts: [String], now: Int64) throws {
-    // Servers that start at once would each make a CA of their own.
+  /// Creates what is missing and renews what is due. Returns warnings about what it could not do.
+  /// - Parameters:
+  ///   - server: The URL that the kubeconfig names, such as `https://127.0.0.1:6443`.
+  ///   - hosts: The names and addresses by which clients reach this server.
+  ///   - now: Seconds since 1970.
+  package func ensure(server: String, hosts: [String], now: Int64) throws -> [String] {
+    // Servers that start at the same time would each create a CA of their own.
     let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { if lock >= 0 { close(lock) } }
     while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
-    let ca = try ensureCA(now)
-    if Files.read(accountKeyFile) == nil {
-      try write(accountKeyFile, try PrivateKey.generateRSA2048().pem, isSecret: true)
-    }
-    let names = Self.names(of: hosts)
-    try ensure(
-      serverFile, serverKeyFile, ca, now,
-      CertificateTemplate(
-        subject: DistinguishedName(commonName: "kube-apiserver"), alternativeNames: names,
-        notBefore: now - 300, notAfter: now + Self.lifetime, forServer: true))
-    try ensure(
-      kubeletClientFile, kubeletClientKeyFile, ca, now,
-      CertificateTemplate(
-        subject: DistinguishedName(
-          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"]),
-        notBefore: now - 300, notAfter: now + Self.lifetime, forClient: true))
-    try ensure(
-      administratorFile, administratorKeyFile, ca, now,
-      CertificateTemplate(
-        subject: DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"]),
-        notBefore: now - 300, notAfter: now + Self.lifetime, forClient: true))
-    try writeKubeconfig(server)
+    // Everything is read and checked before anything is written.
+    let leaves = try readLeaves(hosts: hosts, now: now)
+    let hasAccountKey = try readKey(accountKeyFile) != nil
+    let ca = try readCA(now: now) ?? createCA(for: leaves, now: now)
+    if !hasAccountKey { try write(try PrivateKey.generateRSA2048(), to: accountKeyFile) }
+    return try update(leaves, ca, creates: true, now: now) + updateKubeconfig(server: server)
   }
 
-  private func ensureCA(_ now: Int64) throws -> CertificateAuthority {
-    if let pem = Files.read(caFile), let key = Files.read(caKeyFile),
-      let certificate = try Certificate.all(pem: pem).first
-    {
-      return CertificateAuthority(certificate: certificate, key: try PrivateKey(pem: key))
+  /// The periodic check of a running server. It creates nothing, because a file may be missing only for the
+  /// moment in which an operator replaces it.
+  func renew(hosts: [String], now: Int64) throws -> [String] {
+    let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { if lock >= 0 { close(lock) } }
+    // A paused server may hold the lock for long, and the next check comes soon.
+    if lock >= 0, flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK { return [] }
+    guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
+    return try update(readLeaves(hosts: hosts, now: now), ca, creates: false, now: now)
+      + updateKubeconfig(server: nil)
+  }
+
+  // MARK: - The CA
+
+  private struct CA {
+    var certificate: Certificate
+    /// Nil for an external CA, whose key is kept elsewhere.
+    var key: PrivateKey?
+  }
+
+  private func readCA(now: Int64) throws -> CA? {
+    let key = try readKey(caKeyFile)
+    guard let bundle = try readCertificates(caFile) else { return nil }
+    // During a rotation the file holds the old CA and the new one.
+    let candidates = bundle.filter { certificate in key.map { certificate.matches(key: $0) } ?? true }
+    guard let certificate = candidates.max(by: { $0.notAfter < $1.notAfter }) else {
+      throw CredentialsError("\(caKeyFile) is not the key of \(caFile). Restore the matching file.")
+    }
+    if now >= certificate.notAfter, let problem = certificate.validityProblem(in: caFile, now: now) {
+      throw CredentialsError(
+        "the CA certificate \(problem). Renew it, or move the directory away to start with a new CA.")
+    }
+    return CA(certificate: certificate, key: key)
+  }
+
+  private func createCA(for leaves: [Leaf], now: Int64) throws -> CA {
+    if let orphan = leaves.first(where: { !$0.chain.isEmpty }) {
+      throw CredentialsError(
+        "\(caFile) is missing, but \(orphan.file) exists. Restore the CA certificate, or move the directory "
+          + "away to start with a new CA.")
     }
     let made = try CertificateAuthority.make(
-      commonName: "kubernetes", notBefore: now - 300, notAfter: now + Self.caLifetime)
-    try write(caKeyFile, made.key.pem, isSecret: true)
-    try write(caFile, made.certificate.pem, isSecret: false)
-    return made
+      commonName: "kubernetes", notBefore: now - Self.clockSkew, notAfter: now + Self.caLifetime,
+      key: try readKey(caKeyFile) ?? createKey(caKeyFile))
+    try write(made.certificate.pem, to: caFile, mode: 0o644)
+    return CA(certificate: made.certificate, key: made.key)
   }
 
-  private func ensure(
-    _ file: String, _ keyFile: String, _ ca: CertificateAuthority, _ now: Int64,
-    _ template: CertificateTemplate
-  ) throws {
-    if let pem = Files.read(file), Files.read(keyFile) != nil,
-      let present = try? Certificate.all(pem: pem).first, present.notAfter > now + Self.renewal,
-      Set(present.alternativeNames.dns).isSuperset(of: template.alternativeNames.dns),
-      Set(present.alternativeNames.addresses).isSuperset(of: template.alternativeNames.addresses),
-      case .success = present.verify(against: [ca.certificate], now: now, usage: .any)
+  // MARK: - Certificates
+
+  /// A certificate that the directory should have, and what its files hold.
+  private struct Leaf {
+    var file: String
+    var keyFile: String
+    var template: CertificateTemplate
+    var chain: [Certificate]
+    var key: PrivateKey?
+  }
+
+  private func readLeaves(hosts: [String], now: Int64) throws -> [Leaf] {
+    func leaf(_ file: String, _ keyFile: String, _ subject: DistinguishedName, hosts: [String] = []) throws
+      -> Leaf
     {
-      return
+      let chain = try readCertificates(file) ?? []
+      let key = try readKey(keyFile)
+      if let key, chain.first?.matches(key: key) == false {
+        throw CredentialsError(
+          "\(keyFile) is not the key of \(file). Restore the matching file, or remove both to get a new pair."
+        )
+      }
+      let template = CertificateTemplate(
+        subject: subject, alternativeNames: Self.names(of: hosts), notBefore: now - Self.clockSkew,
+        notAfter: now + Self.lifetime, forServer: file == serverFile, forClient: file != serverFile)
+      return Leaf(file: file, keyFile: keyFile, template: template, chain: chain, key: key)
     }
-    let key = try PrivateKey.generateP256()
-    let certificate = try ca.issue(template, for: key.publicKey)
-    try write(keyFile, key.pem, isSecret: true)
-    try write(file, certificate.pem, isSecret: false)
+    return [
+      try leaf(serverFile, serverKeyFile, DistinguishedName(commonName: "kube-apiserver"), hosts: hosts),
+      try leaf(
+        kubeletClientFile, kubeletClientKeyFile,
+        DistinguishedName(
+          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"])),
+      try leaf(
+        administratorFile, administratorKeyFile,
+        DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"])),
+    ]
+  }
+
+  private func update(_ leaves: [Leaf], _ ca: CA, creates: Bool, now: Int64) throws -> [String] {
+    var warnings = [ca.certificate.validityProblem(in: caFile, now: now)].compactMap { $0 }
+    for leaf in leaves {
+      let isComplete = !leaf.chain.isEmpty && leaf.key != nil
+      guard isComplete || creates, let problem = Self.problem(of: leaf, now: now) else { continue }
+      guard let caKey = ca.key else {
+        warnings.append("\(problem), and it cannot be issued without \(caKeyFile)")
+        continue
+      }
+      if let present = leaf.chain.first,
+        !present.isIssued(by: ca.certificate)
+          || present.subject.commonName != leaf.template.subject.commonName
+      {
+        warnings.append("\(problem); it was not made here, so replace it yourself, or remove it and restart")
+        continue
+      }
+      do {
+        try issue(leaf, by: CertificateAuthority(certificate: ca.certificate, key: caKey))
+      } catch let error as FileError where isComplete {
+        // A read-only directory can be used for as long as its certificates last.
+        warnings.append("\(problem), and renewal failed: \(error)")
+      }
+    }
+    return warnings
+  }
+
+  /// Why the certificate has to be issued, or nil if it need not be.
+  private static func problem(of leaf: Leaf, now: Int64) -> String? {
+    guard let present = leaf.chain.first else { return "\(leaf.file) is missing" }
+    guard leaf.key != nil else { return "the key of \(leaf.file) is missing" }
+    if let problem = present.validityProblem(in: leaf.file, now: now) { return problem }
+    let wanted = leaf.template.alternativeNames
+    let missing =
+      wanted.dns.filter { !present.matches(host: $0) && !present.alternativeNames.dns.contains($0) }
+      + wanted.addresses.filter { !present.alternativeNames.addresses.contains($0) }
+      .compactMap { IPAddress(bytes: $0)?.text }
+    return missing.isEmpty ? nil : "\(leaf.file) does not name \(missing.joined(separator: ", "))"
+  }
+
+  /// A renewal keeps the key, so that it changes one file and no reader sees a mismatched pair. It keeps the
+  /// names too, because other servers that share the directory depend on theirs.
+  private func issue(_ leaf: Leaf, by ca: CertificateAuthority) throws {
+    var template = leaf.template
+    if let present = leaf.chain.first {
+      template.subject = present.subject
+      template.alternativeNames = present.alternativeNames.union(template.alternativeNames)
+      template.forServer = template.forServer || present.allowsServer == true
+      template.forClient = template.forClient || present.allowsClient == true
+    }
+    let key = try leaf.key ?? createKey(leaf.keyFile)
+    let chain = [try ca.issue(template, for: key.publicKey)] + leaf.chain.dropFirst()
+    try write(chain.map(\.pem).joined(), to: leaf.file, mode: 0o644)
   }
 
   private static func names(of hosts: [String]) -> AlternativeNames {
-    var names = AlternativeNames()
-    for host in hosts {
-      if let address = IPAddress(host) {
-        names.addresses.append(address.bytes)
-      } else {
-        names.dns.append(host)
-      }
-    }
-    return names
+    let names = AlternativeNames(
+      dns: hosts.filter { IPAddress($0) == nil }, addresses: hosts.compactMap { IPAddress($0)?.bytes })
+    return AlternativeNames().union(names)
   }
 
-  private func writeKubeconfig(_ server: String) throws {
-    func encoded(_ file: String) throws -> String {
-      guard let bytes = Files.read(file) else { throw Failure(description: "cannot read \(file)") }
-      return Base64.encode(bytes)
-    }
-    let text = """
-      apiVersion: v1
-      kind: Config
-      clusters:
-      - name: tern
-        cluster:
-          certificate-authority-data: \(try encoded(caFile))
-          server: \(server)
-      users:
-      - name: kubernetes-admin
-        user:
-          client-certificate-data: \(try encoded(administratorFile))
-          client-key-data: \(try encoded(administratorKeyFile))
-      contexts:
-      - name: kubernetes-admin@tern
-        context:
-          cluster: tern
-          user: kubernetes-admin
-      current-context: kubernetes-admin@tern
+  // MARK: - Files
 
-      """
-    if Files.read(kubeconfigFile) != Array(text.utf8) { try write(kubeconfigFile, text, isSecret: true) }
+  /// Without `server`, an existing kubeconfig keeps its URL and a missing one is not created.
+  private func updateKubeconfig(server: String?) throws -> [String] {
+    guard let ca = try SmallFile.readIfPresent(caFile),
+      let certificate = try SmallFile.readIfPresent(administratorFile),
+      let key = try SmallFile.readIfPresent(administratorKeyFile)
+    else { return [] }
+    let present = try SmallFile.readIfPresent(kubeconfigFile).map { String(decoding: $0, as: UTF8.self) }
+    let kubeconfig = AdminKubeconfig(ca: ca, certificate: certificate, key: key)
+    guard let text = kubeconfig.text(replacing: present, server: server), text != present else { return [] }
+    do {
+      try write(text, to: kubeconfigFile, mode: 0o600)
+    } catch  where present != nil {
+      return ["the kubeconfig is out of date: \(error)"]
+    }
+    return []
   }
 
-  private func write(_ file: String, _ text: String, isSecret: Bool) throws {
-    guard Files.replace(file, Array(text.utf8), mode: isSecret ? 0o600 : 0o644) else {
-      throw Failure(description: "cannot write \(file): \(String(cString: strerror(errno)))")
-    }
+  private func readCertificates(_ file: String) throws -> [Certificate]? {
+    guard let pem = try SmallFile.readIfPresent(file) else { return nil }
+    return try CredentialsError.parsing(file) { try Certificate.all(pem: pem) }
+  }
+
+  private func readKey(_ file: String) throws -> PrivateKey? {
+    guard let pem = try SmallFile.readIfPresent(file) else { return nil }
+    return try CredentialsError.parsing(file) { try PrivateKey(pem: pem) }
+  }
+
+  private func createKey(_ file: String) throws -> PrivateKey {
+    let key = try PrivateKey.generateP256()
+    try write(key, to: file)
+    return key
+  }
+
+  private func write(_ key: PrivateKey, to file: String) throws { try write(key.pem, to: file, mode: 0o600) }
+
+  /// A symbolic link stays, and its target is replaced.
+  private func write(_ text: String, to file: String, mode: UInt32) throws {
+    try SmallFile.replace(Directories.absolute(file), with: Array(text.utf8), mode: mode)
   }
 }

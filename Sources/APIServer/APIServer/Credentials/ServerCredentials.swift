@@ -1,60 +1,133 @@
+internal import Host
 internal import KubeAccess
+internal import KubeObject
 internal import PKI
+internal import TLS
 
-/// The keys, certificates and tokens that the server's options name, loaded from their files.
+/// The keys, certificates and tokens that the server's options name, in groups that are reloaded separately.
 struct ServerCredentials: Sendable {
-  struct Failure: Error, CustomStringConvertible {
-    let description: String
+  struct AccountKeys: Sendable {
+    var signing: PrivateKey
+    var verifying: [PublicKey]
   }
 
-  let chain: [Certificate]
-  let key: PrivateKey
-  let clientCAs: [Certificate]
-  /// PEM.
-  let clientCABundle: String
-  let signingKey: PrivateKey
-  let accountKeys: [PublicKey]
-  let tokens: String
-  let kubeletIdentity: (chain: [Certificate], key: PrivateKey)?
-  let kubeletCAs: [Certificate]?
+  struct KubeletClient: Sendable {
+    var identity: TLSIdentity?
+    var cas: [Certificate]?
+  }
+
+  struct CABundle: Sendable {
+    var certificates: [Certificate] = []
+    var pem = ""
+  }
+
+  var serving: WatchedFiles<TLSIdentity>
+  var clientCA: WatchedFiles<CABundle>
+  var accountKeys: WatchedFiles<AccountKeys>
+  var tokens: WatchedFiles<StaticTokens>
+  var kubeletClient: WatchedFiles<KubeletClient>
+  /// The bearer token of clients in this process. It outlasts every reload.
+  let loopbackToken: String
 
   init(_ options: APIServerOptions) throws {
-    chain = try Certificate.all(pem: try Self.read(options.certificateFile))
-    key = try PrivateKey(pem: try Self.read(options.keyFile))
-    let caBundle = options.clientCAFile.isEmpty ? [] : try Self.read(options.clientCAFile)
-    clientCAs = try Certificate.all(pem: caBundle)
-    clientCABundle = String(decoding: caBundle, as: UTF8.self)
-    signingKey =
-      options.accountSigningKeyFile.isEmpty
-      ? try PrivateKey.generateP256() : try PrivateKey(pem: try Self.read(options.accountSigningKeyFile))
-    var keys = [signingKey.publicKey]
-    for file in options.accountKeyFiles {
-      let pem = try Self.read(file)
-      if let key = try? PrivateKey(pem: pem) {
-        keys.append(key.publicKey)
-      } else {
-        keys += try PublicKey.all(pem: pem)
-      }
+    serving = try WatchedFiles([options.certificateFile, options.keyFile]) { files in
+      try Self.servingIdentity(files, options)
     }
-    accountKeys = keys
-    tokens =
-      options.tokenFile.isEmpty ? "" : String(decoding: try Self.read(options.tokenFile), as: UTF8.self)
-    kubeletIdentity =
-      options.kubeletCertificateFile.isEmpty
-      ? nil
-      : (
-        try Certificate.all(pem: try Self.read(options.kubeletCertificateFile)),
-        try PrivateKey(pem: try Self.read(options.kubeletKeyFile))
-      )
-    kubeletCAs =
-      options.kubeletCAFile.isEmpty
-      ? nil : try Certificate.all(pem: try Self.read(options.kubeletCAFile))
+    clientCA = try WatchedFiles([options.clientCAFile]) { files in
+      guard let pem = files[options.clientCAFile] else { return CABundle() }
+      return CABundle(
+        certificates: try Self.certificates(files, options.clientCAFile),
+        pem: String(decoding: pem, as: UTF8.self))
+    }
+    let temporaryKey = try PrivateKey.generateP256()
+    accountKeys = try WatchedFiles([options.accountSigningKeyFile] + options.accountKeyFiles) { files in
+      try Self.accountKeys(files, options, fallback: temporaryKey)
+    }
+    let token = Hex.encode(SecureRandom.bytes(32))
+    let user = UserInfo(name: "system:apiserver", uid: SecureRandom.uuid(), groups: [KnownGroup.masters])
+    loopbackToken = token
+    tokens = try WatchedFiles([options.tokenFile]) { files in
+      var tokens = try CredentialsError.parsing(options.tokenFile) {
+        guard let text = SmallFile.text(of: files[options.tokenFile] ?? []) else {
+          throw CredentialsError("it is not UTF-8 text")
+        }
+        return try StaticTokens(csv: text)
+      }
+      tokens.add(token, for: user)
+      return tokens
+    }
+    let (certificate, key, ca) = (
+      options.kubeletCertificateFile, options.kubeletKeyFile, options.kubeletCAFile
+    )
+    kubeletClient = try WatchedFiles([certificate, key, ca]) { files in
+      KubeletClient(
+        identity: certificate.isEmpty ? nil : try Self.identity(files, certificate, key),
+        cas: ca.isEmpty ? nil : try Self.certificates(files, ca))
+    }
   }
 
-  private static func read(_ file: String) throws -> [UInt8] {
-    guard let bytes = Files.read(file) else {
-      throw Failure(description: "cannot read \(file): check that it exists and is readable")
+  /// What pods verify the API servers with, in PEM: the client CA or, without one, the end of the serving chain.
+  var rootCABundle: String {
+    clientCA.value.pem.isEmpty ? serving.value.chain.last?.pem ?? "" : clientCA.value.pem
+  }
+
+  /// Problems that do not keep the server from running.
+  func warnings(_ options: APIServerOptions, now: Int64) -> [String] {
+    func newest(_ bundle: [Certificate]?) -> Certificate? { bundle?.max { $0.notAfter < $1.notAfter } }
+    let certificates = [
+      (options.certificateFile, serving.value.chain.first),
+      (options.clientCAFile, newest(clientCA.value.certificates)),
+      (options.kubeletCertificateFile, kubeletClient.value.identity?.chain.first),
+      (options.kubeletCAFile, newest(kubeletClient.value.cas)),
+    ]
+    return certificates.compactMap { file, certificate in certificate?.validityProblem(in: file, now: now) }
+      + tokens.value.warnings.prefix(20).map { "\(options.tokenFile): \($0)" }
+  }
+
+  private typealias Contents = [String: [UInt8]]
+
+  private static func servingIdentity(_ files: Contents, _ options: APIServerOptions) throws -> TLSIdentity {
+    let identity = try identity(files, options.certificateFile, options.keyFile)
+    let now = SystemClock.now().seconds
+    if let leaf = identity.chain.first, now >= leaf.notAfter,
+      let problem = leaf.validityProblem(in: options.certificateFile, now: now)
+    {
+      throw CredentialsError("the serving certificate \(problem), so clients would reject it. Replace it.")
     }
-    return bytes
+    return identity
+  }
+
+  private static func identity(_ files: Contents, _ file: String, _ keyFile: String) throws -> TLSIdentity {
+    let chain = try certificates(files, file)
+    let key = try CredentialsError.parsing(keyFile) { try PrivateKey(pem: files[keyFile] ?? []) }
+    guard chain[0].matches(key: key) else {
+      throw CredentialsError("the private key \(keyFile) does not match the certificate \(file)")
+    }
+    return TLSIdentity(chain: chain, key: key)
+  }
+
+  private static func certificates(_ files: Contents, _ file: String) throws -> [Certificate] {
+    try CredentialsError.parsing(file) { try Certificate.all(pem: files[file] ?? []) }
+  }
+
+  private static func accountKeys(
+    _ files: Contents, _ options: APIServerOptions, fallback: PrivateKey
+  ) throws -> AccountKeys {
+    func unsupported(_ file: String) -> CredentialsError {
+      CredentialsError("\(file): service account keys must be RSA, or ECDSA on P-256, P-384 or P-521")
+    }
+    let file = options.accountSigningKeyFile
+    let signing =
+      try files[file].map { pem in try CredentialsError.parsing(file) { try PrivateKey(pem: pem) } }
+      ?? fallback
+    guard JWT.algorithm(of: signing.kind) != nil else { throw unsupported(file) }
+    var keys = AccountKeys(signing: signing, verifying: [signing.publicKey])
+    for file in options.accountKeyFiles where !file.isEmpty {
+      let usable = try CredentialsError.parsing(file) { try PublicKey.all(pem: files[file] ?? []) }
+        .filter { JWT.algorithm(of: $0.kind) != nil }
+      guard !usable.isEmpty else { throw unsupported(file) }
+      keys.verifying += usable
+    }
+    return keys
   }
 }

@@ -24,7 +24,8 @@ package enum APIServerInstance {
   }
 
   /// Serves until the task is cancelled; then says that it goes, answers what it was asked, and returns.
-  /// - companion: runs beside the server, from when it is ready to its end.
+  /// - companion: runs beside the server, from when it is ready to its end. It is restarted when the CA
+  ///   bundle changes.
   package static func run(
     _ options: APIServerOptions, logger: Logger,
     companion: @escaping @Sendable (Loopback) async -> Void = { _ in }
@@ -32,29 +33,43 @@ package enum APIServerInstance {
     let credentials = try ServerCredentials(options)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
     let store = EtcdStore(endpoints: options.stores, on: group)
-    let components = try ServerComponents(options, credentials, store: store, group: group)
+    let components = try ServerComponents(options, credentials, store: store, group: group, logger: logger)
+    let clientCAs = credentials.clientCA.value.certificates
     let tls = try TLSServerContext(
-      chain: credentials.chain, key: credentials.key, clientCAs: credentials.clientCAs)
+      chain: credentials.serving.value.chain, key: credentials.serving.value.key,
+      clientCAs: clientCAs.isEmpty ? nil : clientCAs)
+    let controller = CredentialsController(
+      credentials, options: options, components: components, tls: tls, logger: logger)
     let hooks = PostStartHooks(
-      components: components, options: options, credentials: credentials, logger: logger)
+      components: components, options: options, credentials: controller, logger: logger)
     let pipeline = components.pipeline
-    let server = try await WebServer.start(host: options.host, port: options.port, group: group, tls: tls) {
+    var limits = WebServer.Limits()
+    limits.onConnectionLimit = { [limit = limits.maxConnections] in
+      logger.warning(
+        "too many connections; closing idle ones or refusing new ones", metadata: ["limit": "\(limit)"])
+    }
+    let server = try await WebServer.start(
+      host: options.host, port: options.port, group: group, tls: tls, limits: limits
+    ) {
       await pipeline.respond($0)
     }
     logger.info(
       "serving", metadata: ["address": "\(options.host):\(server.port)", "version": "\(ServerVersion.git)"])
     let isLocal = ["0.0.0.0", "::"].contains(options.host)
-    let loopback = Loopback(
-      host: isLocal ? "127.0.0.1" : options.host, port: server.port, token: components.loopbackToken,
-      caBundle: credentials.clientCABundle)
+    let (host, port) = (isLocal ? "127.0.0.1" : options.host, server.port)
     let work = Task {
-      await hooks.run { await companion(loopback) }
+      await hooks.run {
+        await controller.withRootCABundle { bundle in
+          await companion(
+            Loopback(host: host, port: port, token: credentials.loopbackToken, caBundle: bundle))
+        }
+      }
     }
     try? await Task.sleep(for: .seconds(Int64.max / 2_000_000_000))
     // From here on this task is cancelled: what has to wait does so in another.
     await Task.detached {
       components.health.add(HealthChecks.Check("shutdown", .readiness) { "process is shutting down" })
-      try? await Task.sleep(for: .seconds(options.shutdownDelay))
+      try? await Task.sleep(for: options.shutdownDelay)
       work.cancel()
       await server.drain(deadline: .now() + .seconds(30)) { components.watches.close() }
       await work.value

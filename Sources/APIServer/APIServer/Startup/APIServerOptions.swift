@@ -1,4 +1,5 @@
 package import EtcdClient
+internal import Glibc
 package import KubeAccess
 internal import KubeObject
 internal import ServiceAllocation
@@ -18,6 +19,9 @@ package struct APIServerOptions: Sendable {
   package var keyFile = ""
   /// Whose certificates tell who a client is; empty: nobody's.
   package var clientCAFile = ""
+  /// The directory whose certificates this server renews, and the names that the serving certificate needs.
+  var certificateDirectory: ClusterCredentials?
+  var certificateHosts: [String] = []
 
   package var accountIssuer = "https://kubernetes.default.svc.cluster.local"
   package var accountSigningKeyFile = ""
@@ -41,32 +45,53 @@ package struct APIServerOptions: Sendable {
   package var maxMutatingInFlight = 3000
   /// Threads that serve connections.
   package var threads = 2
-  /// Seconds between saying that it is no longer ready and taking no more connections.
-  package var shutdownDelay = 0
-  /// Seconds; 0: the store is never compacted by this replica.
-  package var compactionInterval = 300
+  /// The time between saying that it is no longer ready and taking no more connections.
+  package var shutdownDelay = Duration.zero
+  /// Zero: the store is never compacted by this replica.
+  package var compactionInterval = Duration.seconds(300)
 
   package init(stores: [Endpoint]) { self.stores = stores }
 }
 
 extension APIServerOptions {
-  /// Takes all keys and certificates from one directory; makes what is missing.
-  /// - server: what its kubeconfig names, if there is none yet.
-  package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws {
-    let first = serviceRanges.first.flatMap { AddressRange($0) }.map {
+  /// Takes all keys and certificates from one directory, creates those that are missing, and returns
+  /// warnings. Set `serviceRanges` first: the serving certificate names the address of the service `kubernetes`.
+  /// - server: the URL that the kubeconfig names.
+  package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws
+    -> [String]
+  {
+    let serviceIPs = serviceRanges.compactMap { AddressRange($0) }.map {
       IPAddress($0.family, $0.first).mixedText
     }
     let names = [
       "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local",
       "localhost", "127.0.0.1", "::1",
     ]
-    try credentials.ensure(
-      server: server, hosts: names + (first.map { [$0] } ?? []) + hosts, now: SystemClock.now().seconds)
+    certificateDirectory = credentials
+    certificateHosts = names + serviceIPs + hosts
+    let warnings = try credentials.ensure(
+      server: server, hosts: certificateHosts, now: SystemClock.now().seconds)
     certificateFile = credentials.serverFile
     keyFile = credentials.serverKeyFile
     clientCAFile = credentials.caFile
     accountSigningKeyFile = credentials.accountKeyFile
-    kubeletCertificateFile = credentials.kubeletClientFile
-    kubeletKeyFile = credentials.kubeletClientKeyFile
+    // With an external CA it may not have been issued.
+    if access(credentials.kubeletClientFile, F_OK) == 0 {
+      kubeletCertificateFile = credentials.kubeletClientFile
+      kubeletKeyFile = credentials.kubeletClientKeyFile
+    }
+    return warnings
+  }
+
+  /// Returns why these service ranges cannot be used, or nil if they can.
+  package static func problem(ofServiceRanges texts: [String]) -> String? {
+    if let invalid = texts.first(where: { AddressRange($0) == nil }) {
+      return "'\(invalid)' is not a CIDR range with usable addresses, such as 10.96.0.0/12"
+    }
+    let families = texts.compactMap { AddressRange($0)?.family }
+    guard !families.isEmpty, Set(families).count == families.count else {
+      return "expected one range, or an IPv4 range and an IPv6 range"
+    }
+    return nil
   }
 }

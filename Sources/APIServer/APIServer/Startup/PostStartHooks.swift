@@ -7,11 +7,11 @@ internal import ServiceAllocation
 internal import Synchronization
 
 /// The background tasks of an API server: the authorizer's informers, the CRD controller, the system objects,
-/// the endpoint reconciler, the repair of allocations, and compaction.
+/// the endpoint reconciler, the repair of allocations, compaction, and the reloading of credentials.
 struct PostStartHooks: Sendable {
   private let components: ServerComponents
   private let options: APIServerOptions
-  private let credentials: ServerCredentials
+  private let credentials: CredentialsController
   private let logger: Logger
   private let isPrepared: ReadyFlag
   private let hasRoles: ReadyFlag
@@ -21,7 +21,8 @@ struct PostStartHooks: Sendable {
 
   /// Before the server listens: without the checks that this adds, `/readyz` says yes.
   init(
-    components: ServerComponents, options: APIServerOptions, credentials: ServerCredentials, logger: Logger
+    components: ServerComponents, options: APIServerOptions, credentials: CredentialsController,
+    logger: Logger
   ) {
     self.components = components
     self.options = options
@@ -40,8 +41,10 @@ struct PostStartHooks: Sendable {
   func run(_ companion: @escaping @Sendable () async -> Void) async {
     await withTaskGroup { group in
       group.addTask { await watchStore() }
+      group.addTask { await components.store.monitorAvailability() }
       for (resource, hasSynced) in informers { group.addTask { await runInformer(resource, hasSynced) } }
       group.addTask { await crdController.run() }
+      group.addTask { await credentials.run() }
       group.addTask {
         await untilDone("system objects") { () async throws(APIStatus) in
           try await writeSystemObjects()
@@ -62,8 +65,8 @@ struct PostStartHooks: Sendable {
           .run()
       }
       group.addTask { await repairAllocations() }
-      if options.compactionInterval > 0 {
-        group.addTask { await components.store.compact(every: .seconds(options.compactionInterval)) }
+      if options.compactionInterval > .zero {
+        group.addTask { await components.store.compact(every: options.compactionInterval) }
       }
     }
   }
@@ -110,9 +113,18 @@ struct PostStartHooks: Sendable {
   private func writeSystemObjects() async throws(APIStatus) {
     try await components.allocator.ensureDefaults()
     var system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
-    system.clientCABundle = credentials.clientCABundle
+    let clientCA = credentials.current.clientCA.value
+    system.clientCABundle = clientCA.pem
     for (resource, object) in SystemObjects.all(system, now: SystemClock.now()) {
       try await writer.create(resource, object)
+    }
+    try await writer.put(
+      GroupVersionResource(group: "", version: "v1", resource: "configmaps"),
+      namespace: PublishedClientCA.namespace, name: PublishedClientCA.name
+    ) { existing in
+      existing.flatMap {
+        PublishedClientCA.merging(clientCA.certificates, into: $0, now: SystemClock.now().seconds)
+      }
     }
   }
 

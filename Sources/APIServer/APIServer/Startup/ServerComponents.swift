@@ -7,6 +7,7 @@ internal import KubeDiscovery
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
+internal import Logging
 internal import NIOCore
 internal import PKI
 internal import Registry
@@ -27,14 +28,16 @@ final class ServerComponents: Sendable {
   let watches = OpenWatches()
   let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
   let pipeline: RequestPipeline
-  /// With which programs in this process ask it.
-  let loopbackToken: String
+  let authenticator: Authenticator
+  let tokenIssuer: TokenIssuer
+  let forwarder: Forwarder
 
   init(
-    _ options: APIServerOptions, _ credentials: ServerCredentials, store: EtcdStore, group: any EventLoopGroup
+    _ options: APIServerOptions, _ credentials: ServerCredentials, store: EtcdStore,
+    group: any EventLoopGroup,
+    logger: Logger
   ) throws {
     self.store = store
-    loopbackToken = Hex.encode(SecureRandom.bytes(32))
     let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
     self.handlers = handlers
     let reader = CachedObjectReader(handlers)
@@ -58,14 +61,15 @@ final class ServerComponents: Sendable {
 
     let issuers = [options.accountIssuer]
     let audiences = options.audiences.isEmpty ? issuers : options.audiences
-    let keys = TokenKeys(credentials.accountKeys)
-    let tokens =
-      credentials.tokens
-      + "\n\(loopbackToken),system:apiserver,\(SecureRandom.uuid()),\(KnownGroup.masters)\n"
-    let authenticator = Authenticator(
-      clientCAs: credentials.clientCAs, staticTokens: try StaticTokens(csv: tokens),
-      issuers: issuers,
-      audiences: audiences, keys: keys, reader: reader, allowsAnonymous: options.allowsAnonymous)
+    let keys = TokenKeys(credentials.accountKeys.value.verifying)
+    let rejections = RejectionLog(logger: logger)
+    authenticator = Authenticator(
+      clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
+      issuers: issuers, audiences: audiences, keys: keys, reader: reader,
+      allowsAnonymous: options.allowsAnonymous, onRejection: { rejections.record($0) })
+    tokenIssuer = TokenIssuer(
+      issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,
+      reader: reader)
     let identity = RequestIdentity(authenticator: authenticator, authorizer: authorizer)
 
     let serverAddress = "\(options.advertisedAddress):\(options.port)"
@@ -77,23 +81,24 @@ final class ServerComponents: Sendable {
     let virtualResources = VirtualResources(
       gate: gate, handlers: handlers, authenticator: authenticator,
       reviews: AccessReviews(authorizer: authorizer),
-      issuer: TokenIssuer(
-        issuer: options.accountIssuer, audiences: audiences, key: credentials.signingKey, reader: reader),
+      issuer: tokenIssuer,
       health: health)
     var forwarding = ForwardingOptions()
-    forwarding.kubeletCAs = credentials.kubeletCAs
-    forwarding.kubeletIdentity = credentials.kubeletIdentity.map { TLSIdentity(chain: $0.chain, key: $0.key) }
-    let connections = ForwardedConnections(forwarder: try Forwarder(forwarding, group: group), reader: reader)
+    forwarding.kubeletCAs = credentials.kubeletClient.value.cas
+    forwarding.kubeletIdentity = credentials.kubeletClient.value.identity
+    forwarder = try Forwarder(forwarding, group: group)
+    let connections = ForwardedConnections(forwarder: forwarder, reader: reader)
     pipeline = RequestPipeline(
       authenticate: identity.user, authorizer: authorizer,
       router: Router(
         handlers: handlers, documents: documents, virtualResources: virtualResources,
         connections: connections,
         budgets: StoredBudgets(handlers: handlers), watches: watches, gate: gate,
-        timers: group),
+        timers: group, metrics: metrics),
       metrics: metrics,
       maxInFlight: MaxInFlight(
-        readOnly: options.maxReadOnlyInFlight, mutating: options.maxMutatingInFlight, metrics: metrics))
+        readOnly: options.maxReadOnlyInFlight, mutating: options.maxMutatingInFlight, metrics: metrics),
+      storeOutage: { store.outage })
   }
 
   func stopCaches() { builder.stop() }

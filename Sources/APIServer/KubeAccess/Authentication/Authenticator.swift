@@ -23,37 +23,65 @@ package final class Authenticator: Sendable {
   /// How long a token that was right is taken for right without a look, in seconds.
   private static let tokenSeconds: Int64 = 10
 
-  private let certificates: ClientCertificates
-  private let staticTokens: StaticTokens?
+  /// The static tokens and the cache of verified tokens. A reload replaces the whole object, so that a
+  /// verification that is still under way cannot put a revoked token into the new cache.
+  private final class Tokens: Sendable {
+    let fixed: StaticTokens?
+    let known = Mutex(ExpiringCache<TokenIdentity>(capacity: 4096))
+
+    init(_ fixed: StaticTokens?) { self.fixed = fixed }
+  }
+
+  private let certificates: Mutex<ClientCertificates>
+  private let tokens: Mutex<Tokens>
   private let serviceAccounts: ServiceAccountTokens
   private let audiences: [String]
   private let allowsAnonymous: Bool
-  private let known = Mutex(ExpiringCache<TokenIdentity>(capacity: 4096))
+  private let onRejection: @Sendable (String) -> Void
 
   /// - clientCAs: who may sign clients' certificates.
   /// - issuers: of service-account tokens; all are taken, the first gives new ones.
   /// - audiences: the server's own names in tokens, by default the issuers.
+  /// - onRejection: receives the reason for each 401, which contains no secret.
   package init(
     clientCAs: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
-    audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true
+    audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true,
+    onRejection: @escaping @Sendable (String) -> Void = { _ in }
   ) {
-    certificates = ClientCertificates(caBundle: clientCAs)
-    self.staticTokens = staticTokens
+    certificates = Mutex(ClientCertificates(caBundle: clientCAs))
+    tokens = Mutex(Tokens(staticTokens))
+    self.onRejection = onRejection
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(
       issuers: issuers, audiences: self.audiences, keys: keys, reader: reader)
     self.allowsAnonymous = allowsAnonymous
   }
 
+  /// Takes effect with the next request, on open connections too.
+  package func reload(clientCAs: [Certificate]) {
+    certificates.withLock { $0 = ClientCertificates(caBundle: clientCAs) }
+  }
+
+  package func reload(staticTokens: StaticTokens) {
+    tokens.withLock { $0 = Tokens(staticTokens) }
+  }
+
+  /// Replaces the content of the `TokenKeys` that this authenticator was created with.
+  package func reload(keys: [PublicKey]) {
+    serviceAccounts.keys.replace(with: keys)
+    tokens.withLock { $0 = Tokens($0.fixed) }
+  }
+
   /// Throws 401 for credentials that are wrong, and where there are none but somebody must show some.
   package func user(_ input: AuthenticationInput) async throws(APIStatus) -> UserInfo {
-    var isRefused = false
+    var failure: CredentialError?
     do {
+      let certificates = certificates.withLock { $0 }
       if let user = try certificates.user(of: input.certificates, now: input.now.seconds) {
         return user.asAuthenticated
       }
     } catch {
-      isRefused = true
+      failure = error
     }
     if let token = Self.bearerToken(input.authorization) {
       do {
@@ -61,11 +89,21 @@ package final class Authenticator: Sendable {
       } catch .unreadable(let status) {
         throw status
       } catch {
-        isRefused = true
+        failure = failure ?? error
       }
     }
-    guard !isRefused, allowsAnonymous else { throw .unauthorized }
-    return .anonymous
+    switch failure {
+    case nil:
+      guard allowsAnonymous else { throw .unauthorized }
+      return .anonymous
+    case .unreadable(let status): throw status
+    case .refused(let reason):
+      onRejection(reason)
+      throw .unauthorized
+    case .outOfDate(let reason):
+      onRejection(reason)
+      throw APIStatus(code: 401, reason: "Unauthorized", message: "Unauthorized: \(reason)")
+    }
   }
 
   /// nil for another kind of authorization, which is passed over.
@@ -81,10 +119,11 @@ package final class Authenticator: Sendable {
   ) async throws(CredentialError) -> TokenIdentity {
     // Parted by a byte that no text has.
     let digest = Digest(of: Array(([token] + requested).map(\.utf8).joined(separator: [0xFF])))
-    if let identity = known.withLock({ $0.value(digest, now: now.seconds) }) { return identity }
+    let tokens = tokens.withLock { $0 }
+    if let identity = tokens.known.withLock({ $0.value(digest, now: now.seconds) }) { return identity }
     let identity: TokenIdentity
     var until = now.adding(seconds: Self.tokenSeconds).seconds
-    if let user = staticTokens?.user(of: token) {
+    if let user = tokens.fixed?.user(of: token) {
       let shared = requested.filter { audiences.has($0) }
       guard !shared.isEmpty || audiences.isEmpty else { throw .refused("invalid bearer token") }
       identity = TokenIdentity(user: user.asAuthenticated, audiences: shared)
@@ -94,7 +133,7 @@ package final class Authenticator: Sendable {
     } else {
       throw .refused("invalid bearer token")
     }
-    known.withLock { [until] in $0.set(digest, identity, now: now.seconds, until: until) }
+    tokens.known.withLock { [until] in $0.set(digest, identity, now: now.seconds, until: until) }
     return identity
   }
 
@@ -112,7 +151,7 @@ package final class Authenticator: Sendable {
     } catch {
       switch error {
       case .unreadable(let status): throw status
-      case .refused(let why): response["status"] = ["user": [:], "error": .string(why)]
+      case .refused(let why), .outOfDate(let why): response["status"] = ["user": [:], "error": .string(why)]
       }
     }
     return response

@@ -4,8 +4,11 @@ internal import Synchronization
 
 /// Users by the certificates whose keys they hold: the common name is theirs, organizations are their groups.
 final class ClientCertificates: Sendable {
-  /// A chain is looked at again after that many seconds, for those above the leaf can expire before it.
+  /// A chain is verified again after this many seconds, or sooner if a certificate in it expires.
   private static let trustedSeconds: Int64 = 3600
+
+  /// The subject attribute that holds the user's UID.
+  private static let uidAttribute = "1.3.6.1.4.1.57683.2"
 
   private let caBundle: [Certificate]
   private let known = Mutex(ExpiringCache<UserInfo>(capacity: 2048))
@@ -29,13 +32,26 @@ final class ClientCertificates: Sendable {
       throw .refused(error.description)
     }
     if case .failure(let why) = leaf.verify(against: caBundle, between: between, now: now, usage: .client) {
-      throw .refused("verifying certificate failed: \(why)")
+      let name = "client certificate \"\(leaf.subject.commonName.prefix(256))\""
+      switch why {
+      case .expired(let time):
+        let which = time == leaf.notAfter ? "the \(name)" : "the CA of the \(name)"
+        throw .outOfDate("\(which) expired at \(Timestamp(seconds: time).text)")
+      case .notYetValid(let time):
+        throw .outOfDate("the \(name) is not valid before \(Timestamp(seconds: time).text)")
+      default: throw .refused("verifying the \(name) failed: \(why)")
+      }
     }
     guard !leaf.subject.commonName.isEmpty else { return nil }
+    let uids = leaf.subject.values(Self.uidAttribute)
+    guard uids.count <= 1, uids.first != "" else {
+      throw .refused("the subject of a client certificate may have one UID, which must not be empty")
+    }
     let user = UserInfo(
-      name: leaf.subject.commonName, groups: leaf.subject.organizations,
+      name: leaf.subject.commonName, uid: uids.first ?? "", groups: leaf.subject.organizations,
       extra: [KnownExtra.credential: ["X509SHA256=" + Hex.encode(digest.bytes)]])
-    let until = min(leaf.notAfter, now + Self.trustedSeconds)
+    let expiries = ([leaf] + between + caBundle).map(\.notAfter).filter { $0 >= now }
+    let until = expiries.reduce(now + Self.trustedSeconds, min)
     known.withLock { $0.set(digest, user, now: now, until: until) }
     return user
   }
@@ -44,6 +60,8 @@ final class ClientCertificates: Sendable {
 /// Why a credential brings nobody in.
 enum CredentialError: Error, Sendable {
   case refused(String)
+  /// A certificate has expired or is not valid yet. Its holder may be told so.
+  case outOfDate(String)
   /// What it must be held against can't be read at the moment.
   case unreadable(APIStatus)
 }

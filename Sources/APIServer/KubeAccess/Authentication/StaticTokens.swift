@@ -1,60 +1,111 @@
 internal import KubeObject
 
-/// Users by tokens that a file lists (`--token-auth-file`): lines of `token,user,uid,"group1,group2"`.
+/// The users of `--token-auth-file`, whose lines have the form `token,user,uid,"group1,group2"`.
 package struct StaticTokens: Sendable {
+  /// Never quotes the file, because any part of a malformed line may be a token.
   package struct FileError: Error, Sendable, CustomStringConvertible {
-    package let description: String
+    package let line: Int
+    let problem: String
+
+    package var description: String { "line \(line): \(problem)" }
   }
 
   private var users: [ExactText: UserInfo] = [:]
+  /// Lines that kube-apiserver accepts too, but that probably do not mean what their author intended.
+  package private(set) var warnings: [FileError] = []
+
+  package init() {}
 
   package init(csv: String) throws(FileError) {
-    for record in CSVRecords.read(csv) {
-      guard record.count >= 3 else {
+    var reader = CSVReader(csv)
+    while let (line, fields) = try reader.nextRecord() {
+      // Spreadsheets write empty rows as commas.
+      guard !fields.allSatisfy({ $0.allSatisfy(\.isWhitespace) }) else { continue }
+      guard fields.count >= 3 else {
         throw FileError(
-          description:
-            "each line of the token file must have at least 3 columns (token, user name, user uid), found "
-            + "\(record.count)")
+          line: line,
+          problem: "expected at least 3 comma-separated columns (token, user name, user uid), "
+            + "found \(fields.count)")
       }
-      guard !record[0].isEmpty else { continue }
-      let groups = record.count > 3 ? record[3].split(separator: ",").map(String.init) : []
-      users[ExactText(record[0])] = UserInfo(name: record[1], uid: record[2], groups: groups)
+      if let problem = oddity(in: fields) { warnings.append(FileError(line: line, problem: problem)) }
+      guard !fields[0].isEmpty else { continue }
+      let groups = fields.count > 3 ? fields[3].split(separator: ",").map(String.init) : []
+      add(fields[0], for: UserInfo(name: fields[1], uid: fields[2], groups: groups))
     }
   }
+
+  package mutating func add(_ token: String, for user: UserInfo) { users[ExactText(token)] = user }
 
   func user(of token: String) -> UserInfo? { users[ExactText(token)] }
+
+  private func oddity(in fields: [String]) -> String? {
+    if fields[0].isEmpty { return "the token is empty, so the line is ignored" }
+    if fields[0].lowercased() == "token" { return "the file has no header row: this word is a valid token" }
+    if fields[0].hasPrefix("#") {
+      return "the file has no comments: this is a valid token that starts with #"
+    }
+    if users[ExactText(fields[0])] != nil {
+      return "the token also occurs earlier, and this line overrides that"
+    }
+    if fields.dropFirst(4).contains(where: { !$0.isEmpty }) {
+      return "columns after the fourth are ignored; put several groups in quotes, as in \"dev,ops\""
+    }
+    let names = fields.prefix(4).flatMap { $0.split(separator: ",") }
+    if names.contains(where: { $0.first?.isWhitespace == true || $0.last?.isWhitespace == true }) {
+      return "spaces next to a comma are part of the token, name or group"
+    }
+    return nil
+  }
 }
 
-/// RFC 4180: fields may stand in quotes, and then hold commas, line breaks and doubled quotes. Empty lines
-/// are no records.
-private enum CSVRecords {
-  static func read(_ text: String) -> [[String]] {
-    var records: [[String]] = []
-    var record: [String] = []
-    var field: [UInt8] = []
-    var isQuoted = false
-    var wasQuote = false
-    func ended() -> String { String(decoding: field, as: UTF8.self) }
-    for byte in Array(text.utf8) + [UInt8(ascii: "\n")] {
-      switch byte {
-      case UInt8(ascii: "\""):
-        // The second of two quotes inside quotes stands for itself.
-        if wasQuote { field.append(byte) }
-        wasQuote = isQuoted && !wasQuote
-        isQuoted.toggle()
-        continue
-      case UInt8(ascii: ",") where !isQuoted:
-        record.append(ended())
-        field = []
-      case UInt8(ascii: "\n") where !isQuoted:
-        if field.last == UInt8(ascii: "\r") { field.removeLast() }
-        if !record.isEmpty || !field.isEmpty { records.append(record + [ended()]) }
-        record = []
-        field = []
-      default: field.append(byte)
-      }
-      wasQuote = false
-    }
-    return records
+/// Reads RFC 4180 with the strictness of Go's `encoding/csv`: a quote may only enclose a whole field.
+private struct CSVReader {
+  private var rest: ArraySlice<UInt8>
+  private var line = 1
+
+  private static let quote = UInt8(ascii: "\"")
+  private static let comma = UInt8(ascii: ",")
+  private static let newline = UInt8(ascii: "\n")
+  private static let carriageReturn = UInt8(ascii: "\r")
+
+  init(_ text: String) {
+    let bytes = Array(text.utf8).replacing([Self.carriageReturn, Self.newline], with: [Self.newline])
+    rest = bytes.map { $0 == Self.carriageReturn ? Self.newline : $0 }[...]
   }
+
+  mutating func nextRecord() throws(StaticTokens.FileError) -> (line: Int, fields: [String])? {
+    guard !rest.isEmpty else { return nil }
+    var fields: [String] = []
+    repeat {
+      fields.append(String(decoding: rest.first == Self.quote ? try quoted() : try unquoted(), as: UTF8.self))
+    } while rest.popFirst() == Self.comma
+    defer { line += 1 }
+    return (line, fields)
+  }
+
+  private mutating func unquoted() throws(StaticTokens.FileError) -> [UInt8] {
+    let field = rest.prefix { $0 != Self.comma && $0 != Self.newline }
+    guard !field.contains(Self.quote) else {
+      throw failure("a quote stands inside a field; it must directly follow a comma or start the line")
+    }
+    rest = rest[field.endIndex...]
+    return Array(field)
+  }
+
+  /// No token, name or group has a line break, so one inside quotes means that the closing quote is missing.
+  private mutating func quoted() throws(StaticTokens.FileError) -> [UInt8] {
+    rest.removeFirst()
+    var field: [UInt8] = []
+    while let byte = rest.popFirst(), byte != Self.newline {
+      if byte == Self.quote {
+        guard let next = rest.first, next != Self.comma, next != Self.newline else { return field }
+        guard next == Self.quote else { throw failure("expected a comma after the closing quote") }
+        rest.removeFirst()
+      }
+      field.append(byte)
+    }
+    throw failure("a quote is never closed")
+  }
+
+  private func failure(_ problem: String) -> StaticTokens.FileError { .init(line: line, problem: problem) }
 }

@@ -1,9 +1,10 @@
 package import KubeObject
 internal import KubeSchema
 package import PKI
+internal import Synchronization
 
 /// Gives tokens to service accounts: what a TokenRequest (authentication.k8s.io/v1) asks for.
-package struct TokenIssuer: Sendable {
+package final class TokenIssuer: Sendable {
   /// What kubelets ask for when a pod doesn't say, in seconds. Such a token holds for a year, lest old
   /// clients that never read it again stop working; it says in `warnafter` when it should have ended.
   private static let defaultOfKubelets: Int64 = 3607
@@ -11,8 +12,7 @@ package struct TokenIssuer: Sendable {
 
   private let issuer: String
   private let audiences: [String]
-  private let key: PrivateKey
-  private let keyID: String
+  private let signer: Mutex<(key: PrivateKey, id: String)>
   private let reader: any ObjectReader
   private let maxSeconds: Int64?
   private let extendsExpiration: Bool
@@ -25,11 +25,15 @@ package struct TokenIssuer: Sendable {
   ) {
     self.issuer = issuer
     self.audiences = audiences
-    self.key = key
-    keyID = JWT.keyID(of: key.publicKey)
+    signer = Mutex((key, JWT.keyID(of: key.publicKey)))
     self.reader = reader
     self.maxSeconds = maxSeconds
     self.extendsExpiration = extendsExpiration
+  }
+
+  /// Signs all later tokens with this key.
+  package func reload(key: PrivateKey) {
+    signer.withLock { $0 = (key, JWT.keyID(of: key.publicKey)) }
   }
 
   /// The request with its token.
@@ -41,6 +45,12 @@ package struct TokenIssuer: Sendable {
   ) async throws(APIStatus) -> JSONValue {
     try checkName(request, namespace, name)
     let account = try await existing("serviceaccounts", namespace, name)
+    guard request.uid.isEmpty || exactly(request.uid, account.uid) else {
+      throw .conflict(
+        GroupResource(group: "authentication.k8s.io", resource: "TokenRequest"), name,
+        "the UID in the token request (\(request.uid)) does not match the UID of the service account "
+          + "(\(account.uid))")
+    }
     var response = request
     var seconds = request["spec"]?["expirationSeconds"]?.int64 ?? 3600
     if let maxSeconds { seconds = min(seconds, maxSeconds) }
@@ -58,6 +68,7 @@ package struct TokenIssuer: Sendable {
     let subject = ServiceAccountName(namespace: namespace, name: name)
     response.set("metadata", "name", to: .string(name))
     response.set("metadata", "namespace", to: .string(namespace))
+    response.set("metadata", "uid", to: .string(account.uid))
     response.set("metadata", "creationTimestamp", to: .string(now.text))
     response.set("spec", "audiences", to: .strings(meant))
     response.set("spec", "expirationSeconds", to: .number(JSONNumber(Int(seconds))))
@@ -78,6 +89,7 @@ package struct TokenIssuer: Sendable {
       "iat": start, "iss": .string(issuer), "jti": .string(SecureRandom.uuid()), "kubernetes.io": own,
       "nbf": start, "sub": .string(subject.userName),
     ]
+    let (key, keyID) = signer.withLock { $0 }
     do {
       return try JWT.sign(claims: claims.encoded(), key: key, keyID: keyID)
     } catch {

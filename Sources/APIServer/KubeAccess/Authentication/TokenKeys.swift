@@ -1,19 +1,28 @@
 internal import KubeObject
 package import PKI
+internal import Synchronization
 
 /// The public keys by which service-account tokens are known, and the documents that tell others of them.
-package struct TokenKeys: Sendable {
-  private let keys: [PublicKey]
-  private let ids: [String]
+package final class TokenKeys: Sendable {
+  private let entries = Mutex<[(id: String, key: PublicKey)]>([])
 
-  package init(_ keys: [PublicKey]) {
-    self.keys = keys
-    ids = keys.map { JWT.keyID(of: $0) }
+  package init(_ keys: [PublicKey]) { replace(with: keys) }
+
+  private var keys: [PublicKey] { entries.withLock { $0.map(\.key) } }
+
+  /// Callers use `Authenticator.reload(keys:)`, which also forgets the tokens that the old keys verified.
+  func replace(with keys: [PublicKey]) {
+    var distinct: [(id: String, key: PublicKey)] = []
+    for key in keys {
+      let id = JWT.keyID(of: key)
+      if !distinct.contains(where: { $0.id == id }) { distinct.append((id, key)) }
+    }
+    entries.withLock { [distinct] in $0 = distinct }
   }
 
   /// Those of that id; all, for a token that names none.
   func candidates(_ id: String) -> [PublicKey] {
-    id.isEmpty ? keys : zip(ids, keys).filter { exactly($0.0, id) }.map(\.1)
+    entries.withLock { $0.filter { id.isEmpty || exactly($0.id, id) }.map(\.key) }
   }
 
   /// What `/openid/v1/jwks` answers, as `application/jwk-set+json`.

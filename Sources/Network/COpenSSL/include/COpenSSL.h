@@ -22,6 +22,11 @@ int tern_random(void *out, size_t length);
 /// For WebSocket's handshake, where nothing rests on its strength.
 void tern_sha1(const void *bytes, size_t length, unsigned char out[20]);
 void tern_sha256(const void *bytes, size_t length, unsigned char out[32]);
+/// SHA-256 of input that comes in pieces. `tern_sha256_finish` leaves the state as it is.
+EVP_MD_CTX *tern_sha256_new(void);
+int tern_sha256_update(EVP_MD_CTX *state, const void *bytes, size_t length);
+int tern_sha256_finish(const EVP_MD_CTX *state, unsigned char out[32]);
+void tern_sha256_free(EVP_MD_CTX *state);
 int tern_hmac_sha256(
   const void *key, size_t key_length, const void *bytes, size_t length, unsigned char out[32]);
 
@@ -38,6 +43,8 @@ EVP_PKEY *tern_key_rsa_public_from_der(const void *der, size_t length);
 void tern_key_free(EVP_PKEY *key);
 int tern_key_kind(const EVP_PKEY *key);
 int tern_key_bits(const EVP_PKEY *key);
+/// The digest that goes with the key; NULL for Ed25519, which takes none.
+const EVP_MD *tern_key_digest(const EVP_PKEY *key);
 tern_bytes tern_key_pkcs8(const EVP_PKEY *key);
 /// SEC 1 or PKCS#1.
 tern_bytes tern_key_traditional(const EVP_PKEY *key);
@@ -45,7 +52,7 @@ tern_bytes tern_key_public_der(const EVP_PKEY *key);
 /// "n", "e" of RSA; "qx", "qy" of an elliptic curve.
 tern_bytes tern_key_number(const EVP_PKEY *key, const char *name);
 EVP_PKEY *tern_key_rsa_public(const void *n, size_t n_length, const void *e, size_t e_length);
-/// SHA-256; an elliptic curve's signature is a DER sequence.
+/// With SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is a DER sequence.
 tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length);
 int tern_key_verify(
   EVP_PKEY *key, const void *bytes, size_t length, const void *signature, size_t signature_length);
@@ -59,7 +66,8 @@ X509_NAME *tern_name_new(void);
 int tern_name_add(X509_NAME *name, const char *type, const void *utf8, size_t length);
 void tern_name_free(X509_NAME *name);
 int tern_name_count(const X509_NAME *name);
-/// Writes the entry's value as UTF-8; `type` gets a static string, or "" for one OpenSSL doesn't know.
+/// Writes the entry's value as UTF-8. `type` gets its short name or else its dotted OID, which is valid until
+/// this thread's next call.
 tern_bytes tern_name_entry(const X509_NAME *name, int index, const char **type);
 
 enum { TERN_SAN_EMAIL = 1, TERN_SAN_DNS = 2, TERN_SAN_URI = 6, TERN_SAN_IP = 7 };
@@ -100,6 +108,10 @@ const X509_NAME *tern_certificate_issuer(const X509 *certificate);
 tern_sans *tern_certificate_sans(X509 *certificate);
 tern_bytes tern_certificate_spki(X509 *certificate);
 EVP_PKEY *tern_certificate_key(X509 *certificate);
+/// 1 if the key belongs to the certificate.
+int tern_certificate_matches_key(X509 *certificate, EVP_PKEY *key);
+/// 1 if `issuer` signed the certificate, whether or not either is valid now.
+int tern_certificate_is_issued_by(X509 *certificate, X509 *issuer);
 /// 1 where it matches; the subject's CN doesn't count.
 int tern_certificate_matches_host(X509 *certificate, const char *host);
 int tern_certificate_matches_ip(X509 *certificate, const char *ip);

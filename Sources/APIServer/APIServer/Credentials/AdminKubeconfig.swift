@@ -1,0 +1,68 @@
+internal import Bytes
+internal import PKI
+
+/// The text of `admin.conf`, given the PEM files that it embeds.
+struct AdminKubeconfig {
+  var ca: [UInt8]
+  var certificate: [UInt8]
+  var key: [UInt8]
+
+  private static let certificateField = "client-certificate-data"
+
+  /// Returns what the file should hold. A file in the exact form that Tern writes is generated again. Any
+  /// other was written or edited by somebody else: only an older certificate for our key is renewed in it.
+  func text(replacing present: String?, server: String?) -> String? {
+    let encoded = [ca, certificate, key].map { Base64.encode($0) }
+    guard let present else { return server.map { Self.render(encoded, server: $0) } }
+    let embedded = ["certificate-authority-data", Self.certificateField, "client-key-data"].map {
+      Self.values(of: $0, in: present).first ?? ""
+    }
+    let presentServer = Self.values(of: "server", in: present).first ?? ""
+    if present == Self.render(embedded, server: presentServer) {
+      return Self.render(encoded, server: server ?? presentServer)
+    }
+    return Self.values(of: Self.certificateField, in: present).filter(isSuperseded).reduce(present) {
+      $0.replacing($1, with: encoded[1])
+    }
+  }
+
+  private func isSuperseded(_ encoded: String) -> Bool {
+    guard let pem = Base64.decode(encoded.utf8), let old = try? Certificate.all(pem: pem).first,
+      let new = try? Certificate.all(pem: certificate).first
+    else { return false }
+    return old.subjectPublicKeyInfo == new.subjectPublicKeyInfo && old.subject == new.subject
+      && old.notAfter < new.notAfter
+  }
+
+  private static func values(of field: String, in text: String) -> [String] {
+    text.split(whereSeparator: \.isNewline).compactMap { line in
+      let words = line.split(separator: " ")
+      return words.count == 2 && words[0] == field + ":" ? String(words[1]) : nil
+    }
+  }
+
+  /// `encoded` holds the CA, the certificate and the key in base64.
+  private static func render(_ encoded: [String], server: String) -> String {
+    """
+    apiVersion: v1
+    kind: Config
+    clusters:
+    - name: tern
+      cluster:
+        certificate-authority-data: \(encoded[0])
+        server: \(server)
+    users:
+    - name: kubernetes-admin
+      user:
+        client-certificate-data: \(encoded[1])
+        client-key-data: \(encoded[2])
+    contexts:
+    - name: kubernetes-admin@tern
+      context:
+        cluster: tern
+        user: kubernetes-admin
+    current-context: kubernetes-admin@tern
+
+    """
+  }
+}
