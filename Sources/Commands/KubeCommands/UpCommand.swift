@@ -14,6 +14,9 @@ struct UpCommand: ParsableCommand {
       On a terminal it shows the leader, terms, indexes, write rate and lag, and has keys to kill, pause and \
       restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \
       gracefully. Each server logs to tern.log in its directory.
+
+      If some servers of the cluster are running already, it starts only the others. If all are running, it \
+      exits with 75, unless --restart is given.
       """)
 
   @OptionGroup var cluster: ClusterOptions
@@ -21,7 +24,14 @@ struct UpCommand: ParsableCommand {
   @Flag(help: "Return when the cluster is ready, and leave it running until `tern down`.")
   var detach = false
 
+  @Flag(
+    help: """
+      Start servers again whenever they exit. With --detach, a background process does so until `tern down`, \
+      and logs to up.log in the data directory.
+      """)
+  var restart = false
+
   func run() throws {
-    try ClusterStartup.run(cluster.selection, detach: detach)
+    try ClusterStartup.run(cluster.selection, detach: detach, restart: restart)
   }
 }

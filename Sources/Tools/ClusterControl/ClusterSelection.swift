@@ -10,8 +10,9 @@ package struct ClusterSelection: Sendable {
   private let dataDirectoryOverride: String?
 
   package init(file: String?, dataDirectory: String?) {
-    self.file = file
-    dataDirectoryOverride = dataDirectory
+    // Shells leave the `~` in `--config=~/cluster.conf`.
+    self.file = file.map { HomeDirectory.expand($0) ?? $0 }
+    dataDirectoryOverride = dataDirectory.map { HomeDirectory.expand($0) ?? $0 }
   }
 
   /// Where the configuration comes from, for messages.
@@ -26,6 +27,9 @@ package struct ClusterSelection: Sendable {
   }
 
   package func load() throws(CommandFailure) -> ClusterConfiguration {
+    guard dataDirectoryOverride != "" else {
+      throw CommandFailure("--data-dir must not be empty", status: .usage)
+    }
     do {
       if let file { return try ClusterConfiguration.read(file: file) }
       if hasDefaultFile { return try ClusterConfiguration.read(file: Self.defaultFile) }
@@ -54,5 +58,9 @@ package struct ClusterSelection: Sendable {
     cluster.dataDirectory(of: member, overriding: dataDirectoryOverride)
   }
 
-  private var hasDefaultFile: Bool { access(Self.defaultFile, F_OK) == 0 }
+  /// A dangling link counts, so that it is reported instead of being replaced by the example.
+  private var hasDefaultFile: Bool {
+    var status = stat()
+    return lstat(Self.defaultFile, &status) == 0
+  }
 }

@@ -4,31 +4,41 @@ package import Host
 /// `tern down`: stops the processes that `tern up` started.
 package enum ClusterShutdown {
   package static func run(dataDirectory directory: String) throws(CommandFailure) {
-    guard let (state, isForeground) = UpStateFile.read(in: directory) else {
+    guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
       StandardOutput.print("nothing to stop: found no cluster started by `tern up` in \(directory)")
       return
     }
     if isForeground {
-      kill(state.process, SIGTERM)
-      guard waitUntil({ UpStateFile.read(in: directory)?.isForeground != true }) else {
+      try terminate(state.process)
+      guard waitUntil({ (try? UpStateFile.read(in: directory))?.isForeground != true }) else {
         throw CommandFailure(
           "`tern up` (process \(state.process)) did not stop in time. "
             + "Press Ctrl-C in its terminal, or kill it.")
       }
       StandardOutput.print("stopped `tern up` and its \(state.directories.count) servers")
-      return
+      // An `up --detach` that is interrupted stops only the servers that it has started.
+      guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else { return }
     }
-    stopMembers(in: state.directories)
+    try stopMembers(in: state.directories)
     unlink(UpState.file(in: directory))
   }
 
-  private static func stopMembers(in directories: [String]) {
+  private static func terminate(_ process: Int32) throws(CommandFailure) {
+    guard kill(process, SIGTERM) == 0 || errno == ESRCH else {
+      throw CommandFailure(
+        "cannot stop process \(process): \(String(cString: strerror(errno))). "
+          + "Run the command as the user who started the cluster.")
+    }
+    // A paused process handles the signal only after it is resumed.
+    kill(process, SIGCONT)
+  }
+
+  private static func stopMembers(in directories: [String]) throws(CommandFailure) {
+    for directory in directories { try DirectoryLock.checkReadable(directory) }
     var stopped = 0
     for directory in directories {
       guard let holder = DirectoryLock.holder(of: directory) else { continue }
-      kill(holder, SIGTERM)
-      // A paused process handles the signal only after it is resumed.
-      kill(holder, SIGCONT)
+      try terminate(holder)
       stopped += 1
     }
     let isClean = waitUntil { directories.allSatisfy { DirectoryLock.holder(of: $0) == nil } }

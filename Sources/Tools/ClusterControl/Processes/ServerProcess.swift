@@ -9,7 +9,8 @@ package struct ServerProcess: Sendable {
     case running(Int32)
     /// Stopped by SIGSTOP.
     case paused(Int32)
-    case ended(Termination)
+    /// The cause is unknown for an adopted process.
+    case ended(Termination?)
   }
 
   package typealias Termination = ChildProcess.Termination
@@ -19,6 +20,8 @@ package struct ServerProcess: Sendable {
   /// The command line, for a server that is not a member.
   private let arguments: [String]?
   package private(set) var state = State.notStarted
+  /// The process was running already, and is not a child of this one.
+  package private(set) var isAdopted = false
 
   package init(name: String, directory: String, arguments: [String]? = nil) {
     self.name = name
@@ -42,6 +45,15 @@ package struct ServerProcess: Sendable {
     let process = try ChildProcess.start(
       arguments ?? ["master", "--name", name] + clusterArguments, output: .appended(to: logFile))
     state = .running(process)
+    isAdopted = false
+  }
+
+  /// Takes over the process that holds the directory, and returns whether there is one.
+  package mutating func adopt() -> Bool {
+    guard let holder = DirectoryLock.holder(of: directory) else { return false }
+    state = .running(holder)
+    isAdopted = true
+    return true
   }
 
   package mutating func kill() { send(SIGKILL) }
@@ -49,6 +61,7 @@ package struct ServerProcess: Sendable {
   /// A paused process gets the signal only once it goes on.
   package mutating func terminate() {
     send(SIGTERM)
+    send(SIGCONT)
     resume()
   }
 
@@ -62,17 +75,28 @@ package struct ServerProcess: Sendable {
     state = .running(process)
   }
 
-  /// How it ended, if it did since the last call.
-  package mutating func reap() -> Termination? {
-    guard let process else { return nil }
+  /// Returns whether the process has ended since the last call.
+  package mutating func reap() -> Bool {
+    guard let process else { return false }
     var status: Int32 = 0
-    guard waitpid(process, &status, WNOHANG) == process else { return nil }
-    let termination = Termination(waitStatus: status)
-    state = .ended(termination)
-    return termination
+    if isAdopted {
+      guard DirectoryLock.holder(of: directory) != process else { return false }
+      state = .ended(nil)
+    } else {
+      guard waitpid(process, &status, WNOHANG) == process else { return false }
+      state = .ended(Termination(waitStatus: status))
+    }
+    return true
+  }
+
+  /// How the process ended, if it has and that is known.
+  package var termination: Termination? {
+    if case .ended(let termination) = state { termination } else { nil }
   }
 
   private func send(_ signal: Int32) {
-    if let process { _ = Glibc.kill(process, signal) }
+    // The ID of a process that is not our child may have been reused.
+    guard let process, !isAdopted || DirectoryLock.holder(of: directory) == process else { return }
+    _ = Glibc.kill(process, signal)
   }
 }

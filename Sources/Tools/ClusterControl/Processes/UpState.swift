@@ -4,7 +4,7 @@ package import Host
 /// What `tern down` must know: which directories the members of a `tern up` hold, and whether that `up` is
 /// still there to be asked. Kept in `tern.up` beside the members' directories.
 ///
-/// An `up` in the foreground holds an flock on the file; a detached one leaves it unlocked. Members are found
+/// An `up` that keeps running holds an flock on the file; a detached one leaves it unlocked. Members are found
 /// by the locks on their own directories, so no process is ever taken for another that had its number.
 package struct UpState: Hashable {
   /// The `up` itself.
@@ -26,7 +26,9 @@ package struct UpState: Hashable {
   /// Nil for a text that isn't one.
   init?(_ text: String) {
     var lines = text.split(separator: "\n")
-    guard let first = lines.first, first.hasPrefix("up "), let process = Int32(first.dropFirst(3)) else {
+    guard let first = lines.first, first.hasPrefix("up "), let process = Int32(first.dropFirst(3)),
+      process > 0
+    else {
       return nil
     }
     lines.removeFirst()
@@ -40,13 +42,14 @@ package final class UpStateFile {
   private let descriptor: Int32
   private let path: String
 
-  /// Takes the file for a new `up`, with the lock.
+  /// Takes the file for a new `up`, with the lock. `tern down` holds that for a moment when it reads the file.
   package init(in dataDirectory: String) throws(CommandFailure) {
     path = UpState.file(in: dataDirectory)
     descriptor = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o644)
     guard descriptor >= 0 else {
       throw CommandFailure("cannot open \(path): \(String(cString: strerror(errno))).")
     }
+    for _ in 0..<5 where flock(descriptor, LOCK_EX | LOCK_NB) != 0 { usleep(20_000) }
     guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
       throw CommandFailure(
         "another `tern up` is running in \(dataDirectory). "
@@ -64,18 +67,38 @@ package final class UpStateFile {
     _ = pwrite(descriptor, text, text.utf8.count, 0)
   }
 
+  /// Lets another `up` take the file.
+  package func unlock() {
+    flock(descriptor, LOCK_UN)
+  }
+
+  /// The `up` that wrote the file last.
+  package var writer: Int32? {
+    (try? SmallFile.readText(path)).flatMap(UpState.init)?.process
+  }
+
   package func remove() {
     unlink(path)
   }
 
   /// What is written, and whether its `up` still runs; nil where there is none.
-  static func read(in dataDirectory: String) -> (state: UpState, isForeground: Bool)? {
-    let descriptor = open(UpState.file(in: dataDirectory), O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return nil }
+  static func read(in dataDirectory: String) throws(CommandFailure) -> (state: UpState, isForeground: Bool)? {
+    let path = UpState.file(in: dataDirectory)
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
+    if descriptor < 0, errno == ENOENT { return nil }
+    guard descriptor >= 0 else {
+      throw CommandFailure(
+        "cannot read \(path): \(String(cString: strerror(errno))). Run the command as the user who started the cluster."
+      )
+    }
     defer { close(descriptor) }
     var bytes = [UInt8](repeating: 0, count: 65_536)
     let count = pread(descriptor, &bytes, bytes.count, 0)
-    guard count > 0, let state = UpState(String(decoding: bytes[..<count], as: UTF8.self)) else { return nil }
+    guard count != 0 else { return nil }
+    guard count > 0, let state = UpState(String(decoding: bytes[..<count], as: UTF8.self)) else {
+      throw CommandFailure(
+        "\(path) is corrupt. Remove it, and stop the processes named in the servers' tern.pid files.")
+    }
     return (state, flock(descriptor, LOCK_SH | LOCK_NB) != 0)
   }
 }

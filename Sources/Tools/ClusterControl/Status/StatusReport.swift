@@ -32,8 +32,11 @@ package struct StatusReport: Codable, Sendable {
     /// Watches that it serves, and the memory that it takes, in bytes.
     var watches: Int?
     var memory: UInt64?
+    /// Why it is unreachable or not ready, if that is known.
+    var error: String?
 
-    package init(endpoint: String, state: String, watches: Int?, memory: UInt64?) {
+    package init(endpoint: String, state: String, watches: Int?, memory: UInt64?, error: String? = nil) {
+      self.error = error
       self.endpoint = endpoint
       self.state = state
       self.watches = watches
@@ -112,7 +115,8 @@ package struct StatusReport: Codable, Sendable {
         server.memory.map { Text.bytes(Int64(clamping: $0)) } ?? "-",
       ])
     }
-    return "\n\n" + table.text()
+    let errors = apiServers.compactMap { server in server.error.map { "\n\(server.endpoint): \($0)" } }
+    return "\n\n" + table.text() + errors.joined()
   }
 }
 

@@ -7,7 +7,7 @@ struct Overview {
   struct Row: Hashable {
     enum Health: Hashable {
       case starting, serving, noLeader, unreachable, paused
-      case ended(ServerProcess.Termination)
+      case ended(ServerProcess.Termination?)
     }
 
     var name: String

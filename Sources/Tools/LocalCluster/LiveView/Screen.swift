@@ -101,6 +101,7 @@ struct Screen {
     case .paused: "paused"
     case .ended(.signal(let signal)): "killed (\(signal))"
     case .ended(.code(let code)): "exited (\(code))"
+    case .ended(nil): "exited"
     }
   }
 

@@ -19,6 +19,7 @@ struct ServerRow {
     case .paused: "paused"
     case .ended(.signal(let signal)): "killed (\(signal))"
     case .ended(.code(let code)): "exited (\(code))"
+    case .ended(nil): "exited"
     }
   }
 }

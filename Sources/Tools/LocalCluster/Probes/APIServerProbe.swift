@@ -1,7 +1,9 @@
 import APIServer
+import Configuration
 import HTTP
+import Host
+import KubeObject
 import NIOCore
-import NIOPosix
 import PKI
 import TLS
 
@@ -17,24 +19,54 @@ struct APIServerSample: Sendable {
 
 /// Queries API servers with the CA and the administrator's credentials from a certificate directory.
 struct APIServerProbe: Sendable {
-  private let client: WebClient
-
-  init(credentials: ClusterCredentials) throws {
-    let caBundle = try Certificate.all(pem: Files.read(credentials.caFile) ?? [])
-    let chain = try Certificate.all(pem: Files.read(credentials.administratorFile) ?? [])
-    let key = try Files.read(credentials.administratorKeyFile).map { try PrivateKey(pem: $0) }
-    let tls = try TLSClientContext(trust: .caBundle(caBundle), chain: chain, key: key)
-    client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: .init(tls: tls))
+  struct Outcome: Sendable {
+    /// Nil if the server did not respond.
+    var sample: APIServerSample?
+    /// Why the server and the probe do not accept each other's certificates, if they don't.
+    var credentialsError: String?
   }
 
-  /// nil when it doesn't respond.
-  func sample(host: String, port: Int, after before: APIServerSample? = nil) async -> APIServerSample? {
-    guard let ready = await get("/readyz", host, port) else { return nil }
+  private let probe: HTTPProbe
+  private let files: [String]
+  private let contents: [[UInt8]]
+
+  init(credentials: ClusterCredentials) throws {
+    files = [credentials.caFile, credentials.administratorFile, credentials.administratorKeyFile]
+    let contents = try files.map { try SmallFile.read($0) }
+    self.contents = contents
+    probe = HTTPProbe(
+      tls: try TLSClientContext(
+        trust: .caBundle(try CredentialsError.parsing(files[0]) { try Certificate.all(pem: contents[0]) }),
+        chain: try CredentialsError.parsing(files[1]) { try Certificate.all(pem: contents[1]) },
+        key: try CredentialsError.parsing(files[2]) { try PrivateKey(pem: contents[2]) }))
+  }
+
+  /// Whether the credentials have changed on disk, as they do when they are renewed.
+  var isOutdated: Bool { files.map { try? SmallFile.read($0) } != contents }
+
+  func close() { probe.close() }
+
+  func sample(_ address: Address, after before: APIServerSample? = nil) async -> Outcome {
+    let ready: HTTPProbe.Response
+    do {
+      ready = try await probe.get("/readyz", from: address)
+    } catch WebError.tls(let reason) {
+      return Outcome(credentialsError: "TLS handshake failed: \(reason)")
+    } catch {
+      return Outcome()
+    }
     var sample = APIServerSample(isReady: ready.status == 200)
-    guard let page = await get("/metrics", host, port), page.status == 200 else { return sample }
+    if ready.status == 401 {
+      let status = try? JSONValue.parse(Array(ready.text.utf8))
+      return Outcome(
+        sample: sample, credentialsError: status?.string(at: "message").escapingControlCharacters)
+    }
+    guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else {
+      return Outcome(sample: sample)
+    }
     let metrics = PrometheusText(page.text)
     sample.requests = metrics["apiserver_request_total"] ?? 0
-    sample.watches = Int(metrics["apiserver_longrunning_requests"] ?? 0)
+    sample.watches = Int(clamping: metrics.count("apiserver_longrunning_requests") ?? 0)
     sample.residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
     if let before, sample.requests >= before.requests {
       let seconds = Double((sample.time - before.time).nanoseconds) / 1e9
@@ -42,14 +74,6 @@ struct APIServerProbe: Sendable {
       // Half of the old value stays, or the figure would jump too fast to be read.
       sample.requestsPerSecond = (before.requestsPerSecond + now) / 2
     }
-    return sample
-  }
-
-  private func get(_ path: String, _ host: String, _ port: Int) async -> (status: Int, text: String)? {
-    let request = WebClientRequest(host: host, port: port, path: path, timeout: .seconds(1))
-    guard let response = try? await client.send(request),
-      let body = try? await response.body.collect(upTo: 8 << 20)
-    else { return nil }
-    return (response.status, String(decoding: body, as: UTF8.self))
+    return Outcome(sample: sample)
   }
 }

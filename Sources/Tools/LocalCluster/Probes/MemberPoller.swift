@@ -1,14 +1,12 @@
 import Configuration
-import Foundation
 import Host
 import Synchronization
 
-/// Asks one member for its state a few times a second, on a thread of its own: a response that doesn't come
+/// Asks one member for its state a few times a second, in a task of its own: a response that doesn't come
 /// delays nothing else.
 final class MemberPoller: Sendable {
   private let address: Address
   private let newest = Mutex<MemberSample?>(nil)
-  private let isStopped = Atomic<Bool>(false)
 
   init(_ address: Address) {
     self.address = address
@@ -17,27 +15,24 @@ final class MemberPoller: Sendable {
   /// The latest sample; nil if the last request got no response.
   var sample: MemberSample? { newest.withLock { $0 } }
 
-  func start(interval: TimeInterval = 0.2) {
-    let thread = Thread { [self] in
-      while !isStopped.load(ordering: .relaxed) {
-        let sample = ask()
+  /// Polls until the task is cancelled.
+  func watch() -> Task<Void, Never> {
+    Task.detached { [self] in
+      let probe = HTTPProbe()
+      defer { probe.close() }
+      while !Task.isCancelled {
+        let sample = await ask(probe)
         newest.withLock { $0 = sample }
-        Thread.sleep(forTimeInterval: interval)
+        try? await Task.sleep(for: .milliseconds(200))
       }
     }
-    thread.stackSize = 512 << 10
-    thread.start()
   }
 
-  func stop() {
-    isStopped.store(true, ordering: .relaxed)
-  }
-
-  private func ask() -> MemberSample? {
-    guard let page = HTTPProbe.get("/metrics", from: address) else { return nil }
-    let health = HTTPProbe.get("/health", from: address) ?? ""
-    let isHealthy = health.replacing(" ", with: "").contains("\"health\":\"true\"")
+  private func ask(_ probe: HTTPProbe) async -> MemberSample? {
+    guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else { return nil }
+    let health = try? await probe.get("/health", from: address)
+    let isHealthy = health?.text.replacing(" ", with: "").contains("\"health\":\"true\"") ?? false
     return MemberSample(
-      time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, metrics: PrometheusText(page))
+      time: Clocks.monotonicNanoseconds(), isHealthy: isHealthy, metrics: PrometheusText(page.text))
   }
 }

@@ -2,6 +2,8 @@ import APIServer
 package import ClusterControl
 import Configuration
 import EtcdClient
+import Glibc
+import Host
 package import NIOCore
 
 /// `tern status` for a cluster whose configuration is on this machine.
@@ -21,14 +23,25 @@ package enum ClusterStatus {
   private static func apiServers(
     at addresses: [Address], _ credentials: ClusterCredentials
   ) async -> [StatusReport.APIServer]? {
-    guard let probe = try? APIServerProbe(credentials: credentials) else { return nil }
+    guard access(credentials.administratorFile, F_OK) == 0 || errno != ENOENT else { return nil }
+    let probe: APIServerProbe
+    do {
+      probe = try APIServerProbe(credentials: credentials)
+    } catch {
+      // The exit code reports the quorum, which any user may check.
+      StandardError.print("warning: cannot query the API servers: \(error)")
+      return nil
+    }
+    defer { probe.close() }
     var servers: [StatusReport.APIServer] = []
     for address in addresses {
-      let sample = await probe.sample(host: address.host, port: address.port)
+      let outcome = await probe.sample(address)
+      let sample = outcome.sample
       let state = sample.map { $0.isReady ? "ready" : "not ready" } ?? "unreachable"
       servers.append(
         .init(
-          endpoint: "\(address)", state: state, watches: sample?.watches, memory: sample?.residentBytes))
+          endpoint: "\(address)", state: state, watches: sample?.watches, memory: sample?.residentBytes,
+          error: outcome.credentialsError))
     }
     return servers
   }

@@ -8,8 +8,10 @@ import Synchronization
 final class APIServerGroup: Sendable {
   private let configuration: KubernetesConfiguration
   private let credentials: ClusterCredentials
-  let processes: [ServerProcess]
-  private let samples: Mutex<[APIServerSample?]>
+  /// The API servers, followed by the load balancer.
+  let servers: [LocalServer]
+  private let firstProbe: APIServerProbe
+  private let outcomes: Mutex<[APIServerProbe.Outcome]>
 
   /// Makes keys, certificates and the kubeconfig where they are missing.
   init(_ configuration: KubernetesConfiguration, stores: [MemberConfiguration], directory: String) throws {
@@ -20,9 +22,11 @@ final class APIServerGroup: Sendable {
     let endpoints = stores.map { "\($0.clientURL)" }.joined(separator: ",")
     var options = APIServerOptions(stores: [])
     do {
-      try options.use(
+      let warnings = try options.use(
         credentials, server: "https://\(configuration.address)",
         hosts: [configuration.address.host] + configuration.replicas.map(\.host))
+      for warning in warnings { StandardError.print("warning: \(warning)") }
+      firstProbe = try APIServerProbe(credentials: credentials)
     } catch {
       throw CommandFailure("cannot set up the API servers' certificates and keys: \(error)")
     }
@@ -43,11 +47,18 @@ final class APIServerGroup: Sendable {
           "balance", "--listen", "\(configuration.address)", "--servers",
           configuration.replicas.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
         ]))
-    self.processes = processes
-    samples = Mutex(Array(repeating: nil, count: configuration.replicas.count))
+    servers = zip(processes, configuration.replicas + [configuration.address]).map {
+      LocalServer($0, addresses: [$1])
+    }
+    outcomes = Mutex(Array(repeating: APIServerProbe.Outcome(), count: configuration.replicas.count))
   }
 
-  var areReady: Bool { samples.withLock { $0.allSatisfy { $0?.isReady ?? false } } }
+  /// The names of the API servers that are not ready, each with the cause if that is known.
+  var unready: [String] {
+    zip(servers, outcomes.withLock { $0 }).filter { $1.sample?.isReady != true }.map { server, outcome in
+      server.name + (outcome.credentialsError.map { " (\($0))" } ?? "")
+    }
+  }
 
   var welcome: [String] {
     [
@@ -59,27 +70,29 @@ final class APIServerGroup: Sendable {
   /// Asks each of them twice a second, until the task is cancelled.
   func watch() -> Task<Void, Never> {
     Task.detached { [self] in
-      guard let probe = try? APIServerProbe(credentials: credentials) else { return }
+      var probe = firstProbe
       while !Task.isCancelled {
+        if probe.isOutdated, let renewed = try? APIServerProbe(credentials: credentials) {
+          probe.close()
+          probe = renewed
+        }
         for (index, address) in configuration.replicas.enumerated() {
-          let before = samples.withLock { $0[index] }
-          let sample = await probe.sample(host: address.host, port: address.port, after: before)
-          samples.withLock { $0[index] = sample }
+          let outcome = await probe.sample(address, after: outcomes.withLock { $0[index].sample })
+          outcomes.withLock { $0[index] = outcome }
         }
         try? await Task.sleep(for: .milliseconds(500))
       }
     }
   }
 
-  func rows(_ states: ArraySlice<ServerProcess>) -> [ServerRow] {
-    let samples = samples.withLock { $0 }
-    return states.enumerated().map { index, process in
+  func rows(_ servers: ArraySlice<LocalServer>) -> [ServerRow] {
+    let outcomes = outcomes.withLock { $0 }
+    return servers.enumerated().map { index, server in
       let isAPIServer = index < configuration.replicas.count
-      let sample = isAPIServer ? samples[index] : nil
+      let sample = isAPIServer && server.isListening ? outcomes[index].sample : nil
       return ServerRow(
-        name: process.name,
-        address: "\(isAPIServer ? configuration.replicas[index] : configuration.address)",
-        process: process.state, isReady: isAPIServer ? sample?.isReady ?? false : true, sample: sample)
+        name: server.name, address: "\(server.addresses[0])", process: server.process.state,
+        isReady: isAPIServer ? sample?.isReady ?? false : server.isListening, sample: sample)
     }
   }
 }

@@ -1,38 +1,69 @@
 package import ClusterControl
 import Configuration
+import Glibc
 import Host
 
-/// `tern up`: runs all servers of a cluster as child processes.
+/// `tern up`: starts those servers of a cluster that are not running, as child processes.
 package enum ClusterStartup {
   /// Returns when the cluster has been stopped or, with `detach`, as soon as it is ready.
-  package static func run(_ cluster: ClusterSelection, detach: Bool) throws {
+  package static func run(_ cluster: ClusterSelection, detach: Bool, restart: Bool) throws {
+    FileLimit.raise()
     Signals.ignoreBrokenPipes()
     let configuration = try cluster.load()
     let parent = cluster.dataDirectory(of: configuration)
-    let members = try configuration.members.map { member in
+    var servers = try configuration.members.map { member in
       let directory = cluster.dataDirectory(of: member, in: configuration)
-      try prepare(directory)
-      return ServerProcess(name: member.name, directory: Directories.absolute(directory))
+      try Directories.create(directory)
+      return LocalServer(
+        ServerProcess(name: member.name, directory: Directories.absolute(directory)),
+        addresses: [member.client, member.peer, member.metrics])
     }
     try Directories.create(parent)
     let file = try UpStateFile(in: parent)
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(kubernetes, stores: configuration.members, directory: Directories.absolute(parent))
     }
-    for server in apiServers?.processes ?? [] { try prepare(server.directory) }
+    servers += apiServers?.servers ?? []
+    try adoptRunning(&servers)
+    if !restart, servers.allSatisfy(\.isRunning) {
+      throw CommandFailure(
+        "the cluster is already running: all \(servers.count) servers in \(parent) are up. "
+          + "Stop it with `tern down`, or choose another directory with --data-dir.", status: .busy)
+    }
+    for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
     let session = UpSession(
-      configuration: configuration, members: members, apiServers: apiServers,
-      startArguments: cluster.arguments, file: file,
-      downHint: (["tern down"] + cluster.arguments).joined(separator: " "), isDetached: detach)
+      configuration: configuration, servers: servers, apiServers: apiServers,
+      startArguments: cluster.arguments,
+      file: file, isDetached: detach, restarts: restart && !detach)
     guard session.run() else { throw CommandFailure() }
+    if detach, restart { try startSupervisor(cluster, file, log: parent + "/up.log") }
   }
 
-  /// Creates a server's directory, and checks that no process is using it.
-  private static func prepare(_ directory: String) throws(CommandFailure) {
-    try Directories.create(directory)
-    guard let holder = DirectoryLock.holder(of: directory) else { return }
+  private static func adoptRunning(_ servers: inout [LocalServer]) throws(CommandFailure) {
+    for index in servers.indices {
+      try Directories.create(servers[index].process.directory)
+      try DirectoryLock.checkReadable(servers[index].process.directory)
+      _ = servers[index].process.adopt()
+    }
+    guard servers.allSatisfy(\.isRunning) else { return }
+    // A server that was killed just now holds its directory for a moment longer.
+    usleep(300_000)
+    for index in servers.indices { _ = servers[index].process.reap() }
+  }
+
+  /// Leaves the cluster to a `tern up --restart` in the background. Returns once `tern down` would find it.
+  private static func startSupervisor(_ cluster: ClusterSelection, _ file: UpStateFile, log: String) throws {
+    file.unlock()
+    let supervisor = try ChildProcess.start(
+      ["up", "--restart"] + cluster.arguments, output: .appended(to: log))
+    for _ in 0..<3000 {
+      if file.writer == supervisor {
+        return StandardOutput.print("process \(supervisor) restarts servers that exit, and logs to \(log)")
+      }
+      guard waitpid(supervisor, nil, WNOHANG) == 0 else { break }
+      usleep(20_000)
+    }
     throw CommandFailure(
-      "the cluster is already running: \(directory) is in use by process \(holder). "
-        + "Stop it with `tern down`, or choose another directory with --data-dir.", status: .busy)
+      "the cluster is running, but the process that restarts its servers failed; see \(log)")
   }
 }

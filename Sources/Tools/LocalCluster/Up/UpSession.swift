@@ -7,14 +7,15 @@ import Host
 /// servers, takes signals and keys, and shows what it sees four times a second.
 final class UpSession {
   private let configuration: ClusterConfiguration
-  private var processes: [ServerProcess]
+  private var servers: [LocalServer]
   private let memberCount: Int
   private let apiServers: APIServerGroup?
   private let pollers: [MemberPoller]
   private let startArguments: [String]
   private let file: UpStateFile
-  private let downHint: String
   private let isDetached: Bool
+  /// Whether servers that exit are started again.
+  private let restarts: Bool
 
   private var overview: Overview
   private var events: [String] = []
@@ -30,16 +31,16 @@ final class UpSession {
   private static let eventsKept = 200
 
   init(
-    configuration: ClusterConfiguration, members: [ServerProcess], apiServers: APIServerGroup?,
-    startArguments: [String], file: UpStateFile, downHint: String, isDetached: Bool
+    configuration: ClusterConfiguration, servers: [LocalServer], apiServers: APIServerGroup?,
+    startArguments: [String], file: UpStateFile, isDetached: Bool, restarts: Bool
   ) {
     self.configuration = configuration
-    processes = members + (apiServers?.processes ?? [])
-    memberCount = members.count
+    self.servers = servers
+    memberCount = configuration.members.count
     self.apiServers = apiServers
     self.startArguments = startArguments
     self.file = file
-    self.downHint = downHint
+    self.restarts = restarts
     self.isDetached = isDetached
     pollers = configuration.members.map { MemberPoller($0.metrics) }
     overview = Overview(members: configuration.members.map { ($0.name, "\($0.client)") })
@@ -48,16 +49,19 @@ final class UpSession {
   /// True when all went well: it was asked to stop and did, or (detached) the cluster serves.
   func run() -> Bool {
     let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
-    file.write(UpState(process: getpid(), directories: processes.map(\.directory)))
-    for index in processes.indices where !start(index) {
+    file.write(UpState(process: getpid(), directories: servers.map(\.process.directory)))
+    let missing = servers.indices.filter { !servers[$0].isRunning }
+    if missing.count < servers.count {
+      let names = missing.map { servers[$0].name }.joined(separator: ", ")
+      note(
+        "\(servers.count - missing.count) of \(servers.count) servers are already running"
+          + (missing.isEmpty ? "" : "; starting \(names)"))
+    }
+    for index in missing where !start(index) {
       return stop(signals, afterFailure: true)
     }
-    for poller in pollers { poller.start() }
-    let watching = apiServers?.watch()
-    defer {
-      for poller in pollers { poller.stop() }
-      watching?.cancel()
-    }
+    let watchers = pollers.map { $0.watch() } + [apiServers?.watch()].compactMap { $0 }
+    defer { for watcher in watchers { watcher.cancel() } }
     if !isDetached, Terminal.isAvailable { terminal = Terminal() }
     let began = Clocks.monotonicNanoseconds()
     while true {
@@ -88,20 +92,49 @@ final class UpSession {
     return (shouldStop, keys)
   }
 
+  private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+
   private func refresh() {
-    for index in processes.indices {
-      guard let termination = processes[index].reap() else { continue }
-      let isExpected = termination.isClean || termination == .signal(SIGKILL)
-      note(
-        "\(processes[index].name) \(termination)" + (isExpected ? "" : "; see \(processes[index].logFile)"))
-      if restarting.remove(index) != nil, start(index) { note("\(processes[index].name) restarted") }
+    for index in servers.indices {
+      if servers[index].process.reap() { handleExit(index) }
+      if servers[index].backoff.isDue(at: now), start(index) { note("\(servers[index].name) restarted") }
+      servers[index].checkListening()
     }
-    let looks = zip(processes, pollers).map { (state: $0.state, sample: $1.sample) }
+    let looks = zip(servers, pollers).map {
+      (state: $0.process.state, sample: $0.isListening ? $1.sample : nil)
+    }
     for event in overview.observe(looks) { note(event) }
-    if !wasReady, overview.servingCount == memberCount, apiServers?.areReady ?? true {
+    if !wasReady, unready.isEmpty {
       wasReady = true
       for line in welcome() { note(line) }
     }
+  }
+
+  /// The servers that keep the cluster from being ready.
+  private var unready: [String] {
+    let members = overview.rows.filter { $0.health != .serving }.map(\.name)
+    let silent = servers[memberCount...].filter { !$0.isListening }.map(\.name)
+    return members + (silent.isEmpty ? apiServers?.unready ?? [] : silent)
+  }
+
+  private func handleExit(_ index: Int) {
+    let process = servers[index].process
+    let isExpected = process.termination == .code(0) || process.termination == .signal(SIGKILL)
+    note(
+      "\(process.name) \(process.termination?.description ?? "exited")"
+        + (isExpected ? "" : "; see \(process.logFile)"))
+    // An adopted process may have been on its way out when this command began.
+    if restarting.remove(index) != nil || (process.isAdopted && !wasReady) {
+      if start(index) { note("\(process.name) restarted") }
+    } else {
+      scheduleRestart(index)
+    }
+  }
+
+  private func scheduleRestart(_ index: Int) {
+    guard restarts else { return }
+    let delay = servers[index].backoff.exited(at: now)
+    note("\(servers[index].name) will be restarted in \(delay / .seconds(1)) s")
   }
 
   private enum Verdict {
@@ -111,13 +144,16 @@ final class UpSession {
   }
 
   private func verdict(_ elapsed: UInt64) -> Verdict {
-    let ended = processes.filter { if case .ended = $0.state { true } else { false } }
+    let ended = servers.filter(\.hasExited)
     if isDetached {
       if wasReady { return .leaveRunning }
       if let first = ended.first { return .giveUp("\(first.name) failed to start") }
-      if elapsed > Self.timeout { return .giveUp("the cluster did not become ready within 60 seconds") }
+      if elapsed > Self.timeout {
+        let names = unready.joined(separator: ", ")
+        return .giveUp("the cluster did not become ready within 60 seconds; not ready: \(names)")
+      }
     }
-    if ended.count == processes.count, restarting.isEmpty, !wasReady || terminal == nil {
+    if ended.count == servers.count, restarting.isEmpty, !wasReady || (terminal == nil && !restarts) {
       return .giveUp("all servers have exited")
     }
     return .keepWaiting
@@ -133,9 +169,9 @@ final class UpSession {
       return .quit
     case UInt8(ascii: "1")...UInt8(ascii: "9"):
       let index = Int(key - UInt8(ascii: "1"))
-      if processes.indices.contains(index) { selected = index }
+      if servers.indices.contains(index) { selected = index }
     case UInt8(ascii: "k"):
-      processes[selected].kill()
+      servers[selected].process.kill()
     case UInt8(ascii: "p"):
       pauseOrResume(selected)
     case UInt8(ascii: "r"):
@@ -147,71 +183,83 @@ final class UpSession {
   }
 
   private func pauseOrResume(_ index: Int) {
-    switch processes[index].state {
+    switch servers[index].process.state {
     case .running:
-      processes[index].pause()
-      note("\(processes[index].name) paused")
+      servers[index].process.pause()
+      note("\(servers[index].name) paused")
     case .paused:
-      processes[index].resume()
-      note("\(processes[index].name) resumed")
+      servers[index].process.resume()
+      note("\(servers[index].name) resumed")
     case .notStarted, .ended:
       break
     }
   }
 
   private func restart(_ index: Int) {
-    if processes[index].process == nil {
-      if start(index) { note("\(processes[index].name) started") }
-    } else {
+    if servers[index].isRunning {
       restarting.insert(index)
-      processes[index].terminate()
-      note("\(processes[index].name) is stopping for a restart")
+      servers[index].process.terminate()
+      note("\(servers[index].name) is stopping for a restart")
+    } else if start(index) {
+      note("\(servers[index].name) started")
     }
   }
 
   private func start(_ index: Int) -> Bool {
+    servers[index].backoff.started(at: now)
+    // Somebody may have started it by hand meanwhile.
+    if servers[index].process.adopt() { return true }
     do {
-      try processes[index].start(startArguments)
+      try servers[index].checkAddressesAreFree()
+      try Directories.create(servers[index].process.directory)
+      try servers[index].process.start(startArguments)
       return true
     } catch {
-      note("\(processes[index].name) failed to start: \(error)")
+      note("\(servers[index].name) failed to start: \(error)")
+      scheduleRestart(index)
       return false
     }
   }
 
+  /// A failed or interrupted start leaves the servers alone that were running before it.
   private func stop(_ signals: Int32, afterFailure: Bool) -> Bool {
     leaveTerminal()
-    restarting = []
-    StandardOutput.print(
-      "stopping \(processes.count { $0.process != nil }) servers …")
-    for index in processes.indices { processes[index].terminate() }
+    let sparesAdopted = afterFailure || isDetached
+    let stopping = servers.indices.filter {
+      servers[$0].isRunning && !(sparesAdopted && servers[$0].process.isAdopted)
+    }
+    StandardOutput.print("stopping \(stopping.count) servers …")
+    for index in stopping { servers[index].process.terminate() }
     let began = Clocks.monotonicNanoseconds()
     var isClean = true
-    while processes.contains(where: { $0.process != nil }) {
+    while stopping.contains(where: { servers[$0].isRunning }) {
       var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
       _ = poll(&waiting, 1, 20)
       let shouldKill = !Signals.drain(signals).isEmpty
-      for index in processes.indices {
-        if let termination = processes[index].reap(), !termination.isClean {
-          isClean = false
-          StandardOutput.print("\(processes[index].name) \(termination); see \(processes[index].logFile)")
-        }
+      for index in stopping where servers[index].process.reap() {
+        guard let termination = servers[index].process.termination, !termination.isClean else { continue }
+        isClean = false
+        StandardOutput.print("\(servers[index].name) \(termination); see \(servers[index].process.logFile)")
       }
       guard shouldKill || Clocks.monotonicNanoseconds() - began > Self.timeout / 4 else { continue }
-      for index in processes.indices { processes[index].kill() }
+      for index in stopping { servers[index].process.kill() }
     }
-    file.remove()
-    if isClean { StandardOutput.print("all stopped") }
-    return isClean && !afterFailure
+    let left = servers.filter(\.isRunning).map(\.name)
+    if left.isEmpty { file.remove() }
+    if isClean {
+      StandardOutput.print(left.isEmpty ? "all stopped" : "still running: \(left.joined(separator: ", "))")
+    }
+    // An interrupted `--detach` has not delivered a cluster.
+    return isClean && !afterFailure && !isDetached
   }
 
   private func fail(_ reason: String, _ signals: Int32) -> Bool {
     leaveTerminal()
     StandardError.print("tern up: \(reason).")
-    for member in processes {
-      guard case .ended(let termination) = member.state, !termination.isClean else { continue }
-      StandardError.print("\(member.name) \(termination). Last lines of \(member.logFile):")
-      for line in LogTail.lines(of: member.logFile, count: 5) { StandardError.print("  " + line) }
+    for process in servers.map(\.process) {
+      guard let termination = process.termination, !termination.isClean else { continue }
+      StandardError.print("\(process.name) \(termination). Last lines of \(process.logFile):")
+      for line in LogTail.lines(of: process.logFile, count: 5) { StandardError.print("  " + line) }
     }
     return stop(signals, afterFailure: true)
   }
@@ -235,7 +283,7 @@ final class UpSession {
     var lines = ["the cluster is ready at \(endpoints)"]
     lines.append("try: ETCDCTL_API=3 etcdctl --endpoints=\(endpoints) put hello world")
     if let apiServers { lines += apiServers.welcome }
-    if isDetached { lines.append("stop it with: \(downHint)") }
+    if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
     return lines
   }
 
@@ -243,10 +291,10 @@ final class UpSession {
     if let terminal {
       let size = terminal.size
       let screen = Screen(width: size.width)
-      let servers = apiServers?.rows(processes[memberCount...]) ?? []
+      let rows = apiServers?.rows(servers[memberCount...]) ?? []
       terminal.draw(
-        screen.lines(overview, servers: servers, selected: selected, events: events, height: size.height))
-    } else if !isDetached, wasReady, Clocks.monotonicNanoseconds() - lastSummary > 10_000_000_000 {
+        screen.lines(overview, servers: rows, selected: selected, events: events, height: size.height))
+    } else if !isDetached, !restarts, wasReady, Clocks.monotonicNanoseconds() - lastSummary > 10_000_000_000 {
       lastSummary = Clocks.monotonicNanoseconds()
       StandardOutput.print("\(CurrentTime.localTimeOfDay())  " + Screen(hasColor: false).summary(overview))
     }

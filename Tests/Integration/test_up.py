@@ -1,0 +1,101 @@
+"""`tern up` when its cluster, or another one, is running already."""
+
+import os
+import signal
+import socket
+import subprocess
+
+import pytest
+
+from cluster import Cluster, eventually
+
+pytestmark = pytest.mark.tern
+
+
+def tern(cluster, *arguments):
+    command = [cluster.binary, *arguments]
+    return subprocess.run(command, cwd=cluster.directory, capture_output=True, text=True, timeout=90)
+
+
+def process(member):
+    """The ID in the member's lock file. A member that has stopped gracefully has none."""
+    text = (member.data / "tern.pid").read_text().strip()
+    return int(text) if text else None
+
+
+def kill(member):
+    os.kill(process(member), signal.SIGKILL)
+
+    def is_closed():
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", member.client)) != 0
+
+    eventually(is_closed)
+
+
+@pytest.fixture
+def running():
+    cluster = Cluster(config='limits.log-segment-bytes = "4MiB"')
+    try:
+        done = tern(cluster, "up", "--detach")
+        assert done.returncode == 0, done.stdout + done.stderr
+        yield cluster
+    finally:
+        tern(cluster, "down")
+        cluster.close()
+
+
+def test_another_data_directory_starts_nothing_even_where_a_port_is_free(running):
+    kill(running.members[0])
+
+    done = tern(running, "up", "--detach", "--data-dir", "other")
+
+    assert done.returncode == 1 and "ready" not in done.stdout
+    assert f"b cannot listen on {running.members[1].endpoint}" in done.stderr
+    assert list((running.directory / "other" / "a").iterdir()) == []
+
+
+def test_only_what_is_missing_is_started_and_a_failure_spares_the_rest(running):
+    a, b, c = running.members
+    before = [process(a), process(c)]
+    kill(b)
+
+    (b.data / "tern.log").unlink()
+    (b.data / "tern.log").mkdir()
+    failed = tern(running, "up", "--detach")
+    assert failed.returncode == 1 and "still running: a, c" in failed.stdout
+
+    (b.data / "tern.log").rmdir()
+    done = tern(running, "up", "--detach")
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "2 of 3 servers are already running; starting b" in done.stdout
+    running.wait_healthy()
+    assert [process(a), process(c)] == before
+    assert "stopped 3 servers" in tern(running, "down").stdout
+
+
+def test_restart_keeps_starting_servers_until_down(running):
+    done = tern(running, "up", "--detach", "--restart")
+    assert done.returncode == 0, done.stdout + done.stderr
+    b = running.members[1]
+
+    # The first process was adopted, and the second is a child.
+    for _ in range(2):
+        killed = process(b)
+        os.kill(killed, signal.SIGKILL)
+        eventually(lambda killed=killed: process(b) not in (killed, None) and b.is_healthy())
+
+    assert "b restarted" in (running.directory / "data" / "up.log").read_text()
+    assert tern(running, "down").returncode == 0
+    assert [process(member) for member in running.members] == [None, None, None]
+
+
+def test_down_reports_a_state_file_that_it_cannot_use(running):
+    file = running.directory / "data" / "tern.up"
+    state = file.read_text()
+
+    file.write_text("up 0\n")
+    done = tern(running, "down")
+    file.write_text(state)
+
+    assert done.returncode == 1 and "tern.up is corrupt" in done.stderr
