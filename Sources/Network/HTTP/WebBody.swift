@@ -18,6 +18,7 @@ package final class WebBody: @unchecked Sendable {
 
   /// Bytes that may wait for the reader.
   private static let high = 128 << 10
+  private static let joinedChunkBytes = 1024
 
   /// A body that is whole. It is meant for tests and for messages of one's own.
   package init(_ bytes: [UInt8] = []) {
@@ -35,6 +36,7 @@ package final class WebBody: @unchecked Sendable {
   }
 
   var hasEnded: Bool { end != nil }
+  var bufferedBytes: Int { buffered }
 
   // MARK: For the connection, on the loop
 
@@ -44,7 +46,12 @@ package final class WebBody: @unchecked Sendable {
       waiting.resume(returning: bytes)
       return
     }
-    chunks.append(bytes)
+    // A peer that sends single bytes must not cost an allocation for each.
+    if !chunks.isEmpty, chunks[chunks.count - 1].count + bytes.count <= Self.joinedChunkBytes {
+      chunks[chunks.count - 1] += bytes
+    } else {
+      chunks.append(bytes)
+    }
     buffered += bytes.count
     if !isHeld, buffered > Self.high {
       isHeld = true

@@ -42,7 +42,13 @@ package struct WebRequest: Sendable {
   /// task is cancelled.
   package func expire(after time: TimeAmount, with late: @escaping @Sendable () -> WebResponse) {
     guard let exchange else { return }
-    exchange.loop.run { exchange.expire(at: .now() + time, with: late) }
+    exchange.loop.run { exchange.expire(at: exchange.loop.now + time, with: late) }
+  }
+
+  /// Lifts the tight memory limits that a connection starts with. Call it once the client is authenticated.
+  package func trustConnection() {
+    guard let exchange else { return }
+    exchange.loop.run { exchange.account.trust() }
   }
 }
 
@@ -78,23 +84,24 @@ package struct WebTunnel: Sendable {
   /// Closes the tunnel. A server's closes when its closure returns.
   package func close() async { await ending() }
 
-  /// Carries bytes both ways until one side ends.
+  /// Carries bytes both ways until one side has ended and all that it sent is passed on.
   package func join(_ other: WebTunnel) async {
-    await withTaskGroup(of: Void.self) { group in
+    await withTaskGroup(of: Bool.self) { group in
       group.addTask { await Self.copy(self, other) }
       group.addTask { await Self.copy(other, self) }
-      await group.next()
+      // After a failed write, the other direction may still hold the last bytes of the side that is gone.
+      if await group.next() == false { _ = await group.next() }
       group.cancelAll()
       await self.close()
       await other.close()
     }
   }
 
-  private static func copy(_ from: WebTunnel, _ to: WebTunnel) async {
-    do {
-      while let bytes = try await from.read() { try await to.write(bytes) }
-    } catch {
-      return
+  /// Returns true if `source` has ended, and false if `destination` is gone.
+  private static func copy(_ source: WebTunnel, _ destination: WebTunnel) async -> Bool {
+    while let bytes = try? await source.read() {
+      guard (try? await destination.write(bytes)) != nil else { return false }
     }
+    return true
   }
 }

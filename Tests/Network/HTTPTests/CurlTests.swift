@@ -69,9 +69,9 @@ import Testing
     #expect(await run("\(curl) --compressed \(url)/big | wc -c") == "1048576\n")
     let refused =
       "head -c 30000000 /dev/zero > long; \(curl) -o /dev/null -w '%{http_code}' --data-binary @long"
-    // In HTTP/2 curl may take the reset that lets it stop sending (RFC 9113 §8.1) for a failure of its own.
-    let code = await run("\(refused) \(url)/echo 2>/dev/null")
-    #expect(code == "413" || (version == "http2" && code == "000"), "\(code)")
+    #expect(await run("\(refused) \(url)/echo 2>/dev/null") == "413")
+    let early = "for i in $(seq 20); do \(curl) -o /dev/null -w '%{http_code}' -d '{}' \(url)/who; done"
+    #expect(await run(early) == String(repeating: "200", count: 20))
     #expect(await run("\(curl) -I \(url)/big").lowercased().contains("content-length: 1048576"))
     let twice = await run("\(curl) -o /dev/null -o /dev/null -w '%{num_connects}' \(url)/1 \(url)/2")
     #expect(twice == "10")

@@ -135,26 +135,54 @@ func talk(_ port: Int, _ bytes: [UInt8], patience milliseconds: Int = 10_000) as
 }
 
 private func exchange(_ port: Int, _ bytes: [UInt8], _ milliseconds: Int) -> String {
-  let socket = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
-  defer { close(socket) }
-  var address = sockaddr_in()
-  address.sin_family = sa_family_t(AF_INET)
-  address.sin_port = in_port_t(port).bigEndian
-  address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
-  var limit = timeval(tv_sec: milliseconds / 1000, tv_usec: milliseconds % 1000 * 1000)
-  setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
-  let connected = withUnsafePointer(to: &address) {
-    $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-      connect(socket, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+  let socket = RawSocket(port, patience: milliseconds)
+  socket.send(bytes)
+  return text(socket.receiveAll().bytes)
+}
+
+/// A blocking connection to a test's server.
+final class RawSocket: Sendable {
+  private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
+
+  /// - Parameter milliseconds: How long a read waits.
+  init(_ port: Int, patience milliseconds: Int = 20_000) {
+    var address = sockaddr_in()
+    address.sin_family = sa_family_t(AF_INET)
+    address.sin_port = in_port_t(port).bigEndian
+    address.sin_addr.s_addr = UInt32(0x7F00_0001).bigEndian
+    var limit = timeval(tv_sec: milliseconds / 1000, tv_usec: milliseconds % 1000 * 1000)
+    setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &limit, socklen_t(MemoryLayout<timeval>.size))
+    _ = withUnsafePointer(to: &address) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
+      }
     }
   }
-  guard connected == 0 else { return "" }
-  _ = send(socket, bytes, bytes.count, Int32(MSG_NOSIGNAL))
-  var answer: [UInt8] = []
-  var buffer = [UInt8](repeating: 0, count: 65_536)
-  while true {
-    let count = recv(socket, &buffer, buffer.count, 0)
-    guard count > 0 else { return text(answer) }
-    answer += buffer[..<count]
+
+  deinit { close(descriptor) }
+
+  /// Returns whether all bytes were sent.
+  @discardableResult func send(_ bytes: [UInt8]) -> Bool {
+    Glibc.send(descriptor, bytes, bytes.count, Int32(MSG_NOSIGNAL)) == bytes.count
+  }
+
+  /// Whether the server has closed the connection, without waiting. Drops what it has sent.
+  var isClosed: Bool {
+    var buffer = [UInt8](repeating: 0, count: 65_536)
+    var count = 1
+    while count > 0 { count = recv(descriptor, &buffer, buffer.count, Int32(MSG_DONTWAIT)) }
+    return count == 0 || errno != EAGAIN
+  }
+
+  /// Reads until the connection ends, or until `isEnough`. `isClean` is true for an end without a reset.
+  func receiveAll(until isEnough: ([UInt8]) -> Bool = { _ in false }) -> (bytes: [UInt8], isClean: Bool) {
+    var bytes: [UInt8] = []
+    var buffer = [UInt8](repeating: 0, count: 65_536)
+    while !isEnough(bytes) {
+      let count = recv(descriptor, &buffer, buffer.count, 0)
+      guard count > 0 else { return (bytes, count == 0) }
+      bytes += buffer[..<count]
+    }
+    return (bytes, false)
   }
 }

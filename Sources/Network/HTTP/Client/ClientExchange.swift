@@ -16,18 +16,19 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
   /// Once the head is told of, the reader alone keeps the body: one that lets go of it ends the exchange.
   private weak var readBody: WebBody?
   private var deadlines: Deadlines?
-  private(set) var deadline = NIODeadline.distantFuture
+  let deadline: NIODeadline
   var deadlineIndex = -1
   private(set) var isOver = false
   /// Ends it on the connection.
   var onCancel: (() -> Void)?
 
   init(
-    loop: any EventLoop, request: WebClientRequest,
+    loop: any EventLoop, request: WebClientRequest, deadline: NIODeadline?,
     _ waiter: CheckedContinuation<WebClientResponse, any Error>
   ) {
     self.loop = loop
     self.request = request
+    self.deadline = deadline ?? .distantFuture
     self.waiter = waiter
     waitingBody = WebBody(loop: loop)
   }
@@ -36,8 +37,7 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
   var hasHead: Bool { waiter == nil }
 
   func startTimer(in deadlines: Deadlines) {
-    guard let timeout = request.timeout, !isOver else { return }
-    deadline = .now() + timeout
+    guard !isOver else { return }
     self.deadlines = deadlines
     deadlines.add(self)
   }

@@ -1,5 +1,6 @@
 internal import HTTP2
 internal import NIOCore
+internal import Sockets
 
 /// A client's connection in HTTP/1.1.
 ///
@@ -14,9 +15,9 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   /// Hears that another request may come.
   private let onIdle: @Sendable (HTTP1ClientHandler) -> Void
   private var context: ChannelHandlerContext?
-  private var unread = ByteBuffer()
-  private var scanner = HTTP1Head.Scanner()
-  private var body: HTTP1Body?
+  private let parser = HTTP1Parser(.response, maxHeadBytes: 1 << 20)
+  private var isTunnel = false
+  private var endsWithConnection = false
   private var current: ClientExchange?
   private var keepsAlive = true
   private var isClosed = false
@@ -33,6 +34,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
+    parser.attach(to: context)
   }
 
   func handlerRemoved(context: ChannelHandlerContext) {
@@ -41,7 +43,12 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
 
   func close() {
     isClosed = true
-    context?.close(promise: nil)
+    guard isTunnel, let context else {
+      context?.close(promise: nil)
+      return
+    }
+    endExchange()
+    GracefulClose.begin(on: context.channel)
   }
 
   func start(_ exchange: ClientExchange) {
@@ -50,6 +57,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
     exchange.onCancel = { [weak self] in self?.close() }
     exchange.startTimer(in: deadlines)
     let request = exchange.request
+    parser.expectResponse(to: request.method)
     var buffer = context.channel.allocator.buffer(capacity: 512 + request.body.count)
     buffer.writeString("\(request.method) \(request.path) HTTP/1.1\r\n")
     if request.headers["host"] == nil { HTTP1Text.write("host", request.authority, into: &buffer) }
@@ -67,88 +75,66 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    var bytes = unwrapInboundIn(data)
-    guard !isClosed else { return }
-    if unread.readableBytes == 0 { unread = bytes } else { unread.writeBuffer(&bytes) }
-    do throws(HTTP1Head.Malformed) {
-      while try step() {}
+    var input = unwrapInboundIn(data)
+    do throws(HTTP1Error) {
+      while !isClosed, !isTunnel, let exchange = current, let part = try parser.next(&input) {
+        switch part {
+        case .head(let head): try begin(head, exchange)
+        case .body(let bytes): exchange.body?.feed(bytes)
+        case .end: end(exchange, isLastInput: input.readableBytes == 0)
+        }
+      }
     } catch {
-      current?.fail(WebError.malformed(error.reason))
-      current = nil
-      close()
+      current.take()?.fail(WebError.malformed(error.reason))
+      return close()
     }
+    guard !isClosed, let rest = input.readBytes(length: input.readableBytes), !rest.isEmpty else { return }
+    // Outside a tunnel, these bytes belong to no request.
+    if isTunnel { current?.body?.feed(rest) } else { close() }
   }
 
-  private func step() throws(HTTP1Head.Malformed) -> Bool {
-    guard let exchange = current else {
-      // Nobody asked.
-      if unread.readableBytes > 0 { close() }
-      return false
+  private func begin(_ head: HTTP1Head, _ exchange: ClientExchange) throws(HTTP1Error) {
+    guard head.status != 101 || exchange.request.isUpgrade else {
+      throw HTTP1Error(reason: "the server switched protocols without being asked")
     }
-    guard body != nil else {
-      guard let bytes = try scanner.next(&unread, limit: 1 << 20) else { return false }
-      try begin(try HTTP1Head(bytes, isRequest: false), exchange)
-      return true
-    }
-    switch try body?.next(&unread) {
-    case .bytes(let bytes): exchange.body?.feed(bytes)
-    case .end:
-      end(exchange)
-      return false
-    case .needMoreBytes, nil: return false
-    }
-    return true
-  }
-
-  private func begin(_ head: HTTP1Head, _ exchange: ClientExchange) throws(HTTP1Head.Malformed) {
-    let isTunnel = exchange.request.isUpgrade && head.status == 101
-    guard head.status >= 200 || isTunnel else { return }
+    isTunnel = head.status == 101
     keepsAlive = head.keepsAlive && !isTunnel
+    endsWithConnection = isTunnel || head.framing == .untilClose
     exchange.body?.onDemand = { [weak self] wanted in self?.hold(!wanted) }
-    if isTunnel {
-      body = HTTP1Body(.untilClose)
-      guard let content = exchange.body else { return }
-      let loop = loop
-      let tunnel = WebTunnel(reader: content, writer: self) { loop.run { self.close() } }
-      exchange.receive(status: head.status, head.headers, tunnel: tunnel)
-      return
+    var tunnel: WebTunnel?
+    if isTunnel, let content = exchange.body {
+      tunnel = WebTunnel(reader: content, writer: self) { self.loop.run { self.close() } }
     }
-    let framing = try head.framing(isRequest: false, isResponseToHead: exchange.request.method == "HEAD")
-    if framing == .untilClose { keepsAlive = false }
-    body = HTTP1Body(framing)
-    exchange.receive(status: head.status, head.headers)
+    exchange.receive(status: head.status, WebHeaders(lowercased: head.headers.fields), tunnel: tunnel)
   }
 
-  private func end(_ exchange: ClientExchange) {
+  private func end(_ exchange: ClientExchange, isLastInput: Bool) {
     current = nil
-    body = nil
+    endsWithConnection = false
     hold(false)
     exchange.finish()
-    if keepsAlive, unread.readableBytes == 0 { onIdle(self) } else { close() }
+    if keepsAlive, isLastInput { onIdle(self) } else { close() }
   }
 
   /// With automatic reading off, the socket's buffers fill and hold the server.
   private func hold(_ isHeld: Bool) {
-    guard self.isHeld != isHeld, let context else { return }
+    guard self.isHeld != isHeld, !isClosed, let context else { return }
     self.isHeld = isHeld
     _ = context.channel.setOption(.autoRead, value: !isHeld)
   }
 
   func channelInactive(context: ChannelHandlerContext) {
     isClosed = true
-    let exchange = current
-    current = nil
-    if let exchange {
-      if body?.endsWithConnection == true {
-        exchange.finish()
-      } else {
-        exchange.fail(WebError.disconnected, isUnprocessed: false)
-      }
-    }
+    endExchange()
+    context.fireChannelInactive()
+  }
+
+  private func endExchange() {
+    let exchange = current.take()
+    if endsWithConnection { exchange?.finish() } else { exchange?.fail(WebError.disconnected) }
     let waiting = waiters
     waiters = []
     for waiter in waiting { waiter.resume(throwing: WebError.disconnected) }
-    context.fireChannelInactive()
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {

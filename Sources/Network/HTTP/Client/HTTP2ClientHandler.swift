@@ -49,6 +49,19 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     context?.close(promise: nil)
   }
 
+  /// Takes no new requests, and closes when those under way have ended.
+  func closeWhenIdle() {
+    isDraining = true
+    refuseWaiting()
+    closeIfDone()
+  }
+
+  private func refuseWaiting() {
+    let left = waiting
+    waiting = []
+    for exchange in left { exchange.fail(WebError.refused, isUnprocessed: true) }
+  }
+
   // MARK: Requests
 
   func start(_ exchange: ClientExchange) {
@@ -61,6 +74,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
       exchange.stream.user = nil
       openWaiting()
       scheduleFlush()
+      closeIfDone()
     }
     waiting.append(exchange)
     openWaiting()
@@ -145,9 +159,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   private func end(_ error: any Error) {
     isClosed = true
     for owner in session.owners { take(owner)?.fail(error) }
-    let left = waiting
-    waiting = []
-    for exchange in left { exchange.fail(WebError.refused, isUnprocessed: true) }
+    refuseWaiting()
   }
 
   private func take(_ owner: HTTP2StreamOwner) -> ClientExchange? {
@@ -176,9 +188,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
         for owner in session.closeStreams(above: last) {
           take(owner)?.fail(WebError.refused, isUnprocessed: true)
         }
-        let left = waiting
-        waiting = []
-        for exchange in left { exchange.fail(WebError.refused, isUnprocessed: true) }
+        refuseWaiting()
       case .failed, .notHTTP2:
         flush()
         end(WebError.malformed("HTTP/2"))

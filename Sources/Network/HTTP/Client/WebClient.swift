@@ -13,7 +13,7 @@ package struct WebClientRequest: Sendable {
   package var path: String
   package var headers: WebHeaders
   package var body: [UInt8]
-  /// Until the answer's head.
+  /// Until the head of the response, including the time to connect.
   package var timeout: TimeAmount?
   var isUpgrade = false
 
@@ -79,10 +79,11 @@ package final class WebClient: Sendable {
 
   /// The answer's head; its body is read from it. Throws `WebError`, and cancels with the task.
   package func send(_ request: WebClientRequest) async throws -> WebClientResponse {
+    let deadline = request.timeout.map { NIODeadline.now() + $0 }
     var tries = 0
     while true {
-      let (connection, isReused) = try await connection(for: request)
-      let outcome = await attempt(request, connection)
+      let (connection, isReused) = try await connection(for: request, deadline: deadline)
+      let outcome = await attempt(request, connection, deadline: deadline)
       switch outcome.result {
       case .success(let response): return response
       case .failure(let error):
@@ -103,31 +104,51 @@ package final class WebClient: Sendable {
   ) async throws -> (response: WebClientResponse, tunnel: WebTunnel?) {
     var request = request
     request.isUpgrade = true
-    let connection = try await connect(request, onlyHTTP1: true).get()
-    let outcome = await attempt(request, connection)
+    let deadline = request.timeout.map { NIODeadline.now() + $0 }
+    let connection = try await Self.wait(for: connect(request, onlyHTTP1: true), deadline: deadline) {
+      $0.close()
+    }
+    let outcome = await attempt(request, connection, deadline: deadline)
     let response = try outcome.result.get()
     return (response, response.tunnel)
   }
 
   /// Closes what is kept; requests that are under way on HTTP/1.1 go on.
   package func close() {
-    let all = hosts.withLock { hosts in
+    for connection in takeConnections() { connection.loop.run { connection.close() } }
+  }
+
+  /// Closes what is kept, but lets all requests that are under way go on.
+  package func closeWhenIdle() {
+    for connection in takeConnections() {
+      connection.loop.run {
+        if let shared = connection as? HTTP2ClientHandler {
+          shared.closeWhenIdle()
+        } else {
+          connection.close()
+        }
+      }
+    }
+  }
+
+  private func takeConnections() -> [any ClientConnection] {
+    hosts.withLock { hosts in
       defer { hosts = [:] }
       return hosts.values.flatMap { host -> [any ClientConnection] in
         host.idle + (host.http2.map { [$0] } ?? [])
       }
     }
-    for connection in all { connection.loop.run { connection.close() } }
   }
 
   private func attempt(
-    _ request: WebClientRequest, _ connection: any ClientConnection
+    _ request: WebClientRequest, _ connection: any ClientConnection, deadline: NIODeadline?
   ) async -> (result: Result<WebClientResponse, any Error>, isUnprocessed: Bool) {
     let started = Mutex<(exchange: ClientExchange?, isCancelled: Bool)>((nil, false))
     do {
       let response = try await withTaskCancellationHandler {
         try await withCheckedThrowingContinuation { continuation in
-          let exchange = ClientExchange(loop: connection.loop, request: request, continuation)
+          let exchange = ClientExchange(
+            loop: connection.loop, request: request, deadline: deadline, continuation)
           let isCancelled = started.withLock { state in
             state.exchange = exchange
             return state.isCancelled
@@ -157,7 +178,7 @@ package final class WebClient: Sendable {
   }
 
   private func connection(
-    for request: WebClientRequest
+    for request: WebClientRequest, deadline: NIODeadline?
   ) async throws -> (connection: any ClientConnection, isReused: Bool) {
     let key = key(request)
     while true {
@@ -180,22 +201,46 @@ package final class WebClient: Sendable {
         }
         return (future, true)
       }
-      do {
-        let made = try await future.get()
-        if isOwn { keep(made, key) }
-        if isOwn || made.isHTTP2 { return (made, false) }
-      } catch {
-        if isOwn { hosts.withLock { $0[key]?.connecting = nil } }
-        throw error
+      // The attempt outlives a request that gives up on it, because other requests may wait for it.
+      let settled = isOwn ? future.always { self.settle($0, key) } : future
+      let made = try await Self.wait(for: settled, deadline: deadline) { unused in
+        if isOwn, let unused = unused as? HTTP1ClientHandler { self.release(unused, key) }
       }
+      if isOwn || made.isHTTP2 { return (made, false) }
       // The one that it was made for has it.
       await Task.yield()
     }
   }
 
-  private func keep(_ made: any ClientConnection, _ key: String) {
+  /// Waits for a connection until the deadline passes or the task is cancelled. A connection that comes too
+  /// late goes to `onUnused`, on its event loop.
+  private static func wait(
+    for future: EventLoopFuture<any ClientConnection>, deadline: NIODeadline?,
+    onUnused: @escaping @Sendable (any ClientConnection) -> Void
+  ) async throws -> any ClientConnection {
+    let promise = future.eventLoop.makePromise(of: (any ClientConnection).self)
+    future.cascade(to: promise)
+    let timer = deadline.map {
+      future.eventLoop.scheduleTask(deadline: $0) { promise.fail(WebError.timeout) }
+    }
+    defer { timer?.cancel() }
+    do {
+      return try await withTaskCancellationHandler {
+        try await promise.futureResult.get()
+      } onCancel: {
+        promise.fail(CancellationError())
+      }
+    } catch {
+      future.whenSuccess(onUnused)
+      throw error
+    }
+  }
+
+  /// Records the outcome of an attempt to connect.
+  private func settle(_ result: Result<any ClientConnection, any Error>, _ key: String) {
     hosts.withLock { hosts in
-      hosts[key, default: Host()].connecting = nil
+      hosts[key]?.connecting = nil
+      guard case .success(let made) = result else { return }
       if let http2 = made as? HTTP2ClientHandler {
         hosts[key, default: Host()].http2 = http2
       } else {
@@ -236,24 +281,26 @@ package final class WebClient: Sendable {
       .connectTimeout(options.connectTimeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(.socketOption(.so_keepalive), value: 1)
-      .channelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture {
-          let pipeline = channel.pipeline.syncOperations
-          if let tls {
-            try pipeline.addHandler(TLSHandler(client: tls, host: request.host, onlyHTTP1: onlyHTTP1))
-          }
-          try pipeline.addHandler(
-            ClientChooser(secure: tls != nil, promise: promise) { [weak self] connection in
-              guard let self, !onlyHTTP1 else { return connection.close() }
-              self.release(connection, key)
-            })
-        }
-      }
       .connect(host: request.host, port: request.port)
-      .whenComplete { result in
+      .whenComplete { [self] result in
         switch result {
         case .success(let channel):
           promise.futureResult.whenFailure { _ in channel.close(promise: nil) }
+          // Not in a channel initializer, which also runs for the addresses of a name that fail.
+          do {
+            let pipeline = channel.pipeline.syncOperations
+            let chooser = ClientChooser(secure: tls != nil, promise: promise) { [weak self] connection in
+              guard let self, !onlyHTTP1 else { return connection.close() }
+              self.release(connection, key)
+            }
+            try pipeline.addHandler(chooser)
+            if let tls {
+              try pipeline.addHandler(
+                TLSHandler(client: tls, host: request.host, onlyHTTP1: onlyHTTP1), position: .first)
+            }
+          } catch {
+            promise.fail(WebError.wrapping(error))
+          }
         case .failure(let error):
           promise.fail(WebError.connect("\(request.authority): \(error)"))
         }
@@ -279,8 +326,7 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
     self.onIdle = onIdle
   }
 
-  func channelActive(context: ChannelHandlerContext) {
-    context.fireChannelActive()
+  func handlerAdded(context: ChannelHandlerContext) {
     if !secure { choose(context, isHTTP2: false) }
   }
 

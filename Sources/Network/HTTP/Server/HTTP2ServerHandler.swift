@@ -1,11 +1,15 @@
 internal import HTTP2
 internal import NIOCore
+internal import Sockets
 
 /// A client's connection in HTTP/2. All of it runs on the channel's loop.
 final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   typealias InboundIn = ByteBuffer
   typealias OutboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
+
+  /// An estimate of the memory that an open stream takes beside its bytes.
+  private static let streamOverhead = 1024
 
   private let info: ServerConnectionInfo
   private let outboundMark: Int
@@ -17,11 +21,21 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   private var isFlushScheduled = false
   private var isClosing = false
   private var isReadHeld = false
+  /// Reading waits until the handlers have worked off the requests of an untrusted client.
+  private var hasTooManyRequestBytes = false
   private var lastHeard = NIODeadline.now()
+  /// When the connection last had a stream.
+  private var lastBusy = NIODeadline.now()
+  /// How long the connection may go without a stream: at first until its preface, then until a request.
+  private var timeout: TimeAmount
+  private var hasSettings = false
+  /// The streams that outlive their exchange, by ID, as the last check found them.
+  private var leftovers: [UInt32: (queuedBytes: Int, since: NIODeadline)] = [:]
   private var timer: Scheduled<Void>?
 
   init(_ info: ServerConnectionInfo) {
     self.info = info
+    timeout = info.limits.handshakeTimeout
     var limits = HTTP2Session.Limits()
     limits.maxHeaderListBytes = info.limits.maxHeaderBytes
     limits.maxConcurrentStreams = info.limits.maxConcurrentStreams
@@ -74,19 +88,24 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
 
   /// While the client doesn't take its answers, nothing more is read from it.
   func read(context: ChannelHandlerContext) {
-    if session.socketTakesMore { context.read() } else { isReadHeld = true }
+    if session.socketTakesMore, !hasTooManyRequestBytes { context.read() } else { isReadHeld = true }
   }
 
   func channelWritabilityChanged(context: ChannelHandlerContext) {
     session.socketTakesMore = context.channel.isWritable
     if context.channel.isWritable {
+      // A client that takes data is alive, though its response to a PING may be far behind.
+      lastHeard = .now()
       scheduleFlush()
-      if isReadHeld {
-        isReadHeld = false
-        context.read()
-      }
+      resumeReading()
     }
     context.fireChannelWritabilityChanged()
+  }
+
+  private func resumeReading() {
+    guard isReadHeld, let context else { return }
+    isReadHeld = false
+    read(context: context)
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -96,7 +115,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
     switch event {
     case WebDrain.announce: beginShutdown()
-    case WebDrain.closeNow:
+    case WebDrain.closeNow, is ConnectionEvicted:
       isClosing = true
       session.stop()
       flush()
@@ -122,13 +141,14 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
         (owner.user as? ServerExchange)?.body.finish()
       case .reset(let owner, _):
         (owner.user as? ServerExchange)?.cancel(.disconnected)
-      case .response, .goAway, .settingsChanged: break
+      case .settingsChanged:
+        if !hasSettings { timeout = info.limits.headerTimeout }
+        hasSettings = true
+      case .response, .goAway: break
       case .pong: closeIfDone()
       case .notHTTP2, .failed:
         flush()
-        isClosing = true
-        end()
-        context?.close(promise: nil)
+        close()
       }
       notifyDrained()
     }
@@ -140,28 +160,29 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     session.attach(owner, to: slot, id: id)
     let body = endStream ? WebBody() : WebBody(loop: context.eventLoop)
     let headers = WebHeaders(lowercased: head.headers.fields)
+    let isValid = head.path.utf8.first == UInt8(ascii: "/") || head.method == "CONNECT" || head.path == "*"
+    let target = isValid ? try? WebTarget.split(head.path, method: head.method) : nil
+    let request = WebRequest(
+      method: head.method, path: target?.path ?? "", query: target?.query, headers: headers, version: .http2,
+      secure: info.secure, clientCertificates: info.clientCertificates, remoteAddress: info.remoteAddress,
+      body: body, authority: head.authority.isEmpty ? headers["host"] ?? "" : head.authority)
     let exchange = ServerExchange(
-      loop: context.eventLoop, sink: self, body: body, method: head.method, headers: headers, stream: owner,
-      deadlines: info.deadlines)
+      request, body: body, loop: context.eventLoop, sink: self, stream: owner, info: info)
+    lastBusy = lastHeard
+    timeout = info.limits.idleTimeout
+    info.slot?.markBusy()
     owner.user = exchange
     body.onDemand = { [weak self, weak owner] wanted in
       guard let self, let owner else { return }
       session.hold(owner, !wanted)
       scheduleFlush()
     }
-    let target = try? WebTarget.split(head.path, method: head.method)
-    guard let target,
-      head.path.utf8.first == UInt8(ascii: "/") || head.method == "CONNECT" || head.path == "*"
-    else {
+    guard target != nil else {
       sendHead(exchange, status: 400, [:], .none)
-      return end(exchange)
+      end(exchange)
+      return exchange.cancel(.malformed("malformed target"))
     }
-    exchange.start(
-      WebRequest(
-        method: head.method, path: target.path, query: target.query, headers: headers, version: .http2,
-        secure: info.secure, clientCertificates: info.clientCertificates, remoteAddress: info.remoteAddress,
-        body: body, authority: head.authority.isEmpty ? headers["host"] ?? "" : head.authority),
-      on: info.executor, info.handler)
+    exchange.start(request, on: info.executor, info.handler)
   }
 
   private func notifyDrained() {
@@ -173,6 +194,8 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   func isFull(_ exchange: ServerExchange) -> Bool {
     exchange.stream.map { session.queuedBytes($0) > outboundMark } ?? false
   }
+
+  var queuedBytes: Int { session.bufferedBytes }
 
   func sendHead(_ exchange: ServerExchange, status: Int, _ headers: WebHeaders, _ framing: ResponseFraming) {
     guard let stream = exchange.stream else { return }
@@ -207,6 +230,8 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   func end(_ exchange: ServerExchange) {
     guard let stream = exchange.stream else { return }
     session.sendData(stream, ByteBuffer(), endStream: true)
+    // The rest of the request is discarded. Some clients read no response before they have sent it all.
+    session.hold(stream, false)
     scheduleFlush()
   }
 
@@ -236,7 +261,23 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
       notifyDrained()
     }
     isFlushing = false
+    updateAccount(context.channel)
     closeIfDone()
+  }
+
+  private func updateAccount(_ channel: any Channel) {
+    var bytes = session.bufferedBytes + info.unsentBytes(of: channel)
+    var requestBytes = 0
+    if !info.account.isTrusted {
+      let exchanges = session.owners.compactMap { $0.user as? ServerExchange }
+      requestBytes = exchanges.reduce(0) { $0 + $1.requestBytes }
+      bytes += requestBytes + session.streamCount * Self.streamOverhead
+      // A trusted connection stays busy until a check finds its responses sent.
+      if exchanges.isEmpty { info.slot?.markIdle() }
+    }
+    hasTooManyRequestBytes = requestBytes > info.limits.untrustedBytes.perConnection / 4
+    info.account.update(bytes)
+    resumeReading()
   }
 
   // MARK: Ending
@@ -252,39 +293,62 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     scheduleFlush()
     _ = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(500)) {
       self.session.goAway()
+      self.resetLeftovers(now: .now(), patience: .zero)
       self.flush()
     }
   }
 
   private func closeIfDone() {
-    guard session.hasGoneAway, session.streamCount == 0, !session.hasOutbound, !isClosing, let context else {
-      return
-    }
-    isClosing = true
-    let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
-    context.writeAndFlush(wrapOutboundOut(ByteBuffer())).whenComplete { _ in
-      bound.value.close(promise: nil)
+    if session.hasGoneAway, session.streamCount == 0, !session.hasOutbound { close() }
+  }
+
+  /// Closes the connection once the client has received what was written.
+  private func close() {
+    guard !isClosing, let context else { return }
+    end()
+    GracefulClose.begin(on: context.channel, timeout: info.limits.idleTimeout)
+  }
+
+  // MARK: Timeouts
+
+  private func scheduleCheck() {
+    timer = context?.eventLoop.assumeIsolated().scheduleTask(in: info.checkInterval) { self.check() }
+  }
+
+  /// As in Go's server, a connection without streams times out however many PINGs it sends.
+  private func check() {
+    guard let context else { return }
+    scheduleCheck()
+    let now = NIODeadline.now()
+    if session.streamCount == 0, context.channel.unsentBytes == 0 { info.slot?.markIdle() }
+    guard !isClosing else { return }
+    if session.streamCount > 0 { lastBusy = now }
+    resetLeftovers(now: now, patience: info.checkInterval)
+    if now - lastBusy > timeout {
+      session.stop()
+      flush()
+      close()
+    } else if now - lastHeard > .seconds(60) {
+      close()
+    } else {
+      if now - lastHeard > .seconds(30) { session.ping() }
+      flush()
     }
   }
 
-  /// As Go's server: a connection without streams closes after the idle time; a silent one is pinged.
-  private func scheduleCheck() {
-    guard let context else { return }
-    timer = context.eventLoop.assumeIsolated().scheduleTask(in: .seconds(15)) {
-      guard let context = self.context else { return }
-      let silence = NIODeadline.now() - self.lastHeard
-      if self.session.streamCount == 0, silence > self.info.limits.idleTimeout {
-        self.session.stop()
-        self.flush()
-        context.close(promise: nil)
-      } else if silence > .seconds(60) {
-        context.close(promise: nil)
+  /// Resets the streams whose client does not take its response, or goes on with a request that has one.
+  ///
+  /// RFC 9113 §8.1 allows the latter reset at once, but curl then drops the response that came with it.
+  private func resetLeftovers(now: NIODeadline, patience: TimeAmount) {
+    let earlier = leftovers
+    leftovers = [:]
+    for owner in session.owners where owner.user == nil {
+      let queued = session.queuedBytes(owner)
+      let since = earlier[owner.id].flatMap { $0.queuedBytes == queued ? $0.since : nil } ?? now
+      if now - since >= (queued == 0 ? patience : info.limits.idleTimeout) {
+        session.reset(owner, queued == 0 ? .noError : .cancel)
       } else {
-        if silence > .seconds(30) {
-          self.session.ping()
-          self.scheduleFlush()
-        }
-        self.scheduleCheck()
+        leftovers[owner.id] = (queued, since)
       }
     }
   }

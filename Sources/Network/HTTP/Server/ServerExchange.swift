@@ -2,7 +2,7 @@ internal import HTTP2
 internal import NIOCore
 
 /// How an answer's body goes.
-enum ResponseFraming {
+enum ResponseFraming: Equatable {
   case none
   case length(Int)
   case stream
@@ -18,14 +18,22 @@ protocol ExchangeSink: AnyObject {
   func abort(_ exchange: ServerExchange)
   /// Whether what was sent waits for the client.
   func isFull(_ exchange: ServerExchange) -> Bool
+  /// The bytes of other responses that wait for the client.
+  var queuedBytes: Int { get }
 }
 
 /// A request and its answer.
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`.
 final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
+  /// How long a tunnel's handler may take to pass on the last bytes of a client that is gone.
+  private static let tunnelDrainTimeout = TimeAmount.seconds(30)
+
   let loop: any EventLoop
   let body: WebBody
+  let account: BufferAccount
+  private let headBytes: Int
+  private let isGet: Bool
   let isHead: Bool
   let acceptsGzip: Bool
   /// Of HTTP/2.
@@ -40,18 +48,30 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
   /// The answer for when the deadline has passed.
   private var late: (() -> WebResponse)?
 
+  /// - Parameter body: Where the client's bytes go: the request's body, or a tunnel's.
   init(
-    loop: any EventLoop, sink: any ExchangeSink, body: WebBody, method: String, headers: WebHeaders,
-    stream: HTTP2StreamOwner?, deadlines: Deadlines
+    _ request: WebRequest, body: WebBody, loop: any EventLoop, sink: any ExchangeSink,
+    stream: HTTP2StreamOwner?,
+    info: ServerConnectionInfo
   ) {
-    self.deadlines = deadlines
+    deadlines = info.deadlines
+    account = info.account
     self.loop = loop
     self.sink = sink
     self.body = body
     self.stream = stream
-    isHead = method == "HEAD"
-    acceptsGzip = headers.has("accept-encoding", token: "gzip")
+    isGet = request.method == "GET"
+    isHead = request.method == "HEAD"
+    acceptsGzip = request.headers.has("accept-encoding", token: "gzip")
+    let targetBytes =
+      request.path.utf8.count + (request.query?.utf8.count ?? 0) + request.authority.utf8.count
+    headBytes = request.headers.fields.reduce(targetBytes) {
+      $0 + $1.name.utf8.count + $1.value.utf8.count + 32
+    }
   }
+
+  /// The memory that the request's head and its unread body take.
+  var requestBytes: Int { headBytes + body.bufferedBytes }
 
   var isOver: Bool { sink == nil }
 
@@ -70,6 +90,13 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
     guard sink != nil else { return }
     over(error)
     task?.cancel()
+  }
+
+  /// The client has closed a tunnel. That is its normal end, and what it sent before can still be read.
+  func endTunnel() {
+    body.finish()
+    over(.disconnected)
+    loop.scheduleTask(in: Self.tunnelDrainTimeout) { [weak self] in self?.task?.cancel() }
   }
 
   func expire(at deadline: NIODeadline, with late: @escaping () -> WebResponse) {
@@ -142,6 +169,12 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
 
   private func sendFull(_ status: Int, _ headers: WebHeaders, _ bytes: [UInt8]) {
     guard let sink else { return }
+    // Only a GET can be repeated safely. Clients of Kubernetes do so by themselves.
+    if isGet, bytes.count > BufferAccount.allowance, account.isBacklogged(queuedBytes: sink.queuedBytes) {
+      return sendFull(
+        429, ["content-type": "text/plain; charset=utf-8", "retry-after": "1"],
+        Array("Too many responses are waiting for their clients, please try again later.\n".utf8))
+    }
     var headers = headers
     var bytes = bytes
     if bytes.count > Gzip.threshold {
@@ -178,6 +211,7 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
     if loop.inEventLoop {
       guard let sink else { throw WebError.disconnected }
       if !bytes.isEmpty { sink.sendBody(self, bytes, last: false) }
+      guard !isOver else { throw WebError.disconnected }
       guard sink.isFull(self) else { return }
     }
     let sent = loop.inEventLoop

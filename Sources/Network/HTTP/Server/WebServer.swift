@@ -1,6 +1,7 @@
-internal import HTTP2
+internal import Host
 package import NIOCore
 internal import NIOPosix
+internal import Sockets
 internal import Synchronization
 package import TLS
 
@@ -19,11 +20,22 @@ package struct WebServer: Sendable {
     /// Of a request's header, with its first line.
     package var maxHeaderBytes = 1 << 20
     package var maxConcurrentStreams: UInt32 = 1000
+    /// How long a connection may go without a request, or without taking any of a complete response.
     package var idleTimeout: TimeAmount = .seconds(90)
+    /// How long the head of a request may take, and how long a new connection may wait before its first.
     package var headerTimeout: TimeAmount = .seconds(32)
+    /// How long the TLS handshake may take, and then the HTTP/2 preface.
     package var handshakeTimeout: TimeAmount = .seconds(10)
     /// Bytes in the socket's queue above which writers wait.
     package var socketOutboundBytes = 256 << 10
+    /// The other descriptors are left for files, and for connections to the store and to kubelets.
+    package var maxConnections = max(8, min((FileLimit.current - 64) / 4 * 3, 16_384))
+    /// Called at most once a minute while connections arrive at `maxConnections`.
+    package var onConnectionLimit: @Sendable () -> Void = {}
+    /// What connections may buffer before ``WebRequest/trustConnection()``. Above it, they are closed.
+    package var untrustedBytes = (perConnection: 8 << 20, total: 32 << 20)
+    /// What trusted connections may buffer. Above it, a GET with a large response gets 429 instead.
+    package var trustedBytes = (perConnection: 64 << 20, total: 1 << 30)
 
     package init() {}
   }
@@ -42,14 +54,18 @@ package struct WebServer: Sendable {
     handler: @escaping Handler
   ) async throws -> WebServer {
     let connections = OpenConnections()
+    let connectionLimit = ConnectionLimit(maximum: limits.maxConnections, onFull: limits.onConnectionLimit)
+    let budget = BufferBudget(limits)
     let socket = try await ServerBootstrap(group: group)
+      .limitingConnections(to: connectionLimit)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 1024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelOption(.socketOption(.so_keepalive), value: 1)
-      .childChannelOption(.maxMessagesPerRead, value: 4)
+      // A channel keeps one receive buffer for each read of a turn, for as long as it lives.
+      .childChannelOption(.maxMessagesPerRead, value: 1)
       .childChannelOption(
-        .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 2048, initial: 8192, maximum: 262_144)
+        .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 2048, initial: 8192, maximum: 32_768)
       )
       .childChannelOption(
         .writeBufferWaterMark,
@@ -61,8 +77,8 @@ package struct WebServer: Sendable {
           if let tls { try pipeline.addHandler(TLSHandler(server: tls)) }
           try pipeline.addHandler(
             ProtocolChooser(
-              secure: tls != nil, limits: limits, executor: connections.executor(channel.eventLoop),
-              handler: handler))
+              secure: tls != nil, budget: budget, slot: connectionLimit.slot(of: channel),
+              executor: connections.executor(channel.eventLoop), handler: handler))
           connections.add(channel)
         }
       }
@@ -131,108 +147,5 @@ private final class OpenConnections: Sendable {
       state.isStopped = true
       return Array(state.channels.values)
     }
-  }
-}
-
-/// Finds out what a client speaks, by ALPN or its first bytes, and gives its place to the handler for that.
-private final class ProtocolChooser: ChannelInboundHandler, RemovableChannelHandler {
-  typealias InboundIn = ByteBuffer
-
-  private static let preface = Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8)
-
-  private let secure: Bool
-  private let limits: WebServer.Limits
-  private let executor: LoopTaskExecutor
-  private let handler: WebServer.Handler
-  private var certificates: [[UInt8]] = []
-  private var unread = ByteBuffer()
-  private var isChosen = false
-  private var isDraining = false
-  private var timer: Scheduled<Void>?
-
-  init(
-    secure: Bool, limits: WebServer.Limits, executor: LoopTaskExecutor, handler: @escaping WebServer.Handler
-  ) {
-    self.secure = secure
-    self.limits = limits
-    self.executor = executor
-    self.handler = handler
-  }
-
-  func handlerAdded(context: ChannelHandlerContext) {
-    let limit = secure ? limits.handshakeTimeout : limits.headerTimeout
-    let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
-    timer = context.eventLoop.scheduleTask(in: limit) { bound.value.close(promise: nil) }
-  }
-
-  func handlerRemoved(context: ChannelHandlerContext) {
-    timer?.cancel()
-  }
-
-  func channelInactive(context: ChannelHandlerContext) {
-    timer?.cancel()
-    context.fireChannelInactive()
-  }
-
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    context.close(promise: nil)
-  }
-
-  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    switch event {
-    case let found as TLSEstablished:
-      certificates = found.peerCertificates
-      if !found.applicationProtocol.isEmpty {
-        choose(context, isHTTP2: found.applicationProtocol == "h2")
-      }
-    case WebDrain.announce:
-      // For the client the handshake may be done, and its request on the way.
-      isDraining = true
-      let bound = NIOLoopBound(context, eventLoop: context.eventLoop)
-      timer?.cancel()
-      timer = context.eventLoop.scheduleTask(in: .seconds(1)) { bound.value.close(promise: nil) }
-    case WebDrain.closeNow: context.close(promise: nil)
-    default: break
-    }
-    if !isChosen { context.fireUserInboundEventTriggered(event) }
-  }
-
-  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    var bytes = unwrapInboundIn(data)
-    guard !isChosen else { return context.fireChannelRead(data) }
-    unread.writeBuffer(&bytes)
-    let start = unread.readableBytesView.prefix(Self.preface.count)
-    guard start.elementsEqual(Self.preface.prefix(start.count)) else {
-      return choose(context, isHTTP2: false)
-    }
-    if start.count == Self.preface.count { choose(context, isHTTP2: true) }
-  }
-
-  private func choose(_ context: ChannelHandlerContext, isHTTP2: Bool) {
-    guard !isChosen else { return }
-    isChosen = true
-    timer?.cancel()
-    let remote = context.channel.remoteAddress
-    let info = ServerConnectionInfo(
-      deadlines: Deadlines(context.eventLoop), executor: executor, handler: handler, limits: limits,
-      secure: secure, clientCertificates: certificates,
-      remoteAddress: remote.map { "\(Self.host($0)):\($0.port ?? 0)" } ?? "")
-    let next: any ChannelHandler = isHTTP2 ? HTTP2ServerHandler(info) : HTTP1ServerHandler(info)
-    do {
-      try context.pipeline.syncOperations.addHandler(next, position: .after(self))
-    } catch {
-      return context.close(promise: nil)
-    }
-    if isDraining { context.fireUserInboundEventTriggered(WebDrain.announce) }
-    if unread.readableBytes > 0 {
-      context.fireChannelRead(NIOAny(unread))
-      context.fireChannelReadComplete()
-    }
-    context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
-  }
-
-  private static func host(_ address: SocketAddress) -> String {
-    let ip = address.ipAddress ?? ""
-    return ip.utf8.contains(UInt8(ascii: ":")) ? "[\(ip)]" : ip
   }
 }

@@ -31,7 +31,11 @@ enum HTTP1Text {
       }
     case .length, .tunnel: break
     }
-    if closes { buffer.writeStaticString("Connection: close\r\n") }
+    if closes {
+      buffer.writeStaticString("Connection: close\r\n")
+    } else if !isVersion11, headers["connection"] == nil {
+      buffer.writeStaticString("Connection: keep-alive\r\n")
+    }
     buffer.writeStaticString("\r\n")
   }
 
