@@ -1,6 +1,8 @@
 internal import HTTP
+internal import Host
 package import NIOCore
 internal import NIOPosix
+internal import Sockets
 internal import Synchronization
 internal import TLS
 
@@ -18,20 +20,37 @@ package final class LoadBalancer: Sendable {
     }
   }
 
+  package struct Limits: Sendable {
+    /// Each client takes two descriptors.
+    package var maxConnections = max(8, min((FileLimit.current - 64) / 2, 65_536))
+    /// Called at most once a minute while connections arrive at `maxConnections`.
+    package var onConnectionLimit: @Sendable () -> Void = {}
+    /// How long a new connection may take until both sides have sent something. Later timeouts are the API
+    /// server's, because only it can read the connection.
+    package var handshakeTimeout: TimeAmount = .seconds(10)
+
+    package init() {}
+  }
+
   private struct State {
     var pool: ServerPool
     var connections: [Int: [ObjectIdentifier: any Channel]] = [:]
   }
 
   private static let connectTimeout: TimeAmount = .seconds(2)
+  private static let probeTimeout: TimeAmount = .seconds(2)
   private static let probeInterval: TimeAmount = .seconds(1)
 
   private let servers: [Server]
   private let group: any EventLoopGroup
+  private let handshakeTimeout: TimeAmount
+  private let connectionLimit: ConnectionLimit
   /// Invariant: the pool counts what `connections` has.
   private let state: Mutex<State>
 
-  private init(_ servers: [Server], _ group: any EventLoopGroup) {
+  private init(_ servers: [Server], _ group: any EventLoopGroup, _ limits: Limits) {
+    handshakeTimeout = limits.handshakeTimeout
+    connectionLimit = ConnectionLimit(maximum: limits.maxConnections, onFull: limits.onConnectionLimit)
     self.servers = servers
     self.group = group
     state = Mutex(State(pool: ServerPool(count: servers.count)))
@@ -39,13 +58,16 @@ package final class LoadBalancer: Sendable {
 
   /// Listens, and returns what serves until its channel is closed.
   package static func start(
-    host: String, port: Int, servers: [Server], group: any EventLoopGroup
+    host: String, port: Int, servers: [Server], group: any EventLoopGroup, limits: Limits = Limits()
   ) async throws -> (balancer: LoadBalancer, socket: any Channel) {
-    let balancer = LoadBalancer(servers, group)
+    let balancer = LoadBalancer(servers, group, limits)
     let socket = try await ServerBootstrap(group: group)
+      .limitingConnections(to: balancer.connectionLimit)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 1024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .childChannelOption(.socketOption(.so_keepalive), value: 1)
+      .childChannelOption(.maxMessagesPerRead, value: 1)
       .childChannelOption(.autoRead, value: false)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelInitializer { client in
@@ -64,6 +86,7 @@ package final class LoadBalancer: Sendable {
     ClientBootstrap(group: client.eventLoop)
       .connectTimeout(Self.connectTimeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .channelOption(.maxMessagesPerRead, value: 1)
       .channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
       .connect(host: server.host, port: server.port)
@@ -90,7 +113,21 @@ package final class LoadBalancer: Sendable {
         state.connections[index]?[key] = nil
       }
     }
-    let (near, far) = RelayHandler.pair()
+    let slot = connectionLimit.slot(of: client)
+    let timer = client.eventLoop.scheduleTask(in: handshakeTimeout) {
+      for channel in [client, upstream] { channel.close(promise: nil) }
+    }
+    for (channel, other) in [(client, upstream), (upstream, client)] {
+      channel.closeFuture.whenComplete { _ in
+        timer.cancel()
+        GracefulClose.begin(on: other)
+      }
+    }
+    // A server sends nothing before it has a complete ClientHello. Until then, the connection may be evicted.
+    let (near, far) = RelayHandler.pair(onFirstResponse: {
+      timer.cancel()
+      slot?.markBusy()
+    })
     do {
       try client.pipeline.syncOperations.addHandler(near)
       try upstream.pipeline.syncOperations.addHandler(far)
@@ -108,34 +145,43 @@ package final class LoadBalancer: Sendable {
   package func probe(changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void) async {
     // Whom the certificate names doesn't matter here: nothing is told to the server, and little is believed.
     guard let tls = try? TLSClientContext(trust: .anyone) else { return }
-    let client = WebClient(group: group, options: .init(tls: tls))
-    while !Task.isCancelled {
-      await withTaskGroup(of: Void.self) { tasks in
-        for (index, server) in servers.enumerated() {
-          tasks.addTask { await self.probe(index, server, client, changed) }
+    var options = WebClient.Options(tls: tls)
+    options.connectTimeout = Self.probeTimeout
+    let client = WebClient(group: group, options: options)
+    // Each server has its own task, so that a silent one delays no other's probes.
+    await withTaskGroup(of: Void.self) { tasks in
+      for (index, server) in servers.enumerated() {
+        tasks.addTask {
+          while !Task.isCancelled {
+            let health = await Self.health(of: server, client)
+            guard !Task.isCancelled else { return }
+            if self.record(health, of: index) { changed(server, health == .ready) }
+            try? await Task.sleep(nanoseconds: UInt64(Self.probeInterval.nanoseconds))
+          }
         }
       }
-      try? await Task.sleep(nanoseconds: UInt64(Self.probeInterval.nanoseconds))
     }
     client.close()
   }
 
-  private func probe(
-    _ index: Int, _ server: Server, _ client: WebClient, _ changed: @Sendable (Server, Bool) -> Void
-  ) async {
+  private static func health(of server: Server, _ client: WebClient) async -> ServerPool.Health {
     let request = WebClientRequest(
-      host: server.host, port: server.port, path: "/readyz", timeout: .seconds(2))
-    let response = try? await client.send(request)
-    response?.body.abandon()
-    // A server that lets no stranger ask answers 401 or 403, and is there.
-    let isReady = response.map { $0.status < 500 } ?? false
-    let (wasHealthy, closing) = state.withLock { state in
+      host: server.host, port: server.port, path: "/readyz", timeout: probeTimeout)
+    guard let response = try? await client.send(request) else { return .silent }
+    response.body.abandon()
+    // A server that refuses anonymous requests responds with 401 or 403, and is alive.
+    return response.status < 500 ? .ready : .notReady
+  }
+
+  /// Returns whether the probe has changed the server's health.
+  private func record(_ health: ServerPool.Health, of index: Int) -> Bool {
+    let (hasChanged, closing) = state.withLock { state in
       let wasHealthy = state.pool.isHealthy(index)
-      let falls = state.pool.probed(index, isReady: isReady)
-      return (wasHealthy, falls ? Array((state.connections[index] ?? [:]).values) : [])
+      let shouldClose = state.pool.probed(index, health)
+      let closing = shouldClose ? Array((state.connections[index] ?? [:]).values) : []
+      return (wasHealthy != state.pool.isHealthy(index), closing)
     }
     for channel in closing { channel.close(promise: nil) }
-    if isReady, !wasHealthy { changed(server, true) }
-    if !isReady, wasHealthy, !state.withLock({ $0.pool.isHealthy(index) }) { changed(server, false) }
+    return hasChanged
   }
 }

@@ -12,9 +12,16 @@ final class RelayHandler: ChannelDuplexHandler {
   private var partner: RelayHandler?
   private var context: ChannelHandlerContext?
   private var wantsRead = false
+  private var onFirstRead: (() -> Void)?
+  private let facesServer: Bool
 
-  static func pair() -> (RelayHandler, RelayHandler) {
-    let (one, other) = (RelayHandler(), RelayHandler())
+  private init(facesServer: Bool) {
+    self.facesServer = facesServer
+  }
+
+  static func pair(onFirstResponse: @escaping () -> Void) -> (client: RelayHandler, server: RelayHandler) {
+    let (one, other) = (RelayHandler(facesServer: false), RelayHandler(facesServer: true))
+    other.onFirstRead = onFirstResponse
     one.partner = other
     other.partner = one
     return (one, other)
@@ -28,16 +35,20 @@ final class RelayHandler: ChannelDuplexHandler {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    onFirstRead.take()?()
     partner?.context?.write(data, promise: nil)
   }
 
   func channelReadComplete(context: ChannelHandlerContext) { partner?.context?.flush() }
 
-  func channelInactive(context: ChannelHandlerContext) { partner?.context?.close(promise: nil) }
-
+  /// A client may close its output and still wait for a response. A server that closes its output is done.
   func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if let event = event as? ChannelEvent, event == .inputClosed {
-      partner?.context?.close(mode: .output, promise: nil)
+    if event as? ChannelEvent == .inputClosed {
+      if facesServer {
+        context.close(promise: nil)
+      } else {
+        partner?.context?.close(mode: .output, promise: nil)
+      }
     }
     context.fireUserInboundEventTriggered(event)
   }

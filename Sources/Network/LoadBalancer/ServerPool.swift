@@ -4,7 +4,16 @@ package import NIOCore
 ///
 /// Invariant: a server is asked again after a refusal only when its rest is over, unless all of them rest.
 package struct ServerPool: Sendable {
+  /// The result of a probe, from best to worst.
+  package enum Health: Sendable, Comparable {
+    case ready
+    /// The server can still tell its clients what is wrong.
+    case notReady
+    case silent
+  }
+
   private struct Server: Sendable {
+    var health = Health.ready
     var connections = 0
     var refusals = 0
     var restsUntil: NIODeadline = .uptimeNanoseconds(0)
@@ -25,20 +34,19 @@ package struct ServerPool: Sendable {
     servers = Array(repeating: Server(), count: count)
   }
 
-  /// The one with the fewest connections among those that are well; else among those that were not tried yet
-  /// for this connection; nil when all were.
+  /// Returns the healthiest server with the fewest connections, among those that were not tried yet for this
+  /// connection. Servers that rest come last. Returns nil when all were tried.
   package mutating func choose(at now: NIODeadline, tried: Set<Int>) -> Int? {
     let left = servers.indices.map { ($0 + turn) % servers.count }.filter { !tried.contains($0) }
-    let well = left.filter { servers[$0].restsUntil <= now && isHealthy($0) }
-    let candidates = well.isEmpty ? left : well
-    guard let found = candidates.min(by: { servers[$0].connections < servers[$1].connections }) else {
-      return nil
+    func rank(_ index: Int) -> (Int, Health, Int) {
+      (servers[index].restsUntil <= now ? 0 : 1, servers[index].health, servers[index].connections)
     }
+    guard let found = left.min(by: { rank($0) < rank($1) }) else { return nil }
     turn = (found + 1) % servers.count
     return found
   }
 
-  package func isHealthy(_ server: Int) -> Bool { servers[server].failedProbes < Self.probesToFail }
+  package func isHealthy(_ server: Int) -> Bool { servers[server].health == .ready }
 
   package mutating func connected(_ server: Int) {
     servers[server].connections += 1
@@ -53,14 +61,18 @@ package struct ServerPool: Sendable {
     servers[server].restsUntil = now + .milliseconds(rest)
   }
 
-  /// True when this makes it unwell: its connections should be closed, since their clients wait for nothing.
-  package mutating func probed(_ server: Int, isReady: Bool) -> Bool {
-    guard !isReady else {
+  /// Returns whether the server's connections should be closed. They are when it becomes unhealthy. Those that
+  /// it gets later, for lack of a better server, are closed once there is one.
+  package mutating func probed(_ server: Int, _ health: Health) -> Bool {
+    guard health != .ready else {
+      servers[server].health = .ready
       servers[server].failedProbes = 0
       servers[server].restsUntil = .uptimeNanoseconds(0)
       return false
     }
     servers[server].failedProbes += 1
-    return servers[server].failedProbes == Self.probesToFail
+    guard servers[server].failedProbes >= Self.probesToFail else { return false }
+    servers[server].health = health
+    return servers[server].failedProbes == Self.probesToFail || servers.contains { $0.health < health }
   }
 }

@@ -41,7 +41,9 @@ struct LoadBalancerTests {
     let server = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: nil) { request in
       .full(status: 200, headers: [:], body: Array(request.path.utf8))
     }
-    let gone = LoadBalancer.Server(host: "127.0.0.1", port: 1)
+    let stopped = try await ServerBootstrap(group: group).bind(host: "127.0.0.1", port: 0).get()
+    let gone = LoadBalancer.Server(host: "127.0.0.1", port: try #require(stopped.localAddress?.port))
+    try await stopped.close()
     let living = LoadBalancer.Server(host: "127.0.0.1", port: server.port)
     let (_, socket) = try await LoadBalancer.start(
       host: "127.0.0.1", port: 0, servers: [gone, living], group: group)
@@ -59,6 +61,60 @@ struct LoadBalancerTests {
     client.close()
     try await socket.close()
     await server.drain(deadline: .now() + .seconds(1))
+    try await group.shutdownGracefully()
+  }
+
+  @Test
+  func `without a ready server, one that responds is preferred, and a silent one loses its connections`() {
+    var pool = ServerPool(count: 2)
+    pool.connected(1)
+
+    #expect([pool.probed(0, .silent), pool.probed(1, .silent)] == [false, false])
+    #expect([pool.probed(0, .silent), pool.probed(1, .silent)] == [true, true])
+    #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [false, false])
+
+    #expect(pool.choose(at: .now(), tried: []) == 1)
+    #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [true, false])
+  }
+
+  /// A port that accepts connections and sends nothing, as that of a stopped process does.
+  private func frozenServer(_ group: any EventLoopGroup) async throws -> LoadBalancer.Server {
+    let socket = try await ServerBootstrap(group: group).bind(host: "127.0.0.1", port: 0).get()
+    return LoadBalancer.Server(host: "127.0.0.1", port: try #require(socket.localAddress?.port))
+  }
+
+  @Test(.timeLimit(.minutes(1)))
+  func `a server that never completes a handshake is reported, and probing can be cancelled`() async throws {
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let frozen = try await frozenServer(group)
+    let (balancer, _) = try await LoadBalancer.start(
+      host: "127.0.0.1", port: 0, servers: [frozen], group: group)
+    let (changes, sink) = AsyncStream.makeStream(of: Bool.self)
+
+    let probing = Task { await balancer.probe { _, isReady in sink.yield(isReady) } }
+
+    #expect(await changes.first { _ in true } == false)
+    probing.cancel()
+    await probing.value
+    try await group.shutdownGracefully()
+  }
+
+  @Test(.timeLimit(.minutes(1)), arguments: [false, true])
+  func `a connection without a handshake is closed at the timeout, or at the cap`(isCapped: Bool) async throws
+  {
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    var limits = LoadBalancer.Limits()
+    limits.handshakeTimeout = isCapped ? .hours(1) : .milliseconds(100)
+    if isCapped { limits.maxConnections = 1 }
+    let (_, socket) = try await LoadBalancer.start(
+      host: "127.0.0.1", port: 0, servers: [try await frozenServer(group)], group: group, limits: limits)
+    let address = try #require(socket.localAddress)
+
+    let first = try await ClientBootstrap(group: group).connect(to: address).get()
+    _ = try await ClientBootstrap(group: group).connect(to: address).get()
+
+    try await first.closeFuture.get()
+    #expect(socket.isActive)
     try await group.shutdownGracefully()
   }
 }
