@@ -2,6 +2,8 @@ package import HTTP
 package import KubeObject
 internal import KubeSchema
 package import NIOCore
+package import PKI
+internal import Synchronization
 package import TLS
 
 /// Passes on what an API server can't answer itself, but a node or a pod can: logs, streams into containers,
@@ -10,33 +12,59 @@ package final class Forwarder: Sendable {
   /// Reads a node, or throws 404.
   package typealias NodeReader = (_ name: String) async throws(APIStatus) -> JSONValue
 
+  private typealias KubeletClients = (verified: WebClient, unverified: WebClient)
+
+  /// As they were at the start: ``reload(kubeletCAs:kubeletIdentity:)`` does not change them.
   package let options: ForwardingOptions
-  private let kubelets: WebClient
-  private let unverifiedKubelets: WebClient
+  private let group: any EventLoopGroup
+  private let kubelets: Mutex<KubeletClients>
   private let others: WebClient
 
   package init(_ options: ForwardingOptions, group: any EventLoopGroup) throws(TLSError) {
     self.options = options
-    func client(_ trust: TLSClientContext.Trust, _ identity: TLSIdentity?) throws(TLSError) -> WebClient {
-      var made = WebClient.Options(
-        tls: try TLSClientContext(trust: trust, chain: identity?.chain ?? [], key: identity?.key))
-      made.connectTimeout = options.connectTimeout
-      return WebClient(group: group, options: made)
-    }
-    let identity = options.kubeletIdentity
-    kubelets = try client(options.kubeletCAs.map { .caBundle($0) } ?? .anyone, identity)
-    unverifiedKubelets = try client(.anyone, identity)
-    others = try client(.anyone, nil)
+    self.group = group
+    others = try Self.client(.anyone, nil, options, group)
+    kubelets = Mutex(try Self.kubeletClients(options, group))
+  }
+
+  /// Uses new credentials from the next request on. Logs and tunnels that are open keep their connections.
+  package func reload(kubeletCAs: [Certificate]?, kubeletIdentity: TLSIdentity?) throws(TLSError) {
+    var options = options
+    options.kubeletCAs = kubeletCAs
+    options.kubeletIdentity = kubeletIdentity
+    let new = try Self.kubeletClients(options, group)
+    let old = kubelets.withLock { exchange(&$0, with: new) }
+    for client in [old.verified, old.unverified] { client.closeWhenIdle() }
   }
 
   package func close() {
-    for client in [kubelets, unverifiedKubelets, others] { client.close() }
+    for client in kubelets.withLock({ [$0.verified, $0.unverified] }) + [others] { client.close() }
+  }
+
+  private static func kubeletClients(
+    _ options: ForwardingOptions, _ group: any EventLoopGroup
+  ) throws(TLSError) -> KubeletClients {
+    let trust: TLSClientContext.Trust = options.kubeletCAs.map { .caBundle($0) } ?? .anyone
+    return (
+      try client(trust, options.kubeletIdentity, options, group),
+      try client(.anyone, options.kubeletIdentity, options, group)
+    )
+  }
+
+  private static func client(
+    _ trust: TLSClientContext.Trust, _ identity: TLSIdentity?, _ options: ForwardingOptions,
+    _ group: any EventLoopGroup
+  ) throws(TLSError) -> WebClient {
+    var made = WebClient.Options(
+      tls: try TLSClientContext(trust: trust, chain: identity?.chain ?? [], key: identity?.key))
+    made.connectTimeout = options.connectTimeout
+    return WebClient(group: group, options: made)
   }
 
   private func client(_ backend: Backend) -> WebClient {
     switch backend.trust {
-    case .kubelet: kubelets
-    case .unverifiedKubelet: unverifiedKubelets
+    case .kubelet: kubelets.withLock { $0.verified }
+    case .unverifiedKubelet: kubelets.withLock { $0.unverified }
     case .anyone: others
     }
   }

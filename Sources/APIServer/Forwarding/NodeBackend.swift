@@ -38,9 +38,6 @@ extension Backend {
     let known = addresses(of: node)
     for type in types {
       if let found = known.first(where: { $0.type == type }) { return found.address }
-      if type == "Hostname", let label = node.labels["kubernetes.io/hostname"]?.string, !label.isEmpty {
-        return label
-      }
     }
     let list = known.map { "{\($0.type) \($0.address)}" }.joined(separator: " ")
     throw .unspecified("no preferred addresses found; known addresses: [\(list)]")

@@ -29,6 +29,18 @@ struct BackendTests {
         == "no preferred addresses found; known addresses: [{InternalIP 10.0.0.4} {Hostname node-one}]")
   }
 
+  @Test("given a hostname label, when the kubelet is looked for, then only status.addresses count")
+  func hostnameLabel() throws {
+    var labelled: JSONValue = ["metadata": ["name": "n1", "labels": ["kubernetes.io/hostname": "label"]]]
+    #expect(
+      message { try Backend.kubelet(of: labelled, ForwardingOptions()) }
+        == "no preferred addresses found; known addresses: []")
+    labelled.set("status", "addresses", to: [["type": "ExternalIP", "address": "10.0.0.9"]])
+    #expect(try Backend.kubelet(of: labelled, ForwardingOptions()).host == "10.0.0.9")
+    #expect(
+      try Backend.node(try ProxyName("n1", kind: "node"), labelled, ForwardingOptions()).host == "10.0.0.9")
+  }
+
   @Test(
     "given another port of a node, when it is asked for, then it is reached at an address and as a stranger")
   func nodePort() throws {
