@@ -71,3 +71,8 @@ int tern_gzip_next(tern_zlib *stream, void *out, size_t capacity, int flush, siz
 int tern_gunzip_next(tern_zlib *stream, void *out, size_t capacity, size_t *count) {
   return step(stream, out, capacity, 0, count);
 }
+
+int tern_gunzip_next_member(tern_zlib *stream) {
+  if (stream->stream.avail_in == 0 && stream->left == 0) return 0;
+  return inflateReset(&stream->stream) == Z_OK;
+}

@@ -18,5 +18,7 @@ enum { TERN_ZLIB_NO_FLUSH = 0, TERN_ZLIB_SYNC = 1, TERN_ZLIB_FINISH = 2 };
 /// Fills `out` as far as it can; `count` is what was written. MORE with a full `out`: call again.
 int tern_gzip_next(tern_zlib *stream, void *out, size_t capacity, int flush, size_t *count);
 int tern_gunzip_next(tern_zlib *stream, void *out, size_t capacity, size_t *count);
+/// After END: if input is left, prepares to read it as the next member (RFC 1952, 2.2) and returns 1.
+int tern_gunzip_next_member(tern_zlib *stream);
 
 #endif

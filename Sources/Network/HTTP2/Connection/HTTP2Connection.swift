@@ -26,6 +26,8 @@ struct HTTP2Connection<Owner: AnyObject> {
     var resetsPerSecond = 0
     var idleFrameBurst = 10_000
     var idleFramesPerSecond = 1_000
+    /// Whether a server resets a stream whose response is complete before its request (§8.1).
+    var resetsAfterResponse = true
 
     init(role: Role) {
       self.role = role
@@ -74,6 +76,8 @@ struct HTTP2Connection<Owner: AnyObject> {
   var reading: Reading
   var closing = Closing.no
   var outbound = ByteBuffer()
+  /// How often `outbound` was taken to be sent.
+  var takenCount = 0
   /// Whether the socket takes more: no DATA is framed while it doesn't.
   var socketTakesMore = true
 
@@ -137,6 +141,7 @@ struct HTTP2Connection<Owner: AnyObject> {
   /// Takes the frames to send: what is framed while they are written gathers in another buffer.
   mutating func takeOutbound() -> ByteBuffer {
     defer { outbound = ByteBuffer() }
+    takenCount += 1
     return outbound
   }
 

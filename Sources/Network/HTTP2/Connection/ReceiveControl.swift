@@ -78,7 +78,8 @@ extension HTTP2Connection {
       try spendIdleFrame(now)
       return nil
     }
-    try spendReset(now)
+    // A rapid reset does not wait for the response. A client that cancels a watch or a download has.
+    if streams[slot].headFramedAt >= takenCount { try spendReset(now) }
     let owner = streams[slot].owner
     close(slot)
     return owner.map { .reset($0, ErrorCode(peer: code), byPeer: true) }

@@ -28,7 +28,10 @@ extension HTTP2Connection {
     }
     if let contentLeft {
       let left = contentLeft - content.readableBytes
-      guard left >= 0, left == 0 || !endStream else {
+      // curl ends its upload short once it has the response.
+      guard left >= 0,
+        left == 0 || !endStream || (configuration.role == .server && streams[slot].hasEndedSending)
+      else {
         return try streamError(header.stream, .protocolError, now)
       }
       streams[slot].receiving = .body(contentLeft: left)

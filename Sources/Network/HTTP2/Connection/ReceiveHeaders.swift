@@ -82,6 +82,8 @@ extension HTTP2Connection {
   ) -> Result<Result<MessageHead, Refusal>, HPACKError> {
     let before = decoder.generation
     if let known = knownHeads.find(bytes, kind, generation: before) { return .success(.success(known)) }
+    // The scratch array must not pin a large header list for the life of the connection.
+    defer { if bytes.count > 16_384 || fields.capacity > 256 { fields = [] } }
     let fits: Bool
     do throws(HPACKError) {
       fits = try decoder.decode(bytes, maxListBytes: configuration.maxHeaderListBytes, into: &fields)

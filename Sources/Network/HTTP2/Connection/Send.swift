@@ -24,6 +24,7 @@ extension HTTP2Connection {
     guard case .head = streams[slot].sending else { return }
     writeHeaders(template, [], streams[slot].id, endStream: false)
     streams[slot].sending = .body
+    streams[slot].headFramedAt = takenCount
   }
 
   /// One length-prefixed gRPC message, at once where windows allow and queued otherwise; with `last` the
@@ -108,7 +109,7 @@ extension HTTP2Connection {
     streams[slot].sending = .ended
     if streams[slot].hasEndedReceiving {
       close(slot)
-    } else if configuration.role == .server {
+    } else if configuration.role == .server, configuration.resetsAfterResponse {
       reset(slot, .noError)
     }
   }

@@ -41,6 +41,8 @@ struct Stream<Owner: AnyObject> {
   var queue = Deque<ByteBuffer>()
   var queuedBytes = 0
   var isInTurn = false
+  /// The connection's `takenCount` when the response head was framed.
+  var headFramedAt = Int.max
 
   init(id: StreamID, sendWindow: Int, receiveWindow: Int) {
     self.id = id

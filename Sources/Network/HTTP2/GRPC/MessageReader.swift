@@ -3,7 +3,7 @@ internal import NIOCore
 /// Cuts a call's bytes into length-prefixed messages.
 struct MessageReader {
   enum Failure: Error, Hashable {
-    /// The flag byte says compressed, or something unknown.
+    /// The flag byte says compressed where that is not allowed, or something unknown.
     case compressed
     case tooLarge(bytes: Int)
   }
@@ -30,19 +30,23 @@ struct MessageReader {
     }
   }
 
-  /// The next whole message, as a slice of what came.
+  /// The next whole message, as a slice of what came. A compressed one is a failure.
   mutating func next() throws(Failure) -> ByteBuffer? {
+    try next(allowingCompressed: false)?.bytes
+  }
+
+  mutating func next(allowingCompressed: Bool) throws(Failure) -> (bytes: ByteBuffer, isCompressed: Bool)? {
     guard buffered.readableBytes >= 5,
       let flag = buffered.getInteger(at: buffered.readerIndex, as: UInt8.self),
       let length = buffered.getInteger(at: buffered.readerIndex + 1, as: UInt32.self)
     else { return nil }
-    guard flag == 0 else { throw .compressed }
+    guard flag == 0 || (flag == 1 && allowingCompressed) else { throw .compressed }
     guard Int(length) <= maxMessageBytes else { throw .tooLarge(bytes: Int(length)) }
     guard buffered.readableBytes - 5 >= Int(length) else { return nil }
     buffered.moveReaderIndex(forwardBy: 5)
     let message = buffered.readSlice(length: Int(length))
     if buffered.readableBytes == 0 { buffered = ByteBuffer() }
-    return message
+    return message.map { ($0, flag == 1) }
   }
 
   /// A buffer of its own, so that a partial message neither holds nor copies the socket's buffers each time.

@@ -24,6 +24,12 @@ package protocol ServerCall: AnyObject {
   func finish(_ status: GRPCStatus)
   /// One message and OK, in as few frames as can be: what a unary call answers.
   func finish(with message: ByteBuffer)
+  /// While paused, the client gets no more flow-control window. What its window still allows is delivered.
+  func setReceivingPaused(_ isPaused: Bool)
+}
+
+extension ServerCall {
+  package func setReceivingPaused(_ isPaused: Bool) {}
 }
 
 /// What a service does with one call. All of these come on the call's event loop.
@@ -34,7 +40,8 @@ package protocol CallHandler: AnyObject {
   func receivedEnd()
   /// `bufferedBytes` fell below the connection's low-water mark.
   func writable()
-  /// The client reset the call, its deadline passed, or the connection is gone. Nothing comes after it.
+  /// The client reset the call or sent an invalid message, its deadline passed, or the connection is gone.
+  /// Nothing comes after it.
   func cancelled()
 }
 

@@ -1,5 +1,6 @@
 package import NIOCore
 internal import NIOPosix
+package import Sockets
 
 /// A listening socket that serves gRPC over HTTP/2, and plain HTTP/1.1 GET beside it.
 package struct GRPCServer: Sendable {
@@ -13,10 +14,11 @@ package struct GRPCServer: Sendable {
   /// Listens on `host:port` (port 0: any free one) and serves on the loops of `group`.
   package static func bind(
     host: String, port: Int, group: any EventLoopGroup, router: any CallRouter,
-    limits: ServerLimits = ServerLimits(), plainHTTP: PlainHTTPResponder? = nil
+    limits: ServerLimits = ServerLimits(), connections: ConnectionLimit = ConnectionLimit(maximum: 512),
+    plainHTTP: PlainHTTPResponder? = nil
   ) -> EventLoopFuture<GRPCServer> {
     Listener.bind(
-      host: host, port: port, group: group,
+      host: host, port: port, group: group, limit: connections,
       options: { bootstrap in
         bootstrap
           .serverChannelOption(.backlog, value: 1024)
@@ -30,7 +32,9 @@ package struct GRPCServer: Sendable {
             value: .init(low: limits.socketOutboundBytes / 2, high: limits.socketOutboundBytes))
       },
       handler: { channel in
-        ServerConnection(channel: channel, router: router, limits: limits, plainHTTP: plainHTTP)
+        ServerConnection(
+          channel: channel, router: router, limits: limits, plainHTTP: plainHTTP,
+          slot: connections.slot(of: channel))
       }
     ).map { GRPCServer(listener: $0) }
   }

@@ -1,5 +1,6 @@
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 internal import Synchronization
 
 /// A listening socket and the connections that came by it: what a server is beside its handler.
@@ -12,14 +13,15 @@ struct Listener: Sendable {
   var connectionCount: Int { connections.count }
 
   /// Listens on `host:port` (port 0: any free one) with `options`; `handler` is made for each connection, on
-  /// its loop, and understands `ShutdownEvent`.
+  /// its loop, and understands `ShutdownEvent`. It tells its slot in `limit` when it is busy.
   static func bind(
-    host: String, port: Int, group: any EventLoopGroup,
+    host: String, port: Int, group: any EventLoopGroup, limit: ConnectionLimit,
     options: (ServerBootstrap) -> ServerBootstrap = { $0 },
     handler: @escaping @Sendable (any Channel) -> any ChannelHandler
   ) -> EventLoopFuture<Listener> {
     let connections = OpenChannels()
     let bootstrap = ServerBootstrap(group: group)
+      .limitingConnections(to: limit)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelInitializer { channel in

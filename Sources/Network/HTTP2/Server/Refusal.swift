@@ -27,16 +27,10 @@ extension ServerConnection {
     return GRPCStatus(.unimplemented, "unknown service \(service)")
   }
 
-  /// Compressed messages are told of by their flag; which coding it is, by `grpc-encoding`.
-  static func status(
-    of failure: MessageReader.Failure, _ call: ServerStream, _ limits: ServerLimits
-  ) -> GRPCStatus {
+  static func status(of failure: MessageReader.Failure, _ limits: ServerLimits) -> GRPCStatus {
     switch failure {
     case .compressed:
-      let coding = call.head.encoding ?? "identity"
-      return coding == "identity"
-        ? GRPCStatus(.internalError, "grpc: compressed flag set with identity or empty encoding")
-        : GRPCStatus(.unimplemented, "grpc: Decompressor is not installed for grpc-encoding \"\(coding)\"")
+      return GRPCStatus(.internalError, "grpc: received unexpected payload format")
     case .tooLarge(let bytes):
       return GRPCStatus(
         .resourceExhausted,

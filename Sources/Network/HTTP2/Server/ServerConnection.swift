@@ -1,12 +1,13 @@
 internal import DequeModule
 internal import NIOCore
+internal import Sockets
 
 #if canImport(Glibc)
   internal import Glibc
 #endif
 
 /// The handler of one client's connection: the only one in its pipeline. All of it runs on the channel's loop.
-final class ServerConnection: ChannelDuplexHandler {
+final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundIn = Never
   typealias OutboundOut = ByteBuffer
@@ -16,13 +17,15 @@ final class ServerConnection: ChannelDuplexHandler {
   let limits: ServerLimits
   private let router: any CallRouter
   private let plainHTTP: PlainHTTPResponder?
+  private let slot: ConnectionSlot?
 
   var http2: HTTP2Connection<ServerStream>
   private var context: ChannelHandlerContext?
   /// Bytes of an incomplete frame.
   private var unread: ByteBuffer?
-  private var plain: PlainConversation?
   private var partialMessageBytes = 0
+  private var inflater: MessageInflater
+  private var hasReceivedMessage = false
   /// Calls that start when answers have drained, in their order. To read nothing more from the socket would
   /// not do: the client's WINDOW_UPDATE, without which no answer drains, comes by it too.
   private var held = Deque<ServerStream>()
@@ -33,19 +36,23 @@ final class ServerConnection: ChannelDuplexHandler {
   private var isClosing = false
   private var lastHeard: NIODeadline
   private var deadlineTimer = DeadlineTimer()
-  /// The preface's, then keepalive's, then the shutdown's.
+  /// The preface's, then the first call's, then keepalive's, then the shutdown's.
   private var timer: Scheduled<Void>?
 
   init(
-    channel: any Channel, router: any CallRouter, limits: ServerLimits, plainHTTP: PlainHTTPResponder?
+    channel: any Channel, router: any CallRouter, limits: ServerLimits, plainHTTP: PlainHTTPResponder?,
+    slot: ConnectionSlot? = nil
   ) {
     eventLoop = channel.eventLoop
     remoteAddress = channel.remoteAddress
     self.router = router
     self.limits = limits
     self.plainHTTP = plainHTTP
+    self.slot = slot
     let now = NIODeadline.now()
     lastHeard = now
+    inflater = MessageInflater(
+      maxMessageBytes: limits.maxMessageBytes, bytesPerSecond: limits.inflatedBytesPerSecond, now: now)
     http2 = HTTP2Connection(limits.configuration, now: now)
   }
 
@@ -60,7 +67,7 @@ final class ServerConnection: ChannelDuplexHandler {
   }
 
   func channelActive(context: ChannelHandlerContext) {
-    scheduleKeepalive(after: limits.prefaceTimeout)
+    timer = eventLoop.assumeIsolated().scheduleTask(in: limits.prefaceTimeout) { self.checkPreface() }
     context.fireChannelActive()
   }
 
@@ -80,11 +87,7 @@ final class ServerConnection: ChannelDuplexHandler {
       earlier.writeBuffer(&input)
       input = earlier
     }
-    if plain != nil {
-      receivePlain(&input)
-    } else {
-      receive(&input)
-    }
+    receive(&input)
     if input.readableBytes > 0, !isClosing { keep(input) }
   }
 
@@ -127,6 +130,9 @@ final class ServerConnection: ChannelDuplexHandler {
     case ChannelEvent.inputClosed: context.close(promise: nil)
     case ShutdownEvent.announce: beginShutdown()
     case ShutdownEvent.closeNow: closeNow()
+    case is ConnectionEvicted:
+      end(GRPCStatus(.unavailable, "too many connections"))
+      flush()
     default: break
     }
     context.fireUserInboundEventTriggered(event)
@@ -160,8 +166,9 @@ final class ServerConnection: ChannelDuplexHandler {
       case .pong:
         closeIfDone()
       case .notHTTP2:
-        plain = PlainConversation()
-        receivePlain(&input)
+        isClosing = true
+        timer?.cancel()
+        if let context { PlainHTTPHandler(responder: plainHTTP, slot: slot).replace(context, input: input) }
         return
       case .failed(let error):
         fail(error)
@@ -177,6 +184,7 @@ final class ServerConnection: ChannelDuplexHandler {
       connection: self, slot: slot, id: id, head: head, deadline: deadline,
       maxMessageBytes: limits.maxMessageBytes)
     http2.attach(call, to: slot)
+    if hasReceivedMessage { self.slot?.markBusy() }
     if let refusal = Self.refusal(of: head) {
       refuse(call, refusal)
       return
@@ -209,26 +217,36 @@ final class ServerConnection: ChannelDuplexHandler {
 
   private func receive(_ bytes: ByteBuffer, on call: ServerStream, endStream: Bool) {
     guard !call.isEnded else { return }
-    partialMessageBytes -= call.reader.partialBytes
     call.reader.append(bytes)
-    do throws(MessageReader.Failure) {
-      while !call.isEnded, !call.isHeld, let message = try call.reader.next() {
+    partialMessageBytes += bytes.readableBytes
+    do throws(GRPCStatus) {
+      while !call.isEnded, !call.isHeld, let message = try nextMessage(of: call) {
+        hasReceivedMessage = true
+        slot?.markBusy()
         call.handler?.received(message)
       }
     } catch {
-      finish(Self.status(of: error, call, limits), on: call)
+      abort(call, error)
     }
     guard !call.isEnded else { return }
-    partialMessageBytes += call.reader.partialBytes
-    if partialMessageBytes > limits.maxPartialMessageBytes {
-      partialMessageBytes -= call.reader.partialBytes
-      call.reader = MessageReader(maxMessageBytes: limits.maxMessageBytes)
-      let handler = call.handler
-      finish(GRPCStatus(.resourceExhausted, "too many unfinished messages on this connection"), on: call)
-      handler?.cancelled()
-      return
+    // One message of the largest size must always fit.
+    guard partialMessageBytes <= max(limits.maxPartialMessageBytes, limits.maxMessageBytes + 5) else {
+      return abort(call, GRPCStatus(.resourceExhausted, "too many unfinished messages on this connection"))
     }
     if endStream { receiveEnd(of: call) }
+  }
+
+  private func nextMessage(of call: ServerStream) throws(GRPCStatus) -> ByteBuffer? {
+    let before = call.reader.partialBytes
+    let message: (bytes: ByteBuffer, isCompressed: Bool)?
+    do throws(MessageReader.Failure) {
+      message = try call.reader.next(allowingCompressed: true)
+    } catch {
+      throw Self.status(of: error, limits)
+    }
+    partialMessageBytes -= before - call.reader.partialBytes
+    guard let message, message.isCompressed else { return message?.bytes }
+    return try inflater.inflate(message.bytes, encoding: call.head.encoding, now: lastHeard)
   }
 
   private func receiveEnd(of call: ServerStream) {
@@ -238,12 +256,23 @@ final class ServerConnection: ChannelDuplexHandler {
       return
     }
     guard call.reader.partialBytes == 0 else {
-      let handler = call.handler
-      finish(GRPCStatus(.internalError, "the request ended in the middle of a message"), on: call)
-      handler?.cancelled()
-      return
+      return abort(call, GRPCStatus(.internalError, "the request ended in the middle of a message"))
     }
     call.handler?.receivedEnd()
+  }
+
+  /// Ends a call on behalf of the transport, and tells its handler, which may hold watches or timers.
+  private func abort(_ call: ServerStream, _ status: GRPCStatus) {
+    let handler = call.handler
+    finish(status, on: call)
+    handler?.cancelled()
+  }
+
+  func setReceivingPaused(_ isPaused: Bool, on call: ServerStream) {
+    guard http2.streams[call.slot].isHeld != isPaused else { return }
+    http2.streams[call.slot].isHeld = isPaused
+    http2.returnStreamWindow(call.slot)
+    scheduleFlush()
   }
 
   /// The stream is gone already, or `http2` sends nothing more.
@@ -324,6 +353,7 @@ final class ServerConnection: ChannelDuplexHandler {
       startHeld()
     }
     isFlushing = false
+    if http2.streams.count == 0 { slot?.markIdle() }
     closeIfDone()
   }
 
@@ -355,10 +385,10 @@ final class ServerConnection: ChannelDuplexHandler {
   }
 
   /// A client that said nothing yet gets no more time, nor one that didn't answer the PING: what comes from it
-  /// now, it knows to be unprocessed. A plain answer closes by itself.
+  /// now, it knows to be unprocessed.
   private func goAway() {
     guard !isClosing else { return }
-    if plain?.awaitsRequest ?? http2.isAwaitingPreface {
+    if http2.isAwaitingPreface {
       context?.close(promise: nil)
     } else {
       http2.goAway()
@@ -369,16 +399,14 @@ final class ServerConnection: ChannelDuplexHandler {
   /// Tells each open call, save those whose client hasn't taken their messages yet: they end with the
   /// connection.
   private func closeNow() {
-    guard !isClosing, plain == nil, !http2.isAwaitingPreface else {
+    guard !isClosing, !http2.isAwaitingPreface else {
       context?.close(promise: nil)
       return
     }
     isClosing = true
     let status = GRPCStatus(.unavailable, "the server is shutting down")
     for call in http2.owners where !call.isEnded && bufferedBytes(of: call) == 0 {
-      let handler = call.handler
-      finish(status, on: call)
-      handler?.cancelled()
+      abort(call, status)
     }
     end(status)
     flush()
@@ -435,9 +463,7 @@ final class ServerConnection: ChannelDuplexHandler {
     for call in http2.owners {
       guard !call.isEnded, let deadline = call.deadline else { continue }
       if deadline <= now {
-        let handler = call.handler
-        finish(GRPCStatus(.deadlineExceeded, "context deadline exceeded"), on: call)
-        handler?.cancelled()
+        abort(call, GRPCStatus(.deadlineExceeded, "context deadline exceeded"))
       } else {
         next = min(next, deadline)
       }
@@ -445,17 +471,35 @@ final class ServerConnection: ChannelDuplexHandler {
     if next < .distantFuture { setTimer(next) }
   }
 
+  private func checkPreface() {
+    guard !isClosing else { return }
+    if http2.isAwaitingPreface {
+      context?.close(promise: nil)
+    } else {
+      scheduleFirstCallCheck(after: limits.firstCallTimeout - limits.prefaceTimeout)
+    }
+  }
+
+  private func scheduleFirstCallCheck(after delay: TimeAmount) {
+    timer = eventLoop.assumeIsolated().scheduleTask(in: delay) { [self] in
+      if hasReceivedMessage {
+        checkKeepalive()
+      } else if http2.streams.count == 0 {
+        beginShutdown()
+      } else {
+        // A client may open a watch stream long before its first watch.
+        scheduleFirstCallCheck(after: limits.firstCallTimeout)
+      }
+    }
+  }
+
   private func scheduleKeepalive(after delay: TimeAmount) {
     timer = eventLoop.assumeIsolated().scheduleTask(in: delay) { self.checkKeepalive() }
   }
 
-  /// Closes a connection that said no preface or did not respond to a keepalive PING, pings a silent one.
+  /// Closes a connection that did not respond to a keepalive PING, pings a silent one.
   private func checkKeepalive() {
     guard !isClosing else { return }
-    if http2.isAwaitingPreface {
-      context?.close(promise: nil)
-      return
-    }
     let silence = NIODeadline.now() - lastHeard
     if silence < limits.keepaliveInterval {
       scheduleKeepalive(after: limits.keepaliveInterval - silence)
@@ -466,38 +510,6 @@ final class ServerConnection: ChannelDuplexHandler {
     } else {
       end(.init(.unavailable, "keepalive"))
       context?.close(promise: nil)
-    }
-  }
-
-  // MARK: HTTP/1.1
-
-  private func receivePlain(_ input: inout ByteBuffer) {
-    guard var conversation = plain, let context else { return }
-    switch conversation.next(&input) {
-    case .needMoreBytes:
-      break
-    case .request(let request):
-      guard let plainHTTP else {
-        respondPlain(PlainResponse(status: 400, text: "This port speaks gRPC over HTTP/2.\n"), to: nil)
-        break
-      }
-      let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
-      let loop = context.eventLoop
-      plainHTTP(request) { response in
-        loop.execute { bound.value.respondPlain(response, to: request) }
-      }
-    case .refused(let response):
-      respondPlain(response, to: nil)
-    }
-    plain = conversation
-  }
-
-  private func respondPlain(_ response: PlainResponse, to request: PlainRequest?) {
-    guard let context, !isClosing else { return }
-    isClosing = true
-    let bytes = PlainConversation.bytes(of: response, headOnly: request?.method == "HEAD")
-    context.writeAndFlush(wrapOutboundOut(bytes)).assumeIsolated().whenComplete { _ in
-      context.close(promise: nil)
     }
   }
 }

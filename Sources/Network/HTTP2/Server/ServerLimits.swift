@@ -2,6 +2,8 @@ package import NIOCore
 
 /// What one client may make a server hold or do. Every resource that a peer can consume has its bound here.
 package struct ServerLimits: Sendable {
+  /// Bytes a second that the compressed requests of one connection may expand to.
+  package var inflatedBytesPerSecond = 128 << 20
   /// Calls open at a time on one connection; more are refused (REFUSED_STREAM, which clients retry).
   /// etcd sets no bound. An open call costs about a kilobyte here, so that ten thousand cost ten megabytes:
   /// far above what a client library opens, and still a bound.
@@ -24,7 +26,8 @@ package struct ServerLimits: Sendable {
   /// Bytes in the socket's queue above which nothing more is read from the client and no DATA framed.
   package var socketOutboundBytes = 1 << 20
   /// Resets (by the client, or by the server for the client's errors) in one burst, and regained a second.
-  /// The burst lets all open calls be cancelled at once, as when a leader is lost.
+  /// The burst lets all open calls be cancelled at once, as when a leader is lost. Cancelling a call whose
+  /// response has begun, such as a watch, does not count.
   package var resetBurst = 10_000
   package var resetsPerSecond = 500
   /// Frames that ask for work and carry none (PING, SETTINGS, WINDOW_UPDATE, empty DATA, PRIORITY, unknown)
@@ -36,6 +39,8 @@ package struct ServerLimits: Sendable {
   package var keepaliveTimeout: TimeAmount = .seconds(20)
   /// How long a new connection may take to say its preface.
   package var prefaceTimeout: TimeAmount = .seconds(10)
+  /// How long a new connection may go without a call. gRPC clients reconnect when they have one.
+  package var firstCallTimeout: TimeAmount = .seconds(30)
   /// How long a connection may take, at a shutdown, to say what was on its way when it was told.
   package var shutdownTimeout = ShutdownEvent.patience
 

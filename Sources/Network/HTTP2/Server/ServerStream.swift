@@ -49,4 +49,9 @@ final class ServerStream: ServerCall {
     guard !isEnded else { return }
     connection.send(message, on: self, finishing: true)
   }
+
+  func setReceivingPaused(_ isPaused: Bool) {
+    guard !isEnded else { return }
+    connection.setReceivingPaused(isPaused, on: self)
+  }
 }

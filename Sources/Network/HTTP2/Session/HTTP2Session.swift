@@ -68,6 +68,7 @@ package struct HTTP2Session {
     configuration.connectionWindowBytes = max(limits.connectionWindowBytes, Settings.initialWindow)
     configuration.maxHeaderListBytes = limits.maxHeaderListBytes
     configuration.streamOutboundBytes = limits.streamOutboundBytes
+    configuration.resetsAfterResponse = false
     if isServer {
       configuration.resetBurst = limits.resetBurst
       configuration.resetsPerSecond = limits.resetsPerSecond
@@ -141,6 +142,12 @@ package struct HTTP2Session {
 
   package func queuedBytes(_ owner: HTTP2StreamOwner) -> Int {
     isOpen(owner) ? connection.streams[owner.slot].queuedBytes : 0
+  }
+
+  /// Bytes that wait to be sent, and those of an unfinished header block.
+  package var bufferedBytes: Int {
+    guard case .headerBlock(let block) = connection.reading else { return connection.queuedBytes }
+    return connection.queuedBytes + block.fragment.capacity
   }
 
   package var owners: [HTTP2StreamOwner] { connection.owners }

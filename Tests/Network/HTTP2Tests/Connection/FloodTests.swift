@@ -26,6 +26,32 @@ struct FloodTests {
     }
   }
 
+  @Test("rapid reset of calls that are answered before the reset is read") func rapidResetOfAnswered() {
+    floods("rapid reset") { conversation, index in
+      let id = StreamID(2 * index + 1)
+      conversation.peer.request(id)
+      _ = conversation.hear()
+      conversation.connection.sendHead(conversation.slots[id] ?? 0, ResponseTemplates.head)
+      conversation.peer.reset(id)
+    }
+  }
+
+  @Test("cancelling calls whose response was sent is no flood") func cancelledWatches() throws {
+    var conversation = Conversation {
+      $0.resetBurst = 10
+      $0.resetsPerSecond = 1
+    }
+    for index in 0..<1000 {
+      let id = StreamID(2 * index + 1)
+      conversation.peer.request(id)
+      _ = conversation.hear()
+      conversation.connection.sendHead(try #require(conversation.slots[id]), ResponseTemplates.head)
+      _ = conversation.connection.takeOutbound()
+      conversation.peer.reset(id)
+      try #require(conversation.hear() == [.reset(.cancel, byPeer: true)])
+    }
+  }
+
   @Test("streams that the server must reset for the client's errors") func madeYouReset() {
     floods("made you reset") { conversation, index in
       conversation.peer.request(StreamID(2 * index + 1))

@@ -95,6 +95,48 @@ struct ServerConnectionTests {
     #expect(data.filter { $0.stream > 1 }.map(\.payload.last) == [3, 7])
     _ = try channel.finish(acceptAlreadyClosed: true)
   }
+
+  @Test(
+    "a connection without a call is told to go away, and one that made a call is not",
+    arguments: [false, true])
+  func firstCallTimeout(makesCall: Bool) throws {
+    let channel = EmbeddedChannel()
+    try channel.pipeline.syncOperations.addHandler(
+      ServerConnection(channel: channel, router: TestRouter(), limits: ServerLimits(), plainHTTP: nil))
+    channel.connect(to: try SocketAddress(ipAddress: "127.0.0.1", port: 1), promise: nil)
+    var peer = Peer()
+    peer.preface()
+    peer.bytes.writePing(1, ack: false)
+    if makesCall { peer.big(1, bytes: 1) }
+    try channel.writeInbound(peer.bytes)
+
+    channel.embeddedEventLoop.advanceTime(by: .seconds(29))
+    #expect(try !channel.frames().contains { $0.type == .goAway })
+    channel.embeddedEventLoop.advanceTime(by: .seconds(2))
+
+    #expect(try channel.frames().contains { $0.type == .goAway } == !makesCall)
+    #expect(channel.isActive == makesCall)
+    _ = try channel.finish(acceptAlreadyClosed: true)
+  }
+
+  @Test(
+    "a handler hears that an invalid message has ended its call",
+    arguments: [[0, 0xff, 0, 0, 0], [1, 0, 0, 0, 1, 9], [2, 0, 0, 0, 0]] as [[UInt8]])
+  func invalidMessage(bytes: [UInt8]) throws {
+    let channel = EmbeddedChannel()
+    let router = TestRouter()
+    try channel.pipeline.syncOperations.addHandler(
+      ServerConnection(channel: channel, router: router, limits: ServerLimits(), plainHTTP: nil))
+    var peer = Peer()
+    peer.preface()
+    peer.headers(1, Peer.requestFields.map { $0.0 == ":path" ? ($0.0, "/test.Echo/Silent") : $0 })
+    peer.data(1, bytes)
+
+    try channel.writeInbound(peer.bytes)
+
+    #expect(router.cancelled.value == 1)
+    _ = try channel.finish(acceptAlreadyClosed: true)
+  }
 }
 
 extension EmbeddedChannel {

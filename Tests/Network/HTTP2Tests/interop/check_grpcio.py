@@ -50,11 +50,7 @@ with grpc.insecure_channel(address, options=[
     except grpc.RpcError as error:
         assert error.code() == grpc.StatusCode.RESOURCE_EXHAUSTED, error
 
-    try:
-        unary(b"gzip" * 100, timeout=5, compression=grpc.Compression.Gzip)
-        raise AssertionError("no error")
-    except grpc.RpcError as error:
-        assert error.code() == grpc.StatusCode.UNIMPLEMENTED and "gzip" in error.details(), error
+    assert unary(b"gzip" * 100, timeout=5, compression=grpc.Compression.Gzip) == b"gzip" * 100
 
     stream = channel.stream_stream("/test.Echo/Stream", raw, raw)
     messages = [bytes([n % 256]) * (n * 100) for n in range(300)]
