@@ -3,6 +3,7 @@ package import NIOCore
 /// Cuts a peer's byte stream into frames. A frame that is too long, fails its sum or does not decode is fatal
 /// to the connection: nothing behind it can be trusted.
 package struct FrameDecoder {
+  package var maximumLength = PeerFrame.maximumLength
   private var pending = ByteBuffer()
 
   package init() {}
@@ -21,7 +22,7 @@ package struct FrameDecoder {
       let length = pending.getInteger(at: pending.readerIndex, endianness: .little, as: UInt32.self),
       let checksum = pending.getInteger(at: pending.readerIndex + 4, endianness: .little, as: UInt32.self)
     else { return nil }
-    guard length <= PeerFrame.maximumLength else { throw .tooLong(length) }
+    guard length <= maximumLength else { throw .tooLong(length) }
     guard pending.readableBytes >= PeerFrame.headerLength + Int(length) else { return nil }
     pending.moveReaderIndex(forwardBy: PeerFrame.headerLength)
     let body = pending.readBytes(length: Int(length)) ?? []

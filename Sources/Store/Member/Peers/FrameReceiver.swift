@@ -14,6 +14,12 @@ package final class FrameReceiver: PeerReceiver {
 
   package init() {}
 
+  /// Frames that announce more bytes than this close the connection.
+  var maximumFrameLength: UInt32 {
+    get { decoder.maximumLength }
+    set { decoder.maximumLength = newValue }
+  }
+
   package func received(_ bytes: ByteBuffer) {
     var bytes = bytes
     guard failure == nil else { return }

@@ -32,6 +32,8 @@ final class PeerListener {
   }
 
   private static let handshakeTimeout = TimeAmount.seconds(5)
+  /// A stranger must not make this member buffer a frame of the full size.
+  private static let handshakeFrameLength: UInt32 = 64 << 10
   /// Dialers wait their turn at home, so a handful of connections a peer is plenty.
   private static let connectionLimit = 256
 
@@ -84,7 +86,12 @@ final class PeerListener {
     receiver.connection = stream
     let key = ObjectIdentifier(connection)
     connections[key] = connection
-    receiver.onFrame = { [unowned self] in self.received($0, on: connection) }
+    receiver.maximumFrameLength = Self.handshakeFrameLength
+    receiver.onFrame = { [unowned self, unowned receiver] frame in
+      let wasGreeted = connection.hello != nil
+      self.received(frame, on: connection)
+      if !wasGreeted, connection.hello != nil { receiver.maximumFrameLength = PeerFrame.maximumLength }
+    }
     receiver.onReceivedAll = { [unowned self] in
       connection.lastHeard = eventLoop.now
       owner?.receivedAll()
@@ -130,6 +137,7 @@ final class PeerListener {
     Failpoints.reach(.peerWelcomeSent)
     guard case .accepted = welcome else { return connection.close() }
     connection.hello = hello
+    connection.connection.markEstablished()
     if hello.purpose == .consensus {
       newest[hello.from]?.close()
       newest[hello.from] = connection

@@ -25,6 +25,12 @@ package protocol PeerConnection: AnyObject {
   func write(_ bytes: ByteBuffer, taken: (() -> Void)?)
   /// The receiver hears `closed` in any case, once.
   func close()
+  /// The other end is a peer, so the connection must not be closed to make room for others.
+  func markEstablished()
+}
+
+extension PeerConnection {
+  package func markEstablished() {}
 }
 
 package protocol PeerReceiver: AnyObject {

@@ -1,6 +1,7 @@
 internal import Configuration
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 
 /// The peers' connections over TCP.
 struct SocketNetwork: PeerNetwork {
@@ -14,21 +15,27 @@ struct SocketNetwork: PeerNetwork {
     _ target: Address, on eventLoop: any EventLoop, receiver: any PeerReceiver,
     completion: @escaping (Result<any PeerConnection, any Error>) -> Void
   ) {
-    let connection = SocketConnection(receiver: receiver)
-    let bound = NIOLoopBound((connection, completion), eventLoop: eventLoop)
+    let bound = NIOLoopBound((receiver, completion), eventLoop: eventLoop)
+    // A name may have several addresses, and each attempt has a channel of its own. Only the channel that wins
+    // gets the receiver, so that it does not hear of the others closing.
     ClientBootstrap(group: eventLoop)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(Self.userTimeoutOption, value: Self.userTimeout)
       .connectTimeout(.seconds(1))
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(bound.value.0)
+          try channel.pipeline.syncOperations.addHandler(SocketConnection(slot: nil))
         }
       }
       .connect(host: target.host, port: target.port)
       .whenComplete { result in
-        let (connection, completion) = bound.value
-        completion(result.map { _ in connection })
+        let (receiver, completion) = bound.value
+        completion(
+          Result {
+            let connection = try result.get().pipeline.syncOperations.handler(type: SocketConnection.self)
+            connection.receiver = receiver
+            return connection
+          })
       }
   }
 
@@ -37,7 +44,9 @@ struct SocketNetwork: PeerNetwork {
     accept: @escaping (any PeerConnection) -> (any PeerReceiver)?
   ) -> EventLoopFuture<any PeerAcceptor> {
     let bound = NIOLoopBound(accept, eventLoop: eventLoop)
+    let limit = ConnectionLimit(maximum: DescriptorBudget.current.peerConnections)
     return ServerBootstrap(group: eventLoop)
+      .limitingConnections(to: limit)
       .serverChannelOption(.backlog, value: 128)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -45,7 +54,7 @@ struct SocketNetwork: PeerNetwork {
       .childChannelOption(Self.userTimeoutOption, value: Self.userTimeout)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          let connection = SocketConnection(receiver: nil)
+          let connection = SocketConnection(slot: limit.slot(of: channel))
           try channel.pipeline.syncOperations.addHandler(connection)
           guard let receiver = bound.value(connection) else { throw ChannelError.connectPending }
           connection.receiver = receiver
@@ -61,10 +70,11 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
   typealias InboundIn = ByteBuffer
 
   var receiver: (any PeerReceiver)?
+  private let slot: ConnectionSlot?
   private var context: ChannelHandlerContext?
 
-  init(receiver: (any PeerReceiver)?) {
-    self.receiver = receiver
+  init(slot: ConnectionSlot?) {
+    self.slot = slot
   }
 
   // MARK: PeerConnection
@@ -84,6 +94,10 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
 
   func close() {
     context?.channel.close(promise: nil)
+  }
+
+  func markEstablished() {
+    slot?.markBusy()
   }
 
   // MARK: ChannelInboundHandler

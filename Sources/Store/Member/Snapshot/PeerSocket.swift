@@ -14,7 +14,7 @@ final class PeerSocket {
   private let descriptor: Int32
   private var decoder = FrameDecoder()
 
-  /// Connects; each later call fails when the peer is silent for `timeoutSeconds`.
+  /// Connects to the first address of `host` that accepts. Each later call fails when the peer is silent for `timeoutSeconds`.
   init(host: String, port: Int, timeoutSeconds: Int) throws {
     var hints = addrinfo()
     hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
@@ -24,18 +24,43 @@ final class PeerSocket {
       throw Failure(description: "cannot resolve \(host): \(String(cString: gai_strerror(code)))")
     }
     defer { freeaddrinfo(list) }
-    descriptor = socket(
-      first.pointee.ai_family, first.pointee.ai_socktype | Int32(SOCK_CLOEXEC.rawValue),
-      first.pointee.ai_protocol)
-    guard descriptor >= 0 else { throw Self.failure("open a socket") }
-    var timeout = timeval(tv_sec: timeoutSeconds, tv_usec: 0)
+    let addresses = Array(sequence(first: first.pointee) { $0.ai_next?.pointee })
+    descriptor = try Self.connect(
+      toFirstOf: addresses, named: "\(host):\(port)", timeoutSeconds: timeoutSeconds)
+    Self.setTimeout(of: descriptor, seconds: timeoutSeconds)
+  }
+
+  private static func connect(
+    toFirstOf addresses: [addrinfo], named name: String, timeoutSeconds: Int
+  ) throws(Failure) -> Int32 {
+    for address in addresses.dropLast() {
+      // An address that drops packets must not hold up those after it for long.
+      if let descriptor = try? connect(to: address, named: name, timeoutSeconds: min(timeoutSeconds, 2)) {
+        return descriptor
+      }
+    }
+    return try connect(to: addresses[addresses.count - 1], named: name, timeoutSeconds: timeoutSeconds)
+  }
+
+  private static func connect(
+    to address: addrinfo, named name: String, timeoutSeconds: Int
+  ) throws(Failure) -> Int32 {
+    let descriptor = socket(
+      address.ai_family, address.ai_socktype | Int32(SOCK_CLOEXEC.rawValue), address.ai_protocol)
+    guard descriptor >= 0 else { throw failure("open a socket") }
+    setTimeout(of: descriptor, seconds: timeoutSeconds)
+    guard Glibc.connect(descriptor, address.ai_addr, address.ai_addrlen) == 0 else {
+      defer { close(descriptor) }
+      throw failure("connect to \(name)")
+    }
+    return descriptor
+  }
+
+  private static func setTimeout(of descriptor: Int32, seconds: Int) {
+    var timeout = timeval(tv_sec: seconds, tv_usec: 0)
     let size = socklen_t(MemoryLayout<timeval>.size)
     setsockopt(descriptor, SOL_SOCKET, SO_RCVTIMEO, &timeout, size)
     setsockopt(descriptor, SOL_SOCKET, SO_SNDTIMEO, &timeout, size)
-    guard connect(descriptor, first.pointee.ai_addr, first.pointee.ai_addrlen) == 0 else {
-      // All is initialized, so that `deinit` closes it.
-      throw Self.failure("connect to \(host):\(port)")
-    }
   }
 
   deinit {
