@@ -3,6 +3,7 @@ package import Logging
 package import Member
 package import Metrics
 package import NIOCore
+import Sockets
 
 /// Where a server listens and what bounds it.
 package struct EtcdServerConfiguration: Sendable {
@@ -24,6 +25,7 @@ package struct EtcdServerConfiguration: Sendable {
   package var version = "3.6.0"
   package var limits = ServiceLimits()
   package var transport = ServerLimits()
+  package var descriptors = DescriptorBudget.current
 
   package init(client: Address, metrics: Address?) {
     self.client = client
@@ -63,17 +65,20 @@ package final class EtcdServer: Sendable {
         member: member, loops: group, limits: configuration.limits, logger: logger,
         version: configuration.version, pools: pools, registry: registry)
       try await services.start().get()
-      let responder = StatusPages.responder(services.context)
+      let responder = StatusPages.responder(services.context, loops: group)
+      let budget = configuration.descriptors
       var pages: PlainHTTPServer?
       if let metrics = configuration.metrics {
         pages = try await PlainHTTPServer.bind(
-          host: metrics.host, port: metrics.port, group: group, responder: responder
+          host: metrics.host, port: metrics.port, group: group,
+          limit: connectionLimit(budget.metricsConnections, port: "metrics", logger), responder: responder
         ).get()
       }
       do {
         let grpc = try await GRPCServer.bind(
           host: configuration.client.host, port: configuration.client.port, group: group, router: services,
-          limits: configuration.transport, plainHTTP: responder
+          limits: configuration.transport,
+          connections: connectionLimit(budget.clientConnections, port: "client", logger), plainHTTP: responder
         ).get()
         return EtcdServer(services: services, grpc: grpc, pages: pages, pools: pools)
       } catch {
@@ -83,6 +88,17 @@ package final class EtcdServer: Sendable {
     } catch {
       await pools.shutdown()
       throw error
+    }
+  }
+
+  private static func connectionLimit(_ maximum: Int, port: String, _ logger: Logger) -> ConnectionLimit {
+    ConnectionLimit(maximum: maximum) {
+      logger.warning(
+        """
+        too many connections to the \(port) address; closing idle ones, or new ones if none is idle. Look for \
+        a client that leaks connections, or raise the hard limit on open files (LimitNOFILE, ulimit -Hn)
+        """,
+        metadata: ["event": "connection-limit-reached", "limit": "\(maximum)"])
     }
   }
 

@@ -13,6 +13,7 @@ final class OpenStreams: Sendable {
     var isEnded = false
     var nextID: UInt64 = 0
     var ends: [UInt64: @Sendable (GRPCStatus) -> Void] = [:]
+    var requiringLeader: Set<UInt64> = []
   }
 
   private let state = Mutex(State())
@@ -20,12 +21,13 @@ final class OpenStreams: Sendable {
   var isEnded: Bool { state.withLock { $0.isEnded } }
 
   /// Keeps `stream`, which lives on `loop`, until `leave`. To be called on that loop.
-  func enter(_ stream: any EndableStream, on loop: any EventLoop) -> UInt64 {
+  func enter(_ stream: any EndableStream, on loop: any EventLoop, requiresLeader: Bool = false) -> UInt64 {
     let bound = NIOLoopBound(stream, eventLoop: loop)
     let end: @Sendable (GRPCStatus) -> Void = { status in loop.execute { bound.value.end(status) } }
     let (id, isEnded) = state.withLock { state in
       state.nextID += 1
       if !state.isEnded { state.ends[state.nextID] = end }
+      if requiresLeader { state.requiringLeader.insert(state.nextID) }
       return (state.nextID, state.isEnded)
     }
     if isEnded { end(EtcdError.stopped) }
@@ -33,7 +35,18 @@ final class OpenStreams: Sendable {
   }
 
   func leave(_ id: UInt64) {
-    state.withLock { _ = $0.ends.removeValue(forKey: id) }
+    state.withLock { state in
+      state.ends[id] = nil
+      state.requiringLeader.remove(id)
+    }
+  }
+
+  func endThoseRequiringLeader(_ status: GRPCStatus) {
+    let ends = state.withLock { state in
+      defer { state.requiringLeader = [] }
+      return state.requiringLeader.compactMap { state.ends[$0] }
+    }
+    for end in ends { end(status) }
   }
 
   /// Ends all streams with `status`, each on its loop.

@@ -3,7 +3,7 @@ package import NIOCore
 
 /// Bounds on what the services take and do; etcd's defaults.
 package struct ServiceLimits: Sendable {
-  /// Bytes of one request's message.
+  /// Bytes of one request that goes into the log. Reads are limited by the transport alone, as in etcd.
   package var maxRequestBytes = 3 << 19
   package var maxTxnOperations = 128
   /// Compares and operations above which a txn is not even read; room for txns within txns, whose shape is
@@ -25,9 +25,10 @@ package struct ServiceLimits: Sendable {
   /// Bytes of one stream of answers that may wait for its client before it gets no more for now; no less than
   /// the transport's own high-water mark, whose `writable` starts it again.
   package var watchBufferBytes = 1 << 20
-  /// Leases of one stream that wait for their keep-alive; above it the stream is ended. etcd's client keeps
-  /// all its leases alive over one stream.
-  package var maxKeepAlivesInFlight = 100_000
+  /// Renewals of one stream that wait for their turn; above it flow control holds the client back.
+  package var maxWaitingKeepAlives = 10_000
+  /// Renewals of one stream that are under way at the same time.
+  package var keepAliveBatch = 256
   /// Ranges of more than one page that run at the same time; more are refused.
   package var maxLargeReads = 256
   /// Bytes of one message of a snapshot stream.
@@ -39,6 +40,17 @@ package struct ServiceLimits: Sendable {
   package var snapshotStallTimeout: TimeAmount = .seconds(30)
 
   package init() {}
+
+  /// Lengthens the times that must outlast an election. They never fall below etcd's defaults, which are for an
+  /// election timeout of one second, because clients are tuned to those.
+  ///
+  /// The least TTL is applied before a grant is proposed, so members with different timeouts apply the same log.
+  package mutating func allow(forElectionTimeout timeout: Duration) {
+    let election = TimeAmount(timeout)
+    requestTimeout = max(requestTimeout, .seconds(5) + election * 2)
+    leaderLossTolerance = max(leaderLossTolerance, election * 3)
+    minLeaseTTL = max(minLeaseTTL, (election.nanoseconds * 3 / 2 + 999_999_999) / 1_000_000_000)
+  }
 }
 
 extension Int {

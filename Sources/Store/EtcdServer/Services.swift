@@ -16,6 +16,7 @@ package final class Services: CallRouter {
   package let context: ServiceContext
   private let routes: [String: Route]
   private let watches: WatchHub
+  private let monitorLoop: any EventLoop
 
   /// `loops` are the event loops on which calls will come.
   package init(
@@ -29,13 +30,14 @@ package final class Services: CallRouter {
     let watches = WatchHub(context, loops: loops)
     self.context = context
     self.watches = watches
+    monitorLoop = loops.next()
     routes = Self.routes(watches, metrics)
     metrics.observe(context)
   }
 
   package func handler(for call: any ServerCall) -> (any CallHandler)? {
     guard let route = routes[call.path] else { return nil }
-    let needsLeader = call.headers.first("hasleader") == "true"
+    let needsLeader = call.requiresLeader
     switch route {
     case .unary(let body, let counters):
       if needsLeader && !context.hasLeader { return RefusedCall(call, counters, EtcdError.noLeader) }
@@ -53,7 +55,8 @@ package final class Services: CallRouter {
 
   /// Starts the watch feeds; succeeds when watches can be served.
   package func start() -> EventLoopFuture<Void> {
-    watches.start()
+    LeaderMonitor.start(context, on: monitorLoop)
+    return watches.start()
   }
 
   /// Ends all streams but snapshots, which end by themselves, and refuses new ones, so that clients go
@@ -101,6 +104,7 @@ package final class Services: CallRouter {
     case RPC.Maintenance.moveLeader: MaintenanceService.moveLeader
     case RPC.Maintenance.downgrade: MaintenanceService.downgrade
     case RPC.Auth.authStatus: AuthService.status
+    case RPC.Auth.authenticate: AuthService.authenticate
     case RPC.Health.check: HealthService.check
     default: unimplemented(rpc)
     }

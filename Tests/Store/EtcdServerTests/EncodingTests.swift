@@ -56,7 +56,7 @@ struct EncodingTests {
       return operation
     }
     var expectedInner = Etcdserverpb_TxnResponse()
-    expectedInner.header = part
+    expectedInner.header = Etcdserverpb_ResponseHeader()
     expectedInner.responses = [
       operation {
         $0.responsePut.header = part
@@ -68,7 +68,7 @@ struct EncodingTests {
     expected.succeeded = true
     expected.responses = [
       operation {
-        $0.responseRange.header = part
+        $0.responseRange.header.revision = 299
         $0.responseRange.kvs = [message(sample)]
         $0.responseRange.count = 1
       },

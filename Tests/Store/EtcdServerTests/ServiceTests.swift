@@ -153,36 +153,69 @@ struct ServiceTests {
     }
   }
 
-  @Test("keep-alives of a lease that waits already take no room in the queue")
-  func repeatedKeepAlives() async throws {
-    #expect(ServiceLimits().maxKeepAlivesInFlight >= 100_000)
+  @Test(
+    "every keep-alive gets a response, in order, also after the client's half-close", arguments: [1, 4, 256])
+  func repeatedKeepAlives(batch: Int) async throws {
     var limits = ServiceLimits()
-    limits.maxKeepAlivesInFlight = 2
+    limits.maxWaitingKeepAlives = 2
+    limits.keepAliveBatch = batch
     try await TestServer.run(limits: limits) { server in
       for id: Int64 in 1...3 {
         var grant = Etcdserverpb_LeaseGrantRequest()
         grant.id = id
-        grant.ttl = 60
+        grant.ttl = 60 + id
         let _: Etcdserverpb_LeaseGrantResponse = try await server.call(RPC.Lease.leaseGrant, grant)
       }
       server.member.holdRenewals()
       let stream = try server.open(RPC.Lease.leaseKeepAlive)
-      for id: Int64 in [1, 2, 2, 2, 2, 2, 3, 2, 3] {
+      let ids: [Int64] = [1, 2, 2, 9, 2, 2, 3, 2, 9, 3]
+      for id in ids {
         var keepAlive = Etcdserverpb_LeaseKeepAliveRequest()
         keepAlive.id = id
         try stream.send(keepAlive)
       }
+      stream.halfClose()
       // A call on the same connection is answered after what was sent before it has been taken.
       _ = try await server.status(RPC.KV.range, Self.range("k"))
       server.member.letRenewalsGo()
-      var answered: [Int64] = []
-      for _ in 0..<3 {
-        let message = try #require(try await stream.next())
-        answered.append(
-          try Etcdserverpb_LeaseKeepAliveResponse(serializedBytes: Array(message.readableBytesView)).id)
+      var responses: [Etcdserverpb_LeaseKeepAliveResponse] = []
+      while let message = try await stream.next() {
+        responses.append(try .init(serializedBytes: Array(message.readableBytesView)))
       }
-      #expect(answered == [1, 2, 3])
+      #expect(responses.map(\.id) == ids)
+      #expect(responses.map(\.ttl) == ids.map { $0 == 9 ? 0 : 60 + $0 })
     }
+  }
+
+  @Test("streams of every kind that require a leader end without one, and the others stay")
+  func streamsRequiringLeader() async throws {
+    var limits = ServiceLimits()
+    limits.leaderLossTolerance = .milliseconds(100)
+    try await TestServer.run(limits: limits) { (server) async throws in
+      let metadata = Headers([(name: "hasleader", value: "true")])
+      let requiring = try [RPC.Watch.watch, RPC.Lease.leaseKeepAlive, RPC.Health.watch].map {
+        try server.open($0, metadata: metadata)
+      }
+      let other = try server.open(RPC.Lease.leaseKeepAlive)
+      _ = try await server.status(RPC.KV.range, Self.range("k"))
+      server.member.setLeader(nil)
+      for stream in requiring { #expect(try await Self.end(of: stream) == EtcdError.noLeader) }
+      try other.send(Etcdserverpb_LeaseKeepAliveRequest())
+      #expect(try await other.next() != nil)
+    }
+  }
+
+  @Test(
+    "the least TTL and the timeouts outlast an election",
+    arguments: [
+      (100, 2, 7000, 3000), (1000, 2, 7000, 3000), (1400, 3, 7800, 4200), (5000, 8, 15_000, 15_000),
+    ])
+  func timesFollowElectionTimeout(election: Int, ttl: Int, request: Int, leaderLoss: Int) {
+    var limits = ServiceLimits()
+    limits.allow(forElectionTimeout: .milliseconds(election))
+    #expect(limits.minLeaseTTL == Int64(ttl))
+    #expect(limits.requestTimeout == .milliseconds(Int64(request)))
+    #expect(limits.leaderLossTolerance == .milliseconds(Int64(leaderLoss)))
   }
 
   @Test("leases and their keys are read on the pool, not on a connection's loop")
@@ -218,7 +251,7 @@ struct ServiceTests {
     }
   }
 
-  @Test("without a leader, calls that ask for one are refused, and health says why")
+  @Test("without a leader, calls that ask for one are refused, and the member is still serving")
   func leaderless() async throws {
     try await TestServer.run { server in
       server.member.setLeader(nil)
@@ -229,10 +262,7 @@ struct ServiceTests {
       #expect(try await server.status(RPC.KV.range, local) == .ok)
       let health: Grpc_Health_V1_HealthCheckResponse = try await server.call(
         RPC.Health.check, Grpc_Health_V1_HealthCheckRequest())
-      #expect(health.status == .notServing)
-      let page = StatusPages.respond(
-        to: PlainRequest(method: "GET", path: "/health"), server.server.services.context)
-      #expect(page.status == 503)
+      #expect(health.status == .serving)
       server.member.refuse(.overloaded)
       #expect(try await server.status(RPC.KV.put, Self.put("k", "v")) == EtcdError.tooManyRequests)
     }

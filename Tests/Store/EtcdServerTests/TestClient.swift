@@ -125,6 +125,11 @@ final class TestStream {
     call.eventLoop.execute { call.value?.send(ByteBuffer(bytes: bytes)) }
   }
 
+  func halfClose() {
+    let call = call
+    call.eventLoop.execute { call.value?.halfClose() }
+  }
+
   func next() async throws -> ByteBuffer? {
     try await messages.next(isolation: nil)
   }

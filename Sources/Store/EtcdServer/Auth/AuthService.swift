@@ -11,6 +11,12 @@ enum AuthService {
     call.respond(try serialize(response))
   }
 
+  /// A client that has a user name takes this error to mean that it needs no token.
+  static let authenticate: UnaryBody = { _, message throws(GRPCStatus) in
+    let _: Etcdserverpb_AuthenticateRequest = try parse(message)
+    throw EtcdError.authNotEnabled
+  }
+
   static func unimplemented(_ method: String) -> UnaryBody {
     { _, _ throws(GRPCStatus) in
       throw EtcdError.unimplemented(

@@ -30,6 +30,8 @@ package enum EtcdError {
   package static let leaseNotFound = GRPCStatus(.notFound, "etcdserver: requested lease not found")
   package static let leaseExists = GRPCStatus(.failedPrecondition, "etcdserver: lease already exists")
   package static let leaseTTLTooLarge = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
+  package static let authNotEnabled = GRPCStatus(
+    .failedPrecondition, "etcdserver: authentication is not enabled")
   package static let noLeader = GRPCStatus(.unavailable, "etcdserver: no leader")
   package static let notLeader = GRPCStatus(.failedPrecondition, "etcdserver: not leader")
   package static let badTransferTarget = GRPCStatus(

@@ -17,6 +17,7 @@ final class UnaryCall: CallHandler {
   /// nil once it is answered or gone, so that neither keeps the other alive.
   private var call: (any ServerCall)?
   private var body: UnaryBody?
+  private var requestBytes = 0
   private let counters: MethodCounters
 
   init(
@@ -35,9 +36,7 @@ final class UnaryCall: CallHandler {
     }
     self.body = nil
     Failpoints.reach(.requestTaken)
-    guard message.readableBytes <= context.limits.maxRequestBytes else {
-      return fail(EtcdError.requestTooLarge)
-    }
+    requestBytes = message.readableBytes
     do throws(GRPCStatus) {
       try body(self, message)
     } catch {
@@ -86,10 +85,20 @@ final class UnaryCall: CallHandler {
 
 extension UnaryCall {
   /// Proposes `command` and answers with what `encode` makes of its outcome.
+  @inline(__always)
   func propose(
     _ command: Command,
     encode: @escaping @Sendable (CommandResult, Header) throws(GRPCStatus) -> ByteBuffer
   ) {
+    submit(command) { call, result, header throws(GRPCStatus) in call.respond(try encode(result, header)) }
+  }
+
+  /// Proposes `command`, and leaves the response to `applied` unless the command fails.
+  func submit(
+    _ command: Command,
+    applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
+  ) {
+    guard requestBytes <= context.limits.maxRequestBytes else { return fail(EtcdError.requestTooLarge) }
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     context.member.propose(command, timeout: timeout, on: eventLoop) { outcome in
       let call = bound.value
@@ -100,7 +109,7 @@ extension UnaryCall {
           switch outcome.result {
           case .failure(let error): throw GRPCStatus(error)
           case .success(let result):
-            call.respond(try encode(result, call.context.header(revision: outcome.revision)))
+            try applied(call, result, call.context.header(revision: outcome.revision))
           }
         } catch {
           call.fail(error)

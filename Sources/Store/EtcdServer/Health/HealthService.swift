@@ -2,7 +2,8 @@ import EtcdAPI
 import HTTP2
 import NIOCore
 
-/// `grpc.health.v1.Health`: a member serves while it knows a leader.
+/// `grpc.health.v1.Health`: as in etcd, a member serves with or without a quorum. Probes restart a member that
+/// does not, which would only delay the next election.
 enum HealthService {
   /// The server as a whole, and the name under which etcd registers itself.
   static let services: Set<String> = ["", "etcdserverpb.Health"]
@@ -12,7 +13,7 @@ enum HealthService {
     guard services.contains(request.service) else {
       throw GRPCStatus(.notFound, "unknown service \(request.service)")
     }
-    call.respond(try response(call.context.hasLeader ? .serving : .notServing))
+    call.respond(try response(call.context.streams.isEnded ? .notServing : .serving))
   }
 
   static func response(
@@ -24,50 +25,35 @@ enum HealthService {
   }
 }
 
-/// One `Health/Watch` stream: the status now, and again whenever it changes.
+/// One `Health/Watch` stream. The status does not change until the server stops, which ends the stream.
 final class HealthWatchCall: EndableStream {
-  private static let interval: TimeAmount = .milliseconds(500)
-
   private let context: ServiceContext
   private let counters: MethodCounters
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
-  private var last: Grpc_Health_V1_HealthCheckResponse.ServingStatus?
-  private var timer: RepeatedTask?
+  private var hasResponded = false
 
   init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters) {
     self.call = call
     self.context = context
     self.counters = counters
-    openID = context.streams.enter(self, on: call.eventLoop)
+    openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }
 
   func received(_ message: ByteBuffer) {
-    guard timer == nil, let call else { return }
+    guard !hasResponded else { return }
+    hasResponded = true
     do throws(GRPCStatus) {
       let request: Grpc_Health_V1_HealthCheckRequest = try parse(message)
-      guard HealthService.services.contains(request.service) else {
-        return call.send(try HealthService.response(.serviceUnknown))
-      }
+      let isKnown = HealthService.services.contains(request.service)
+      let response = try HealthService.response(isKnown ? .serving : .serviceUnknown)
+      call?.send(response)
     } catch {
-      return end(error)
+      end(error)
     }
-    let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    timer = call.eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: Self.interval) { _ in
-      bound.value.tell()
-    }
-  }
-
-  private func tell() {
-    let status: Grpc_Health_V1_HealthCheckResponse.ServingStatus = context.hasLeader ? .serving : .notServing
-    guard let call, status != last, let message = try? HealthService.response(status) else { return }
-    last = status
-    call.send(message)
   }
 
   func end(_ status: GRPCStatus) {
-    timer?.cancel()
-    timer = nil
     guard let call else { return }
     self.call = nil
     context.streams.leave(openID)
@@ -75,12 +61,13 @@ final class HealthWatchCall: EndableStream {
     call.finish(status)
   }
 
-  func receivedEnd() {}
+  func receivedEnd() {
+    if !hasResponded { end(GRPCStatus(.internalError, "the call received no request message")) }
+  }
+
   func writable() {}
 
   func cancelled() {
-    timer?.cancel()
-    timer = nil
     guard call != nil else { return }
     call = nil
     context.streams.leave(openID)

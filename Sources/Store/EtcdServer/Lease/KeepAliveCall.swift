@@ -5,8 +5,10 @@ import Keyspace
 import Member
 import NIOCore
 
-/// One `LeaseKeepAlive` stream. Renewals are answered in the order in which they came, one after the other;
-/// a lease that waits for its turn already is not queued again, as one answer tells its client the same.
+/// One `LeaseKeepAlive` stream. Every request gets a response, in the order of the requests.
+///
+/// Waiting requests are renewed in batches, which share the leader's round of heartbeats. Requests of one batch
+/// for the same lease share a renewal, since it begins after all of them have arrived.
 final class KeepAliveCall: EndableStream {
   private let context: ServiceContext
   private let counters: MethodCounters
@@ -14,9 +16,9 @@ final class KeepAliveCall: EndableStream {
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
   private var waiting = CircularBuffer<LeaseID>()
-  /// The same leases.
-  private var isWaiting: Set<LeaseID> = []
-  private var isRenewing = false
+  /// The requests under way that have no response yet, and the results of their renewals so far.
+  private var batch = CircularBuffer<LeaseID>()
+  private var results: [LeaseID: Result<Int64, RequestError>] = [:]
   private var clientIsDone = false
 
   init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters) {
@@ -24,7 +26,7 @@ final class KeepAliveCall: EndableStream {
     self.context = context
     self.counters = counters
     eventLoop = call.eventLoop
-    openID = context.streams.enter(self, on: eventLoop)
+    openID = context.streams.enter(self, on: eventLoop, requiresLeader: call.requiresLeader)
   }
 
   func received(_ message: ByteBuffer) {
@@ -41,10 +43,8 @@ final class KeepAliveCall: EndableStream {
     } catch {
       return end(error)
     }
-    guard !isWaiting.contains(id) else { return }
-    guard waiting.count < context.limits.maxKeepAlivesInFlight else { return end(EtcdError.tooManyRequests) }
     waiting.append(id)
-    isWaiting.insert(id)
+    if waiting.count >= context.limits.maxWaitingKeepAlives { call?.setReceivingPaused(true) }
     renewNext()
   }
 
@@ -75,37 +75,42 @@ final class KeepAliveCall: EndableStream {
   private func forget() {
     context.streams.leave(openID)
     waiting.removeAll()
-    isWaiting = []
+    batch.removeAll()
   }
 
   private func renewNext() {
-    guard let call, !isRenewing else { return }
-    guard let id = waiting.first else {
+    guard let call, batch.isEmpty else { return }
+    guard !waiting.isEmpty else {
       if clientIsDone { end(.ok) }
       return
     }
     guard call.bufferedBytes < context.limits.watchBufferBytes else { return }
-    waiting.removeFirst()
-    isWaiting.remove(id)
-    isRenewing = true
+    while batch.count < context.limits.keepAliveBatch, let id = waiting.popFirst() { batch.append(id) }
+    if waiting.count < context.limits.maxWaitingKeepAlives { call.setReceivingPaused(false) }
+    results.removeAll(keepingCapacity: true)
+    // Taken first, so that a response never reports a renewal at a revision after the lease's revocation.
+    let header = context.header()
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
-    context.member.renewLease(id, timeout: context.limits.requestTimeout, on: eventLoop) { result in
-      bound.value.renewed(id, result)
+    var asked: Set<LeaseID> = []
+    for id in batch where asked.insert(id).inserted {
+      context.member.renewLease(id, timeout: context.limits.requestTimeout, on: eventLoop) { result in
+        bound.value.renewed(id, result, header)
+      }
     }
   }
 
-  /// A lease that isn't there is answered with a TTL of 0; anything else ends the stream.
-  private func renewed(_ id: LeaseID, _ result: Result<Int64, RequestError>) {
-    isRenewing = false
+  /// A lease that does not exist gets a TTL of 0. Any other failure ends the stream.
+  private func renewed(_ id: LeaseID, _ result: Result<Int64, RequestError>, _ header: Header) {
     Failpoints.reach(.leaseRenewed)
-    guard let call else { return }
-    var ttl: Int64 = 0
-    switch result {
-    case .success(let seconds): ttl = seconds
-    case .failure(.keyspace(.leaseNotFound)): break
-    case .failure(let error): return end(GRPCStatus(error))
+    results[id] = result
+    while let call, let next = batch.first, let result = results[next] {
+      batch.removeFirst()
+      switch result {
+      case .success(let ttl): call.send(Self.response(header, id: next, ttl: ttl))
+      case .failure(.keyspace(.leaseNotFound)): call.send(Self.response(header, id: next, ttl: 0))
+      case .failure(let error): return end(GRPCStatus(error))
+      }
     }
-    call.send(Self.response(context.header(), id: id, ttl: ttl))
     renewNext()
   }
 

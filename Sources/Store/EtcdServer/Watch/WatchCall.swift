@@ -12,15 +12,13 @@ final class WatchCall: EndableStream {
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
   private var stream: WatchStreamID?
-  let needsLeader: Bool
 
   init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters, _ hub: WatchHub) {
     self.call = call
     self.context = context
     self.counters = counters
     watches = hub.watches(on: call.eventLoop)
-    needsLeader = call.headers.first("hasleader") == "true"
-    openID = context.streams.enter(self, on: call.eventLoop)
+    openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }
 
   func received(_ message: ByteBuffer) {
@@ -42,10 +40,8 @@ final class WatchCall: EndableStream {
     }
   }
 
-  /// As in etcd, a client that has said all it wants ends its watches.
-  func receivedEnd() {
-    end(.ok)
-  }
+  /// A client that has no more requests still gets the events of its watches, until it cancels the call.
+  func receivedEnd() {}
 
   func writable() {
     guard let stream else { return }

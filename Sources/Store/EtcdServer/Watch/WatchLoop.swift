@@ -19,7 +19,6 @@ final class WatchLoop {
   private var nextStream: WatchStreamID = 1
   private var isReading = false
   private var isDelivering = false
-  private var leaderlessSince: NIODeadline?
 
   init(_ context: ServiceContext, loop: any EventLoop, revision: Int64) {
     self.context = context
@@ -186,19 +185,6 @@ final class WatchLoop {
     loop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
       bound.value.changeWatches { $0.progressTick() }
     }
-    loop.scheduleRepeatedTask(initialDelay: .milliseconds(250), delay: .milliseconds(250)) { _ in
-      bound.value.checkLeader()
-    }
-  }
-
-  /// Streams that asked for a leader end once there was none for as long as is tolerated.
-  private func checkLeader() {
-    guard !context.hasLeader else { return leaderlessSince = nil }
-    let now = NIODeadline.now()
-    let since = leaderlessSince ?? now
-    leaderlessSince = since
-    guard now - since >= context.limits.leaderLossTolerance else { return }
-    for call in Array(calls.values) where call.needsLeader { call.end(EtcdError.noLeader) }
   }
 }
 

@@ -53,21 +53,44 @@ enum DeleteEncoding {
   }
 }
 
-/// etcd gives each part of a txn's answer a header that holds the revision alone.
+/// etcd gives each operation of a txn a header that holds only a revision: the one before the txn up to its first
+/// change, and the new one from there on. The header of a nested txn is empty.
 enum TxnEncoding {
-  static func size(_ header: Header?, _ result: TxnResult, part: Header) -> Int {
-    var size = (header.map { WireSize.message($0.size) } ?? 0) + WireSize.field(result.succeeded)
+  /// The revision that the operations see, as the encoding passes them in order.
+  struct Progress {
+    private let last: Int64
+    private var current: Int64
+
+    init(_ result: TxnResult, revision: Int64) {
+      last = revision
+      current = result.hasChanges ? revision - 1 : revision
+    }
+
+    /// Passes an operation, and returns its header. A nested txn's operations are passed one by one.
+    mutating func pass(_ operation: TxnResult.OperationResult) -> Header {
+      if case .txn = operation { return Header(clusterID: 0, memberID: 0, revision: 0, term: 0) }
+      if operation.hasChanges { current = last }
+      return Header(clusterID: 0, memberID: 0, revision: current, term: 0)
+    }
+  }
+
+  static func size(_ header: Header, _ result: TxnResult, _ progress: inout Progress) -> Int {
+    var size = WireSize.message(header.size) + WireSize.field(result.succeeded)
     for operation in result.results {
-      size += WireSize.message(WireSize.message(self.size(of: operation, part)))
+      size += WireSize.message(WireSize.message(self.size(of: operation, &progress)))
     }
     return size
   }
 
-  static func write(_ header: Header?, _ result: TxnResult, part: Header, to writer: inout WireWriter) {
-    header?.write(to: &writer)
+  static func write(
+    _ header: Header, _ result: TxnResult, _ progress: inout Progress, to writer: inout WireWriter
+  ) {
+    header.write(to: &writer)
     writer.field(0x10, result.succeeded)
     for operation in result.results {
-      let inner = size(of: operation, part)
+      var ahead = progress
+      let inner = size(of: operation, &ahead)
+      let part = progress.pass(operation)
       writer.message(0x1A, size: WireSize.message(inner))
       switch operation {
       case .range(let range):
@@ -81,17 +104,33 @@ enum TxnEncoding {
         DeleteEncoding.write(part, deleted: deleted, previous: previous, to: &writer)
       case .txn(let txn):
         writer.message(0x22, size: inner)
-        write(part, txn, part: part, to: &writer)
+        write(part, txn, &progress, to: &writer)
       }
     }
   }
 
-  private static func size(of operation: TxnResult.OperationResult, _ part: Header) -> Int {
-    switch operation {
+  private static func size(of operation: TxnResult.OperationResult, _ progress: inout Progress) -> Int {
+    let part = progress.pass(operation)
+    return switch operation {
     case .range(let range): RangeEncoding.size(part, range)
     case .put(let previous): PutEncoding.size(part, previous: previous)
     case .delete(let deleted, let previous): DeleteEncoding.size(part, deleted: deleted, previous: previous)
-    case .txn(let txn): size(part, txn, part: part)
+    case .txn(let txn): size(part, txn, &progress)
+    }
+  }
+}
+
+extension TxnResult {
+  fileprivate var hasChanges: Bool { results.contains { $0.hasChanges } }
+}
+
+extension TxnResult.OperationResult {
+  fileprivate var hasChanges: Bool {
+    switch self {
+    case .range: false
+    case .put: true
+    case .delete(let deleted, _): deleted > 0
+    case .txn(let txn): txn.hasChanges
     }
   }
 }
@@ -117,9 +156,10 @@ package enum KVEncoding {
   }
 
   package static func txn(_ header: Header, _ result: TxnResult) -> ByteBuffer {
-    let part = Header(clusterID: 0, memberID: 0, revision: header.revision, term: 0)
-    return WireWriter.buffer(size: TxnEncoding.size(header, result, part: part)) {
-      TxnEncoding.write(header, result, part: part, to: &$0)
+    var writing = TxnEncoding.Progress(result, revision: header.revision)
+    var measuring = writing
+    return WireWriter.buffer(size: TxnEncoding.size(header, result, &measuring)) {
+      TxnEncoding.write(header, result, &writing, to: &$0)
     }
   }
 

@@ -19,6 +19,12 @@ package struct WatchRequest: Hashable, Sendable {
   package init(range: KeyRange) {
     self.range = range
   }
+
+  /// Why no watch can be created for this request, in etcd's words.
+  var refusal: String? {
+    if startRevision < 0 { return "etcdserver: mvcc: required revision has been compacted" }
+    return range.isEmpty ? "mvcc: watcher range is empty" : nil
+  }
 }
 
 /// What is to be sent on one stream, in the order in which the shard gives it.

@@ -65,9 +65,9 @@ package struct WatchShard: Sendable {
   package mutating func create(_ stream: WatchStreamID, _ request: WatchRequest, currentRevision: Int64) {
     var state = streams[stream] ?? WatchStream(capacity: limits.initialCapacity)
     let header = max(revision, currentRevision)
-    guard !request.range.isEmpty else {
+    if let reason = request.refusal {
       streams[stream] = state
-      return outputs.append(.refused(stream, reason: "mvcc: watcher range is empty", revision: header))
+      return outputs.append(.refused(stream, reason: reason, revision: header))
     }
     var id = request.watchID
     if id == 0 {
@@ -79,7 +79,7 @@ package struct WatchShard: Sendable {
       return outputs.append(.refused(stream, reason: reason, revision: header))
     }
     outputs.append(.created(stream, watchID: id, revision: header))
-    var start = request.startRevision == 0 ? header + 1 : max(1, request.startRevision)
+    var start = request.startRevision == 0 ? header + 1 : request.startRevision
     if Planted.has(.watchRepeatsRevision), start > 3, start > compactRevision, start <= revision + 1 {
       start -= 1
     }
