@@ -28,7 +28,33 @@ private func object(
   return ["metadata": metadata]
 }
 
+extension OwnerGraph {
+  /// Every object here is of the kind that its dependents name.
+  fileprivate mutating func apply(_ change: ReflectorState.Change, of resource: GroupVersionResource)
+    -> [Work]
+  {
+    apply(change, of: resource, kind: GroupKind(group: "apps", kind: "ReplicaSet"))
+  }
+}
+
 @Suite struct OwnerGraphTests {
+  @Test(arguments: ["", "other"], [true, false])
+  func `a reference across namespaces is reported and checked, whichever is seen first`(
+    namespace: String, isOwnerFirst: Bool
+  ) throws {
+    var graph = OwnerGraph()
+    var dependent = object(2, owners: [1])
+    dependent.set("metadata", "namespace", to: .string(namespace))
+    let place = OwnerGraph.Place(resource: .pods, key: dependent.key, uid: uid(2))
+    let owner = try #require(OwnerReference.all(of: dependent).first)
+
+    _ = graph.apply(.put(isOwnerFirst ? object(1) : dependent), of: .pods)
+    let work = graph.apply(.put(isOwnerFirst ? dependent : object(1)), of: .pods)
+
+    #expect(work == [.invalidNamespace(dependent: place, owner: owner), .dependent(id(2))])
+    #expect(!graph.resolves(owner, from: namespace) && graph.resolves(owner, from: "shop"))
+  }
+
   @Test("given an owner and its dependents, when it goes, then each dependent is looked at; not before")
   func background() {
     var graph = OwnerGraph()

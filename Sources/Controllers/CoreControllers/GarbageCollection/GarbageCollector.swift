@@ -9,6 +9,7 @@ internal import Synchronization
 final class GarbageCollector: Sendable {
   private struct Monitor {
     let resource: GroupVersionResource
+    let kind: GroupKind
     let task: Task<Void, Never>
     var hasSynced = false
   }
@@ -24,17 +25,21 @@ final class GarbageCollector: Sendable {
   private let graph = Mutex(OwnerGraph())
   private let discovery = Mutex(Discovery([]))
   private let monitors = Mutex<[GroupResource: Monitor]>([:])
-  /// Objects whose deletion a watch told of: they never come back. Not those that were asked for in vain, since a
-  /// reference may have a living uid and a wrong name.
-  private let absent = Mutex<Set<ObjectID>>([])
+  /// Objects whose deletion a watch reported. They are known to be gone even after their CRD is.
+  private let absent = Mutex<[ObjectID: ObjectCoordinates]>([:])
+  private let recorder: EventRecorder
   private let queue = WorkQueue<OwnerGraph.Work>()
   private let discoveries = WorkQueue<Bool>()
 
-  init(_ client: KubeClient) { self.client = client }
+  init(_ client: KubeClient) {
+    self.client = client
+    recorder = EventRecorder(client, component: "garbage-collector-controller")
+  }
 
   func run() async {
     discoveries.add(true)
     await withTaskGroup { group in
+      group.addTask { await self.recorder.run() }
       group.addTask {
         await self.discoveries.run { _ in await self.syncMonitors() }
       }
@@ -73,26 +78,26 @@ final class GarbageCollector: Sendable {
         monitors[name] = nil
       }
       for found in wanted where monitors[found.resource.groupResource] == nil {
-        monitors[found.resource.groupResource] = startMonitor(found.resource)
+        monitors[found.resource.groupResource] = startMonitor(found.resource, found.kind.groupKind)
       }
       return gone
     }
     for monitor in gone {
       monitor.task.cancel()
-      apply(.replace([]), monitor.resource)
+      apply(.replace([]), monitor.resource, monitor.kind)
     }
     return .again(after: Self.discoveryPeriod)
   }
 
-  private func startMonitor(_ resource: GroupVersionResource) -> Monitor {
+  private func startMonitor(_ resource: GroupVersionResource, _ kind: GroupKind) -> Monitor {
     var selection = ListOptions()
     selection.onlyMetadata = true
     // Any change of a CRD may change what is served.
     selection.onlyOwnership = resource != .customResourceDefinitions
     let reflector = Reflector(client, resource, selection, transform: Self.trim) { [weak self] change in
-      self?.apply(change, resource)
+      self?.apply(change, resource, kind)
     }
-    return Monitor(resource: resource, task: Task { await reflector.run() })
+    return Monitor(resource: resource, kind: kind, task: Task { await reflector.run() })
   }
 
   /// A list is held until it is whole, and the graph needs nothing of what can be large in it.
@@ -101,14 +106,15 @@ final class GarbageCollector: Sendable {
     object.remove("metadata", "annotations")
   }
 
-  private func apply(_ change: ReflectorState.Change, _ resource: GroupVersionResource) {
+  private func apply(_ change: ReflectorState.Change, _ resource: GroupVersionResource, _ kind: GroupKind) {
     if case .remove(let object) = change {
       absent.withLock { absent in
-        if absent.count >= Self.rememberedAbsent { absent = [] }
-        absent.insert(ObjectID(object.uid))
+        if absent.count >= Self.rememberedAbsent { absent = [:] }
+        absent[ObjectID(object.uid)] = ObjectCoordinates(
+          kind: kind, namespace: object.namespace, name: object.name)
       }
     }
-    add(graph.withLock { $0.apply(change, of: resource) })
+    add(graph.withLock { $0.apply(change, of: resource, kind: kind) })
     if case .replace = change { monitors.withLock { $0[resource.groupResource]?.hasSynced = true } }
     // It takes the servers a moment to serve what a new CRD defines.
     if resource == .customResourceDefinitions { discoveries.add(true, after: .seconds(1)) }
@@ -132,7 +138,11 @@ final class GarbageCollector: Sendable {
   private func reconcile(_ work: OwnerGraph.Work) async -> WorkQueue<OwnerGraph.Work>.Outcome {
     do throws(APIStatus) {
       switch work {
-      case .dependent(let id): try await reconcileDependent(id)
+      case .dependent(let id):
+        try await reconcileDependent(id)
+        // No watch reports the deletion of an owner that none has seen, such as an Event. It is polled with backoff.
+        if hasUnobservedOwner(id) { return .failed }
+      case .invalidNamespace(let dependent, let owner): warn(dependent, ofInvalidNamespace: owner)
       case .owner(let id): try await reconcileOwner(id)
       }
       return .done
@@ -146,11 +156,55 @@ final class GarbageCollector: Sendable {
     }
   }
 
+  private func hasUnobservedOwner(_ id: ObjectID) -> Bool {
+    let unobserved = graph.withLock { graph -> [OwnerReference] in
+      guard let owned = graph.owned[id], !owned.isBeingDeleted else { return [] }
+      return owned.owners.filter {
+        !graph.isPresent($0.id) && !isOutOfScope($0, from: owned.place.key.namespace)
+      }
+    }
+    return absent.withLock { absent in unobserved.contains { absent[$0.id] == nil } }
+  }
+
+  /// Whether a cluster-scoped dependent names a namespaced kind, which leaves no place to look for the owner.
+  private func isOutOfScope(_ owner: OwnerReference, from namespace: String) -> Bool {
+    namespace.isEmpty && resource(of: owner)?.isNamespaced == true
+  }
+
+  private func resource(of owner: OwnerReference) -> DiscoveredResource? {
+    discovery.withLock { discovery in
+      discovery.resource(of: owner.kind)
+        ?? discovery.preferred.first {
+          $0.kind.group == owner.kind.group && $0.kind.kind.lowercased() == owner.kind.kind
+        }
+    }
+  }
+
+  private func warn(_ dependent: OwnerGraph.Place, ofInvalidNamespace owner: OwnerReference) {
+    guard let kind = discovery.withLock({ $0.all.first { $0.resource == dependent.resource }?.kind }) else {
+      return
+    }
+    let namespace = dependent.key.namespace
+    let object: JSONValue = [
+      "apiVersion": .string(kind.apiVersion), "kind": .string(kind.kind),
+      "metadata": [
+        "name": .string(dependent.key.name), "namespace": .string(namespace), "uid": .string(dependent.uid),
+      ],
+    ]
+    recorder.record(
+      object, type: "Warning", reason: "OwnerRefInvalidNamespace",
+      message:
+        "ownerRef [\(owner.kind.apiVersion)/\(owner.kind.kind), namespace: \(namespace), name: \(owner.name), "
+        + "uid: \(owner.uid)] does not exist in namespace \(goQuoted(namespace))")
+  }
+
   private func reconcileDependent(_ id: ObjectID) async throws(APIStatus) {
     let found = graph.withLock { graph -> (place: OwnerGraph.Place, hasDependents: Bool, hasEnding: Bool)? in
       guard let owned = graph.owned[id], !owned.isBeingDeleted || graph.isEndingBeforeItself(id),
         // All is well as long as no owner is missing: it would have been told of.
-        owned.owners.contains(where: { !graph.isPresent($0.id) || graph.isEndingBeforeItself($0.id) })
+        owned.owners.contains(where: {
+          !graph.resolves($0, from: owned.place.key.namespace) || graph.isEndingBeforeItself($0.id)
+        })
       else { return nil }
       let dependents = graph.dependents(of: id)
       return (
@@ -166,6 +220,8 @@ final class GarbageCollector: Sendable {
     }
     var owners: [(uid: String, state: DependentVerdict.Owner)] = []
     for owner in OwnerReference.all(of: object) {
+      // As in Kubernetes, such an object is neither deleted nor changed until its reference is corrected.
+      if isOutOfScope(owner, from: found.place.key.namespace) { return }
       owners.append((owner.uid, try await state(of: owner, in: found.place.key.namespace)))
     }
     let verdict = DependentVerdict.of(
@@ -207,16 +263,17 @@ final class GarbageCollector: Sendable {
     of owner: OwnerReference, in namespace: String
   ) async throws(APIStatus) -> DependentVerdict.Owner {
     let known = graph.withLock { graph -> DependentVerdict.Owner? in
-      graph.isEndingBeforeItself(owner.id) ? .ending : graph.isPresent(owner.id) ? .there : nil
+      guard graph.resolves(owner, from: namespace) else { return nil }
+      return graph.isEndingBeforeItself(owner.id) ? .ending : .there
     }
     if let known { return known }
-    if absent.withLock({ $0.contains(owner.id) }) { return .gone }
-    guard let found = discovery.withLock({ $0.resource(of: owner.kind) }) else {
+    if absent.withLock({ $0[owner.id]?.match(owner, from: namespace) == .exact }) { return .gone }
+    guard let found = resource(of: owner) else {
       throw APIStatus(
         code: 500, reason: "InternalError",
         message: "owner \(owner.name) has kind \(owner.kind), which the server does not serve")
     }
-    // An object of no namespace can't belong to one that has one: upstream leaves it alone.
+    // Discovery may have changed since the caller checked the scope.
     if found.isNamespaced, namespace.isEmpty { return .there }
     let key = ObjectKey(namespace: found.isNamespaced ? namespace : "", name: owner.name)
     let place = OwnerGraph.Place(resource: found.resource, key: key, uid: owner.uid)

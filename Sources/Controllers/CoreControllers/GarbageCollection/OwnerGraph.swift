@@ -9,13 +9,15 @@ internal import KubeSchema
 /// Invariants:
 /// - `dependents[owner]` has exactly the objects of `owned` that name it;
 /// - an object is in `owned` only when it names an owner, and in `ending` only while it is being deleted with
-///   dependents to see to. Of all others just the uid is known.
+///   dependents to see to. Of all others only the UID and the coordinates are known.
 struct OwnerGraph: Sendable {
   enum Work: Hashable, Sendable {
     /// Does the object still belong to anyone?
     case dependent(ObjectID)
     /// An object that ends: are its dependents seen to?
     case owner(ObjectID)
+    /// The dependent names an owner in another namespace, which its users are warned of.
+    case invalidNamespace(dependent: Place, owner: OwnerReference)
   }
 
   /// Where an object is found.
@@ -41,7 +43,7 @@ struct OwnerGraph: Sendable {
   static let foregroundFinalizer = "foregroundDeletion"
   static let orphanFinalizer = "orphan"
 
-  private var present: [ObjectID: GroupVersionResource] = [:]
+  private var present: [ObjectID: (resource: GroupVersionResource, coordinates: ObjectCoordinates)] = [:]
   private(set) var owned: [ObjectID: Owned] = [:]
   private var dependents: [ObjectID: Set<ObjectID>] = [:]
   private(set) var ending: [ObjectID: (place: Place, how: Ending)] = [:]
@@ -49,6 +51,11 @@ struct OwnerGraph: Sendable {
   func isPresent(_ id: ObjectID) -> Bool { present[id] != nil }
   func isEndingBeforeItself(_ id: ObjectID) -> Bool { ending[id]?.how == .foreground }
   func dependents(of id: ObjectID) -> [Owned] { (dependents[id] ?? []).compactMap { owned[$0] } }
+
+  /// Whether the owner is present, and is the object that the reference names from the dependent's namespace.
+  func resolves(_ owner: OwnerReference, from namespace: String) -> Bool {
+    present[owner.id]?.coordinates.match(owner, from: namespace) == .exact
+  }
 
   /// The dependents without whose end `id` must not end.
   func blocking(_ id: ObjectID) -> [Owned] {
@@ -64,27 +71,47 @@ struct OwnerGraph: Sendable {
 
   // MARK: What the watches tell
 
-  mutating func apply(_ change: ReflectorState.Change, of resource: GroupVersionResource) -> [Work] {
+  mutating func apply(_ change: ReflectorState.Change, of resource: GroupVersionResource, kind: GroupKind)
+    -> [Work]
+  {
     switch change {
-    case .put(let object): return put(object, resource)
+    case .put(let object): return put(object, resource, kind)
     case .remove(let object): return remove(ObjectID(object.uid))
     case .replace(let objects):
       let kept = Set(objects.map { ObjectID($0.uid) })
-      let gone = present.filter { $0.value == resource && !kept.contains($0.key) }
-      return gone.keys.flatMap { remove($0) } + objects.flatMap { put($0, resource) }
+      let gone = present.filter { $0.value.resource == resource && !kept.contains($0.key) }
+      return gone.keys.flatMap { remove($0) } + objects.flatMap { put($0, resource, kind) }
     }
   }
 
-  private mutating func put(_ object: JSONValue, _ resource: GroupVersionResource) -> [Work] {
+  private mutating func put(_ object: JSONValue, _ resource: GroupVersionResource, _ kind: GroupKind)
+    -> [Work]
+  {
     let id = ObjectID(object.uid)
-    if present[id] == nil { present[id] = resource }
+    var work: [Work] = []
+    if present[id] == nil {
+      present[id] = (resource, ObjectCoordinates(kind: kind, namespace: object.namespace, name: object.name))
+      for dependent in dependents(of: id) {
+        work += dependent.owners.filter { $0.id == id }.flatMap { verify($0, of: dependent.place) }
+      }
+    }
     let owners = OwnerReference.all(of: object)
     let how = Self.ending(object)
     // Most objects end here.
-    if owners.isEmpty, how == nil, owned[id] == nil, ending[id] == nil { return [] }
+    if owners.isEmpty, how == nil, owned[id] == nil, ending[id] == nil { return work }
     let place = Place(resource: resource, key: object.key, uid: object.uid)
     let isBeingDeleted = object.at("metadata", "deletionTimestamp") != nil
-    return link(id, place, owners, isBeingDeleted) + end(id, place, how)
+    return work + link(id, place, owners, isBeingDeleted) + end(id, place, how)
+  }
+
+  /// The work for a reference that does not name a present object.
+  private func verify(_ owner: OwnerReference, of dependent: Place) -> [Work] {
+    switch present[owner.id]?.coordinates.match(owner, from: dependent.key.namespace) {
+    case .exact: []
+    case .otherKindOrName, nil: [.dependent(ObjectID(dependent.uid))]
+    case .otherNamespace:
+      [.invalidNamespace(dependent: dependent, owner: owner), .dependent(ObjectID(dependent.uid))]
+    }
   }
 
   private mutating func link(
@@ -101,7 +128,8 @@ struct OwnerGraph: Sendable {
     }
     for owner in owners {
       dependents[owner.id, default: []].insert(id)
-      if !isPresent(owner.id) || isEndingBeforeItself(owner.id) { work.append(.dependent(id)) }
+      work += verify(owner, of: place)
+      if isEndingBeforeItself(owner.id) { work.append(.dependent(id)) }
     }
     return work
   }

@@ -83,13 +83,16 @@ package struct EventCorrelation: Sendable {
     let space = note.object["namespace"]?.string ?? ""
     let (nanoseconds, _) = clock.seconds.multipliedReportingOverflow(by: 1_000_000_000)
     let suffix = String(UInt64(bitPattern: nanoseconds &+ Int64(clock.nanoseconds)), radix: 16)
+    var name = "\(note.object["name"]?.string ?? "").\(suffix)"
+    // An object's name can be too long for this, or have a colon, as those of roles do.
+    if !NameRules.dnsSubdomain(name).isEmpty { name = "\(note.object["uid"]?.string ?? "event").\(suffix)" }
     let time = JSONValue.string(clock.text)
     var source: JSONValue = ["component": .string(component)]
     if !host.isEmpty { source["host"] = .string(host) }
     return [
       "apiVersion": "v1", "kind": "Event",
       "metadata": [
-        "name": .string("\(note.object["name"]?.string ?? "").\(suffix)"),
+        "name": .string(name),
         "namespace": .string(space.isEmpty ? "default" : space),
       ],
       "involvedObject": note.object, "type": .string(note.type), "reason": .string(note.reason),
