@@ -150,7 +150,8 @@ private struct JSONTreeBuilder {
         let value = build(text, entries, at + 1)
         prefix(from: known, key)
         if object.insert(key, value), duplicates.count < Self.maxDuplicates {
-          duplicates.append(shortened(key))
+          // The key precedes what its value holds.
+          duplicates.insert(shortened(key), at: known)
         }
       }
       return .object(object)

@@ -50,7 +50,7 @@ package struct JSONNumber: Sendable, Hashable {
   }
 
   /// The significant digits, and the power of ten of the first, of Swift's shortest text.
-  private static func parts(_ text: String) -> (digits: [UInt8], exponent: Int) {
+  static func parts(_ text: String) -> (digits: [UInt8], exponent: Int) {
     var digits: [UInt8] = []
     var power = 0
     var point: Int?

@@ -1,184 +1,144 @@
-/// An amount of a resource: a decimal number with a suffix, `500m`, `1.5Gi`, `12e6`. Kept exactly, down to a
-/// billionth; what is finer is rounded away from zero, as upstream does.
+/// An amount of a resource: a decimal number with a suffix, such as `500m`, `1.5Gi` or `12e6`.
+///
+/// It is exact to a billionth and to 37 significant digits. Finer fractions are rounded away from zero, as in
+/// Kubernetes.
 package struct Quantity: Sendable {
   package enum Format: Sendable {
     case decimalSI, binarySI, decimalExponent
   }
 
-  /// Billionths. Amounts beyond what 2^63 whole ones are become that, as upstream caps them.
-  private let nanos: Int128
+  /// The amount is `mantissa` × 10^`exponent` billionths. The exponent is zero unless the mantissa has all of
+  /// its `precision` digits, so equal amounts have equal members.
+  private let mantissa: Int128
+  private let exponent: Int
   package let format: Format
+  /// The text that was parsed, if Kubernetes returns it unchanged.
+  private var spelling: String?
 
+  private static let precision = 37
+  private static let mantissaLimit: Int128 = 10_000_000_000_000_000_000_000_000_000_000_000_000
   private static let one: Int128 = 1_000_000_000
-  private static let most = Int128(Int64.max) * one
+  private static let milli: Int128 = 1_000_000
+  /// Kubernetes caps amounts with a binary suffix, and only those.
+  private static let largestBinary = Quantity(Int64.max, format: .binarySI)
 
-  private init(nanos: Int128, format: Format) {
-    self.nanos = nanos
+  private init(mantissa: Int128, exponent: Int = 0, format: Format) {
+    var (mantissa, exponent) = (mantissa, mantissa == 0 ? 0 : exponent)
+    if mantissa.magnitude >= Self.mantissaLimit.magnitude {
+      (mantissa, exponent) = (mantissa / 10, exponent + 1)
+    }
+    while exponent > 0, mantissa.magnitude * 10 < Self.mantissaLimit.magnitude {
+      (mantissa, exponent) = (mantissa * 10, exponent - 1)
+    }
+    self.mantissa = mantissa
+    self.exponent = exponent
     self.format = format
   }
 
   package init(_ value: Int64, format: Format = .decimalSI) {
-    self.init(nanos: Int128(value) * Self.one, format: format)
+    self.init(mantissa: Int128(value) * Self.one, format: format)
   }
 
-  package init(milli: Int64) { self.init(nanos: Int128(milli) * 1_000_000, format: .decimalSI) }
+  package init(milli: Int64) { self.init(mantissa: Int128(milli) * Self.milli, format: .decimalSI) }
 
-  /// nil for a text that is no quantity.
+  /// Returns nil if the text is not a quantity.
   package init?(_ text: String) {
-    let bytes = Array(text.utf8)
-    guard bytes.count <= 512 else { return nil }
-    var at = 0
-    var isNegative = false
-    if at < bytes.count, bytes[at] == UInt8(ascii: "+") || bytes[at] == UInt8(ascii: "-") {
-      isNegative = bytes[at] == UInt8(ascii: "-")
-      at += 1
-    }
-    var digits: [UInt8] = []
-    var fraction = 0
-    var hasPoint = false
-    while at < bytes.count {
-      if bytes[at] &- 48 < 10 {
-        digits.append(bytes[at] - 48)
-        if hasPoint { fraction += 1 }
-      } else if bytes[at] == UInt8(ascii: "."), !hasPoint {
-        hasPoint = true
-      } else {
-        break
-      }
-      at += 1
-    }
-    guard !digits.isEmpty, let suffix = Self.suffix(bytes[at...]) else { return nil }
-    let amount = Self.scaled(digits, power: suffix.power - fraction, factor: suffix.factor)
-    self.init(nanos: isNegative ? -amount : amount, format: suffix.format)
+    guard let syntax = try? QuantitySyntax(text) else { return nil }
+    self.init(syntax, text)
   }
 
-  /// `power` of ten, or `factor`, a power of two.
-  private static func suffix(
-    _ text: ArraySlice<UInt8>
-  ) -> (power: Int, factor: Int128, format: Format)? {
-    switch String(decoding: text, as: UTF8.self) {
-    case "": return (0, 1, .decimalSI)
-    case "n": return (-9, 1, .decimalSI)
-    case "u": return (-6, 1, .decimalSI)
-    case "m": return (-3, 1, .decimalSI)
-    case "k": return (3, 1, .decimalSI)
-    case "M": return (6, 1, .decimalSI)
-    case "G": return (9, 1, .decimalSI)
-    case "T": return (12, 1, .decimalSI)
-    case "P": return (15, 1, .decimalSI)
-    case "E": return (18, 1, .decimalSI)
-    case "Ki": return (0, 1 << 10, .binarySI)
-    case "Mi": return (0, 1 << 20, .binarySI)
-    case "Gi": return (0, 1 << 30, .binarySI)
-    case "Ti": return (0, 1 << 40, .binarySI)
-    case "Pi": return (0, 1 << 50, .binarySI)
-    case "Ei": return (0, 1 << 60, .binarySI)
-    case let other:
-      guard other.utf8.first == UInt8(ascii: "e") || other.utf8.first == UInt8(ascii: "E"),
-        let power = Int(other.dropFirst()), (-1_000_000...1_000_000).contains(power)
-      else { return nil }
-      return (power, 1, .decimalExponent)
+  /// Parses the text of a JSON string or number, which may have spaces around it.
+  package init(decoding text: String) throws(QuantityError) {
+    var scalars = text.unicodeScalars[...]
+    // Kubernetes trims before it unescapes, so a tab or a line break stays and is an error.
+    func isSpace(_ scalar: Unicode.Scalar?) -> Bool {
+      scalar.map { $0 == " " || (!$0.isASCII && $0.properties.isWhitespace) } ?? false
     }
+    while isSpace(scalars.first) { scalars.removeFirst() }
+    while isSpace(scalars.last) { scalars.removeLast() }
+    let trimmed = String(scalars)
+    self.init(try QuantitySyntax(trimmed), trimmed)
   }
 
-  /// The digits as billionths, rounded up, capped.
-  private static func scaled(_ digits: [UInt8], power: Int, factor: Int128) -> Int128 {
-    let digits = Array(digits.drop { $0 == 0 })
-    if digits.isEmpty { return 0 }
-    // The point's place among the digits, counted in billionths.
-    let whole = digits.count + power + 9
-    if whole > 30 { return most }
-    var value: Int128 = 0
-    var rest = false
-    // Digits below a billionth matter only where a power of two follows, or for rounding up.
-    var kept = digits.prefix(max(0, min(whole + (factor > 1 ? 9 : 0), 28)))
-    if whole < -9 { kept = [] }
-    for digit in kept { value = value * 10 + Int128(digit) }
-    rest = digits.dropFirst(kept.count).contains { $0 != 0 }
-    var below = kept.count - whole
-    while below < 0 {
-      guard value <= most else { return most }
-      value *= 10
-      below += 1
+  private init(_ syntax: QuantitySyntax, _ text: String) {
+    let digits = syntax.scaledDigits
+    let placesAboveNano = digits.count + syntax.decimalPower - syntax.fractionDigits + 9
+    let kept = digits.prefix(max(0, min(placesAboveNano, Self.precision)))
+    var mantissa = kept.reduce(Int128(0)) { $0 * 10 + Int128($1) }
+    if placesAboveNano <= Self.precision, digits.dropFirst(kept.count).contains(where: { $0 != 0 }) {
+      mantissa += 1
     }
-    let (product, overflows) = value.multipliedReportingOverflow(by: factor)
-    if overflows { return most }
-    value = product
-    while below > 0, value != 0 {
-      if value % 10 != 0 { rest = true }
-      value /= 10
-      below -= 1
-    }
-    if rest { value += 1 }
-    return min(value, most)
+    var amount = Quantity(
+      mantissa: mantissa, exponent: max(0, placesAboveNano - kept.count), format: syntax.format)
+    if syntax.format == .binarySI { amount = min(amount, Self.largestBinary) }
+    self = syntax.isNegative ? amount.negated : amount
+    if syntax.keepsSpelling { spelling = text }
   }
 
-  package var sign: Int { nanos.signum() == 0 ? 0 : nanos > 0 ? 1 : -1 }
-  package var isZero: Bool { nanos == 0 }
+  private var negated: Quantity { Quantity(mantissa: -mantissa, exponent: exponent, format: format) }
 
-  /// Whole ones, rounded up.
-  package var value: Int64 { Self.ceiling(nanos, Self.one) }
-  /// Thousandths, rounded up; Int64's ends for what doesn't fit.
-  package var milliValue: Int64 { Self.ceiling(nanos, 1_000_000) }
+  package var sign: Int { Int(mantissa.signum()) }
+  package var isZero: Bool { mantissa == 0 }
 
-  private static func ceiling(_ nanos: Int128, _ unit: Int128) -> Int64 {
-    let quotient = nanos / unit
-    let value = nanos % unit > 0 ? quotient + 1 : quotient
-    return Int64(clamping: value)
-  }
+  /// Whole units, rounded away from zero and clamped to `Int64`.
+  package var value: Int64 { Int64(clamping: count(of: Self.one)) }
+  /// Thousandths, rounded away from zero and clamped to `Int64`.
+  package var milliValue: Int64 { Int64(clamping: count(of: Self.milli)) }
 
-  /// Rounded up to thousandths, as the amounts in a list of resources are.
+  /// Ignores the exponent: an amount that has one is far beyond `Int64` without it.
+  private func count(of unit: Int128) -> Int128 { mantissa / unit + (mantissa % unit).signum() }
+
+  /// Rounded away from zero to thousandths, as the amounts in a resource list are.
   package var roundedToMilli: Quantity {
-    let unit: Int128 = 1_000_000
-    let rest = nanos % unit
-    if rest == 0 { return self }
-    return Quantity(nanos: nanos - rest + (nanos > 0 ? unit : -unit), format: format)
+    guard exponent == 0, mantissa % Self.milli != 0 else { return self }
+    return Quantity(mantissa: count(of: Self.milli) * Self.milli, format: format)
   }
 
-  /// The one text of all for this amount that upstream gives it: no fraction, and the largest suffix that allows it.
+  /// The text that Kubernetes stores and returns: normally without a fraction, and with the largest suffix that
+  /// allows this. Equal amounts can have different texts, such as `1Ki` and `1024`, so compare quantities.
   package var canonical: String {
-    if nanos == 0 { return "0" }
-    var format = format
-    if format == .binarySI, nanos.magnitude < 1024 * Self.one.magnitude || nanos % Self.one != 0 {
-      format = .decimalSI
+    if let spelling { return spelling }
+    if isZero { return "0" }
+    if format == .binarySI, exponent == 0, mantissa.magnitude >= 1024 * Self.one.magnitude,
+      mantissa % Self.one == 0
+    {
+      let whole = mantissa / Self.one
+      let power = min(whole.trailingZeroBitCount / 10, 6)
+      return "\(whole >> (10 * power))" + ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"][power]
     }
-    if format == .binarySI {
-      var whole = nanos / Self.one
-      var power = 0
-      while whole % 1024 == 0, power < 6 {
-        whole /= 1024
-        power += 1
-      }
-      return "\(whole)" + ["", "Ki", "Mi", "Gi", "Ti", "Pi", "Ei"][power]
-    }
-    var amount = nanos
-    var exponent = -9
-    while amount % 1000 == 0, exponent < 18 {
-      amount /= 1000
-      exponent += 3
-    }
-    if format == .decimalExponent { return exponent == 0 ? "\(amount)" : "\(amount)e\(exponent)" }
-    return "\(amount)" + (Self.decimalSuffixes[exponent] ?? "")
+    var (amount, power) = (mantissa, exponent - 9)
+    while amount % 10 == 0 { (amount, power) = (amount / 10, power + 1) }
+    let zeros = (power + 9) % 3
+    let number = "\(amount)" + String(repeating: "0", count: zeros)
+    power -= zeros
+    if power == 0 { return number }
+    // No suffix lies beyond E. Kubernetes drops the exponent there, which changes the amount.
+    if format == .decimalExponent || power > 18 { return "\(number)e\(power)" }
+    return number + ["n", "u", "m", "", "k", "M", "G", "T", "P", "E"][(power + 9) / 3]
   }
 
-  private static let decimalSuffixes = [
-    -9: "n", -6: "u", -3: "m", 0: "", 3: "k", 6: "M", 9: "G", 12: "T", 15: "P", 18: "E",
-  ]
-
-  package static func + (one: Quantity, other: Quantity) -> Quantity {
-    Quantity(nanos: clamped(one.nanos + other.nanos), format: one.isZero ? other.format : one.format)
+  package static func + (left: Quantity, right: Quantity) -> Quantity {
+    let exponent = max(left.exponent, right.exponent)
+    func aligned(_ term: Quantity) -> Int128 {
+      (0..<min(exponent - term.exponent, precision)).reduce(term.mantissa) { rest, _ in rest / 10 }
+    }
+    return Quantity(
+      mantissa: aligned(left) + aligned(right), exponent: exponent,
+      format: left.isZero ? right.format : left.format)
   }
 
-  package static func - (one: Quantity, other: Quantity) -> Quantity {
-    Quantity(nanos: clamped(one.nanos - other.nanos), format: one.isZero ? other.format : one.format)
-  }
-
-  private static func clamped(_ nanos: Int128) -> Int128 { min(max(nanos, -most), most) }
+  package static func - (left: Quantity, right: Quantity) -> Quantity { left + right.negated }
 }
 
-/// By amount: how it is written doesn't count.
+/// Quantities compare by amount, whatever their spelling.
 extension Quantity: Comparable, Hashable {
-  package static func == (one: Quantity, other: Quantity) -> Bool { one.nanos == other.nanos }
-  package static func < (one: Quantity, other: Quantity) -> Bool { one.nanos < other.nanos }
-  package func hash(into hasher: inout Hasher) { hasher.combine(nanos) }
+  private var order: (Int, Int128) { (exponent * sign, mantissa) }
+
+  package static func == (left: Quantity, right: Quantity) -> Bool { left.order == right.order }
+  package static func < (left: Quantity, right: Quantity) -> Bool { left.order < right.order }
+
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(mantissa)
+    hasher.combine(exponent)
+  }
 }

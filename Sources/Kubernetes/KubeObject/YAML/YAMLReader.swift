@@ -6,7 +6,8 @@ internal import CYaml
 /// Invariant: `weight` is about the length of the JSON that stands for all that was read, aliases written out.
 struct YAMLReader {
   private enum Event {
-    case scalar(String, isPlain: Bool, anchor: String?)
+    /// `isPlain`: it has neither quotes nor a tag, so its text decides its type.
+    case scalar(String, isPlain: Bool, tag: String?, anchor: String?)
     case sequence(anchor: String?)
     case mapping(anchor: String?)
     case alias(String)
@@ -19,11 +20,14 @@ struct YAMLReader {
     var height = 0
   }
 
+  private static let maxDuplicateKeys = 100
+
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let limits: JSONLimits
   private var anchors: [String: (node: Node, weight: Int)] = [:]
   private var weight = 0
   private var line = 1
+  private var duplicateKeys: [String] = []
 
   private init(_ parser: UnsafeMutablePointer<yaml_parser_t>, _ limits: JSONLimits) {
     self.parser = parser
@@ -31,17 +35,20 @@ struct YAMLReader {
   }
 
   /// The first document; null where there is none.
-  static func read(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits) throws(YAMLError) -> JSONValue {
-    guard let start = text.baseAddress else { return .null }
+  static func read(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits) throws(YAMLError)
+    -> YAML.Document
+  {
+    guard let start = text.baseAddress else { return YAML.Document(value: .null) }
     let parser = UnsafeMutablePointer<yaml_parser_t>.allocate(capacity: 1)
     defer { parser.deallocate() }
     guard yaml_parser_initialize(parser) == 1 else { throw YAMLError(message: "yaml: out of memory") }
     defer { yaml_parser_delete(parser) }
     yaml_parser_set_input_string(parser, start, text.count)
-    // The only one in which `YAML.parse` can count directives.
+    // The only one in which `YAML.document` can count directives.
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
     var reader = YAMLReader(parser, limits)
-    return try reader.node(try reader.next(), depth: 0)?.value ?? .null
+    let value = try reader.node(try reader.next(), depth: 0)?.value ?? .null
+    return YAML.Document(value: value, duplicateKeys: reader.duplicateKeys)
   }
 
   private func failure(_ why: String) -> YAMLError {
@@ -63,7 +70,7 @@ struct YAMLReader {
       let scalar = event.data.scalar
       return .scalar(
         String(decoding: UnsafeBufferPointer(start: scalar.value, count: scalar.length), as: UTF8.self),
-        isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE && text(scalar.tag) != "tag:yaml.org,2002:str",
+        isPlain: scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nil, tag: text(scalar.tag),
         anchor: text(scalar.anchor))
     case YAML_SEQUENCE_START_EVENT: return .sequence(anchor: text(event.data.sequence_start.anchor))
     case YAML_MAPPING_START_EVENT: return .mapping(anchor: text(event.data.mapping_start.anchor))
@@ -73,16 +80,15 @@ struct YAMLReader {
   }
 
   /// The node that begins with the event; nil at the end of a container.
-  private mutating func node(_ event: Event, depth: Int) throws(YAMLError) -> Node? {
+  private mutating func node(_ event: Event, depth: Int, isKey: Bool = false) throws(YAMLError) -> Node? {
     guard depth <= limits.maxDepth else { throw failure("exceeded max depth") }
     let before = weight
     let (node, anchor): (Node, String?)
     switch event {
     case .end: return nil
-    case .scalar(let text, let isPlain, let name):
-      if isPlain, YAMLScalar.isUnspeakable(text) { throw failure("json: unsupported value: \(text)") }
+    case .scalar(let text, let isPlain, let tag, let name):
       weight += text.utf8.count
-      (node, anchor) = (Node(value: (isPlain ? YAMLScalar.resolve(text) : nil) ?? .string(text)), name)
+      (node, anchor) = (Node(value: try scalar(text, isPlain: isPlain, tag: tag, isKey: isKey)), name)
     case .sequence(let name): (node, anchor) = (try sequence(depth), name)
     case .mapping(let name): (node, anchor) = (try mapping(depth), name)
     case .alias(let name):
@@ -97,6 +103,24 @@ struct YAMLReader {
     return node
   }
 
+  private func scalar(_ text: String, isPlain: Bool, tag: String?, isKey: Bool) throws(YAMLError) -> JSONValue
+  {
+    if let tag {
+      do { return try YAMLScalar.resolve(text, tag: tag) } catch { throw failure(error.message) }
+    }
+    guard isPlain else { return .string(text) }
+    if let name = YAMLScalar.nonFinite(text) {
+      guard isKey else { throw failure("json: unsupported value: \(text)") }
+      return .string(name)
+    }
+    let value = YAMLScalar.resolve(text)
+    // Kubernetes names a key that is a float by its nearest 32-bit value.
+    guard isKey, case .number(let number) = value, YAMLScalar.integer(text) == nil,
+      let float = Float(number.text)
+    else { return value }
+    return .string(float.isFinite ? YAMLScalar.floatText("\(float)") : float < 0 ? "-.inf" : ".inf")
+  }
+
   private mutating func sequence(_ depth: Int) throws(YAMLError) -> Node {
     var items: [JSONValue] = []
     var height = 0
@@ -109,31 +133,51 @@ struct YAMLReader {
 
   private mutating func mapping(_ depth: Int) throws(YAMLError) -> Node {
     var object = JSONObject()
-    var merged: [JSONValue] = []
     var height = 0
-    while case let event = try next(), let key = try node(event, depth: depth + 1) {
-      let name = try name(event, key.value)
-      guard let member = try node(try next(), depth: depth + 1) else { throw failure("a key has no value") }
+    while case let keyEvent = try next(), let key = try node(keyEvent, depth: depth + 1, isKey: true) {
+      let event = try next()
+      let valueLine = line
+      guard let member = try node(event, depth: depth + 1) else { throw failure("a key has no value") }
       height = max(height, member.height)
-      if case .scalar("<<", isPlain: true, _) = event {
-        merged += member.value.array ?? [member.value]
-      } else if object.insert(name, member.value) {
-        throw failure("key \(goQuoted(name)) already set in map")
+      if case .scalar("<<", let isPlain, let tag, _) = keyEvent,
+        isPlain || tag == YAMLScalar.tagPrefix + "merge"
+      {
+        try merge(member.value, into: &object, line: valueLine)
+      } else if object.insert(try name(of: key.value), member.value) {
+        noteDuplicate(key.value, line: valueLine)
       }
-    }
-    for source in merged.compactMap(\.object) {
-      // Merges within merges copy the same members at each level.
-      weight += source.count
-      guard weight <= limits.maxBytes else { throw failure("document contains excessive aliasing") }
-      for (name, value) in source where object[name] == nil { object.append(name, value) }
     }
     return Node(value: .object(object), height: height + 1)
   }
 
-  /// A key is the text that stands there: `y` and `on` are names, where upstream makes "true" of them.
-  private func name(_ event: Event, _ key: JSONValue) throws(YAMLError) -> String {
-    if case .scalar(let text, _, _) = event { return text }
-    guard let text = key.string else { throw failure("a mapping key is not a string") }
-    return text
+  /// As in Kubernetes, and unlike the YAML specification, a merge also replaces the keys that precede it.
+  private mutating func merge(_ value: JSONValue, into object: inout JSONObject, line: Int) throws(YAMLError)
+  {
+    for source in (value.array ?? [value]).reversed() {
+      guard let members = source.object else {
+        throw failure("map merge requires map or sequence of maps as the value")
+      }
+      // Merges within merges copy the same members at each level.
+      weight += members.count
+      guard weight <= limits.maxBytes else { throw failure("document contains excessive aliasing") }
+      for (name, member) in members where object.insert(name, member) {
+        noteDuplicate(.string(name), line: line)
+      }
+    }
+  }
+
+  private mutating func noteDuplicate(_ key: JSONValue, line: Int) {
+    guard duplicateKeys.count < Self.maxDuplicateKeys else { return }
+    let name = key.string.map { goQuoted(shortened($0)) } ?? key.text
+    duplicateKeys.append("line \(line): key \(name) already set in map")
+  }
+
+  /// Keys are resolved like values and then become strings, so `on` is "true" and `0x10` is "16".
+  private func name(of key: JSONValue) throws(YAMLError) -> String {
+    switch key {
+    case .string(let text): return text
+    case .bool, .number: return key.text
+    case .null, .array, .object: throw failure("invalid map key: it must be a string, a number or a boolean")
+    }
   }
 }

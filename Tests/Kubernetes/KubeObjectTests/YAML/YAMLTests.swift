@@ -14,7 +14,8 @@ struct YAMLTests {
       ("1.50", 1.5), ("1e3", 1000), ("'1'", "1"), ("\"true\"", "true"), ("2024-01-01", "2024-01-01"),
       ("2024-01-01T00:00:00Z", "2024-01-01T00:00:00Z"), ("1.2.3", "1.2.3"), ("08", 8), ("!!str 5", "5"),
       ("-", [.null]),
-      ("v1", "v1"), ("12:30:45", "12:30:45"), ("+7", 7),
+      ("v1", "v1"), ("12:30:45", "12:30:45"), ("+7", 7), ("!!int '5'", 5), ("!!float 5", 5),
+      ("!!binary aGk=", "hi"), ("!own 5", "5"), ("0b11", 3), (".iNf", ".iNf"), ("._5", "._5"),
     ] as [(String, JSONValue)])
   func scalars(_ text: String, _ value: JSONValue) throws { #expect(try parse(text) == value) }
 
@@ -34,14 +35,14 @@ struct YAMLTests {
           b
       list:
       - x
-      -   y: z
+      -   w: z
       ---
       kind: Secret
       """
     #expect(
       try parse(text) == [
         "apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": "a", "labels": ["b": "c"]],
-        "data": ["1": "one", "script": "#!/bin/sh\necho\n", "folded": "a b"], "list": ["x", ["y": "z"]],
+        "data": ["1": "one", "script": "#!/bin/sh\necho\n", "folded": "a b"], "list": ["x", ["w": "z"]],
       ])
   }
 
@@ -56,13 +57,50 @@ struct YAMLTests {
 
   @Test("anchors and merges stand for what they name")
   func aliases() throws {
-    let text = "base: &b {x: 1, y: 2}\nmore:\n  <<: *b\n  y: 3\n"
-    #expect(try parse(text)["more"] == ["y": 3, "x": 1])
+    let text = "base: &b {x: 1, z: 2}\nmore:\n  <<: *b\n  z: 3\n"
+    #expect(try parse(text)["more"] == ["z": 3, "x": 1])
   }
 
-  @Test("a key that stands twice is refused")
-  func duplicates() {
-    #expect(throws: YAMLError.self) { try parse("a: 1\nb: 2\na: 3\n") }
+  @Test func `the last value of a repeated key counts, and the key is reported`() throws {
+    let document = try YAML.document(Array("a: 1\nb: 2\na: 3\n".utf8))
+
+    #expect(document.value == ["a": 3, "b": 2])
+    #expect(document.duplicateKeys == [#"line 3: key "a" already set in map"#])
+  }
+
+  @Test func `keys are resolved before they become strings`() throws {
+    let value = try parse("{y: 1, off: 2, 'on': 3, 010: 4, 1e7: 5, .inf: 6}")
+
+    #expect(value.object?.keys == ["true", "false", "on", "8", "1e+07", ".inf"])
+  }
+
+  @Test func `a merge replaces earlier keys, and its first source wins`() throws {
+    #expect(try parse("{a: 0, <<: [{a: 1}, {a: 2, b: 2}]}") == ["a": 1, "b": 2])
+  }
+
+  @Test(arguments: ["!!int x", "!!bool 1", "!!binary '*'", "~: 1", "[a]: 1", "<<: 1"])
+  func `what Kubernetes cannot convert is refused`(text: String) {
+    #expect(throws: YAMLError.self) { try parse(text) }
+  }
+
+  @Test func `UTF-16 is read, unless it is truncated`() throws {
+    let bytes = "\u{FEFF}a: 😀".utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+
+    #expect(try YAML.parse(bytes) == ["a": "😀"])
+    #expect(throws: YAMLError.self) { try YAML.parse(bytes.dropLast(2)) }
+  }
+
+  @Test(
+    arguments: [
+      ("9:30", #""9:30""#), ("9:60", "9:60"), ("2024-3-5 1:2:3", #""2024-3-5 1:2:3""#),
+      ("2024-03", "2024-03"),
+      (1234567.5, "1.2345675e+06"), (0.00001, "1e-05"), (0.25, "0.25"),
+      (["a10": 1, "a2": 1, "B": 1, "_": 1], "_: 1\nB: 1\na2: 1\na10: 1"),
+    ] as [(JSONValue, String)])
+  func `scalars and keys are written as by Kubernetes`(value: JSONValue, text: String) throws {
+    let written = String(decoding: try YAML.write(value.object == nil ? [value] : value), as: UTF8.self)
+
+    #expect(written == (value.object == nil ? "- " : "") + text + "\n")
   }
 
   @Test("texts that stand for far too much are refused")
