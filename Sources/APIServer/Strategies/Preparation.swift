@@ -19,6 +19,20 @@ package enum Preparation {
     }
   }
 
+  /// Returns the warnings about what preparation is going to drop from the object.
+  package static func warnings(_ object: JSONValue) -> [String] {
+    let owners = object.array(at: "metadata", "ownerReferences")
+    guard owners.count > 1 else { return [] }
+    var seen: [ExactText: JSONValue] = [:]
+    let repeated = owners.filter { seen.updateValue($0, forKey: ExactText($0.string(at: "uid"))) == $0 }
+    if repeated.isEmpty { return [] }
+    return [
+      ".metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may "
+        + "reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: "
+        + repeated.prefix(100).map { shortened($0.string(at: "uid")) }.joined(separator: ", ")
+    ]
+  }
+
   private static func dropRepeatedOwners(_ metadata: inout JSONValue) {
     let owners = metadata.array(at: "ownerReferences")
     guard owners.count > 1 else { return }
@@ -42,6 +56,10 @@ package enum Preparation {
         metadata[name] = before[name]
       }
     }
+    // What a strategy copies from the old object keeps its spelling: the spec in a status update, else the status.
+    let old =
+      context.subresource == "status"
+      ? old : QuantitySpelling.align(old, with: new, as: context.kind, skipping: "status")
     Strategy.of(context.kind).prepareForUpdate(&new, old, context)
   }
 }

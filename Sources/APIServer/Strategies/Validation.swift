@@ -25,13 +25,29 @@ package enum Validation {
     var errors = FieldErrors()
     MetadataValidation.checkUpdate(new.value(at: "metadata"), old.value(at: "metadata"), &errors)
     MetadataValidation.checkFinalizerNames(new.value(at: "metadata"), &errors)
-    Strategy.of(context.kind).validateUpdate(new, old, &errors, context)
-    guard !errors.isEmpty, new["spec"] == old["spec"] else { return errors.errors }
-    // A spec that was stored under laxer rules must not keep its object from losing a finalizer.
+    let old = QuantitySpelling.align(old, with: new, as: context.kind)
+    let rules = Strategy.of(context.kind)
+    rules.validateUpdate(new, old, &errors, context)
+    if errors.isEmpty { return [] }
+
+    // An object that was stored under laxer rules may keep its invalid values. While its spec is unchanged, no
+    // error in the spec keeps it from losing a finalizer.
     var existing = FieldErrors()
-    Strategy.of(context.kind).validateUpdate(old, old, &existing, context)
-    let tolerated = Set(existing.errors.map(\.path).filter { $0.description.hasPrefix("spec.") })
-    return errors.errors.filter { !tolerated.contains($0.path) }
+    rules.validateUpdate(old, old, &existing, context)
+    let storedValues = Set(existing.errors.compactMap(invalidValue))
+    let storedPaths =
+      new["spec"] == old["spec"]
+      ? Set(existing.errors.map(\.path).filter { $0.description.hasPrefix("spec.") }) : []
+    return errors.errors.filter { error in
+      !storedPaths.contains(error.path) && invalidValue(error).map(storedValues.contains) != true
+    }
+  }
+
+  /// Identifies an invalid value of a field, wherever it stands in its lists. Returns nil for other errors.
+  private static func invalidValue(_ error: FieldError) -> ExactText? {
+    let path = error.path.description
+    guard case .invalid = error.kind, path != "spec" else { return nil }
+    return ExactText(path.filter { !$0.isNumber } + ": " + error.body)
   }
 
   /// Questions that are asked by posting an object have no name and are never stored.

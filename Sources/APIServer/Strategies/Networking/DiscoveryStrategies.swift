@@ -30,6 +30,9 @@ enum DiscoveryStrategies {
       new.set("metadata", "generation", to: .integer(changed ? generation &+ 1 : generation))
     }
     rules.validate = { slice, errors, _ in check(slice, &errors) }
+    rules.warnings = { slice, _ in
+      slice.string(at: "addressType") == "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : []
+    }
     rules.validateUpdate = { new, old, errors, _ in
       check(new, &errors)
       Checks.unchanged(new["addressType"], old["addressType"], FieldPath("addressType"), &errors)
@@ -62,7 +65,7 @@ enum DiscoveryStrategies {
       errors.tooMany(list, addresses.count, maximumAddresses)
     }
     for (index, address) in addresses.enumerated() {
-      check(address: address, type, list.index(index), &errors)
+      check(address: address, type, list, index, &errors)
     }
     if let node = endpoint.optionalString(at: "nodeName") {
       Checks.subdomain(node, path.child("nodeName"), &errors)
@@ -77,13 +80,20 @@ enum DiscoveryStrategies {
   }
 
   private static func check(
-    address: String, _ type: String, _ path: FieldPath, _ errors: inout FieldErrors
+    address: String, _ type: String, _ list: FieldPath, _ index: Int, _ errors: inout FieldErrors
   ) {
+    let path = list.index(index)
     switch type {
     case "IPv4", "IPv6":
-      guard let parsed = IPAddress(address), parsed.isIPv6 == (type == "IPv6") else {
-        errors.invalid(path, .string(address), "must be a valid \(type) address")
-        return
+      let before = errors.count
+      if type == "IPv4" {
+        Checks.address(address, path, &errors)
+      } else {
+        Checks.canonicalAddress(address, path, &errors)
+      }
+      guard errors.count == before else { return }
+      if IPAddress(address)?.family.rawValue != type {
+        errors.invalid(list, .string(address), "must be an \(type) address")
       }
       Checks.ordinaryAddress(address, path, &errors)
     case "FQDN":

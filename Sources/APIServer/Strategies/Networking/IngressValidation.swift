@@ -118,7 +118,7 @@ enum IngressValidation {
     if name.isEmpty {
       errors.required(inner.child("name"), "")
     } else {
-      Checks.messages(NameRules.dns1035Label(name), of: name, inner.child("name"), &errors)
+      Checks.dnsLabel(name, inner.child("name"), &errors)
     }
     let port = service.string(at: "port", "name")
     let number = service.int64(at: "port", "number")

@@ -43,6 +43,21 @@ enum NetworkPolicyValidation {
     }
   }
 
+  static func warnings(_ policy: JSONValue) -> [String] {
+    var warnings: [String] = []
+    for (direction, peers) in [("ingress", "from"), ("egress", "to")] {
+      for (index, rule) in policy.array(at: "spec", direction).enumerated() {
+        let path = FieldPath("spec").child(direction).index(index).child(peers)
+        for (index, peer) in rule.array(at: peers).enumerated() {
+          let path = path.index(index).child("ipBlock")
+          warnings += AddressWarnings.cidr(peer.string(at: "ipBlock", "cidr"), path.child("cidr"))
+          warnings += AddressWarnings.cidrs(peer.strings(at: "ipBlock", "except"), path.child("except"))
+        }
+      }
+    }
+    return warnings
+  }
+
   private static func check(port: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     if let transport = port.optionalString(at: "protocol") {
       Checks.oneOf(transport, Checks.protocols, path.child("protocol"), &errors)
@@ -86,11 +101,11 @@ enum NetworkPolicyValidation {
       errors.required(path.child("cidr"), "")
       return
     }
-    Checks.messages(NameRules.cidr(range), of: range, path.child("cidr"), &errors)
+    Checks.cidr(range, path.child("cidr"), &errors)
     guard let outer = CIDR(range) else { return }
     for (index, except) in block.strings(at: "except").enumerated() {
       let path = path.child("except").index(index)
-      Checks.messages(NameRules.cidr(except), of: except, path, &errors)
+      Checks.cidr(except, path, &errors)
       guard let inner = CIDR(except) else { continue }
       if !outer.contains(inner.network) || inner.prefix <= outer.prefix {
         errors.invalid(path, .string(except), "must be a strict subset of `cidr`")

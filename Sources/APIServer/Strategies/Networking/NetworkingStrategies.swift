@@ -1,4 +1,5 @@
 internal import KubeObject
+internal import KubePatch
 internal import KubeSchema
 internal import ValidationCore
 
@@ -51,6 +52,7 @@ enum NetworkingStrategies {
     rules.separateStatus()
     rules.defaults = { NetworkPolicyValidation.fillDefaults(&$0) }
     rules.validateBoth { NetworkPolicyValidation.check($0, &$1) }
+    rules.warnings = { policy, _ in NetworkPolicyValidation.warnings(policy) }
   }
 
   private static let ipAddress = Strategy.made { rules in
@@ -67,7 +69,8 @@ enum NetworkingStrategies {
   }
 
   private static let serviceCIDR = Strategy.made { rules in
-    rules.separateStatus(generation: false)
+    rules.separateStatus(generation: false, statusKeepsMetadata: true)
+    rules.resetFields = { $1 == "status" ? $0.without(["metadata"]) : $0 }
     rules.validate = { object, errors, _ in AddressValidation.checkRanges(object, &errors) }
     rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" { return }
@@ -79,16 +82,7 @@ enum NetworkingStrategies {
 /// Cluster addresses as objects, and the ranges they are taken from (KEP-1880).
 enum AddressValidation {
   static func checkName(_ object: JSONValue, _ errors: inout FieldErrors) {
-    let name = object.string(at: "metadata", "name")
-    let path = FieldPath("metadata").child("name")
-    guard let address = IPAddress(name) else {
-      errors.invalid(
-        path, .string(name), "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")
-      return
-    }
-    if address.text != name {
-      errors.invalid(path, .string(name), "must be in canonical form (\"\(address.text)\")")
-    }
+    Checks.canonicalAddress(object.name, FieldPath("metadata").child("name"), &errors)
   }
 
   static func checkParent(_ object: JSONValue, _ errors: inout FieldErrors) {
@@ -125,10 +119,7 @@ enum AddressValidation {
         "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/96")
     }
     for (index, range) in ranges.enumerated() {
-      Checks.messages(NameRules.cidr(range), of: range, path.index(index), &errors)
-      if let cidr = CIDR(range), cidr.text != range {
-        errors.invalid(path.index(index), .string(range), "must be in canonical form (\"\(cidr.text)\")")
-      }
+      Checks.canonicalCIDR(range, path.index(index), &errors)
     }
   }
 

@@ -65,6 +65,34 @@ package enum Checks {
     if value.isEmpty { errors.required(path, "") } else { oneOf(value, allowed, path, &errors) }
   }
 
+  /// A string that must not be empty, and then must pass `check`.
+  package static func required(
+    _ value: String, _ path: FieldPath, _ errors: inout FieldErrors,
+    _ check: (String, FieldPath, inout FieldErrors) -> Void
+  ) {
+    if value.isEmpty { errors.required(path, "") } else { check(value, path, &errors) }
+  }
+
+  package static func maxLength(_ value: String, _ bytes: Int, _ path: FieldPath, _ errors: inout FieldErrors)
+  {
+    if value.utf8.count > bytes { errors.tooLong(path, .string(value), bytes) }
+  }
+
+  /// Checks each item of a list, unless there are more than `limit`. Items with the same `key` are duplicates.
+  package static func list(
+    _ items: [JSONValue], limit: Int = .max, key: ((JSONValue) -> String)? = nil, _ path: FieldPath,
+    _ errors: inout FieldErrors, _ check: (JSONValue, FieldPath, inout FieldErrors) -> Void
+  ) {
+    if items.count > limit { return errors.tooMany(path, items.count, limit) }
+    var seen: Set<ExactText> = []
+    for (index, item) in items.enumerated() {
+      check(item, path.index(index), &errors)
+      if let key = key?(item), !seen.insert(ExactText(key)).inserted {
+        errors.duplicate(path.index(index), .string(key))
+      }
+    }
+  }
+
   /// A part of an object that an update may not change.
   package static func unchanged(
     _ new: JSONValue?, _ old: JSONValue?, _ path: @autoclosure () -> FieldPath, _ errors: inout FieldErrors,
@@ -80,9 +108,12 @@ package enum Checks {
     }
   }
 
-  private static func labelRequirement(
+  /// Checks that a selector's requirement has values exactly if its operator takes them. Returns whether the operator
+  /// is known.
+  @discardableResult
+  package static func requirementValues(
     _ expression: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors
-  ) {
+  ) -> Bool {
     let values = expression.strings(at: "values")
     switch expression.string(at: "operator") {
     case "In", "NotIn":
@@ -94,33 +125,22 @@ package enum Checks {
         errors.forbidden(
           path.child("values"), "may not be specified when `operator` is 'Exists' or 'DoesNotExist'")
       }
-    default:
+    default: return false
+    }
+    return true
+  }
+
+  package static func labelRequirement(
+    _ expression: JSONValue, allowsUnknownOperator: Bool = false, _ path: FieldPath,
+    _ errors: inout FieldErrors
+  ) {
+    if !requirementValues(expression, path, &errors), !allowsUnknownOperator {
       errors.invalid(
         path.child("operator"), .string(expression.string(at: "operator")), "not a valid selector operator")
     }
     qualifiedName(expression.string(at: "key"), path.child("key"), &errors)
-    for (index, value) in values.enumerated() {
+    for (index, value) in expression.strings(at: "values").enumerated() {
       messages(NameRules.labelValue(value), of: value, path.child("values").index(index), &errors)
-    }
-  }
-
-  /// An address in the lenient form that old API members accept.
-  package static func address(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
-    messages(NameRules.ip(value), of: value, path, &errors)
-  }
-
-  /// An address that others can be reached at: not unspecified, loopback or link-local.
-  package static func ordinaryAddress(_ value: String, _ path: FieldPath, _ errors: inout FieldErrors) {
-    guard let address = IPAddress(value) else {
-      errors.invalid(path, .string(value), "must be a valid IP address")
-      return
-    }
-    func add(_ message: String) { errors.invalid(path, .string(value), message) }
-    if address.isUnspecified { add("may not be unspecified (0.0.0.0 or ::)") }
-    if address.isLoopback { add("may not be in the loopback range (127.0.0.0/8, ::1/128)") }
-    if address.isLinkLocal { add("may not be in the link-local range (169.254.0.0/16, fe80::/10)") }
-    if address.isLinkLocalMulticast {
-      add("may not be in the link-local multicast range (224.0.0.0/24, ff02::/10)")
     }
   }
 

@@ -2,6 +2,7 @@ package import KubeObject
 
 /// Persistent volume claims, and the claim templates that pods and stateful sets hold.
 package enum ClaimValidation {
+  private static let classAnnotation = "volume.beta.kubernetes.io/storage-class"
   private static let accessModes = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"]
 
   /// A claim's data source under its old name and its new one say the same, unless it is in another
@@ -83,15 +84,24 @@ package enum ClaimValidation {
     let newSize = Quantity(after.string(at: "resources", "requests", "storage"))
     let oldSize = Quantity(before.string(at: "resources", "requests", "storage"))
     if before.string(at: "volumeName").isEmpty { before["volumeName"] = after["volumeName"] }
-    if before.optionalValue(at: "storageClassName") == nil {
-      before["storageClassName"] = after["storageClassName"]
+    let annotation = old.annotations[classAnnotation]
+    // A claim without a class can get one, which must be the one of its annotation if it has that.
+    let gainsClass =
+      !before.hasValue(at: "storageClassName") && after.hasValue(at: "storageClassName")
+      && (annotation == nil || annotation == after["storageClassName"])
+    if gainsClass { before["storageClassName"] = after["storageClassName"] }
+    let newAnnotation = new.annotations[classAnnotation]
+    if newAnnotation ?? "" != annotation ?? "", !gainsClass || newAnnotation != nil {
+      errors.invalid(
+        FieldPath("metadata").child("annotations", classAnnotation), newAnnotation ?? "", Checks.immutable)
     }
-    if new.string(at: "status", "phase") == "Bound", after.hasValue(at: "resources", "requests"),
-      let size = before.at("resources", "requests", "storage")
-    {
-      after.set("resources", "requests", "storage", to: size)
+    if new.string(at: "status", "phase") == "Bound" {
+      if after.hasValue(at: "resources", "requests"), let size = before.at("resources", "requests", "storage")
+      {
+        after.set("resources", "requests", "storage", to: size)
+      }
+      before["volumeAttributesClassName"] = after["volumeAttributesClassName"]
     }
-    before["volumeAttributesClassName"] = after["volumeAttributesClassName"]
     if !JSONValue.areEquivalent(after, before) {
       errors.forbidden(
         spec,
@@ -106,11 +116,28 @@ package enum ClaimValidation {
     }
     Checks.unchanged(
       new.at("spec", "volumeMode"), old.at("spec", "volumeMode"), FieldPath("volumeMode"), &errors)
-    if old.hasValue(at: "spec", "volumeAttributesClassName"),
-      !new.hasValue(at: "spec", "volumeAttributesClassName")
+    // A change of class can be withdrawn until one has been applied to the volume (KEP-3751).
+    let attributes = new.optionalString(at: "spec", "volumeAttributesClassName")
+    if old.hasValue(at: "status", "currentVolumeAttributesClassName"), attributes?.isEmpty ?? true,
+      attributes != old.optionalString(at: "spec", "volumeAttributesClassName")
     {
       errors.forbidden(
-        spec.child("volumeAttributesClassName"), "update from non-nil value to nil is forbidden")
+        spec.child("volumeAttributesClassName"),
+        "update to \(attributes == nil ? "nil" : "empty string") is forbidden when "
+          + "status.currentVolumeAttributesClassName is not nil")
+    }
+  }
+
+  package static func warnings(_ claim: JSONValue) -> [String] {
+    let sizes = warnings(spec: claim.value(at: "spec"), FieldPath("spec"))
+    guard claim.annotations[classAnnotation] != nil else { return sizes }
+    let path = FieldPath("metadata").child("annotations").key(classAnnotation)
+    return [#"\#(path): deprecated since v1.8; use "storageClassName" attribute instead"#] + sizes
+  }
+
+  package static func warnings(spec: JSONValue, _ path: FieldPath) -> [String] {
+    ["requests", "limits"].flatMap {
+      PodResources.fractionalBytes(spec.value(at: "resources", $0), ["storage"], path.child("resources", $0))
     }
   }
 
@@ -124,6 +151,28 @@ package enum ClaimValidation {
     for (name, text) in claim.stringPairs(at: "status", "capacity") {
       guard let amount = Quantity(text) else { continue }
       Checks.notNegative(quantity: amount, FieldPath("status").child("capacity").key(name), &errors)
+    }
+    checkExpansion(claim.value(at: "status"), &errors)
+  }
+
+  /// The progress of a resize (KEP-1790).
+  private static func checkExpansion(_ status: JSONValue, _ errors: inout FieldErrors) {
+    let states = [
+      "ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress",
+      "NodeResizeInfeasible",
+      "NodeResizePending",
+    ]
+    for field in ["allocatedResourceStatuses", "allocatedResources"] {
+      let path = FieldPath("status").child(field)
+      for (name, value) in status.stringPairs(at: field) {
+        Checks.qualifiedName(name, path, &errors)
+        if ResourceNames.isNative(name) { Checks.oneOf(name, ["storage"], path, &errors) }
+        if field == "allocatedResourceStatuses" {
+          Checks.oneOf(value, states, path, &errors)
+        } else if let amount = Quantity(value) {
+          Checks.notNegative(quantity: amount, path.key(name), &errors)
+        }
+      }
     }
   }
 

@@ -51,11 +51,18 @@ package enum ResourceNames {
 
   private static func isHugePages(_ name: String) -> Bool { name.hasPrefix("hugepages-") }
 
-  /// Resources in the default namespace may be promised more than once, huge pages and others may not.
-  package static func mayOvercommit(_ name: String) -> Bool {
-    let isNative = !name.utf8.contains(UInt8(ascii: "/")) || name.contains("kubernetes.io/")
-    return isNative && !isHugePages(name)
+  /// Whether Kubernetes itself defines the resource.
+  package static func isNative(_ name: String) -> Bool {
+    !name.utf8.contains(UInt8(ascii: "/")) || name.contains("kubernetes.io/")
   }
+
+  /// Whether it names an extended resource, which a quota must be able to prefix with `requests.`.
+  package static func isExtended(_ name: String) -> Bool {
+    !isNative(name) && !name.hasPrefix("requests.") && NameRules.qualifiedName("requests." + name).isEmpty
+  }
+
+  /// Resources in the default namespace may be promised more than once, huge pages and others may not.
+  package static func mayOvercommit(_ name: String) -> Bool { isNative(name) && !isHugePages(name) }
 
   /// Resources that are counted in whole numbers.
   package static func isInteger(_ name: String) -> Bool {

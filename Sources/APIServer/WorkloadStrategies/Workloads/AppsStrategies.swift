@@ -21,6 +21,7 @@ package enum AppsStrategies {
       object.updateIfPresent("spec") { $0.setDefault("replicas", 1) }
       object.updateIfPresent("spec") { PodDefaults.fillTemplate(&$0) }
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in checkReplicaSet(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else { return checkStatus(new, &errors) }
@@ -43,7 +44,7 @@ package enum AppsStrategies {
       status,
       [
         "replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration",
-        "currentReplicas", "updatedReplicas", "unavailableReplicas", "collisionCount",
+        "currentReplicas", "updatedReplicas", "unavailableReplicas", "collisionCount", "terminatingReplicas",
       ], path, &errors)
     if status.int64(at: "availableReplicas") > status.int64(at: "readyReplicas") {
       errors.invalid(
@@ -82,6 +83,7 @@ package enum AppsStrategies {
       object.updateIfPresent("spec") { $0.setDefault("replicas", 1) }
       object.updateIfPresent("spec") { PodDefaults.fillTemplate(&$0) }
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in checkController(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, _, errors, context in
       guard context.subresource != "status" else { return checkStatus(new, &errors) }

@@ -20,7 +20,9 @@ package enum BatchStrategies {
       if !object.bool(at: "spec", "manualSelector") { makeSelector(&object, uid: context.generateUID) }
       fillJob(&object)
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in
+      checkGeneratedSelector(object, &errors)
       checkJob(object.value(at: "spec"), spec, hasSelector: true, &errors)
       if object.string(at: "metadata", "name").utf8.count > 63,
         object.string(at: "spec", "completionMode") == "Indexed"
@@ -33,7 +35,7 @@ package enum BatchStrategies {
     rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" { return JobStatusValidation.check(new, old, &errors) }
       checkJob(new.value(at: "spec"), spec, hasSelector: true, &errors)
-      checkChange(new.value(at: "spec"), old.value(at: "spec"), &errors)
+      JobUpdateValidation.check(new, old, &errors)
     }
   }
 
@@ -64,17 +66,45 @@ package enum BatchStrategies {
     }
   }
 
-  /// Makes a selector that no other job's pods match.
+  /// The labels that tie pods to a job whose selector is not manual.
+  static func generatedLabels(name: String, uid: String) -> [(key: String, value: String)] {
+    [("controller-uid", uid), ("job-name", name), (uidLabel, uid), ("batch.kubernetes.io/job-name", name)]
+  }
+
+  /// Makes a selector that no other job's pods match. Labels that the client set stay, for validation to judge.
   private static func makeSelector(_ job: inout JSONValue, uid: String) {
-    let name = job.string(at: "metadata", "name")
-    let labels = [
-      ("controller-uid", uid), ("job-name", name), (uidLabel, uid), ("batch.kubernetes.io/job-name", name),
-    ]
-    for (label, value) in labels {
+    for (label, value) in generatedLabels(name: job.name, uid: uid)
+    where !job.hasValue(at: "spec", "template", "metadata", "labels", label) {
       job.set("spec", "template", "metadata", "labels", label, to: .string(value))
     }
-    if !job.hasValue(at: "spec", "selector") { job.set("spec", "selector", to: [:]) }
-    job.set("spec", "selector", "matchLabels", uidLabel, to: .string(uid))
+    if !job.hasValue(at: "spec", "selector", "matchLabels", uidLabel) {
+      job.set("spec", "selector", "matchLabels", uidLabel, to: .string(uid))
+    }
+  }
+
+  /// A copy of another job must not select that job's pods.
+  private static func checkGeneratedSelector(_ job: JSONValue, _ errors: inout FieldErrors) {
+    if job.bool(at: "spec", "manualSelector") { return }
+    let expected = generatedLabels(name: job.name, uid: job.uid)
+    checkLabels(of: job, expected, &errors)
+    let selector = job.value(at: "spec", "selector")
+    if let parsed = try? LabelSelector(selector),
+      !parsed.matches({ key in expected.first { $0.key == key }?.value })
+    {
+      errors.invalid(spec.child("selector"), selector, "`selector` not auto-generated")
+    }
+  }
+
+  static func checkLabels(
+    of job: JSONValue, _ expected: [(key: String, value: String)], _ errors: inout FieldErrors
+  ) {
+    let labels = job.value(at: "spec", "template", "metadata", "labels")
+    for (key, value) in expected where labels[key] != .string(value) {
+      let path = spec.child("template", "metadata", "labels").key(key)
+      errors.add(
+        labels[key] == nil
+          ? .required(path, "must be '\(value)'") : .invalid(path, labels, "must be '\(value)'"))
+    }
   }
 
   private static func checkJob(
@@ -128,31 +158,6 @@ package enum BatchStrategies {
       && JSONValue.areEquivalent(spec["completions"], spec["parallelism"])
   }
 
-  private static func checkChange(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
-    for field in [
-      "selector", "completionMode", "podFailurePolicy", "backoffLimitPerIndex", "managedBy", "successPolicy",
-    ] {
-      Checks.unchanged(new[field], old[field], spec.child(field), &errors)
-    }
-    if !isElastic(new) {
-      Checks.unchanged(new["completions"], old["completions"], spec.child("completions"), &errors)
-    }
-    var template = new.value(at: "template")
-    // KEP-2926: where the pods may go is open while none runs.
-    if old.bool(at: "suspend") {
-      let before = old.value(at: "template")
-      for field in ["nodeSelector", "affinity", "tolerations", "schedulingGates"] {
-        template.updateIfPresent("spec") { $0[field] = before.value(at: "spec")[field] }
-      }
-      for field in ["labels", "annotations"] {
-        template.updateIfPresent("metadata") { $0[field] = before.value(at: "metadata")[field] }
-      }
-    }
-    if !JSONValue.areEquivalent(template, old["template"]) {
-      errors.invalid(spec.child("template"), new.value(at: "template"), Checks.immutable)
-    }
-  }
-
   private static let cronJob = Strategy.made { rules in
     rules.separateStatus()
     rules.defaults = { object in
@@ -166,6 +171,7 @@ package enum BatchStrategies {
         }
       }
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1, holder: ["jobTemplate", "spec"]) }
     rules.validate = { object, errors, _ in checkCronJob(object, &errors) }
     rules.validateUpdate = { new, _, errors, context in
       if context.subresource != "status" { checkCronJob(new, &errors) }
@@ -189,8 +195,8 @@ package enum BatchStrategies {
     } else if let problem = CronSchedule.problem(schedule) {
       errors.invalid(spec.child("schedule"), .string(schedule), problem)
     }
-    if let zone = values.optionalString(at: "timeZone"), zone.isEmpty {
-      errors.invalid(spec.child("timeZone"), "", "timeZone must be nil or non-empty string")
+    if let zone = values.optionalString(at: "timeZone"), let problem = TimeZones.problem(zone) {
+      errors.invalid(spec.child("timeZone"), .string(zone), problem)
     }
     TemplateChecks.notNegative(
       values, ["startingDeadlineSeconds", "successfulJobsHistoryLimit", "failedJobsHistoryLimit"], spec,

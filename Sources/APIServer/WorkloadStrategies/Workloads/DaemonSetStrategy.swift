@@ -19,6 +19,7 @@ enum DaemonSetStrategy {
       let isSame = JSONValue.areEquivalent(new.at("spec", "template"), old.at("spec", "template"))
       count(templates(of: old) &+ (isSame ? 0 : 1), in: &new)
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1, namesPods: false) }
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else { return checkStatus(new, &errors) }

@@ -23,6 +23,7 @@ enum DeploymentStrategy {
         StatusStrategy.update(&new, old, generationOf: ["spec"], orAnnotations: true)
       }
     }
+    rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else { return AppsStrategies.checkStatus(new, &errors) }

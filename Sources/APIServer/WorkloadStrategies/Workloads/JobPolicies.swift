@@ -18,6 +18,8 @@ enum JobPolicies {
           path.child("maxFailedIndexes"), .integer(most), "must be less than or equal to completions")
       }
     }
+    if isIndexed { checkIndexLimits(job, path, &errors) }
+    Checks.maxLength(job.string(at: "managedBy"), 63, path.child("managedBy"), &errors)
     if let manager = job.optionalString(at: "managedBy"), manager.split(separator: "/").count < 2 {
       errors.invalid(
         path.child("managedBy"), .string(manager), #"must be a domain-prefixed path (such as "acme.io/foo")"#)
@@ -45,6 +47,25 @@ enum JobPolicies {
   }
 
   private static let maxRules = 20
+
+  /// These limits keep the lists of indexes in the status from outgrowing an object.
+  private static func checkIndexLimits(_ job: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
+    if job.int64(at: "maxFailedIndexes") > 100_000 {
+      errors.invalid(
+        path.child("maxFailedIndexes"), job.value(at: "maxFailedIndexes"),
+        "must be less than or equal to 100000")
+    }
+    guard job.int64(at: "completions") > 100_000, job.hasValue(at: "backoffLimitPerIndex") else { return }
+    if !job.hasValue(at: "maxFailedIndexes") {
+      errors.required(path.child("maxFailedIndexes"), "must be specified when completions is above 100000")
+    }
+    for field in ["parallelism", "maxFailedIndexes"] where job.int64(at: field) > 10_000 {
+      errors.invalid(
+        path.child(field), job.value(at: field),
+        "must be less than or equal to 10000 when completions are above 100000 and used with backoff limit per index"
+      )
+    }
+  }
 
   private static func checkFailure(
     _ rule: JSONValue, _ job: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors
@@ -99,7 +120,7 @@ enum JobPolicies {
   ) {
     var most = completions
     if let text = rule.optionalString(at: "succeededIndexes") {
-      let count = count(indexes: text, below: completions)
+      let count = ranges(text, below: completions)?.reduce(0) { $0 + Int64($1.count) }
       if count == nil {
         errors.invalid(
           path.child("succeededIndexes"), .string(text),
@@ -116,17 +137,16 @@ enum JobPolicies {
     }
   }
 
-  /// How many `1,3-5` names; nil where it is no such list.
-  private static func count(indexes: String, below limit: Int64) -> Int64? {
-    var (count, last): (Int64, Int64) = (0, -1)
+  /// Parses a list of increasing indexes such as `1,3-5`. Returns nil if it is malformed.
+  static func ranges(_ indexes: String, below limit: Int64) -> [ClosedRange<Int64>]? {
+    var ranges: [ClosedRange<Int64>] = []
     for range in indexes.split(separator: ",", omittingEmptySubsequences: indexes.isEmpty) {
       let ends = range.split(separator: "-", maxSplits: 1, omittingEmptySubsequences: false)
-      guard let low = Int64(ends.first ?? ""), let high = Int64(ends.last ?? ""), last < low, low <= high,
-        high < limit
+      guard let low = Int64(ends.first ?? ""), let high = Int64(ends.last ?? ""),
+        ranges.last?.upperBound ?? -1 < low, low <= high, high < limit
       else { return nil }
-      count += high - low + 1
-      last = high
+      ranges.append(low...high)
     }
-    return count
+    return ranges
   }
 }

@@ -13,6 +13,19 @@ enum StatefulSetStrategy {
     rules.separateStatus()
     rules.nameRule = .dnsLabel
     rules.defaults = { object in object.updateIfPresent("spec", fill) }
+    rules.warnings = { new, old in
+      var warnings = TemplateChecks.warnings(new, old, namesPods: false)
+      for (index, claim) in new.array(at: "spec", "volumeClaimTemplates").enumerated() {
+        warnings += ClaimValidation.warnings(
+          spec: claim.value(at: "spec"), spec.child("volumeClaimTemplates").index(index))
+      }
+      if new.int64(at: "spec", "revisionHistoryLimit") < 0 {
+        warnings.append(
+          "spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended"
+        )
+      }
+      return warnings
+    }
     rules.validate = { object, errors, _ in
       check(object.value(at: "spec"), &errors)
       // These can't change, so they are asked of new ones only.

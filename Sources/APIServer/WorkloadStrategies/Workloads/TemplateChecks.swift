@@ -46,6 +46,25 @@ enum TemplateChecks {
     }
   }
 
+  /// Whether a workload is new or has a new spec. Only then is its template worth a warning.
+  static func isChanged(_ new: JSONValue, _ old: JSONValue?) -> Bool {
+    new.int64(at: "metadata", "generation") != old?.int64(at: "metadata", "generation")
+  }
+
+  /// Returns the warnings about a workload's pod template.
+  /// - namesPods: Whether the workload's name becomes part of its pods' hostnames.
+  /// - holder: The path below `spec` of what has the `template` field.
+  static func warnings(
+    _ new: JSONValue, _ old: JSONValue?, namesPods: Bool = true, holder: [String] = []
+  ) -> [String] {
+    guard isChanged(new, old) else { return [] }
+    let path = ["spec"] + holder + ["template"]
+    let name = namesPods && old == nil ? PodWarnings.ofName(new.name, usedIn: "Pod names and hostnames") : []
+    return name
+      + PodWarnings.ofTemplate(
+        new.optionalValue(atPath: path) ?? .null, path.reduce(FieldPath("")) { $0.child($1) })
+  }
+
   static func notNegative(
     _ object: JSONValue, _ names: [String], _ path: FieldPath, _ errors: inout FieldErrors
   ) {
