@@ -67,7 +67,8 @@ struct RequestedPorts: Sendable {
     serviceName = service.name
     requests = ServiceAllocation.nodePortRequests(service)
     healthCheck = ServiceAllocation.healthCheckPort(service)
-    held = old.map { old in Set(ServiceAllocation.held(old).nodePorts.compactMap(\.wanted)) }
+    // Without the health check port, which no other port of the service may share.
+    held = old.map { old in Set(ServiceAllocation.nodePortRequests(old).compactMap(\.wanted)) }
     neededHealthCheck = old.map { ServiceAllocation.healthCheckPort($0).isNeeded } ?? false
   }
 

@@ -87,7 +87,7 @@ enum ServiceAddresses {
     }
     if headless == wasHeadless && !headless { checkList("ipFamilies", "ipFamily", after, before, &errors) }
     if after.string(at: "type") == "LoadBalancer", before.string(at: "type") == "LoadBalancer",
-      after.string(at: "loadBalancerClass") != before.string(at: "loadBalancerClass")
+      after["loadBalancerClass"] != before["loadBalancerClass"]
     {
       errors.invalid(spec.child("loadBalancerClass"), after.value(at: "loadBalancerClass"), once)
     }

@@ -1,4 +1,5 @@
 package import KubeObject
+internal import ValidationCore
 
 /// What the registry asks of a service before and after it gives out addresses and ports. Giving them out,
 /// safely among replicas, is the registry's own work; nothing here knows which are free.
@@ -26,10 +27,16 @@ package enum ServiceAllocation {
     let spec = service.value(at: "spec")
     guard ServiceTraits.needsClusterIP(spec) else { return [] }
     if let old, isUnchangedPreference(spec, old.value(at: "spec")) { return [] }
-    var errors: [FieldError] = []
-    var policy = spec.optionalString(at: "ipFamilyPolicy")
+    var malformed = FieldErrors()
+    ServiceAddresses.check(service, &malformed)
+    if !malformed.isEmpty { return malformed.errors }
+
     let addresses = spec.strings(at: "clusterIPs")
+    let isUnmanagedHeadless = addresses.first == "None" && spec.isEmpty(at: "selector")
+    let policy =
+      spec.optionalString(at: "ipFamilyPolicy") ?? (isUnmanagedHeadless ? "RequireDualStack" : "SingleStack")
     var chosen = spec.strings(at: "ipFamilies")
+    var errors = policyConflicts(policy, spec, old: old?["spec"])
     let path = FieldPath("spec")
     for (index, address) in addresses.enumerated() where index >= chosen.count && address != "None" {
       let family = IPAddress(address)?.isIPv6 == true ? "IPv6" : "IPv4"
@@ -43,46 +50,53 @@ package enum ServiceAllocation {
       }
     }
     if !errors.isEmpty { return errors }
-    if addresses.first == "None" && spec.isEmpty(at: "selector") {
-      if chosen.isEmpty { chosen = Array(families.names.prefix(1)) }
-      if policy == nil { policy = "RequireDualStack" }
-      if chosen.count == 1 && policy != "SingleStack" { chosen.append(other(than: chosen[0])) }
-      write(policy, chosen, into: &service)
-      return []
+    // Without a selector and an address, a service depends on nothing in the cluster's network.
+    if !isUnmanagedHeadless {
+      errors = clusterConflicts(policy, chosen, families)
+      if !errors.isEmpty { return errors }
     }
-    let isMultiple = addresses.count == 2 || chosen.count == 2
-    if policy == nil { policy = isMultiple ? "RequireDualStack" : "SingleStack" }
-    errors += conflicts(policy, addresses, chosen, spec, families)
-    if !errors.isEmpty { return errors }
     if chosen.isEmpty { chosen = Array(families.names.prefix(1)) }
-    if policy != "SingleStack" && chosen.count == 1 && families.isDual {
+    if policy != "SingleStack" && chosen.count == 1 && (families.isDual || isUnmanagedHeadless) {
       chosen.append(other(than: chosen[0]))
     }
     write(policy, chosen, into: &service)
     return []
   }
 
-  private static func conflicts(
-    _ policy: String?, _ addresses: [String], _ chosen: [String], _ spec: JSONValue, _ families: Families
-  ) -> [FieldError] {
-    let path = FieldPath("spec")
-    var errors: [FieldError] = []
-    func refusePolicy(_ why: String) {
-      errors.append(.invalid(path.child("ipFamilyPolicy"), spec.value(at: "ipFamilyPolicy"), why))
-    }
-    if policy == "SingleStack" {
-      for (name, count) in [("clusterIPs", addresses.count), ("ipFamilies", chosen.count)] where count == 2 {
-        refusePolicy("must be RequireDualStack or PreferDualStack when multiple '\(name)' are specified")
+  /// A second address or family needs a dual-stack policy, and only SingleStack releases it again.
+  private static func policyConflicts(_ policy: String, _ spec: JSONValue, old: JSONValue?) -> [FieldError] {
+    let lists = [("clusterIPs", "cluster IP", "cluster IPs"), ("ipFamilies", "IP family", "IP families")]
+    return lists.compactMap { field, singular, plural in
+      let count = spec.array(at: field).count
+      if policy == "SingleStack", count == 2 {
+        return invalid(
+          policy, "must be 'RequireDualStack' or 'PreferDualStack' when multiple \(plural) are specified")
       }
+      if policy != "SingleStack", count > 0, count < old?.array(at: field).count ?? 0 {
+        return invalid(policy, "must be 'SingleStack' to release the secondary \(singular)")
+      }
+      return nil
     }
+  }
+
+  private static func clusterConflicts(_ policy: String, _ chosen: [String], _ families: Families)
+    -> [FieldError]
+  {
+    var errors: [FieldError] = []
     if policy == "RequireDualStack" && !families.isDual {
-      refusePolicy("this cluster is not configured for dual-stack services")
+      errors.append(invalid(policy, "this cluster is not configured for dual-stack services"))
     }
     for (index, family) in chosen.enumerated() where !families.names.contains(family) {
       errors.append(
-        .invalid(path.child("ipFamilies").index(index), .string(family), "not configured on this cluster"))
+        .invalid(
+          FieldPath("spec").child("ipFamilies").index(index), .string(family),
+          "not configured on this cluster"))
     }
     return errors
+  }
+
+  private static func invalid(_ policy: String, _ why: String) -> FieldError {
+    .invalid(FieldPath("spec").child("ipFamilyPolicy"), .string(policy), why)
   }
 
   /// A service that only prefers two families is not changed by a cluster that gained or lost one, as long as
@@ -98,9 +112,9 @@ package enum ServiceAllocation {
 
   private static func other(than family: String) -> String { family == "IPv6" ? "IPv4" : "IPv6" }
 
-  private static func write(_ policy: String?, _ families: [String], into service: inout JSONValue) {
+  private static func write(_ policy: String, _ families: [String], into service: inout JSONValue) {
     service.updateIfPresent("spec") { spec in
-      if let policy { spec["ipFamilyPolicy"] = .string(policy) }
+      spec["ipFamilyPolicy"] = .string(policy)
       spec["ipFamilies"] = .array(families.map { .string($0) })
     }
   }
@@ -139,8 +153,7 @@ package enum ServiceAllocation {
   package static func nodePortRequests(_ service: JSONValue) -> [NodePortRequest] {
     let spec = service.value(at: "spec")
     guard ServiceTraits.needsNodePorts(spec) else { return [] }
-    let allocates =
-      spec.string(at: "type") == "NodePort" || spec.optionalBool(at: "allocateLoadBalancerNodePorts") ?? true
+    let allocates = ServiceTraits.allocatesNodePorts(spec)
     return spec.array(at: "ports").enumerated().compactMap { index, port in
       let number = port.int64(at: "nodePort")
       guard allocates || number != 0 else { return nil }

@@ -7,13 +7,14 @@ enum ServiceStrategy {
   static let table: [GroupKind: Strategy] = [GroupKind(group: "", kind: "Service"): service]
 
   private static let service = Strategy.made { rules in
-    rules.nameRule = .dns1035Label
+    rules.nameRule = .dnsLabel
     rules.allowsCreateOnUpdate = true
     rules.allowsUnconditionalUpdate = true
     rules.defaults = { fillDefaults(&$0) }
     rules.prepareForCreate = { service, _ in
       service["status"] = ["loadBalancer": [:]]
       ServiceUpdate.normalizeClusterIPs(&service, nil)
+      ServiceUpdate.dropInternalTrafficPolicy(&service)
     }
     rules.prepareForUpdate = { new, old, context in
       if context.subresource == "status" {
@@ -25,6 +26,7 @@ enum ServiceStrategy {
       ServiceUpdate.takeAllocated(&new, old)
       ServiceUpdate.normalizeClusterIPs(&new, old)
       ServiceUpdate.dropUnused(&new, old)
+      ServiceUpdate.dropInternalTrafficPolicy(&new)
       ServiceUpdate.trimFamilies(&new, old)
     }
     rules.validate = { service, errors, _ in ServiceValidation.check(service, &errors) }
@@ -34,8 +36,10 @@ enum ServiceStrategy {
         return
       }
       ServiceAddresses.checkUpdate(new, old, &errors)
-      ServiceValidation.check(new, old: old, &errors)
+      ServiceValidation.checkUpdate(new, old, &errors)
+      ServiceValidation.check(new, &errors)
     }
+    rules.warnings = { service, _ in ServiceWarnings.of(service) }
   }
 
   static func fillDefaults(_ service: inout JSONValue) {
@@ -83,6 +87,15 @@ enum ServiceTraits {
     ["NodePort", "LoadBalancer"].contains(spec.string(at: "type"))
   }
 
+  /// Whether ports that ask for no node port get one. A load balancer can opt out.
+  static func allocatesNodePorts(_ spec: JSONValue) -> Bool {
+    switch spec.string(at: "type") {
+    case "NodePort": true
+    case "LoadBalancer": spec.optionalBool(at: "allocateLoadBalancerNodePorts") ?? true
+    default: false
+    }
+  }
+
   static func needsHealthCheckPort(_ spec: JSONValue) -> Bool {
     spec.string(at: "type") == "LoadBalancer" && spec.string(at: "externalTrafficPolicy") == "Local"
   }
@@ -112,7 +125,7 @@ enum ServiceUpdate {
           spec["clusterIPs"] = before["clusterIPs"]
         }
       }
-      if ServiceTraits.needsNodePorts(before) && ServiceTraits.needsNodePorts(spec) {
+      if ServiceTraits.allocatesNodePorts(before) && ServiceTraits.allocatesNodePorts(spec) {
         takeNodePorts(&spec, before)
       }
       if ServiceTraits.needsHealthCheckPort(before) && ServiceTraits.needsHealthCheckPort(spec),
@@ -123,16 +136,17 @@ enum ServiceUpdate {
     }
   }
 
-  /// Ports that name no node port keep the one that the port of the same name had.
+  /// A port without a node port keeps the one that the port of its name had, unless another port asks for it.
+  /// Ports that shared a node port, as TCP and UDP can, go on sharing it.
   private static func takeNodePorts(_ spec: inout JSONValue, _ before: JSONValue) {
-    let oldPorts = before.array(at: "ports")
     var byName: [ExactText: Int64] = [:]
-    for port in oldPorts { byName[ExactText(port.string(at: "name"))] = port.int64(at: "nodePort") }
-    var used = Set(oldPorts.map { $0.int64(at: "nodePort") })
-      .intersection(spec.array(at: "ports").map { $0.int64(at: "nodePort") })
+    for port in before.array(at: "ports") {
+      byName[ExactText(port.string(at: "name"))] = port.int64(at: "nodePort")
+    }
+    let requested = nodePorts(spec)
     spec.updateEach("ports") { port in
       guard port.int64(at: "nodePort") == 0, let former = byName[ExactText(port.string(at: "name"))],
-        used.insert(former).inserted, former != 0
+        former != 0, !requested.contains(former)
       else { return }
       port["nodePort"] = .integer(former)
     }
@@ -172,15 +186,15 @@ enum ServiceUpdate {
       func same(_ field: String) -> Bool { JSONValue.areEquivalent(spec[field], before[field]) }
       func lost(_ need: (JSONValue) -> Bool) -> Bool { need(before) && !need(spec) }
       if lost(ServiceTraits.needsClusterIP) {
-        if same("clusterIPs") {
+        if same("clusterIP") && same("clusterIPs") {
           spec.remove("clusterIP")
           spec.remove("clusterIPs")
         }
-        if same("internalTrafficPolicy") { spec.remove("internalTrafficPolicy") }
         if same("ipFamilies") { spec.remove("ipFamilies") }
         if same("ipFamilyPolicy") { spec.remove("ipFamilyPolicy") }
       }
-      if lost(ServiceTraits.needsNodePorts) && nodePorts(spec) == nodePorts(before) {
+      // The same update may remove or add ports. Only a node port that is new is the client's own mistake.
+      if lost(ServiceTraits.needsNodePorts) && nodePorts(spec).isSubset(of: nodePorts(before)) {
         spec.updateEach("ports") { $0.remove("nodePort") }
       }
       if lost(ServiceTraits.needsHealthCheckPort) && same("healthCheckNodePort") {
@@ -198,8 +212,16 @@ enum ServiceUpdate {
     }
   }
 
+  /// An ExternalName service never shows this policy. An invalid one stays for validation to refuse.
+  static func dropInternalTrafficPolicy(_ service: inout JSONValue) {
+    guard service.string(at: "spec", "type") == "ExternalName",
+      ["Cluster", "Local"].contains(service.string(at: "spec", "internalTrafficPolicy"))
+    else { return }
+    service.remove("spec", "internalTrafficPolicy")
+  }
+
   private static func nodePorts(_ spec: JSONValue) -> Set<Int64> {
-    Set(spec.array(at: "ports").map { $0.int64(at: "nodePort") })
+    Set(spec.array(at: "ports").map { $0.int64(at: "nodePort") }).subtracting([0])
   }
 
   /// A service that goes back to one family gives up its second address, if it was left as it was.

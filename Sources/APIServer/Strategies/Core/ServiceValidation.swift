@@ -6,11 +6,12 @@ enum ServiceValidation {
   private static let spec = FieldPath("spec")
   private static let onlyBalanced = "may only be used when `type` is 'LoadBalancer'"
 
-  static func check(_ service: JSONValue, old: JSONValue? = nil, _ errors: inout FieldErrors) {
+  static func check(_ service: JSONValue, _ errors: inout FieldErrors) {
     let values = service.value(at: "spec")
     let type = values.string(at: "type")
     let isHeadless = ServiceTraits.isHeadless(values)
     let ports = values.array(at: "ports")
+    checkTopologyMode(service.annotations, &errors)
     if ports.isEmpty && !isHeadless && type != "ExternalName" { errors.required(spec.child("ports"), "") }
     checkType(type, values, isHeadless, &errors)
     checkPorts(ports, &errors)
@@ -29,18 +30,29 @@ enum ServiceValidation {
     checkTraffic(values, &errors)
   }
 
+  static func checkUpdate(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
+    let (after, before) = (new.value(at: "spec"), old.value(at: "spec"))
+    if ServiceTraits.needsHealthCheckPort(before), ServiceTraits.needsHealthCheckPort(after),
+      after.int64(at: "healthCheckNodePort") != before.int64(at: "healthCheckNodePort")
+    {
+      errors.forbidden(spec.child("healthCheckNodePort"), Checks.immutable)
+    }
+  }
+
+  private static func checkTopologyMode(_ annotations: JSONObject, _ errors: inout FieldErrors) {
+    guard let mode = annotations[ServiceWarnings.topologyMode],
+      let hints = annotations[ServiceWarnings.topologyHints], mode != hints
+    else { return }
+    errors.invalid(
+      FieldPath("metadata").child("annotations").key(ServiceWarnings.topologyMode), mode,
+      "must match annotations[\(ServiceWarnings.topologyHints)] when both are specified")
+  }
+
   private static func checkType(
     _ type: String, _ values: JSONValue, _ isHeadless: Bool, _ errors: inout FieldErrors
   ) {
     switch type {
     case "LoadBalancer", "NodePort":
-      if type == "LoadBalancer" {
-        for (index, port) in values.array(at: "ports").enumerated() where port.int64(at: "port") == 10250 {
-          errors.invalid(
-            spec.child("ports").index(index), 10250,
-            "may not expose port 10250 externally since it is used by kubelet")
-        }
-      }
       if isHeadless {
         errors.invalid(
           spec.child("clusterIPs").index(0), "None", "may not be set to 'None' for \(type) services")
@@ -163,7 +175,7 @@ enum ServiceValidation {
     if type != "LoadBalancer" { errors.forbidden(path, onlyBalanced) }
     for (index, range) in ranges.enumerated() {
       let trimmed = String(range.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
-      Checks.messages(NameRules.cidr(trimmed), of: trimmed, isIndexed ? path.index(index) : path, &errors)
+      Checks.cidr(trimmed, isIndexed ? path.index(index) : path, &errors)
     }
   }
 
@@ -217,7 +229,7 @@ enum ServiceValidation {
     let path = FieldPath("status").child("loadBalancer").child("ingress")
     let ingresses = service.array(at: "status", "loadBalancer", "ingress")
     if !ingresses.isEmpty && service.string(at: "spec", "type") != "LoadBalancer" {
-      errors.forbidden(path, "may only be used when `spec.type` is \"LoadBalancer\"")
+      errors.forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")
       return
     }
     LoadBalancerStatus.check(ingresses, path, &errors)

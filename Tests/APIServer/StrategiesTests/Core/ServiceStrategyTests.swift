@@ -168,7 +168,7 @@ struct ServiceStrategyTests {
       ServiceAllocation.decideFamilies(&single, old: nil, families: .init(["IPv4", "IPv6"])).map { "\($0)" }
         == [
           #"spec.ipFamilyPolicy: Invalid value: "SingleStack": "#
-            + "must be RequireDualStack or PreferDualStack when multiple 'ipFamilies' are specified"
+            + "must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families are specified"
         ])
   }
 }
