@@ -101,6 +101,15 @@ enum AuthReviewStrategies {
         errors.required(
           path.child("requirements"), "when \(kind) is specified, requirements or rawSelector is required")
       }
+      // A newer client may know more operators.
+      Checks.list(selector.array(at: "requirements"), path.child("requirements"), &errors) {
+        requirement, path, errors in
+        if kind == "labelSelector" {
+          return Checks.labelRequirement(requirement, allowsUnknownOperator: true, path, &errors)
+        }
+        if requirement.isEmpty(at: "key") { errors.required(path.child("key"), "must be specified") }
+        Checks.requirementValues(requirement, path, &errors)
+      }
     }
   }
 

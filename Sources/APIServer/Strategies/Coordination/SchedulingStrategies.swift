@@ -68,7 +68,11 @@ enum SchedulingStrategies {
   }
 
   private static func checkRuntime(_ object: JSONValue, _ errors: inout FieldErrors) {
-    Checks.dnsLabel(object.string(at: "handler"), FieldPath("handler"), &errors)
+    if object.isEmpty(at: "handler") {
+      errors.required(FieldPath("handler"), "")
+    } else {
+      Checks.dnsLabel(object.string(at: "handler"), FieldPath("handler"), &errors)
+    }
     for (name, text) in object.stringPairs(at: "overhead", "podFixed") {
       guard let amount = Quantity(text) else { continue }
       Checks.notNegative(

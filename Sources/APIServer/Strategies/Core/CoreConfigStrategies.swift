@@ -31,6 +31,7 @@ enum CoreConfigStrategies {
       SecretValidation.foldStringData(&secret)
     }
     rules.validate = { object, errors, _ in SecretValidation.check(object, &errors) }
+    rules.warnings = { secret, _ in SecretValidation.warnings(secret) }
     rules.validateUpdate = { new, old, errors, _ in
       Checks.unchanged(new["type"], old["type"], FieldPath("type"), &errors)
       ConfigMapValidation.checkImmutable(new, old, ["data"], &errors)
@@ -83,6 +84,7 @@ enum CoreConfigStrategies {
     rules.allowsUnconditionalUpdate = true
     rules.separateStatus(generation: false)
     rules.validate = { object, errors, _ in QuotaValidation.check(object, &errors) }
+    rules.warnings = { quota, old in old == nil ? QuotaValidation.warnings(quota) : [] }
     rules.validateUpdate = { new, old, errors, context in
       if context.subresource == "status" {
         QuotaValidation.checkStatus(new, &errors)
@@ -103,6 +105,7 @@ enum CoreConfigStrategies {
       endpoints.updateEach("subsets") { $0.updateEach("ports") { $0.setDefaultIfEmpty("protocol", "TCP") } }
     }
     rules.validateBoth { EndpointsValidation.check($0, &$1) }
+    rules.warnings = { endpoints, _ in EndpointsValidation.warnings(endpoints) }
   }
 
   private static let binding = Strategy.made { rules in

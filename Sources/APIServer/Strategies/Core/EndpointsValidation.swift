@@ -22,6 +22,21 @@ enum EndpointsValidation {
     }
   }
 
+  /// The controller only copies addresses from pods, so it is not warned.
+  static func warnings(_ object: JSONValue) -> [String] {
+    if object.labels["endpoints.kubernetes.io/managed-by"] == "endpoint-controller" { return [] }
+    var warnings: [String] = []
+    for (index, subset) in object.array(at: "subsets").enumerated() {
+      for list in ["addresses", "notReadyAddresses"] {
+        for (at, address) in subset.array(at: list).enumerated() {
+          warnings += AddressWarnings.address(
+            address.string(at: "ip"), FieldPath("subsets").index(index).child(list).index(at).child("ip"))
+        }
+      }
+    }
+    return warnings
+  }
+
   private static func check(address: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     let text = address.string(at: "ip")
     Checks.address(text, path.child("ip"), &errors)

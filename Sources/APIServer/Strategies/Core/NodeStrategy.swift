@@ -17,6 +17,7 @@ enum NodeStrategy {
       }
     }
     rules.validate = { node, errors, _ in check(node, &errors) }
+    rules.warnings = { node, _ in warnings(node) }
     rules.validateUpdate = { new, old, errors, _ in
       checkUpdate(new, old, &errors)
       check(new, &errors)
@@ -44,7 +45,7 @@ enum NodeStrategy {
     checkTaints(node.array(at: "spec", "taints"), spec.child("taints"), &errors)
     let ranges = node.strings(at: "spec", "podCIDRs")
     for (index, range) in ranges.enumerated() {
-      Checks.messages(NameRules.cidr(range), of: range, spec.child("podCIDRs").index(index), &errors)
+      Checks.cidr(range, spec.child("podCIDRs").index(index), &errors)
     }
     if ranges.count > 1 {
       let parsed = ranges.compactMap { CIDR($0) }
@@ -54,12 +55,54 @@ enum NodeStrategy {
           "may specify no more than one CIDR for each IP family")
       }
     }
+    checkDeclaredFeatures(node.strings(at: "status", "declaredFeatures"), &errors)
+    if let swap = node.optionalInt64(at: "status", "nodeInfo", "swap", "capacity"), swap <= 0 {
+      errors.invalid(
+        FieldPath("metadata").child("nodeSwapStatus", "capacity"), .integer(swap), "must be greater than zero"
+      )
+    }
     for field in ["capacity", "allocatable"] {
       for (name, text) in node.stringPairs(at: "status", field) {
         guard let amount = Quantity(text) else { continue }
         Checks.notNegative(quantity: amount, FieldPath("status").child(field).key(name), &errors)
       }
     }
+  }
+
+  /// The features that a kubelet declares (KEP-5328) are a sorted set of names such as `Feature/subFeature`.
+  private static func checkDeclaredFeatures(_ features: [String], _ errors: inout FieldErrors) {
+    let path = FieldPath("status").child("declaredFeatures")
+    for (index, feature) in features.enumerated() {
+      let isWellFormed =
+        feature.first?.isUppercase == true
+        && feature.split(separator: "/", omittingEmptySubsequences: false).allSatisfy { segment in
+          segment.first?.isLetter == true && segment.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) }
+        }
+      if feature.utf8.count > 253 || !isWellFormed {
+        errors.invalid(
+          path.index(index), .string(feature),
+          "invalid feature name \(goQuoted(feature)): must start with an UpperCamelCase segment, have only "
+            + "alphanumeric segments separated by '/', and be no more than 253 characters")
+      }
+      guard index > 0 else { continue }
+      if exactly(feature, features[index - 1]) {
+        errors.duplicate(path.index(index), .string(feature))
+      } else if ExactText(feature) < ExactText(features[index - 1]) {
+        errors.invalid(path.index(index), .string(feature), "list must be sorted alphabetically")
+      }
+    }
+  }
+
+  private static func warnings(_ node: JSONValue) -> [String] {
+    var warnings: [String] = []
+    if node.hasValue(at: "spec", "configSource") {
+      warnings.append("spec.configSource: the feature is removed")
+    }
+    if !node.isEmpty(at: "spec", "externalID") {
+      warnings.append("spec.externalID: this field is deprecated, and is unused by Kubernetes")
+    }
+    return warnings
+      + AddressWarnings.cidrs(node.strings(at: "spec", "podCIDRs"), FieldPath("spec").child("podCIDRs"))
   }
 
   static func checkTaints(_ taints: [JSONValue], _ path: FieldPath, _ errors: inout FieldErrors) {

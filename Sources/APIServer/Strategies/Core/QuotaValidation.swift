@@ -17,6 +17,20 @@ enum QuotaValidation {
     checkSelector(selector, resources, spec.child("scopeSelector"), &errors)
   }
 
+  /// Warns where a quota allows more requests than limits.
+  static func warnings(_ quota: JSONValue) -> [String] {
+    let hard = quota.value(at: "spec", "hard")
+    return ["cpu", "memory", "storage", "ephemeral-storage"].compactMap { resource in
+      let isBare = !hard.hasValue(at: "requests." + resource) && ["cpu", "memory"].contains(resource)
+      let (requests, limits) = (isBare ? resource : "requests." + resource, "limits." + resource)
+      guard let request = Quantity(hard.string(at: requests)), let limit = Quantity(hard.string(at: limits)),
+        limit < request
+      else { return nil }
+      return
+        "ResourceQuota \(requests) (\(request.canonical)) should be less than \(limits) (\(limit.canonical))"
+    }
+  }
+
   static func checkStatus(_ quota: JSONValue, _ errors: inout FieldErrors) {
     if !quota.hasValue(at: "metadata", "resourceVersion") {
       errors.required(FieldPath("resourceVersion"), "")

@@ -30,6 +30,19 @@ enum SecretValidation {
     checkType(secret, &errors)
   }
 
+  /// Warns about a TLS secret that holds no PEM data. Whether key and certificate match is not checked.
+  static func warnings(_ secret: JSONValue) -> [String] {
+    guard secret.string(at: "type") == "kubernetes.io/tls" else { return [] }
+    for (key, name) in [("tls.crt", "certificate"), ("tls.key", "key")] {
+      let lines = (Base64.decode(secret.string(at: "data", key)) ?? []).split(separator: UInt8(ascii: "\n"))
+      let hasBlock = ["-----BEGIN ", "-----END "].allSatisfy { mark in
+        lines.contains { $0.starts(with: mark.utf8) }
+      }
+      if !hasBlock { return ["tls: failed to find any PEM data in \(name) input"] }
+    }
+    return []
+  }
+
   private static func checkType(_ secret: JSONValue, _ errors: inout FieldErrors) {
     let path = FieldPath("data")
     let data = secret.object(at: "data")

@@ -68,8 +68,10 @@ enum AutoscalingStrategies {
     if let minimum, minimum < 1 {
       errors.invalid(spec.child("minReplicas"), .integer(minimum), "must be greater than or equal to 1")
     }
-    if maximum < 1 {
-      errors.invalid(spec.child("maxReplicas"), .integer(maximum), "must be greater than 0")
+    if maximum == 0 {
+      errors.required(spec.child("maxReplicas"), "must be set and greater than 0")
+    } else if maximum < 0 {
+      errors.invalid(spec.child("maxReplicas"), .integer(maximum), "must be greater than or equal to 1")
     }
     if let minimum, maximum < minimum {
       errors.invalid(
@@ -120,7 +122,7 @@ enum AutoscalingStrategies {
         period, path.child("periodSeconds"), above: "must be greater than zero", period <= 0, atMost: 1800)
     }
     if let text = rules.optionalString(at: "tolerance"), let tolerance = Quantity(text), tolerance.sign < 0 {
-      errors.invalid(path.child("tolerance"), .string(text), "must be greater or equal to zero")
+      errors.invalid(path.child("tolerance"), .string(text), Checks.notNegative)
     }
   }
 }

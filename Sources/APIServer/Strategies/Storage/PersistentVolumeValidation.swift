@@ -168,6 +168,10 @@ enum PersistentVolumeValidation {
         spec.child("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation")
     }
     Checks.unchanged(after["volumeMode"], before["volumeMode"], FieldPath("volumeMode"), &errors)
+    if before.hasValue(at: "volumeAttributesClassName"), !after.hasValue(at: "volumeAttributesClassName") {
+      errors.forbidden(
+        spec.child("volumeAttributesClassName"), "update from non-nil value to nil is forbidden")
+    }
     if before.hasValue(at: "nodeAffinity") {
       Checks.unchanged(after["nodeAffinity"], before["nodeAffinity"], FieldPath("nodeAffinity"), &errors)
     }

@@ -84,6 +84,18 @@ enum StorageClassValidation {
     }
     Checks.subdomain(object.string(at: "spec", "nodeName"), path.child("nodeName"), &errors)
   }
+
+  static func checkAttachmentStatus(_ object: JSONValue, _ errors: inout FieldErrors) {
+    for field in ["attachError", "detachError"] {
+      let (error, path) = (object.value(at: "status", field), FieldPath("status").child(field))
+      if error.string(at: "message").utf8.count > 1024 { errors.tooLong(path.child("message"), "", 1024) }
+      if error.int64(at: "errorCode") < 0 {
+        errors.invalid(
+          path.child("errorCode"), error.value(at: "errorCode"), "must be between 0 and 2147483647, inclusive"
+        )
+      }
+    }
+  }
 }
 
 /// The kinds by which CSI drivers say what they can.
@@ -118,6 +130,27 @@ enum CSIValidation {
     for mode in object.strings(at: "spec", "volumeLifecycleModes") {
       Checks.oneOf(mode, ["Ephemeral", "Persistent"], path.child("volumeLifecycleModes"), &errors)
     }
+    if let period = object.optionalInt64(at: "spec", "nodeAllocatableUpdatePeriodSeconds"), period < 10 {
+      errors.invalid(
+        path.child("nodeAllocatableUpdatePeriodSeconds"), .integer(period),
+        "must be greater than or equal to 10 seconds")
+    }
+    if let inSecrets = object.optionalValue(at: "spec", "serviceAccountTokenInSecrets"), audiences.isEmpty {
+      errors.invalid(
+        path.child("serviceAccountTokenInSecrets"), inSecrets,
+        "serviceAccountTokenInSecrets is set but no tokenRequests are specified")
+    }
+  }
+
+  static func driverWarnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
+    let requests = new.array(at: "spec", "tokenRequests")
+    guard !requests.isEmpty, requests != old?.array(at: "spec", "tokenRequests"),
+      !new.hasValue(at: "spec", "serviceAccountTokenInSecrets")
+    else { return [] }
+    return [
+      "spec.serviceAccountTokenInSecrets is unset; if supported by this CSI driver, set to true to prevent "
+        + "possible logging of tokens in volume attributes"
+    ]
   }
 
   static func checkNode(_ object: JSONValue, _ errors: inout FieldErrors) {

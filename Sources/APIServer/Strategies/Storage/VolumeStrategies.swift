@@ -60,6 +60,7 @@ enum VolumeStrategies {
       StatusStrategy.keep("status", in: &new, of: old)
       new.updateIfPresent("spec") { ClaimValidation.alignDataSources(&$0) }
     }
+    rules.warnings = { claim, _ in ClaimValidation.warnings(claim) }
     rules.validate = { claim, errors, _ in
       ClaimValidation.check(claim.value(at: "spec"), FieldPath("spec"), &errors)
     }
@@ -78,12 +79,9 @@ enum VolumeStrategies {
     }
     rules.validate = { object, errors, _ in StorageClassValidation.check(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in
-      for field in ["parameters", "provisioner", "reclaimPolicy"]
-      where !JSONValue.areEquivalent(new[field], old[field]) {
-        errors.forbidden(FieldPath(field), "updates to \(field) are forbidden.")
+      for field in ["parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"] {
+        Checks.unchanged(new[field], old[field], FieldPath(field), &errors)
       }
-      Checks.unchanged(
-        new["volumeBindingMode"], old["volumeBindingMode"], FieldPath("volumeBindingMode"), &errors)
       StorageClassValidation.check(new, &errors)
     }
   }
@@ -107,7 +105,7 @@ enum VolumeStrategies {
     rules.separateStatus(generation: false, statusKeepsMetadata: true)
     rules.validate = { object, errors, _ in StorageClassValidation.checkAttachment(object, &errors) }
     rules.validateUpdate = { new, old, errors, context in
-      if context.subresource == "status" { return }
+      if context.subresource == "status" { return StorageClassValidation.checkAttachmentStatus(new, &errors) }
       Checks.unchanged(new["spec"], old["spec"], FieldPath("spec"), &errors)
     }
   }
@@ -131,6 +129,7 @@ enum VolumeStrategies {
       new.set("metadata", "generation", to: .integer(old.int64(at: "metadata", "generation") &+ 1))
     }
     rules.validate = { object, errors, _ in CSIValidation.checkDriver(object, &errors) }
+    rules.warnings = { new, old in CSIValidation.driverWarnings(new, old) }
     rules.validateUpdate = { new, old, errors, _ in
       let spec = FieldPath("spec")
       for field in ["attachRequired", "volumeLifecycleModes"] {

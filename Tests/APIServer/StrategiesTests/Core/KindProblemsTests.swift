@@ -117,7 +117,7 @@ struct KindProblemsTests {
         + "for bound claims"),
     Refusal(
       "storage.k8s.io", "StorageClass", #"{"provisioner":"b"}"#, old: #"{"provisioner":"a"}"#,
-      "provisioner: Forbidden: updates to provisioner are forbidden."),
+      #"provisioner: Invalid value: "b": field is immutable"#),
   ]
 
   static let networking = [
@@ -151,7 +151,7 @@ struct KindProblemsTests {
     Refusal(
       "discovery.k8s.io", "EndpointSlice",
       #"{"addressType":"IPv6","endpoints":[{"addresses":["10.0.0.1"]},{}]}"#,
-      #"endpoints[0].addresses[0]: Invalid value: "10.0.0.1": must be a valid IPv6 address"#,
+      #"endpoints[0].addresses: Invalid value: "10.0.0.1": must be an IPv6 address"#,
       "endpoints[1].addresses: Required value: must contain at least 1 address"),
   ]
 
