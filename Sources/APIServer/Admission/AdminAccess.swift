@@ -4,7 +4,7 @@ internal import KubeObject
 internal import KubeSchema
 
 /// A claim may reach devices that others use only in a namespace that is labelled for it (KEP-5018). Upstream
-/// asks this where claims are stored. Their specs can't be changed, so creation is all there is to look at.
+/// asks this where claims are stored. Their specs can't be changed, so it looks at creation and at allocation.
 struct AdminAccess: AdmissionPlugin {
   private static let group = "resource.k8s.io"
   private static let label = "resource.kubernetes.io/admin-access"
@@ -16,19 +16,26 @@ struct AdminAccess: AdmissionPlugin {
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
-    guard request.isCreation,
-      let spec = object?.optionalValue(at: "spec", "spec") ?? object?.optionalValue(at: "spec")
-    else { return }
-    let asking = spec.array(at: "devices", "requests").firstIndex {
-      ($0.optionalValue(at: "exactly") ?? $0)["adminAccess"]?.bool == true
-    }
-    guard let asking else { return }
+    guard let object, let path = adminAccessField(object, request) else { return }
     let scope = request.scope
     let namespace = try await reader.object(.namespaces, namespace: "", name: scope.namespace, isNewest: true)
     if namespace?.labels[Self.label]?.string == "true" { return }
-    let path = FieldPath("spec").child("devices", "requests").index(asking).child("adminAccess")
-    throw .invalid(
-      kind: scope.served.kind.groupKind, name: scope.name,
-      errors: [.forbidden(path, "admin access needs the label `\(Self.label): true` on the namespace")])
+    let why = "admin access to devices requires the `\(Self.label): true` label on the containing namespace"
+    throw .invalid(kind: scope.served.kind.groupKind, name: scope.name, errors: [.forbidden(path, why)])
+  }
+
+  /// Returns the first field by which this write gains admin access.
+  private func adminAccessField(_ object: JSONValue, _ request: AdmissionRequest) -> FieldPath? {
+    if request.isCreation {
+      let spec = object.optionalValue(at: "spec", "spec") ?? object.value(at: "spec")
+      return spec.array(at: "devices", "requests")
+        .firstIndex { ($0.optionalValue(at: "exactly") ?? $0).bool(at: "adminAccess") }
+        .map { FieldPath("spec").child("devices", "requests").index($0).child("adminAccess") }
+    }
+    func granted(_ claim: JSONValue?) -> Int? {
+      claim?.array(at: "status", "allocation", "devices", "results").firstIndex { $0.bool(at: "adminAccess") }
+    }
+    guard granted(request.old) == nil, let index = granted(object) else { return nil }
+    return FieldPath("status").child("allocation", "devices", "results").index(index).child("adminAccess")
   }
 }

@@ -10,7 +10,7 @@ internal import KubeSchema
 /// - PodSecurity: after TaintNodesByCondition.
 /// - StorageObjectInUseProtection: after DefaultStorageClass. It sets finalizers, so it must come together
 ///   with the controllers that remove them.
-/// - Mutating policies and webhooks: after PodTopologyLabels. What they change must go through `validate` of
+/// - Mutating policies and webhooks: after PodResize. What they change must go through `validate` of
 ///   all.
 /// - Validating policies and webhooks, then ResourceQuota: at the end of `validate`.
 ///
@@ -47,7 +47,9 @@ package struct AdmissionChain: AdmissionSteps {
       CertificateSubjectRestriction(),
       DefaultIngressClass(reader: reader),
       PodTopologyLabels(reader: reader),
+      PodResize(reader: reader),
       AdminAccess(reader: reader),
+      ClaimStatusAuthorization(authorizer: authorizer),
       // Upstream asks this where roles are stored, after all that may change them.
       RoleEscalation(check: EscalationCheck(authorizer: authorizer, reader: reader)),
     ]

@@ -19,6 +19,8 @@ package struct AdmissionRequest: Sendable {
   package var old: JSONValue?
   /// False for a POST, whose body alone has the name: RBAC's `resourceNames` never allow one.
   package var isNamedByPath: Bool
+  /// Whether the request is a PATCH. Some permissions are checked with the request's own verb.
+  package var isPatch = false
 
   package init(
     operation: Operation, scope: ObjectScope, user: UserInfo, isDryRun: Bool, old: JSONValue?,

@@ -3,6 +3,7 @@ internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import PKI
+internal import ValidationCore
 
 /// Keeps each kubelet to its own node and the pods there. The Node authorizer knows which objects a kubelet
 /// asks for; here is looked at what they say.
@@ -85,7 +86,8 @@ struct NodeRestriction: AdmissionPlugin {
       }
       return claim
     }
-    guard fixed(new) != fixed(old) else { return nil }
+    let before = QuantitySpelling.align(old, with: new, as: request.scope.served.storedAs)
+    guard fixed(new) != fixed(before) else { return nil }
     return "node \(goQuoted(node)) is not allowed to update fields other than status.quantity and "
       + "status.conditions"
   }

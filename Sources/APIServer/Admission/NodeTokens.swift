@@ -38,7 +38,9 @@ struct NodeTokens {
       user: request.user, verb: "request-serviceaccounts-token-audience", version: "v1", resource: audience,
       namespace: request.scope.namespace, name: request.scope.name)
     if case .allow = try await authorizer.authorize(question) { return nil }
-    return "\(request.user.name) is not authorized to request tokens for audience \(goQuoted(audience))"
+    return
+      "audience \(goQuoted(audience)) not found in pod spec volume, \(request.user.name) is not authorized to "
+      + "request tokens for this audience"
   }
 
   /// A kubelet asks as soon as it has heard of its pod, which may be before this replica has.

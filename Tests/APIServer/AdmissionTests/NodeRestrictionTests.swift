@@ -108,7 +108,8 @@ struct NodeRestrictionTests {
     #expect(await ask("far", "p2") == "node requested token bound to a pod scheduled on a different node")
     #expect(
       await ask("web", "p1", audience: ["vault"])
-        == "system:node:n1 is not authorized to request tokens for audience \"vault\"")
+        == "audience \"vault\" not found in pod spec volume, system:node:n1 is not authorized to request tokens "
+        + "for this audience")
     #expect(await ask("web", "") == "node requested token with a pod binding without a uid")
     #expect(await ask("gone", "p3") == "404 pods \"gone\" not found")
   }

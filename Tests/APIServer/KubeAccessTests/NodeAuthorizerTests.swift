@@ -50,6 +50,7 @@ struct NodeAuthorizerTests {
       ("update coordination.k8s.io:leases kube-node-lease/n1", nil), ("get services dev/a", nil),
       ("get secrets dev/other", unrelated), ("get secrets csi/control", unrelated),
       ("get secrets prod/pull", unrelated), ("create serviceaccounts/token dev/default", unrelated),
+      ("get serviceaccounts dev/build", nil), ("get serviceaccounts dev/default", unrelated),
       ("list secrets dev/", "No Object name found"),
       ("update secrets dev/env", "can only read resources of this type"),
       ("get nodes /n2", "node 'n1' cannot read 'n2', only its own Node object"),

@@ -69,7 +69,10 @@ package final class NodeAuthorizer: Authorizer {
     case ("", "persistentvolumes"): why = get(request, node, .volume)
     case ("resource.k8s.io", "resourceclaims"): why = get(request, node, .resourceClaim)
     case ("storage.k8s.io", "volumeattachments"): why = get(request, node, .attachment)
-    case ("", "serviceaccounts"): why = createToken(request, node)
+    case ("", "serviceaccounts"):
+      // Image credential providers read the annotations of a pod's service account (KEP-4412).
+      let isRead = request.verb == "get" && request.subresource.isEmpty
+      why = isRead ? read(request, node, .serviceAccount) : createToken(request, node)
     case ("coordination.k8s.io", "leases"): why = lease(request, node)
     case ("storage.k8s.io", "csinodes"): why = csiNode(request, node)
     case ("resource.k8s.io", "resourceslices"): why = slice(request, node)
