@@ -74,6 +74,10 @@ ACCEPTED = {
     "a refusal has the same code, reason and causes, in other words": [
         *refusal("*", ".body.message: real *, tern *", ".body.details.causes.*.message: real *, tern *"),
     ],
+    "a patch's duplicate owner references get the warning that a create or update gets": on(
+        "PATCH * /metadata/ownerReferences/- *",
+        ".warnings[0]: real *duplicate entries after mutating admission*, tern *duplicate entries; *",
+    ),
     "the details of a refusal differ": [
         *refusal("PUT *?dryRun=All *", ".body.details.kind: real '*s', tern '*'"),
         *refusal('DELETE * {"preconditions"*', ".body.details.kind: real '*', tern '*s'"),
@@ -154,7 +158,6 @@ ACCEPTED = {
                 "spec.managedBy Invalid",
             ],
         ),
-        *causes("services", tern=["spec.ports Required"]),
         *causes(
             "nodes",
             real=[f"metadata.{taint}" for taint in TAINTS] + ["status.capacity.cpu Invalid"],
@@ -173,8 +176,8 @@ ACCEPTED = {
         ),
         *causes(
             "resourceclaims",
-            real=["spec.devices.requests[1].name Duplicate", "spec.devices.requests[0].name Invalid"],
-            tern=["spec.devices.requests[1] Duplicate", "spec.devices.requests[0].name Required"],
+            real=["spec.devices.requests[1].name Duplicate"],
+            tern=["spec.devices.requests[1] Duplicate"],
         ),
         *causes(
             "customresourcedefinitions",
@@ -193,6 +196,11 @@ ACCEPTED = {
         *status("PATCH */deployments/*", 500, 400, "field not declared in schema"),
         *status("PATCH */deployments/*", 500, 400, "duplicate entries for key"),
         *status("POST */binding *", 500, 422, "target.name: Required value"),
+        # The patch merges ports of one number, which leaves one node port twice.
+        *on(
+            "{'type': *} to {'type': *} by PATCH application/strategic-merge-patch+json",
+            "[0]: real 500, tern 422",
+        ),
     ],
     "a request with two mistakes, or one that cannot be decoded, is refused with another code": [
         *status("POST */things?* replace /kind *", 422, 400, "must be Thing"),
@@ -254,7 +262,7 @@ ACCEPTED = {
             ".body.metadata.generation: real 1, tern 2",
             ".body.metadata.deletionGracePeriodSeconds: real nothing, tern 0",
         ),
-        *on("POST */token *", ".body.metadata.uid: real '*', tern nothing", NO_MANAGERS),
+        *on("POST */token *", NO_MANAGERS),
         *on("POST *reviews *", NO_MANAGERS),
         *on(
             "GET */default/services/kubernetes ",
@@ -312,6 +320,15 @@ ACCEPTED = {
             ".body.rows[0].cells: real ['full', 1, '*'], tern ['full', '*']",
         ),
         *status("POST */pods?* /spec/initContainers/0/restartPolicy *", 201, 422),
+        *causes("horizontalpodautoscalers", tern=["spec.maxReplicas Required"]),
+        *causes("runtimeclasses", real=["handler Invalid"], tern=["handler Required"]),
+        *causes("jobs/least/status", real=["status.startTime Required"], tern=["status.startTime Invalid"]),
+        *causes("jobs/full?*/image", real=["spec.template Invalid"], tern=["spec.template.spec Invalid"]),
+        *causes(
+            "storageclasses/full",
+            real=["provisioner Forbidden", "parameters Forbidden", "reclaimPolicy Forbidden"],
+            tern=["provisioner Invalid", "parameters Invalid", "reclaimPolicy Invalid"],
+        ),
     ],
     "kube-apiserver accepts an invalid value": [
         *on(
@@ -328,29 +345,7 @@ ACCEPTED = {
         *on("*/limitranges*", ".warnings: real [], tern [*limit ranges are not supported yet*]"),
         *on("*/resourcequotas*", ".warnings: real [], tern [*quotas are not supported yet*]"),
     ],
-    "some of kube-apiserver's warnings are missing": [
-        *unwarned("*/secrets*", "tls: failed to find any PEM data"),
-        *unwarned("*/endpoints*", "v1 Endpoints is deprecated"),
-        *unwarned("DELETE */jobs/*", "child pods are preserved by default"),
-        *unwarned("* /metadata/ownerReferences/- *", "ownerReferences contains duplicate entries"),
-        *unwarned(
-            "*/pods*",
-            "overlapping paths",
-            "has no sources provided",
-            "duplicate ip",
-            "duplicate name",
-            "invalid empty name",
-            "a null labelSelector",
-        ),
-        *unwarned("PATCH */deployments/*", "unknown field*$retainKeys"),
-        *unwarned("PATCH */services/*", "spec.externalName is ignored"),
-    ],
-    "some validation is missing": [
-        *status("POST */cronjobs?*", 422, 201, "unknown time zone"),
-        *status("POST */pods?*", 422, 201, "exists in both matchLabelKeys and labelSelector"),
-        *status("POST */horizontalpodautoscalers?*", 422, 201, "must specify at least one Policy"),
-        *status("POST */jobs?*", 422, 201, "labels[controller-uid]"),
-    ],
+    "a stray $retainKeys gets no warning": unwarned("PATCH */deployments/*", "unknown field*$retainKeys"),
 }
 
 

@@ -240,6 +240,56 @@ def finished_jobs(api):
         api.note(str(status), api.send("PATCH", f"{path}/done/status", {"status": status})["code"])
 
 
+def service_changes(api):
+    """From each shape of a Service to each other, as `helm rollback` and `kubectl replace` take it."""
+    def ports(*names):
+        return [{"name": name, "port": 53, "protocol": name.upper()} for name in names]
+
+    shapes = [
+        {"ports": ports("tcp")}, {"clusterIP": "None", "selector": {"a": "b"}},
+        {"type": "ExternalName", "externalName": "a.io"}, {"type": "NodePort", "ports": ports("tcp", "udp")},
+        {"type": "LoadBalancer", "ports": ports("udp", "sctp"), "externalTrafficPolicy": "Local"},
+        {"type": "LoadBalancer", "ports": ports("tcp"), "allocateLoadBalancerNodePorts": False},
+        {"ports": ports("udp"), "ipFamilyPolicy": "PreferDualStack"}]
+    for at, old in enumerate(shapes):
+        url = f"{CORE}/services/shape-{at}"
+        stored = api.done("POST", f"{CORE}/services", named(f"shape-{at}", {"spec": old}))["spec"]
+        held = {port.get("nodePort") for port in stored.get("ports", [])} - {None}
+        for new in shapes:
+            for method, type in [("PUT", None), ("PATCH", MERGE), ("PATCH", STRATEGIC)]:
+                body = named(f"shape-{at}", {"spec": {"type": "ClusterIP"} | new})
+                answer = api.send(method, url + "?dryRun=All", body, type)
+                spec = answer["body"].get("spec", {})
+                kept = [port.get("nodePort") in held for port in spec.get("ports", [])]
+                api.note(f"{old} to {new} by {method} {type}", [answer["code"], answer["warnings"], spec, kept])
+        api.done("DELETE", url)
+
+
+def respelt_quantities(api):
+    for _, url, _ in each_object():
+        stored = api.read(url)
+        text = re.sub(r'"(\d+)([MG])i"', lambda m: f'"{int(m[1]) << (20 if m[2] == "M" else 30)}"', json.dumps(stored))
+        if text != json.dumps(stored):
+            answer = api.send("PUT", url + "?dryRun=All", json.loads(text))
+            api.note(f"{url} respelt", [answer["code"], answer["body"]["metadata"].get("generation")])
+
+
+def resizes(api):
+    def container(name, **requests):
+        return {"name": name, "image": "i", "resources": {"requests": {"cpu": "1", "memory": "1Gi"} | requests}}
+
+    a, b = container("a"), container("b")
+    api.done("POST", PODS, named("resized", {"spec": {"automountServiceAccountToken": False, "containers": [a, b]}}))
+    for containers in [
+            [b, a], [a], [a, b, container("c")], [container("c"), b], [container("a", cpu="2") | {"image": "j"}, b],
+            [container("a", memory="1073741824"), b], [container("a", memory=None), b],
+            [container("a", **{"ephemeral-storage": "1"}), b], [a | {"resources": {}}, b | {"resources": {}}],
+            [a | {"resizePolicy": [{"resourceName": "cpu", "restartPolicy": "RestartContainer"}]}, b]]:
+        answer = api.send("PATCH", f"{PODS}/resized/resize?dryRun=All", {"spec": {"containers": containers}})["body"]
+        api.note(f"resize to {containers}", [
+            answer.get("message"), answer.get("spec", {}).get("containers"), answer["metadata"].get("generation")])
+
+
 def deletions(api):
     for at, options in enumerate([
             None, {"propagationPolicy": "Foreground"}, {"propagationPolicy": "Orphan"}, {"propagationPolicy": "odd"},
@@ -377,7 +427,8 @@ def ways_around_access(api):
 
 SCENARIOS = [
     every_kind, mutated_fields, writes, patches, server_side_apply, subresources, faulty_subresources, finished_jobs,
-    deletions, lists_and_watches, reviews, access_and_admission, ways_around_access]
+    service_changes, respelt_quantities, resizes, deletions, lists_and_watches, reviews, access_and_admission,
+    ways_around_access]
 
 
 MODES = ["RBAC", "Node", "AlwaysAllow"]
