@@ -1,4 +1,5 @@
 package import KubeObject
+package import KubePatch
 package import KubeSchema
 
 /// A version of a custom resource, as its definition describes it. Made once for each state of a definition,
@@ -84,7 +85,8 @@ package final class CustomVersion: Sendable {
 
   /// Reads an object that a client sent: what the schema and the type of metadata don't know falls away, and
   /// is told of as strict decoding does, `unknown field "spec.foo"`. Throws 400 for metadata of another form.
-  package func prune(_ object: inout JSONValue) throws(APIStatus) -> [String] {
+  /// - keepsNulls: leaves nulls that the schema does not allow, for validation to refuse.
+  package func prune(_ object: inout JSONValue, keepsNulls: Bool = false) throws(APIStatus) -> [String] {
     if let number = CustomNumbers.normalizeAll(&object) {
       throw refusal("json: cannot unmarshal number \(number.text) into Go value of type float64")
     }
@@ -97,7 +99,9 @@ package final class CustomVersion: Sendable {
       }
       object["metadata"] = metadata
     }
-    if !storage.keepsUnknown { unknown += SchemaPruning.prune(&object, by: schema.root) }
+    if !storage.keepsUnknown {
+      unknown += SchemaPruning.prune(&object, by: schema.root, keepsNulls: keepsNulls)
+    }
     do throws(FieldError) {
       unknown += try EmbeddedResources.read(&object, by: schema.root)
     } catch {
@@ -109,6 +113,8 @@ package final class CustomVersion: Sendable {
   private func refusal(_ why: String) -> APIStatus {
     .badRequest("\(kind.kind) in version \"\(kind.version)\" cannot be handled as a \(kind.kind): \(why)")
   }
+
+  package var mergeSchema: any MergeSchema { schema.merging(keepsUnknown: storage.keepsUnknown) }
 
   package func applyDefaults(_ object: inout JSONValue) { SchemaDefaulting.fill(&object, by: schema.root) }
 

@@ -11,33 +11,36 @@ internal import ValidationCore
 package enum BodyCheck {
   /// The warnings. Throws 400 for values of a wrong type, and for what strict clients don't want dropped.
   package static func read(
-    _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions, duplicates: [String] = [],
-    isWhole: Bool = true
+    _ object: inout JSONValue, served: ServedResource, _ options: WriteOptions,
+    parsed: ParseFindings = ParseFindings(), isWhole: Bool = true
   ) throws(APIStatus) -> [String] {
     guard let version = served.custom else {
-      return try read(&object, as: served.kind, options, duplicates: duplicates, isWhole: isWhole)
+      return try read(&object, as: served.kind, options, parsed: parsed, isWhole: isWhole)
     }
-    let findings = duplicates.map { "duplicate field \"\($0)\"" } + (try version.prune(&object))
-    return try warnings(findings, served.kind, options)
+    return try warnings(parsed, unknown: try version.prune(&object), served.kind, options)
   }
 
   /// The same for a built-in kind, which need not be a resource's.
   package static func read(
-    _ object: inout JSONValue, as kind: GroupVersionKind, _ options: WriteOptions, duplicates: [String],
+    _ object: inout JSONValue, as kind: GroupVersionKind, _ options: WriteOptions, parsed: ParseFindings,
     isWhole: Bool = true
   ) throws(APIStatus) -> [String] {
-    let findings = try SchemaCheck.read(&object, as: kind, duplicates: duplicates, isWhole: isWhole)
-    return try warnings(findings.messages, kind, options)
+    var unknown = try SchemaCheck.read(&object, as: kind, isWhole: isWhole).messages
+    if parsed.sortsUnknownFields { unknown.sort { ExactText($0) < ExactText($1) } }
+    return try warnings(parsed, unknown: unknown, kind, options)
   }
 
   private static func warnings(
-    _ findings: [String], _ kind: GroupVersionKind, _ options: WriteOptions
+    _ parsed: ParseFindings, unknown: [String], _ kind: GroupVersionKind, _ options: WriteOptions
   ) throws(APIStatus) -> [String] {
-    guard !findings.isEmpty else { return [] }
+    if unknown.isEmpty, parsed.fields.isEmpty, parsed.yamlKeys.isEmpty { return [] }
+    var seen: Set<ExactText> = []
+    let fields = (parsed.fields + unknown).filter { seen.insert(ExactText($0)).inserted }
     switch options.fieldValidation {
     case .ignore: return []
-    case .warn: return findings
+    case .warn: return parsed.yamlKeys + fields
     case .strict:
+      let findings = (parsed.yamlError.map { [$0] } ?? []) + fields
       throw .badRequest(
         "\(kind.kind) in version \"\(kind.version)\" cannot be handled as a \(kind.kind): "
           + "strict decoding error: " + findings.joined(separator: ", "))

@@ -58,7 +58,7 @@ extension ServedResource {
   var mergeSchema: any MergeSchema {
     switch shape {
     case .builtIn(let type): TypedSchema(type)
-    case .custom(let version): version.schema.merging
+    case .custom(let version): version.mergeSchema
     }
   }
 

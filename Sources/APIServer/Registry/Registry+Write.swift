@@ -5,6 +5,7 @@ internal import KubePatch
 internal import KubeSchema
 internal import KubeStorage
 internal import ServiceAllocation
+internal import Strategies
 internal import ValidationCore
 
 /// The result of one attempt to write an object.
@@ -74,10 +75,13 @@ extension Registry {
   ) async throws(APIStatus) -> PreparedWrite {
     let scope = call.scope
     let isDryRun = call.options.isDryRun
-    let request = AdmissionRequest(
+    var request = AdmissionRequest(
       operation: old == nil ? .create : .update, scope: scope, user: call.user, isDryRun: isDryRun,
       old: old?.object, isNamedByPath: !call.pathName.isEmpty)
+    request.isPatch = call.options.isPatch
     try await environment.admission.mutate(&new, request)
+    // Preparation removes what these warn of.
+    var warnings = Preparation.warnings(new)
 
     var context = context(call)
     if let old {
@@ -100,7 +104,7 @@ extension Registry {
       errors = try strategy.errors(ofNew: new, isNamespaced: scope.served.isNamespaced, context)
     }
     if !errors.isEmpty { throw invalid(errors, scope.name) }
-    let warnings = scope.subresource.isEmpty ? strategy.warnings(new, old?.object) : []
+    if scope.subresource.isEmpty { warnings += strategy.warnings(new, old?.object) }
 
     try await environment.admission.validate(new, request)
 

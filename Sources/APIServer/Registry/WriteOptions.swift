@@ -12,6 +12,8 @@ package struct WriteOptions: Sendable {
   package var fieldValidation = FieldValidation.warn
   /// Of an apply alone.
   package var isForced = false
+  /// Whether the request's verb is patch, which includes apply.
+  package var isPatch = false
 
   package init() {}
 }

@@ -38,27 +38,34 @@ enum RequestDecoding {
   ) throws(APIStatus) -> RequestBody {
     let isBuiltIn = if case .builtIn = served.shape { true } else { false }
     let media = try media(contentType: contentType, hasProtobuf: isBuiltIn)
-    var (object, duplicates) = try parse(bytes, media, expected: served.kind)
+    var (object, findings) = try parse(bytes, media, expected: served.kind)
     if !isBuiltIn, GroupVersionKind(of: object) == nil {
       throw .badRequest("Object 'Kind' or 'apiVersion' is missing")
     }
     try BodyCheck.checkKind(object, expected: served.kind)
     // Protobuf too, so that an object is the same in whichever encoding it came.
-    let warnings = try BodyCheck.read(&object, served: served, options, duplicates: duplicates)
+    let warnings = try BodyCheck.read(&object, served: served, options, parsed: findings)
     try BodyCheck.complete(&object, served: served)
     return RequestBody(object: object, warnings: warnings)
   }
 
-  /// The value, with its kind, and the paths of members that stood twice.
+  /// The value, with its kind, and what strict decoding finds in its text.
   static func parse(
     _ bytes: [UInt8], _ media: Media, expected: GroupVersionKind
-  ) throws(APIStatus) -> (JSONValue, [String]) {
+  ) throws(APIStatus) -> (JSONValue, ParseFindings) {
     do {
       switch media {
       case .json:
-        let tree = try JSONTape(bytes, limits: .request).root.tree()
-        return (try objectOnly(tree.value, expected), tree.duplicates)
-      case .yaml: return (try objectOnly(try YAML.parse(bytes), expected), [])
+        let root = try JSONTape(bytes, limits: .request).root
+        let tree = root.tree()
+        let object = try objectOnly(tree.value, expected)
+        guard !tree.duplicates.isEmpty, let type = Schema.shared.type(of: expected) else {
+          return (object, ParseFindings(duplicates: tree.duplicates))
+        }
+        return ParseFindings.decode(root, as: type)
+      case .yaml:
+        let document = try YAML.document(bytes)
+        return (try objectOnly(document.value, expected), ParseFindings(document))
       case .protobuf:
         let envelope = try Protobuf.open(bytes, likely: expected)
         let kind = envelope.kind.kind.isEmpty ? expected : envelope.kind
@@ -69,10 +76,12 @@ enum RequestDecoding {
         var object = try Protobuf.decode(bytes[envelope.raw], as: type)
         object["apiVersion"] = .string(kind.apiVersion)
         object["kind"] = .string(kind.kind)
-        return (object, [])
+        return (object, ParseFindings())
       }
     } catch let error as APIStatus {
       throw error
+    } catch let error as YAMLError {
+      throw .badRequest("the object provided is unrecognized (must be of type \(expected.kind)): \(error)")
     } catch {
       throw .badRequest(
         "\(expected.kind) in version \"\(expected.version)\" cannot be handled as a \(expected.kind): "
@@ -111,9 +120,9 @@ extension APICall {
     let bytes = try await body()
     if bytes.isEmpty { return nil }
     let media = try RequestDecoding.media(contentType: contentType, hasProtobuf: true)
-    var (object, duplicates) = try RequestDecoding.parse(bytes, media, expected: kind)
+    var (object, findings) = try RequestDecoding.parse(bytes, media, expected: kind)
     let warnings =
-      media == .protobuf ? [] : try BodyCheck.read(&object, as: kind, options, duplicates: duplicates)
+      media == .protobuf ? [] : try BodyCheck.read(&object, as: kind, options, parsed: findings)
     Defaulting.apply(&object, as: kind)
     return RequestBody(object: object, warnings: warnings)
   }

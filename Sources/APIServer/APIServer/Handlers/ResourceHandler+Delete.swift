@@ -12,12 +12,13 @@ extension ResourceHandler {
     let options = try await deleteOptions(call)
     if options.ignoresUnreadable { try await mayIgnoreErrors() }
     let deleted = try await registry.delete(scope(call.info), options, user: call.user)
+    let warnings = warnings(options) + deleted.warnings
     if let object = deleted.object, !deleted.isGone || returnsDeleted {
       let writer = try writer(format, call.query)
       let code = !deleted.isGone && options.orphansDependents == false ? 202 : 200
       return Responses.body(
         code, contentType: format.contentType(stream: false),
-        try writer.body(try registry.versioned(object, as: served.kind)), warnings: deleted.warnings)
+        try writer.body(try registry.versioned(object, as: served.kind)), warnings: warnings)
     }
     var details: JSONValue = ["name": .string(call.info.name)]
     if !served.name.group.isEmpty { details["group"] = .string(served.name.group) }
@@ -30,7 +31,7 @@ extension ResourceHandler {
     plain.shape = .object
     return Responses.body(
       200, contentType: plain.contentType(stream: false), try ResponseEncoding.encode(status, plain),
-      warnings: deleted.warnings)
+      warnings: warnings)
   }
 
   /// Each object that the selectors choose, one after the other; those that are gone meanwhile don't matter.
@@ -71,7 +72,18 @@ extension ResourceHandler {
       }
     }
     body = try list.whole(body)
-    return Responses.body(200, contentType: format.contentType(stream: false), body)
+    return Responses.body(
+      200, contentType: format.contentType(stream: false), body, warnings: warnings(options))
+  }
+
+  private func warnings(_ options: DeleteOptions) -> [String] {
+    guard served.groupResource == GroupResource(group: "batch", resource: "jobs"), options.propagation == nil,
+      options.orphansDependents == nil
+    else { return [] }
+    return [
+      "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove "
+        + "them or set propagationPolicy=Orphan to suppress this warning"
+    ]
   }
 
   func deleteOptions(_ call: APICall) async throws(APIStatus) -> DeleteOptions {

@@ -29,10 +29,14 @@ extension PatchBody {
     }
     do {
       if format == .apply {
-        self.init(format: format, value: try YAML.parse(bytes))
+        let document = try YAML.document(bytes)
+        self.init(format: format, value: document.value, findings: ParseFindings(document))
       } else {
-        let tree = try JSONTape(bytes, limits: .request).root.tree()
-        self.init(format: format, value: tree.value, duplicates: tree.duplicates)
+        let root = try JSONTape(bytes, limits: .request).root
+        let tree = root.tree()
+        let findings =
+          format == .json ? ParseFindings(jsonPatch: root) : ParseFindings(duplicates: tree.duplicates)
+        self.init(format: format, value: tree.value, findings: findings)
       }
     } catch {
       throw .badRequest(

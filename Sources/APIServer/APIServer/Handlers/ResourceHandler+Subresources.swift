@@ -65,7 +65,7 @@ extension ResourceHandler {
       (current) throws(APIStatus) in
       var patched = try Self.patched(current, patch, scope)
       try findings.note(of: patch) { () throws(APIStatus) in
-        try BodyCheck.read(&patched, as: ScaleConversion.kind, options, duplicates: patch.duplicates)
+        try BodyCheck.read(&patched, as: ScaleConversion.kind, options, parsed: patch.findings)
       }
       return patched
     }

@@ -12,6 +12,7 @@ extension WriteOptions {
   /// `isApply` for a server-side apply. Throws 422 for what isn't allowed.
   init(_ query: QueryItems, for verb: Verb, isApply: Bool = false) throws(APIStatus) {
     self.init()
+    isPatch = verb == .patch
     if query.items.isEmpty, !isApply { return }
     var errors: [FieldError] = []
     let dryRun = query.all("dryRun").filter { !$0.isEmpty }

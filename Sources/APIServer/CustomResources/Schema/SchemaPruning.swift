@@ -4,9 +4,11 @@ internal import KubeObject
 /// for them.
 struct SchemaPruning {
   /// The paths of what was unknown, in order; of the first hundred.
-  static func prune(_ object: inout JSONValue, by node: SchemaNode, isWhole: Bool = true) -> [String] {
+  static func prune(
+    _ object: inout JSONValue, by node: SchemaNode, isWhole: Bool = true, keepsNulls: Bool = false
+  ) -> [String] {
     if isClean(object, node, isWhole: isWhole, keeps: false) { return [] }
-    var walk = SchemaPruning()
+    var walk = SchemaPruning(keepsNulls: keepsNulls)
     walk.prune(&object, node, isWhole: isWhole, keeps: false)
     return walk.unknown.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
   }
@@ -17,8 +19,11 @@ struct SchemaPruning {
     return SchemaNode([:], &patterns)
   }()
 
+  private let keepsNulls: Bool
   private var path = PartPath()
   private var unknown: [String] = []
+
+  private init(keepsNulls: Bool) { self.keepsNulls = keepsNulls }
 
   /// Most objects have nothing to take out, and are left as they are.
   /// - isWhole: whether it has an object's own fields, which aren't the schema's.
@@ -67,7 +72,7 @@ struct SchemaPruning {
         }
         guard var field = fields[name] else { continue }
         if field.isNull {
-          if Self.isDropped(inner) { fields[name] = nil }
+          if !keepsNulls, Self.isDropped(inner) { fields[name] = nil }
           continue
         }
         fields[name] = .null

@@ -22,15 +22,21 @@ package struct StructuralSchema: Sendable {
   package var source: JSONValue { (try? JSONValue.parse(text, limits: .stored)) ?? [:] }
 
   /// How two writers' changes go together.
-  package var merging: any MergeSchema { StructuralMergeSchema(root, isWhole: true) }
+  /// - keepsUnknown: the CRD's `spec.preserveUnknownFields`.
+  package func merging(keepsUnknown: Bool = false) -> any MergeSchema {
+    StructuralMergeSchema(root, isWhole: true, keepsUnknown: keepsUnknown)
+  }
 }
 
 private struct StructuralMergeSchema: MergeSchema {
   private let node: SchemaNode
   /// Whether it has an object's own members.
   private let isWhole: Bool
+  /// Whether this schema or one around it preserves unknown fields. Unlike pruning, apply inherits this.
+  private let keepsUnknown: Bool
 
-  init(_ node: SchemaNode, isWhole: Bool = false) {
+  init(_ node: SchemaNode, isWhole: Bool = false, keepsUnknown: Bool) {
+    self.keepsUnknown = keepsUnknown || node.keepsUnknown
     self.node = node
     self.isWhole = isWhole || node.isEmbedded
   }
@@ -51,16 +57,31 @@ private struct StructuralMergeSchema: MergeSchema {
     default: break
     }
     if node.isAtomicMap { return .leaf }
-    return isWhole || node.keepsUnknown || node.kinds.contains(.object) ? .object : .leaf
+    return isWhole || node.kinds.isEmpty || node.kinds.contains(.object) ? .object : .leaf
+  }
+
+  var valueKind: ValueKind {
+    switch node.kinds {
+    case _ where isWhole, .object: .object
+    case .array: .list
+    case .string: .string
+    case .boolean: .boolean
+    case .integer, .number: .number
+    default: .any
+    }
   }
 
   func field(_ name: String) -> (any MergeSchema)? {
     if isWhole, name == "metadata" { return Self.metadata }
-    if let inner = node.field(name) { return StructuralMergeSchema(inner) }
-    return node.keepsUnknown || isOwn(name) ? FreeSchema() : nil
+    if let inner = node.field(name) { return StructuralMergeSchema(inner, keepsUnknown: keepsUnknown) }
+    // An object without properties takes any field, which is pruned afterwards.
+    let isOpen = keepsUnknown || (node.properties.isEmpty && !isWhole)
+    return isOpen || isOwn(name) ? FreeSchema() : nil
   }
 
-  var element: any MergeSchema { node.items.map { StructuralMergeSchema($0) } ?? FreeSchema() }
+  var element: any MergeSchema {
+    node.items.map { StructuralMergeSchema($0, keepsUnknown: keepsUnknown) } ?? FreeSchema()
+  }
 
   func names(_ field: String) -> Bool { isOwn(field) || node.properties[ExactText(field)] != nil }
 

@@ -23,25 +23,30 @@ package struct PublishedSchema: Sendable {
     return ["allOf": [["$ref": target]], "description": .string(description)]
   }
 
+  /// Conformance tests match on the first words of these descriptions.
   fileprivate func addType(to properties: inout JSONObject) {
     properties["apiVersion"] = [
-      "type": "string", "description": "The group and the version of the schema that the object follows.",
+      "type": "string",
+      "description": "APIVersion defines the versioned schema of this object, as its group and version.",
     ]
-    properties["kind"] = ["type": "string", "description": "The kind of thing that the object stands for."]
+    properties["kind"] = [
+      "type": "string",
+      "description": "Kind is a string value representing the type of this object, in CamelCase.",
+    ]
   }
 
   fileprivate func addOwnFields(to schema: inout JSONValue) {
     var properties = schema["properties"]?.object ?? JSONObject()
     addType(to: &properties)
     properties["metadata"] = reference(
-      Self.meta + "ObjectMeta", "What every object has: its name, labels, annotations and owners.")
+      Self.meta + "ObjectMeta", "Standard object's metadata: its name, labels, annotations and owners.")
     schema["properties"] = .object(properties)
   }
 
   fileprivate func addListFields(to properties: inout JSONObject) {
     addType(to: &properties)
     properties["metadata"] = reference(
-      Self.meta + "ListMeta", "What every list has: the version of its contents.")
+      Self.meta + "ListMeta", "Standard list metadata: its resource version and continue token.")
   }
 
   /// A schema of a definition, with what its extensions mean said in OpenAPI's own terms.
@@ -88,7 +93,14 @@ package struct PublishedSchema: Sendable {
       schema["items"] = nil
       schema["properties"] = nil
       schema["additionalProperties"] = nil
+      // kubectl cannot read an array without items, and takes an object without properties for a closed one.
+      if ["array", "object"].contains(schema["type"]?.string) { schema["type"] = nil }
     }
+    // kubectl takes a null for a missing field.
+    let required = (schema["required"]?.array ?? []).filter { name in
+      (schema["properties"]?[name.string ?? ""] ?? schema["additionalProperties"])?["nullable"]?.bool != true
+    }
+    schema["required"] = required.isEmpty ? nil : .array(required)
   }
 }
 

@@ -94,6 +94,20 @@ extension Registry {
     return desired > 0 && (budget.at("status", "currentHealthy")?.int64 ?? 0) >= desired
   }
 
+  /// Why a budget with this status allows no disruption.
+  private static func refusal(_ status: JSONValue) -> String {
+    let refusal = "does not allow evicting pods currently"
+    let condition = status.array(at: "conditions").first {
+      $0.string(at: "type") == "DisruptionAllowed" && $0.string(at: "status") == "False"
+    }
+    let (reason, message) = (condition?.string(at: "reason") ?? "", condition?.string(at: "message") ?? "")
+    // After a failed sync the counts say nothing.
+    if reason == "SyncFailed", !message.isEmpty { return "\(refusal) because it failed sync: \(message)" }
+    let (desired, current) = (status["desiredHealthy"]?.int64 ?? 0, status["currentHealthy"]?.int64 ?? 0)
+    if current <= desired { return "needs \(desired) healthy pods and has \(current) currently" }
+    return message.isEmpty ? refusal : "\(refusal) (\(reason)): \(message)"
+  }
+
   static func disrupt(_ budget: JSONValue, pod: String, now: Timestamp) throws(APIStatus) -> JSONValue {
     var budget = budget
     let status = budget["status"] ?? .null
@@ -114,10 +128,8 @@ extension Registry {
         "Cannot evict pod as it would violate the pod's disruption budget.", retryAfter: 0,
         causes: [
           .init(
-            reason: "DisruptionBudget",
-            message:
-              "The disruption budget \(name) needs \(status["desiredHealthy"]?.int64 ?? 0) healthy pods and has "
-              + "\(status["currentHealthy"]?.int64 ?? 0) currently", field: "")
+            reason: "DisruptionBudget", message: "The disruption budget \(name) \(refusal(status))", field: ""
+          )
         ])
     }
     guard (status["disruptedPods"]?.object?.count ?? 0) <= 2000 else {

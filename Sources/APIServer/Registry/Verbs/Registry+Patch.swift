@@ -1,4 +1,5 @@
 internal import Catalog
+internal import CustomResources
 package import KubeObject
 internal import KubePatch
 internal import KubeSchema
@@ -18,13 +19,13 @@ package struct PatchBody: Sendable {
   package var format: Format
   /// What was sent, read.
   package var value: JSONValue
-  /// Paths of members that stood twice.
-  package var duplicates: [String]
+  package var findings: ParseFindings
 
-  package init(format: Format, value: JSONValue, duplicates: [String] = []) {
+  package init(format: Format, value: JSONValue, findings: ParseFindings = ParseFindings()) {
     self.format = format
     self.value = value
-    self.duplicates = duplicates
+    self.findings = findings
+    self.findings.sortsUnknownFields = true
   }
 }
 
@@ -47,7 +48,7 @@ extension Registry {
         // Upstream reads the result of a strategic merge into the type that it has, whatever it says.
         if patch.format != .strategic { try BodyCheck.checkKind(patched, expected: call.scope.served.kind) }
         return try BodyCheck.read(
-          &patched, served: call.scope.served, call.options, duplicates: patch.duplicates)
+          &patched, served: call.scope.served, call.options, parsed: patch.findings)
       }
       if patched.name.isEmpty { throw .badRequest("name must be provided") }
       try Self.checkName(patched, call.scope)
@@ -64,44 +65,76 @@ extension Registry {
   /// created.
   private func apply(_ patch: PatchBody, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
     let scope = call.scope
-    var intent = patch.value
-    guard let kind = GroupVersionKind(of: intent) else {
-      throw .badRequest("invalid object type: apiVersion and kind must be set in an apply patch")
-    }
-    guard kind == scope.served.kind else {
-      throw .badRequest(
-        "incorrect version specified in apply patch. Specified patch version: \(kind.apiVersion), "
-          + "expected: \(scope.served.kind.apiVersion)")
-    }
-    if intent.at("metadata", "managedFields")?.array?.isEmpty == false {
-      throw .badRequest("metadata.managedFields must be nil")
-    }
-    // Nobody can own what the type doesn't know, whatever the client says of validation.
-    var strict = call.options
-    strict.fieldValidation = .strict
-    _ = try BodyCheck.read(
-      &intent, served: scope.served, strict, duplicates: patch.duplicates, isWhole: false)
-    if let ambiguity = ManagedFields.ambiguity(in: intent, scope.served.mergeSchema) {
-      throw .badRequest("failed to create typed patch object: \(ambiguity)")
-    }
+    var intent = try Self.configuration(of: patch, call)
+    let warnings = call.options.fieldValidation == .warn ? patch.findings.yamlKeys : []
     try Self.checkName(intent, scope)
     // What is created is what was allowed, whatever `generateName` says.
     intent.set("metadata", "name", to: .string(scope.name))
     let applied = intent
     let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
       var result = try merge(applied, into: current, call)
-      _ = try BodyCheck.read(&result, served: scope.served, call.options)
+      if let custom = scope.served.custom {
+        // As in Kubernetes, unknown fields are pruned silently here, and a null that is not allowed is invalid.
+        _ = try custom.prune(&result, keepsNulls: true)
+      } else {
+        _ = try BodyCheck.read(&result, served: scope.served, call.options)
+      }
       try BodyCheck.complete(&result, served: scope.served)
       var new = try stored(result, from: scope.served.kind)
       try checkNamespace(&new, scope)
       if let current { try Self.checkIdentity(new, current, scope) }
       return new
     }
+    var written = try await updateOrCreate(call, uid: applied.uid, change)
+    written.warnings = warnings + written.warnings
+    return written
+  }
+
+  /// The applied configuration of a patch, checked against the resource's types.
+  private static func configuration(of patch: PatchBody, _ call: WriteCall) throws(APIStatus) -> JSONValue {
+    let served = call.scope.served
+    var intent = patch.value
+    guard let kind = GroupVersionKind(of: intent) else {
+      throw .badRequest("invalid object type: apiVersion and kind must be set in an apply patch")
+    }
+    guard kind == served.kind else {
+      throw .badRequest(
+        "incorrect version specified in apply patch. Specified patch version: \(kind.apiVersion), "
+          + "expected: \(served.kind.apiVersion)")
+    }
+    if intent.at("metadata", "managedFields")?.array?.isEmpty == false {
+      throw .badRequest("metadata.managedFields must be nil")
+    }
+    // Nobody can own what the type doesn't know, whatever the client says of validation.
+    if let failure = ApplyTypeCheck.failure(in: intent, served.mergeSchema) {
+      let name = shortened("\(intent.namespace)/\(intent.name)")
+      throw .badRequest("failed to create typed patch object (\(name); \(kind)): \(failure)")
+    }
+    if call.options.fieldValidation == .strict, let error = patch.findings.yamlError {
+      throw .badRequest("error strict decoding YAML: error converting YAML to JSON: \(error)")
+    }
+    if let custom = served.custom {
+      // Only the result is pruned: the manager owns what it applied, even where that is not stored.
+      var pruned = intent
+      _ = try custom.prune(&pruned)
+      intent["metadata"] = pruned["metadata"]
+    } else {
+      var strict = call.options
+      strict.fieldValidation = .strict
+      _ = try BodyCheck.read(&intent, served: served, strict, isWhole: false)
+    }
+    return intent
+  }
+
+  private func updateOrCreate(
+    _ call: WriteCall, uid: String, _ change: @escaping ObjectChange
+  ) async throws(APIStatus) -> WrittenObject {
+    let scope = call.scope
     while true {
       do throws(APIStatus) {
         return try await guaranteedUpdate(call, change)
       } catch  where error.reason == "NotFound" && scope.subresource.isEmpty {
-        if let uid = applied.optionalString(at: "metadata", "uid"), !uid.isEmpty {
+        if !uid.isEmpty {
           throw scope.conflict(
             "uid mismatch: the provided object specified uid \(uid), and no existing object was found")
         }

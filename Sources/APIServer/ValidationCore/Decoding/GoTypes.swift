@@ -3,9 +3,6 @@ internal import KubeSchema
 
 /// How Go's decoder names types and what the types that read themselves refuse with; users know these texts.
 enum GoTypes {
-  static let quantityRefusal =
-    "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'"
-
   /// "PodSpec" of "io.k8s.api.core.v1.PodSpec".
   static func shortName(_ name: String) -> String {
     String(name.split(separator: ".").last ?? "")

@@ -23,16 +23,14 @@ package enum SchemaCheck {
 
   /// Drops from the object what its type doesn't know, and nulls. Throws 400 for a value of another type, in
   /// the decoder's words.
-  /// - duplicates: the paths of fields that stood twice in the text, as its parser reports them.
   /// - isWhole: it is all of an object, not what someone applies of one, and is left as it would come back
   ///   from the store: without zeros and empty lists that stand for nothing, with what is always there. Else
   ///   `tty: false` would count as a change.
   package static func read(
-    _ object: inout JSONValue, as kind: GroupVersionKind, duplicates: [String] = [], isWhole: Bool = false
+    _ object: inout JSONValue, as kind: GroupVersionKind, isWhole: Bool = false
   ) throws(APIStatus) -> Findings {
     var reader = SchemaReader()
     reader.isWhole = isWhole
-    for path in duplicates { reader.findings.add("duplicate field \"\(path)\"") }
     guard let type = Schema.shared.type(of: kind) else { return reader.findings }
     do {
       try reader.object(&object, type)
@@ -133,8 +131,10 @@ package struct SchemaReader {
     case .string, .bytes: return value.string?.isEmpty == true
     case .boolean: return value.bool == false
     case .int32, .int64: return value.int64 == 0
-    // An empty list of managers asks for them to be forgotten.
-    case .array: return value.array?.isEmpty == true && field.name != "managedFields"
+    // An empty list of managers asks for them to be forgotten. An empty list of scaling policies is an error,
+    // while a missing one gets the default.
+    case .array:
+      return value.array?.isEmpty == true && field.name != "managedFields" && field.name != "policies"
     case .map: return value.object?.isEmpty == true
     default: return false
     }
@@ -223,10 +223,13 @@ package struct SchemaReader {
       switch value {
       case .string(let string): text = string
       case .number(let number): text = number.text
-      default: throw SchemaMismatch(message: GoTypes.quantityRefusal)
+      default: throw SchemaMismatch(message: QuantityError.format.message)
       }
-      guard let quantity = Quantity(text) else { throw SchemaMismatch(message: GoTypes.quantityRefusal) }
-      value = .string(quantity.canonical)
+      do throws(QuantityError) {
+        value = .string(try Quantity(decoding: text).canonical)
+      } catch {
+        throw SchemaMismatch(message: error.message)
+      }
     case .intOrString:
       if value.string != nil { return }
       guard case .number(let number) = value else { throw plain(value, "int32") }

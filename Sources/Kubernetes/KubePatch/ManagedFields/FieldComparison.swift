@@ -17,10 +17,16 @@ struct FieldComparison {
     _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, _ path: inout [PathElement]
   ) {
     let form = FieldWalk.form(of: new ?? old, schema)
+    var oldForm = form
     if let old, let new {
-      if case .leaf = form {
+      oldForm = FieldWalk.form(of: old, schema)
+      switch (oldForm, form) {
+      case (.leaf, .leaf):
         if old != new { modified.insert(path[...]) }
         return
+      // Where the schema allows both, a scalar can replace an object, or the reverse.
+      case (.leaf, _), (_, .leaf): modified.insert(path[...])
+      default: break
       }
     } else if !path.isEmpty {
       if old == nil { added.insert(path[...]) } else { removed.insert(path[...]) }
@@ -28,7 +34,7 @@ struct FieldComparison {
     if case .object = form, case .object(let before) = old, case .object(let after) = new {
       return compareFields(before, after, schema, &path)
     }
-    let before = FieldWalk.children(of: old, schema, form)
+    let before = FieldWalk.children(of: old, schema, oldForm)
     let after = FieldWalk.children(of: new, schema, form)
     for (step, child) in after.entries {
       path.append(step)

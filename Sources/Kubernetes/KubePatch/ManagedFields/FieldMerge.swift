@@ -16,7 +16,22 @@ enum FieldMerge {
       }
       return .object(members)
     case (.set, .array, .array), (.list, .array, .array): return list(live, intent, schema, form)
+    // A null names no member or element, so it removes none that others own.
+    case (.object, .null, .object), (.set, .null, .array), (.list, .null, .array): return live
     default: return intent
+    }
+  }
+
+  /// Sets the objects and lists to null that the intent has as null, and in which nothing is left.
+  static func restoreNulls(of intent: JSONValue, in result: inout JSONValue) {
+    switch (intent, result) {
+    case (.null, .object(let members)) where members.isEmpty: result = .null
+    case (.null, .array(let items)) where items.isEmpty: result = .null
+    case (.object(let changes), .object):
+      for (name, change) in changes where (change.isNull || change.object != nil) && result[name] != nil {
+        result.update(name) { restoreNulls(of: change, in: &$0) }
+      }
+    default: break
     }
   }
 

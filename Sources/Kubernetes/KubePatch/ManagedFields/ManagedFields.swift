@@ -146,6 +146,7 @@ package enum ManagedFields {
     let kept = others.reduce(named.union(nobodys)) { $0.union(entries[$1].fields) }
     var result = FieldMerge.merged(before, intent, schema)
     result = FieldMerge.pruned(result, schema, gone: last.difference(kept), kept: kept)
+    FieldMerge.restoreNulls(of: intent, in: &result)
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))
     let inherited = changed.isEmpty ? FieldSet() : LastApplied.fields(of: before, for: manager, schema)
@@ -169,18 +170,6 @@ package enum ManagedFields {
     LastApplied.renew(in: &result, intent: intent, for: manager)
     write(entries, into: &result)
     return result
-  }
-
-  /// The way to an element that has the key of another in its list, so that nobody could own it; nil: there
-  /// is none.
-  package static func ambiguity(in intent: JSONValue, _ schema: any MergeSchema) -> String? {
-    let form = FieldWalk.form(of: intent, schema)
-    let children = FieldWalk.children(of: intent, schema, form)
-    if let step = children.repeated { return ": duplicate entries for key \(step.shown)" }
-    for (step, child) in children.entries {
-      if let rest = ambiguity(in: child, FieldWalk.schema(of: step, schema)) { return step.shown + rest }
-    }
-    return nil
   }
 
   /// Gives `new` the times of `old` when nothing but them tells the two apart: such a write changes nothing.

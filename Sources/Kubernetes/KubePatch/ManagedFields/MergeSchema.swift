@@ -13,6 +13,13 @@ package enum MergeForm: Sendable {
   case list(keys: [MergeKey])
 }
 
+/// The JSON type that a schema requires. The raw values are the words of Kubernetes' messages.
+package enum ValueKind: String, Sendable {
+  case any, string, boolean, list
+  case number = "numeric (int or float)"
+  case object = "map"
+}
+
 package struct MergeKey: Sendable {
   package let name: String
   /// What stands in where an element doesn't have it.
@@ -27,6 +34,7 @@ package struct MergeKey: Sendable {
 /// The form of a part of an object, and of what it holds. Built-in kinds and custom ones have it alike.
 package protocol MergeSchema: Sendable {
   var form: MergeForm { get }
+  var valueKind: ValueKind { get }
   /// Of a member of an object; nil for one that isn't known.
   func field(_ name: String) -> (any MergeSchema)?
   /// Of a list's elements.
@@ -39,6 +47,7 @@ package protocol MergeSchema: Sendable {
 package struct FreeSchema: MergeSchema {
   package init() {}
   package var form: MergeForm { .object }
+  package var valueKind: ValueKind { .any }
   package func field(_ name: String) -> (any MergeSchema)? { FreeSchema() }
   package var element: any MergeSchema { FreeSchema() }
   package func names(_ name: String) -> Bool { false }
@@ -69,6 +78,18 @@ package struct TypedSchema: MergeSchema {
       case .atomic, nil: return .leaf
       }
     default: return .leaf
+    }
+  }
+
+  package var valueKind: ValueKind {
+    switch type {
+    case .object, .map: .object
+    case .array: .list
+    case .string: .string
+    case .boolean: .boolean
+    case .int32, .int64, .double: .number
+    // The other types decode themselves.
+    default: .any
     }
   }
 

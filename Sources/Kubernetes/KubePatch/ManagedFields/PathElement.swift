@@ -19,6 +19,7 @@ package struct PathElement: Hashable, Sendable {
   private static let kinds = "fkvi"
 
   static func field(_ name: String) -> PathElement { PathElement(whole: "f:" + name) }
+  static func index(_ index: Int) -> PathElement { PathElement(whole: "i:\(index)") }
   static func value(_ value: JSONValue) -> PathElement { PathElement(whole: "v:" + value.text) }
 
   /// The keys sorted by their names.

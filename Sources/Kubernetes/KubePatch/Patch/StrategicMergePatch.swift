@@ -97,7 +97,22 @@ private struct StrategicMerger {
         result[name] = .array(items.map(Self.plain))
         return
       }
-      let there = result[name]?.array ?? []
+      guard let there = result[name]?.array else {
+        // Without a list to merge into, elements that share a key all stay, such as port 53 for TCP and UDP.
+        var added: [JSONValue] = []
+        for item in items where item[Self.directive] == nil {
+          guard let fields = item.object else {
+            added.append(item)
+            continue
+          }
+          added.append(.object(try merge(fields, into: JSONObject(), element, depth: depth + 1)))
+        }
+        if let order = patch[Self.order + name] {
+          added = try ordered(added, order, key: info.patchMergeKey, first: items, before: [])
+        }
+        result[name] = .array(added)
+        return
+      }
       result[name] = .null
       var merged: [JSONValue]
       if let key = info.patchMergeKey {
