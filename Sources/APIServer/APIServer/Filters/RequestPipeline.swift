@@ -18,16 +18,19 @@ final class RequestPipeline: Sendable {
   let router: Router
   let metrics: RequestMetrics
   let maxInFlight: MaxInFlight
+  /// The cause of the store's outage, if it has one.
+  let storeOutage: @Sendable () -> String?
 
   init(
     authenticate: @escaping Authenticate, authorizer: any Authorizer, router: Router, metrics: RequestMetrics,
-    maxInFlight: MaxInFlight
+    maxInFlight: MaxInFlight, storeOutage: @escaping @Sendable () -> String?
   ) {
     self.authenticate = authenticate
     self.authorizer = authorizer
     self.router = router
     self.metrics = metrics
     self.maxInFlight = maxInFlight
+    self.storeOutage = storeOutage
   }
 
   func respond(_ request: WebRequest) async -> WebResponse {
@@ -37,11 +40,24 @@ final class RequestPipeline: Sendable {
     let insteadOfDenial = router.gate.insteadOfDenial
     let response: WebResponse
     do throws(APIStatus) {
-      response = try await respond(request, info, query)
+      response = Responses.compressed(try await respond(request, info, query), for: request)
     } catch {
-      response = Responses.failure(error.code == 403 ? insteadOfDenial ?? error : error, request)
+      let failure = Responses.failure(
+        namingOutage(error.code == 403 ? insteadOfDenial ?? error : error), request)
+      let handler = info.isResource && error.code != 401 ? router.handlers.current[info.resourceName] : nil
+      response = handler?.served.deprecationWarning.map { Responses.warned(failure, $0) } ?? failure
     }
     return metrics.observed(response, isServed(info) ? info : Self.unknown(request), query, since: began)
+  }
+
+  /// During an outage an error names its cause, and has no Retry-After: kubectl would silently retry ten times.
+  private func namingOutage(_ error: APIStatus) -> APIStatus {
+    guard error.code >= 500, let cause = storeOutage() else { return error }
+    if error.isUnknownOutcome {
+      return .internalError("the write may or may not have been applied: \(cause)")
+    }
+    guard error.code == 503, error.details?.retryAfterSeconds ?? 0 > 0 else { return error }
+    return .serviceUnavailable(cause)
   }
 
   /// Names that clients make up would stay in the metrics for ever.
@@ -59,8 +75,11 @@ final class RequestPipeline: Sendable {
     _ request: WebRequest, _ info: RequestInfo, _ query: QueryItems
   ) async throws(APIStatus) -> WebResponse {
     let user = try await authenticate(request, info)
+    if user.name != UserInfo.anonymous.name { request.trustConnection() }
     let call = APICall(request: request, info: info, query: query, user: user)
     try await authorize(call, info.verb)
+    // Anonymous clients count too, where the operator has granted them resources.
+    if info.isResource { request.trustConnection() }
     if info.verb == "get", ["exec", "attach", "portforward"].contains(info.subresource) {
       // A WebSocket can only begin with GET, and does what else takes a POST.
       try await authorize(call, "create")

@@ -66,7 +66,7 @@ extension StoreFailure {
   /// Of a read, or of a write that came no further: whatever was asked for, it can be asked for again.
   var readStatus: APIStatus {
     guard case .unavailable(let why) = self else { return status }
-    return .serviceUnavailable("the store did not respond: \(why)", retryAfter: 1)
+    return StoreFailure.notWritten(why).status
   }
 
   var status: APIStatus {
@@ -79,6 +79,7 @@ extension StoreFailure {
       var status = APIStatus.internalError("the store did not respond: \(why)")
       status.isUnknownOutcome = true
       return status
+    case .notWritten(let why): return .serviceUnavailable("the store did not respond: \(why)", retryAfter: 1)
     case .tooLarge: return .requestEntityTooLarge("etcdserver: request is too large")
     case .refused(let why): return .internalError(why)
     case .cancelled: return .timeout("request was cancelled")

@@ -23,6 +23,7 @@ package final class EtcdStore: ObjectStore {
   private let group: any EventLoopGroup
   private let lanes: [StoreLane]
   private let options: Options
+  private let monitor: AvailabilityMonitor
 
   /// Connects with the first call. Each loop's calls go to one member as long as it lives, so that they share
   /// packets and system calls; which one is left to chance, so that replicas differ.
@@ -39,6 +40,7 @@ package final class EtcdStore: ObjectStore {
     client.tellsTimeout = false
     self.group = group
     self.options = options
+    monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next())
     lanes = group.makeIterator().enumerated().map { index, loop in
       client.seed = UInt64(index) + 1
       client.firstEndpoint = Int.random(in: endpoints.indices)
@@ -48,7 +50,7 @@ package final class EtcdStore: ObjectStore {
 
   /// Ends what waits, and the connections as soon as nothing uses them.
   package func shutdown() async {
-    for lane in lanes {
+    for lane in lanes + monitor.lanes {
       await withCheckedContinuation { continuation in
         lane.enterInTurn {
           $0.client.shutdown()
@@ -64,6 +66,19 @@ package final class EtcdStore: ObjectStore {
     return lanes.first { $0.eventLoop === loop } ?? lanes[0]
   }
 
+  // MARK: Availability
+
+  /// Probes the store until the task is cancelled. While it finds an outage, calls fail within seconds.
+  package func monitorAvailability() async { await monitor.run() }
+
+  /// The cause of the store's outage, or nil if it is available or may be electing a leader.
+  package var outage: String? { monitor.outage }
+
+  /// Callers test `outage` first, which keeps a suspension off their usual path.
+  private func failIfUnavailable(as failure: (String) -> StoreFailure) async throws(StoreFailure) {
+    if let cause = await monitor.confirmedOutage() { throw failure(cause) }
+  }
+
   // MARK: Reading
 
   package func get(
@@ -74,11 +89,13 @@ package final class EtcdStore: ObjectStore {
   }
 
   package func currentRevision() async throws(StoreFailure) -> Int64 {
+    if outage != nil { try await failIfUnavailable(as: StoreFailure.unavailable) }
     let lane = lane
     return try await withUnsafeContinuation { asker in lane.enter { $0.revisions.ask(asker) } }.get()
   }
 
   func range(_ request: ByteBuffer) async throws(StoreFailure) -> RangeResponse {
+    if outage != nil { try await failIfUnavailable(as: StoreFailure.unavailable) }
     let result = await lane.call(RPC.KV.range, request, kind: .read)
     do throws(CallFailure) {
       return try RangeResponse(result.get())
@@ -139,6 +156,7 @@ package final class EtcdStore: ObjectStore {
   private func put(
     _ key: [UInt8], _ value: [UInt8], at modRevision: Int64, _ ttl: Int64?
   ) async throws(StoreFailure) -> WriteOutcome {
+    if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
     let lane = lane
     var lease = try await lease(ttl, lane)
     var isFirst = true
@@ -157,7 +175,7 @@ package final class EtcdStore: ObjectStore {
         } else if error.leavesOpen {
           return try await resolveUpdate(key, value, at: modRevision, request, error, lane)
         } else {
-          throw StoreFailure(error)
+          throw StoreFailure(ofWrite: error)
         }
       }
     }
@@ -166,16 +184,19 @@ package final class EtcdStore: ObjectStore {
   /// 0, which is none, where no time to live is wanted.
   private func lease(_ ttl: Int64?, _ lane: StoreLane) async throws(StoreFailure) -> Int64 {
     guard let ttl, ttl > 0 else { return 0 }
-    return try await withUnsafeContinuation { asker in lane.enter { $0.leases.ask(for: ttl, asker) } }.get()
+    let result = await withUnsafeContinuation { asker in lane.enter { $0.leases.ask(for: ttl, asker) } }
+    if case .failure(.unavailable(let cause)) = result { throw .notWritten(cause) }
+    return try result.get()
   }
 
   package func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome {
+    if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
     let lane = lane
     let request = StoreRequests.delete(key, at: modRevision)
     do throws(CallFailure) {
       return try await outcome(lane.call(RPC.KV.txn, request, kind: .write))
     } catch {
-      guard error.leavesOpen else { throw StoreFailure(error) }
+      guard error.leavesOpen else { throw StoreFailure(ofWrite: error) }
       return try await resolveDeletion(at: modRevision, request, error, lane)
     }
   }

@@ -73,6 +73,8 @@ package enum StoreFailure: Error, Sendable, Equatable {
   case futureRevision
   /// No member answered in time. A write may or may not have taken place.
   case unavailable(String)
+  /// The store could not take a write, and certainly did not apply it.
+  case notWritten(String)
   /// The value is larger than the store takes.
   case tooLarge
   case refused(String)

@@ -32,6 +32,14 @@ extension StoreFailure {
   }
 }
 
+extension StoreFailure {
+  /// For the only attempt at a write, which the client may repeat if the store certainly did not apply it.
+  init(ofWrite failure: CallFailure) {
+    self.init(failure)
+    if case .unavailable(let cause) = self, failure.isSurelyUndone { self = .notWritten(cause) }
+  }
+}
+
 extension RangeResponse {
   /// For an answer's place in the code, where all that can go wrong is a `CallFailure`.
   init(_ bytes: ByteBuffer) throws(CallFailure) {
