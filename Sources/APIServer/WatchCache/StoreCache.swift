@@ -97,6 +97,7 @@ package final class StoreCache: ResourceCache {
     if case .exact(let exact) = request.version {
       snapshot = try await past(exact)
       revision = exact
+      if snapshot != nil { try await checkNotCompacted(exact) }
     } else {
       snapshot = try await newEnough(request.version)
     }
@@ -143,6 +144,18 @@ package final class StoreCache: ResourceCache {
     guard case (var snapshot, let undo)? = state.withLock({ $0.past(revision) }) else { return nil }
     if !undo.isEmpty || snapshot.revision != revision { snapshot.undo(undo, to: revision) }
     return snapshot
+  }
+
+  /// The cache of a quiet resource can reach back further than the store. A continue token must expire with
+  /// compaction all the same, or it would work at one API server and not at the next.
+  private func checkNotCompacted(_ revision: Int64) async throws(CacheFailure) {
+    do throws(StoreFailure) {
+      // No key has this prefix, so the store reads nothing.
+      _ = try await store.page(prefix: prefix + [0], from: nil, limit: 1, revision: revision)
+    } catch {
+      // Any other failure leaves the cached state as good as it was.
+      if case .compacted = error { throw failure(error, at: revision) }
+    }
   }
 
   /// nil: it is lower than it was. That happens only when the store was set back to a backup, and then

@@ -185,7 +185,7 @@ struct OpenAPIFactsTests {
       case "required":
         result["required"] = .array((value.array ?? []).sorted { ($0.string ?? "") < ($1.string ?? "") })
       // The facts don't have them.
-      case "enum": continue
+      case "enum", "description": continue
       // What is so without being said.
       case "map-type" where value == "granular" && members["ref"] == nil: continue
       default: result[name.hasPrefix("x-kubernetes-") ? String(name.dropFirst(13)) : name] = value

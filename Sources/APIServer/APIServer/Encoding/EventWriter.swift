@@ -25,14 +25,19 @@ struct EventWriter: Sendable {
     guard case .table(let version) = writer.format.shape else {
       return frame(kind, try writer.body(stored, key: key))
     }
-    var table = try writer.table([try writer.object(stored, key)], version: version, metadata: [:])
+    return try frame(
+      kind, table: try writer.table([try writer.object(stored, key)], version: version, metadata: [:]))
+  }
+
+  private mutating func frame(_ kind: Kind, table: JSONValue) throws(APIStatus) -> [UInt8] {
+    var table = table
     if hasColumns { table["columnDefinitions"] = nil }
     hasColumns = true
     return frame(kind, try writer.encode(table))
   }
 
   /// Says how far the watch has come, in an otherwise empty object.
-  func bookmark(_ revision: Int64, endsInitialEvents: Bool) throws(APIStatus) -> [UInt8] {
+  mutating func bookmark(_ revision: Int64, endsInitialEvents: Bool) throws(APIStatus) -> [UInt8] {
     var object: JSONValue = [
       "kind": .string(writer.served.kind.kind), "apiVersion": .string(writer.served.kind.apiVersion),
       "metadata": ["resourceVersion": .string(String(revision))],
@@ -46,10 +51,10 @@ struct EventWriter: Sendable {
       object["kind"] = "PartialObjectMetadata"
       object["apiVersion"] = .string("meta.k8s.io/\(version)")
     case .table(let version):
-      object["kind"] = "Table"
-      object["apiVersion"] = .string("meta.k8s.io/\(version)")
-      object["columnDefinitions"] = .array([])
-      object["rows"] = .array([])
+      // A Table's own metadata has no annotations, so the row has the object's even if the client wants none.
+      var writer = writer
+      if endsInitialEvents, writer.included == .none { writer.included = .metadata }
+      return try frame(.bookmark, table: try writer.table([object], version: version, metadata: [:]))
     }
     return frame(.bookmark, try writer.encode(object))
   }

@@ -20,7 +20,7 @@ struct ObjectWriter: Sendable {
   let codec: ObjectCodec
   let format: ResponseFormat
   /// What a table's rows carry beside their cells.
-  let included: IncludedObject
+  var included: IncludedObject
   /// Ages in tables are counted up to this.
   let now: Timestamp
   /// Whose columns tables have.

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import HTTP
 internal import KubeObject
+internal import Metrics
 internal import NIOCore
 internal import Registry
 internal import WatchCache
@@ -14,7 +15,7 @@ extension ResourceHandler {
 
   /// Changes as they come, after a version or after the state that is there.
   func watch(
-    _ call: APICall, on timers: any EventLoopGroup, _ open: OpenWatches
+    _ call: APICall, on timers: any EventLoopGroup, _ open: OpenWatches, counting sent: Counter
   ) async throws(APIStatus) -> WebResponse {
     let options = try ListOptions(call.query, isWatch: true)
     let format = try call.format(offer(.many, isWatch: true))
@@ -54,12 +55,12 @@ extension ResourceHandler {
         timer.cancel()
         watcher.cancel()
       }
-      try await Self.send(watcher, events, to: out)
+      try await Self.send(watcher, events, to: out, counting: sent)
     }
   }
 
   private static func send(
-    _ watcher: any CacheWatcher, _ events: CachedEvents, to out: any WebWriter
+    _ watcher: any CacheWatcher, _ events: CachedEvents, to out: any WebWriter, counting sent: Counter
   ) async throws {
     var events = events
     while true {
@@ -68,6 +69,7 @@ extension ResourceHandler {
         // One alone is sent as it is kept for all who watch.
         var bytes = batch.first.map { events.frame($0) } ?? []
         for event in batch.dropFirst() { bytes += events.frame(event) }
+        sent.add(UInt64(batch.count))
         try await Self.write(bytes, out)
       } catch {
         // The client goes on from the last version that it saw, or lists anew.

@@ -14,27 +14,44 @@ struct ServerDocuments: Sendable {
   let tokenKeys: TokenKeys
   let issuer: String
   let serverAddress: String
+  let debugPages = DebugPages(arguments: CommandLine.arguments)
 
   private static let paths = [
-    "/.well-known/openid-configuration", "/api", "/api/v1", "/apis", "/healthz", "/livez", "/metrics",
-    "/openapi/v2", "/openapi/v3", "/openid/v1/jwks", "/readyz", "/version",
+    "/.well-known/openid-configuration", "/api", "/api/v1", "/apis", "/flagz", "/healthz", "/livez",
+    "/metrics", "/metrics/slis",
+    "/openapi/v2", "/openapi/v3", "/openid/v1/jwks", "/readyz", "/statusz", "/version",
   ]
+
+  private static let metricsType = "text/plain; version=0.0.4; charset=utf-8"
+
+  private var allPaths: [String] {
+    let groups = handlers.current.catalog.groups.filter { !$0.name.isEmpty }.flatMap { group in
+      ["/apis/\(group.name)"] + group.versions.map { "/apis/\($0.apiVersion)" }
+    }
+    return (Self.paths + health.paths + groups).sorted()
+  }
 
   func respond(_ call: APICall) async throws(APIStatus) -> WebResponse {
     let path = call.info.path
     let parts = path.split(separator: "/", omittingEmptySubsequences: true)
     guard call.request.method == "GET" || call.request.method == "HEAD" else { throw .methodNotAllowed }
     switch parts.first {
-    case nil: return document(["paths": .array(Self.paths.map { .string($0) })])
+    case nil: return document(["paths": .array(allPaths.map { .string($0) })])
     case "version"? where parts.count == 1: return document(ServerVersion.document)
     case "livez"?, "readyz"?, "healthz"?:
       guard let response = health.respond(path: path, query: call.query) else { throw .noSuchPath }
       return Responses.text(response.code, response.text)
     case "metrics"? where parts.count == 1:
-      return Responses.body(200, contentType: "text/plain; version=0.0.4; charset=utf-8", metrics())
+      return Responses.body(200, contentType: Self.metricsType, metrics())
+    case "metrics"? where parts == ["metrics", "slis"]:
+      return Responses.body(200, contentType: Self.metricsType, health.metrics)
+    case "statusz"? where parts.count == 1:
+      return try debugPages.statusz(
+        accept: call.accept, paths: ["/flagz", "/healthz", "/livez", "/metrics", "/readyz", "/version"])
+    case "flagz"? where parts.count == 1: return try debugPages.flagz(accept: call.accept)
     default: break
     }
-    switch path {
+    switch "/" + parts.joined(separator: "/") {
     case "/openid/v1/jwks":
       return Responses.body(200, contentType: "application/jwk-set+json", Array(tokenKeys.keySet.utf8))
     case "/.well-known/openid-configuration":

@@ -1,3 +1,5 @@
+internal import KubeObject
+internal import Metrics
 internal import Synchronization
 
 /// Whether a replica lives and whether it should be asked, check by check, as upstream's `/livez`, `/readyz`
@@ -7,7 +9,7 @@ final class HealthChecks: Sendable {
     enum Scope: Sendable {
       /// A failure calls for a restart, too.
       case life
-      /// A failure calls for patience.
+      /// A failure calls for patience: `/livez` excludes it, because a restart would not help.
       case readiness
     }
 
@@ -34,51 +36,119 @@ final class HealthChecks: Sendable {
     var text: String
   }
 
-  private let checks: Mutex<[Check]>
-
-  init(_ checks: [Check] = []) {
-    self.checks = Mutex([Check("ping", .life) { nil }, Check("log", .life) { nil }] + checks)
+  private struct Series: Hashable {
+    var check: String
+    var endpoint: Endpoint
   }
 
-  func add(_ check: Check) { checks.withLock { $0.append(check) } }
+  private struct Results {
+    var successes = 0
+    var errors = 0
+    var isHealthy = false
+  }
+
+  private static let informerSync = "informer-sync"
+
+  private let checks = Mutex([
+    Check("ping", .life) { nil }, Check("log", .life) { nil }, Check("shutdown", .readiness) { nil },
+  ])
+  private let results = Mutex<[Series: Results]>([:])
+
+  /// Replaces the check of the same name, if there is one.
+  func add(_ check: Check) {
+    checks.withLock { checks in
+      checks.removeAll { $0.name == check.name }
+      checks.append(check)
+    }
+  }
+
+  /// The checks of an endpoint, with those that Kubernetes has under further names.
+  private func checks(of endpoint: Endpoint) -> [Check] {
+    var all = checks.withLock { $0 }
+    guard endpoint != .livez else {
+      return all.filter { $0.name != "shutdown" && !$0.name.hasPrefix(Self.informerSync) }
+    }
+    let informers = all.filter { $0.name.hasPrefix(Self.informerSync) }
+    all.append(Check(Self.informerSync, .readiness) { informers.lazy.compactMap { $0.failure() }.first })
+    if endpoint == .readyz, let etcd = all.first(where: { $0.name == "etcd" }) {
+      all.append(Check("etcd-readiness", .readiness, failure: etcd.failure))
+    }
+    return all
+  }
+
+  /// The path of each single check.
+  var paths: [String] {
+    Endpoint.allCases.flatMap { endpoint in checks(of: endpoint).map { "/\(endpoint.rawValue)/\($0.name)" } }
+  }
 
   /// `path` as `/readyz` or `/readyz/etcd`; nil when it names no endpoint or no check of it.
   func respond(path: String, query: QueryItems) -> Response? {
     let parts = path.split(separator: "/", omittingEmptySubsequences: true).map(String.init)
-    guard let first = parts.first, let endpoint = Endpoint(rawValue: first), parts.count <= 3 else {
-      return nil
-    }
-    let all = checks.withLock { $0 }.filter {
-      endpoint == .readyz || $0.scope == .life || endpoint == .healthz
-    }
-    if parts.count > 1 {
-      let name = parts[1...].joined(separator: "/")
-      guard let check = all.first(where: { $0.name == name }) else { return nil }
-      guard let reason = check.failure() else { return Response(code: 200, text: "ok") }
-      return Response(code: 500, text: "internal server error: \(reason)\n")
-    }
-    return summary(endpoint, all, query)
+    guard let first = parts.first, let endpoint = Endpoint(rawValue: first) else { return nil }
+    guard parts.count > 1 else { return summary(endpoint, query) }
+    let name = parts[1...].joined(separator: "/")
+    guard let check = checks(of: endpoint).first(where: { $0.name == name }) else { return nil }
+    guard let reason = check.failure() else { return Response(code: 200, text: "ok") }
+    return Response(code: 500, text: "internal server error: \(reason)\n")
   }
 
-  private func summary(_ endpoint: Endpoint, _ checks: [Check], _ query: QueryItems) -> Response {
+  private func summary(_ endpoint: Endpoint, _ query: QueryItems) -> Response {
+    let checks = checks(of: endpoint)
     let excluded = Set(query.all("exclude"))
     var lines = ""
-    var failed: [String] = []
+    var hasFailed = false
     for check in checks {
-      if excluded.contains(check.name) {
+      let isHealthy = check.failure() == nil
+      let isExcluded =
+        excluded.contains { check.name == $0 || check.name.hasPrefix($0 + "/") }
+        || (check.name == "etcd-readiness" && excluded.contains("etcd"))
+      if !isExcluded { record(Series(check: check.name, endpoint: endpoint), isHealthy: isHealthy) }
+      if isExcluded || (!isHealthy && endpoint == .livez && check.scope == .readiness) {
         lines += "[+]\(check.name) excluded: ok\n"
-      } else if check.failure() == nil {
+      } else if isHealthy {
         lines += "[+]\(check.name) ok\n"
       } else {
         // Whoever may not ask for a check by its name learns no reason.
-        failed.append(check.name)
+        hasFailed = true
         lines += "[-]\(check.name) failed: reason withheld\n"
       }
     }
-    guard failed.isEmpty else {
-      return Response(code: 500, text: lines + "\(endpoint.rawValue) check failed\n")
+    let unknown = excluded.subtracting(checks.map(\.name)).sorted().map { goQuoted($0) }
+    if !unknown.isEmpty {
+      lines +=
+        "warn: some health checks cannot be excluded: no matches for \(unknown.joined(separator: ","))\n"
     }
+    if hasFailed { return Response(code: 500, text: lines + "\(endpoint.rawValue) check failed\n") }
     guard query["verbose"] != nil else { return Response(code: 200, text: "ok") }
     return Response(code: 200, text: lines + "\(endpoint.rawValue) check passed\n")
+  }
+
+  private func record(_ series: Series, isHealthy: Bool) {
+    results.withLock { results in
+      results[series, default: Results()].isHealthy = isHealthy
+      if isHealthy { results[series]?.successes += 1 } else { results[series]?.errors += 1 }
+    }
+  }
+
+  /// The page of `/metrics/slis`: the results of the checks that probes have run.
+  var metrics: [UInt8] {
+    let results = results.withLock { $0 }.map { series, results in
+      (
+        labels: "name=\"\(MetricText.escaped(series.check))\",", type: "type=\"\(series.endpoint.rawValue)\"",
+        results
+      )
+    }.sorted { ($0.labels, $0.type) < ($1.labels, $1.type) }
+    var text = MetricText()
+    text.family("kubernetes_healthcheck", .gauge, "Whether a health check passed when it last ran.")
+    for (name, type, results) in results {
+      text.sample("kubernetes_healthcheck", name + type, results.isHealthy ? 1 : 0)
+    }
+    text.family("kubernetes_healthchecks_total", .counter, "Results of health checks.")
+    for (name, type, results) in results {
+      for (status, count) in [("error", results.errors), ("success", results.successes)] where count > 0 {
+        text.sample("kubernetes_healthchecks_total", name + "status=\"\(status)\"," + type, Double(count))
+      }
+    }
+    return text.bytes
   }
 }

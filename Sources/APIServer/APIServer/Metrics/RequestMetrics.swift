@@ -1,3 +1,4 @@
+internal import KubeSchema
 package import Metrics
 internal import Synchronization
 
@@ -48,7 +49,7 @@ package final class RequestMetrics: Sendable {
     var durations: [Labels: Histogram] = [:]
     var inFlight = [0, 0]
     var longRunning: [Labels: Int] = [:]
-    var watchEvents: [String: UInt64] = [:]
+    var watchEvents: [GroupVersionResource: Counter] = [:]
   }
 
   /// Upstream's buckets of `apiserver_request_duration_seconds`.
@@ -82,8 +83,13 @@ package final class RequestMetrics: Sendable {
     state.withLock { $0.longRunning[labels, default: 0] -= 1 }
   }
 
-  package func sentEvents(_ count: Int, kind: String) {
-    state.withLock { $0.watchEvents[kind, default: 0] += UInt64(count) }
+  /// The counter of a resource's watch events. A watch keeps it, so that sending takes no lock.
+  func watchEvents(of resource: GroupVersionResource) -> Counter {
+    state.withLock { state in
+      let counter = state.watchEvents[resource] ?? Counter()
+      state.watchEvents[resource] = counter
+      return counter
+    }
   }
 
   package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64) {
@@ -121,8 +127,12 @@ package final class RequestMetrics: Sendable {
       text.sample("apiserver_longrunning_requests", labels.text, Double(count))
     }
     text.family("apiserver_watch_events_total", .counter, "Events that were sent to watchers.")
-    for (kind, count) in state.watchEvents {
-      text.sample("apiserver_watch_events_total", "kind=\"\(MetricText.escaped(kind))\"", Double(count))
+    for (resource, counter) in state.watchEvents {
+      let labels = [
+        ("group", resource.group), ("resource", resource.resource), ("version", resource.version),
+      ]
+      .map { "\($0)=\"\(MetricText.escaped($1))\"" }
+      text.sample("apiserver_watch_events_total", labels.joined(separator: ","), Double(counter.current))
     }
   }
 }

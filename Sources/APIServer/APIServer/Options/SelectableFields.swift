@@ -12,11 +12,14 @@ struct SelectableFields: Sendable {
     var path: [String]
     /// What an object has that says nothing.
     var absent: String
+    /// The field whose value stands in where this one is empty.
+    var fallback: String?
 
-    init(_ name: String, _ path: [String]? = nil, absent: String = "") {
+    init(_ name: String, _ path: [String]? = nil, absent: String = "", fallback: String? = nil) {
       self.name = name
       self.path = path ?? name.split(separator: ".").map(String.init)
       self.absent = absent
+      self.fallback = fallback
     }
   }
 
@@ -25,22 +28,23 @@ struct SelectableFields: Sendable {
   private var renamed: [String: String]
   /// Whether the kind has a table of its own, which decides the words of a refusal.
   private var isOwn: Bool
-
-  init(fields: [Field], renamed: [String: String] = [:], isOwn: Bool) {
-    self.fields = fields
-    self.renamed = renamed
-    self.isOwn = isOwn
-  }
+  private var isNamespaced: Bool
 
   static func of(_ served: ServedResource) -> SelectableFields {
     if let custom = served.custom {
       // As CRDs have them: `.spec.colour`.
       let fields = custom.selectableFields.map { Field($0.path) }
-      return SelectableFields(fields: fields, isOwn: !fields.isEmpty)
+      return SelectableFields(fields: fields, renamed: [:], isOwn: true, isNamespaced: served.isNamespaced)
     }
     let fields = table[served.storedAs.groupKind]
-    let renamed = served.kind.group == "events.k8s.io" ? eventNames : [:]
-    return SelectableFields(fields: fields ?? [], renamed: renamed, isOwn: fields != nil)
+    return SelectableFields(
+      fields: fields ?? [], renamed: aliases[served.kind.groupKind] ?? [:], isOwn: fields != nil,
+      isNamespaced: served.isNamespaced)
+  }
+
+  private func supports(_ name: String) -> Bool {
+    if name == "metadata.namespace" { return isNamespaced || !isOwn }
+    return name == "metadata.name" || fields.contains { $0.name == name }
   }
 
   /// The selector in the names of the store's kind. Throws 400 for a field that can't be selected by.
@@ -49,9 +53,7 @@ struct SelectableFields: Sendable {
     var requirements: [FieldSelector.Requirement] = []
     for requirement in selector.requirements {
       let name = renamed[requirement.path] ?? requirement.path
-      guard
-        name == "metadata.name" || name == "metadata.namespace" || fields.contains(where: { $0.name == name })
-      else {
+      guard supports(name) else {
         throw .badRequest(
           isOwn
             ? "field label not supported: \(requirement.path)"
@@ -62,6 +64,11 @@ struct SelectableFields: Sendable {
     }
     return FieldSelector(requirements: requirements)
   }
+
+  private static let aliases = [
+    GroupKind(group: "events.k8s.io", kind: "Event"): eventNames,
+    GroupKind(group: "", kind: "Pod"): ["spec.host": "spec.nodeName"],
+  ]
 
   private static let eventNames = [
     "regarding.kind": "involvedObject.kind", "regarding.namespace": "involvedObject.namespace",
@@ -79,13 +86,15 @@ struct SelectableFields: Sendable {
         Field("spec.nodeName"), Field("spec.restartPolicy"), Field("spec.schedulerName"),
         Field("spec.serviceAccountName"), Field("spec.hostNetwork", absent: "false"), Field("status.phase"),
         Field("status.podIP"), Field("status.nominatedNodeName"),
+        // Kubernetes accepts this name, and gives it no value.
+        Field("status.podIPs", []),
       ],
       core("Event"): [
         Field("involvedObject.kind"), Field("involvedObject.namespace"), Field("involvedObject.name"),
         Field("involvedObject.uid"), Field("involvedObject.apiVersion"),
         Field("involvedObject.resourceVersion"),
         Field("involvedObject.fieldPath"), Field("reason"), Field("reportingComponent"),
-        Field("source", ["source", "component"]), Field("type"),
+        Field("source", ["source", "component"], fallback: "reportingComponent"), Field("type"),
       ],
       core("Namespace"): [Field("status.phase"), Field("name", ["metadata", "name"])],
       core("Secret"): [Field("type")],
@@ -99,7 +108,7 @@ struct SelectableFields: Sendable {
       GroupKind(group: "certificates.k8s.io", kind: "CertificateSigningRequest"): signer,
       GroupKind(group: "certificates.k8s.io", kind: "ClusterTrustBundle"): signer,
       GroupKind(group: "certificates.k8s.io", kind: "PodCertificateRequest"): signer + [
-        Field("spec.nodeName")
+        Field("spec.nodeName"), Field("spec.podName"),
       ],
       GroupKind(group: "resource.k8s.io", kind: "ResourceSlice"): [
         Field("spec.driver"), Field("spec.nodeName"),

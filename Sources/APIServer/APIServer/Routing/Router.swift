@@ -18,11 +18,12 @@ final class Router: Sendable {
   let watches: OpenWatches
   let gate: StartupGate
   let timers: any EventLoopGroup
+  let metrics: RequestMetrics
 
   init(
     handlers: HandlerTable, documents: ServerDocuments, virtualResources: VirtualResources,
     connections: ForwardedConnections, budgets: any DisruptionBudgets,
-    watches: OpenWatches, gate: StartupGate, timers: any EventLoopGroup
+    watches: OpenWatches, gate: StartupGate, timers: any EventLoopGroup, metrics: RequestMetrics
   ) {
     self.handlers = handlers
     self.documents = documents
@@ -32,6 +33,7 @@ final class Router: Sendable {
     self.watches = watches
     self.gate = gate
     self.timers = timers
+    self.metrics = metrics
   }
 
   func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {
@@ -68,7 +70,9 @@ final class Router: Sendable {
     switch info.verb {
     case "get": return try await handler.get(call)
     case "list": return try await handler.list(call)
-    case "watch": return call.carried(watch: try await handler.watch(call, on: timers, watches))
+    case "watch":
+      let sent = metrics.watchEvents(of: served.name)
+      return call.carried(watch: try await handler.watch(call, on: timers, watches, counting: sent))
     case "create" where !info.name.isEmpty, "update" where info.name.isEmpty, "patch" where info.name.isEmpty:
       throw .methodNotAllowed
     case "create": return try await handler.create(call)

@@ -20,8 +20,15 @@ struct StoredAttributes: Sendable {
     let scope = ObjectScope(served, key: stored.key)
     guard !scope.name.isEmpty else { return nil }
     var attributes = ObjectAttributes(namespace: scope.namespace, name: scope.name)
-    return (stored.value.first == UInt8(ascii: "{") ? readJSON : readProtobuf)(stored.value, &attributes)
-      ? attributes : nil
+    guard (stored.value.first == UInt8(ascii: "{") ? readJSON : readProtobuf)(stored.value, &attributes)
+    else {
+      return nil
+    }
+    for field in fields {
+      guard let fallback = field.fallback, attributes.fields[field.name] == "" else { continue }
+      attributes.fields[field.name] = attributes.fields[fallback]
+    }
+    return attributes
   }
 
   private func readProtobuf(_ bytes: [UInt8], _ attributes: inout ObjectAttributes) -> Bool {
@@ -33,7 +40,7 @@ struct StoredAttributes: Sendable {
     let object = ProtobufView(bytes[envelope.raw], type)
     guard let metadata = object["metadata"] else { return false }
     for (key, value) in metadata.pairs("labels") { attributes.labels[key] = value }
-    for field in fields {
+    for field in fields where !field.path.isEmpty {
       var view: ProtobufView? = object
       for step in field.path.dropLast() { view = view?[step] }
       guard let last = field.path.last, let view else {
@@ -57,7 +64,7 @@ struct StoredAttributes: Sendable {
     }
     for (key, value) in metadata["labels"]?.members ?? [] { attributes.labels[key] = value.string ?? "" }
     var absent: [SelectableFields.Field] = []
-    for field in fields {
+    for field in fields where !field.path.isEmpty {
       var node: JSONNode? = tape.root
       for step in field.path { node = node?[step] }
       attributes.fields[field.name] = node.map(Self.text) ?? field.absent
@@ -84,6 +91,6 @@ struct StoredAttributes: Sendable {
   }
 
   private static func text(_ node: JSONNode) -> String {
-    node.string ?? String(decoding: node.rawBytes, as: UTF8.self)
+    node.kind == .null ? "" : node.string ?? String(decoding: node.rawBytes, as: UTF8.self)
   }
 }

@@ -70,8 +70,13 @@ extension OpenAPISchemas {
     let info = schema[type]
     var properties = JSONObject(minimumCapacity: info.fields.count)
     var required: [JSONValue] = []
+    let descriptions = MetadataDescriptions.fields(of: info.name)
     for field in info.fields {
       var property = property(field)
+      if let description = descriptions[field.name] {
+        if edition == .v3, property["$ref"] != nil { property = ["allOf": [property]] }
+        property["description"] = .string(description)
+      }
       if let values = FieldValues.all["\(info.name).\(field.name)"] { property["enum"] = values }
       properties[field.name] = property
       if field.isRequired { required.append(.string(field.name)) }
