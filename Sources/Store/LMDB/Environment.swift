@@ -14,6 +14,11 @@ package struct EnvironmentOptions: Sendable {
   package var maximumDatabases: Int
   /// Read transactions that may be open at one time, idle ones that wait for their renewal included.
   package var maximumReaders: Int
+  /// Whether each commit is durable. Without it, a crash before `Environment.sync` may leave the file
+  /// corrupt.
+  package var syncsCommits = true
+  /// Returns how many more bytes the process may map, or nil if there is no limit.
+  package var remainingAddressSpace: @Sendable () -> Int? = AddressSpace.remaining
 
   package init(
     mapSize: Int = 1 << 30, readAhead: Bool = true, maximumDatabases: Int = 16, maximumReaders: Int = 1024
@@ -44,12 +49,26 @@ package final class Environment: @unchecked Sendable {
   let raw: OpaquePointer
   let gate = ReaderWriterLock()
   let copies = ReaderWriterLock()
+  package let pageSize: Int
+  private let remainingAddressSpace: @Sendable () -> Int?
+  /// Set if LMDB has unmapped the file and failed to map it again. Its pointers dangle from then on, so no
+  /// call but closing is safe. Guarded by `gate`.
+  private var remapFailure: LMDBError?
+
+  /// The address space that is left to threads and the heap when the map is larger than the data needs.
+  private static let generousReserve = 256 << 20
+  /// The address space that is left to them when a write cannot proceed without a larger map.
+  private static let minimumReserve = 32 << 20
 
   /// Opens or creates `data.mdb` and `lock.mdb` in the existing directory `path`.
   package init(path: String, options: EnvironmentOptions = EnvironmentOptions()) throws(LMDBError) {
-    let flags = UInt32(MDB_NOTLS) | (options.readAhead ? 0 : UInt32(MDB_NORDAHEAD))
+    let flags =
+      UInt32(MDB_NOTLS) | (options.readAhead ? 0 : UInt32(MDB_NORDAHEAD))
+      | (options.syncsCommits ? 0 : UInt32(MDB_NOSYNC))
     self.path = path
     raw = try Environment.open(path: path, flags: flags, options: options)
+    pageSize = Environment.pageSize(of: raw)
+    remainingAddressSpace = options.remainingAddressSpace
     var stale: Int32 = 0
     mdb_reader_check(raw, &stale)
   }
@@ -59,6 +78,8 @@ package final class Environment: @unchecked Sendable {
     self.path = path
     let flags = UInt32(MDB_NOTLS) | UInt32(MDB_NOSUBDIR) | UInt32(MDB_RDONLY) | UInt32(MDB_NOLOCK)
     raw = try Environment.open(path: path, flags: flags, options: EnvironmentOptions(mapSize: 1 << 20))
+    pageSize = Environment.pageSize(of: raw)
+    remainingAddressSpace = AddressSpace.remaining
   }
 
   deinit { mdb_env_close(raw) }
@@ -67,6 +88,11 @@ package final class Environment: @unchecked Sendable {
     path: String, flags: UInt32, options: EnvironmentOptions
   ) throws(LMDBError) -> OpaquePointer {
     var mapSize = max(options.mapSize, 1 << 16)
+    if let remaining = options.remainingAddressSpace() {
+      // The process has yet to start most of its threads.
+      let available = min(remaining / 2, remaining - generousReserve)
+      while mapSize > 1 << 24, mapSize > available { mapSize /= 2 }
+    }
     while true {
       do throws(LMDBError) {
         return try openOnce(path: path, flags: flags, options: options, mapSize: mapSize)
@@ -105,53 +131,87 @@ package final class Environment: @unchecked Sendable {
 
   // MARK: Size
 
-  /// Bytes of address space.
-  package var mapSize: Int {
+  /// Bytes of address space. No transaction may be open on this thread.
+  package var mapSize: Int { info().me_mapsize }
+
+  /// Bytes up to the end of the last page ever used; the file is at least this long when it is whole. No
+  /// transaction may be open on this thread.
+  package var usedSize: Int { (info().me_last_pgno &+ 1) &* pageSize }
+
+  /// LMDB reads these numbers through the map, which must not move meanwhile.
+  private func info() -> MDB_envinfo {
+    gate.lockShared()
+    defer { gate.unlock() }
     var info = MDB_envinfo()
-    mdb_env_info(raw, &info)
-    return info.me_mapsize
+    if remapFailure == nil { mdb_env_info(raw, &info) }
+    return info
   }
 
-  /// Bytes up to the end of the last page ever used; the file is at least this long when it is whole.
-  package var usedSize: Int {
-    var info = MDB_envinfo()
-    mdb_env_info(raw, &info)
-    return (info.me_last_pgno &+ 1) &* pageSize
-  }
-
-  package var pageSize: Int {
+  private static func pageSize(of environment: OpaquePointer) -> Int {
     var stat = MDB_stat()
-    mdb_env_stat(raw, &stat)
+    mdb_env_stat(environment, &stat)
     return Int(stat.ms_psize)
   }
 
-  /// Grows ahead of need, where nobody has to be waited for, once the file fills half of the map.
-  func growIfHalfFull() {
-    guard usedSize > mapSize / 2, copies.tryLockAlone() else { return }
-    defer { copies.unlock() }
-    gate.lockAlone()
-    defer { gate.unlock() }
-    // When it fails, the write that really needs the room says so.
-    mdb_env_set_mapsize(raw, mapSize * 2)
+  /// Throws if the map is gone. The caller holds `gate` or `copies`.
+  func checkMapped() throws(LMDBError) {
+    if let remapFailure { throw remapFailure }
   }
 
-  /// Waits for all transactions of this process, then doubles the map.
+  /// Doubles the map ahead of need, where nobody has to be waited for, once the file fills half of it.
+  func growIfHalfFull() throws(LMDBError) {
+    guard usedSize > mapSize / 2, copies.tryLockAlone() else { return }
+    defer { copies.unlock() }
+    let size = mapSize
+    guard canGrow(from: size, by: size, reserve: Self.generousReserve) else { return }
+    try remap(to: size * 2)
+  }
+
+  /// Waits for all transactions of this process, then doubles the map, or adds as much as there is room for.
   func grow() throws(LMDBError) {
     copies.lockAlone()
     defer { copies.unlock() }
-    gate.lockAlone()
-    defer { gate.unlock() }
+    try checkMapped()
     let size = mapSize
-    try check(mdb_env_set_mapsize(raw, size * 2), "growing the map of \(path) to \(size * 2) bytes")
+    var extra = size
+    while !canGrow(from: size, by: extra, reserve: Self.minimumReserve) {
+      guard extra > 1 << 20 else { throw growthFailure(from: size, code: ENOMEM) }
+      extra = extra / 2 / pageSize * pageSize
+    }
+    try remap(to: size + extra)
   }
 
   /// Takes over the size that another process gave the map.
   func adoptSize() throws(LMDBError) {
     copies.lockAlone()
     defer { copies.unlock() }
+    try remap(to: 0)
+  }
+
+  /// LMDB unmaps the file before it maps it again, and cannot recover if that fails. So this is asked first.
+  private func canGrow(from size: Int, by extra: Int, reserve: Int) -> Bool {
+    guard let remaining = remainingAddressSpace() else { return AddressSpace.hasRange(of: size + extra) }
+    return extra <= remaining - reserve
+  }
+
+  /// The caller holds `copies` alone.
+  private func remap(to size: Int) throws(LMDBError) {
+    let before = mapSize
     gate.lockAlone()
     defer { gate.unlock() }
-    try check(mdb_env_set_mapsize(raw, 0), "remapping \(path)")
+    try checkMapped()
+    let code = mdb_env_set_mapsize(raw, size)
+    if code != MDB_SUCCESS { remapFailure = growthFailure(from: before, code: code) }
+    try checkMapped()
+  }
+
+  private func growthFailure(from size: Int, code: Int32) -> LMDBError {
+    LMDBError(code: code, operation: "growing the memory map of \(path) beyond \(size) bytes")
+  }
+
+  /// Makes all commits durable, for an environment that does not sync each.
+  package func sync() throws(LMDBError) {
+    try check(mdb_env_sync(raw, 1), "syncing \(path)")
   }
 
   // MARK: Databases
@@ -173,6 +233,7 @@ package final class Environment: @unchecked Sendable {
   package func copy(to descriptor: Int32, compacting: Bool) throws(LMDBError) {
     copies.lockShared()
     defer { copies.unlock() }
+    try checkMapped()
     try check(
       mdb_env_copyfd2(raw, descriptor, compacting ? UInt32(MDB_CP_COMPACT) : 0), "copying \(path)")
   }

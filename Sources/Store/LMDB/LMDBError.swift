@@ -48,7 +48,12 @@ package struct LMDBError: Error, Hashable, Sendable, CustomStringConvertible {
     if code == Self.incompatibleCode { return operation }
     if code == MDB_CORRUPTED { return "\(operation): corrupt data" }
     // LMDB reports a write that a full file system cuts short as EIO (5).
-    let hint = code == EIO ? "; check that the file system has free space" : ""
+    let hint =
+      switch code {
+      case EIO: "; check that the file system has free space"
+      case ENOMEM: "; raise the limit on address space (ulimit -v, or LimitAS in systemd)"
+      default: ""
+      }
     return "\(operation): \(String(cString: mdb_strerror(code))) (\(code))\(hint)"
   }
 }

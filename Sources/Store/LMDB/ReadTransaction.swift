@@ -36,6 +36,12 @@ package struct ReadTransaction: ~Copyable, Transaction {
     precondition(!isOpen, "renewing a read transaction that was not reset")
     while true {
       environment.gate.lockShared()
+      do throws(LMDBError) {
+        try environment.checkMapped()
+      } catch {
+        environment.gate.unlock()
+        throw error
+      }
       let code =
         raw == nil
         ? mdb_txn_begin(environment.raw, nil, UInt32(MDB_RDONLY), &raw)

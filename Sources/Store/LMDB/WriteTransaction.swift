@@ -67,7 +67,7 @@ extension Environment {
   package func write<R>(
     _ body: (borrowing WriteTransaction) throws(LMDBError) -> R
   ) throws(LMDBError) -> R {
-    growIfHalfFull()
+    try growIfHalfFull()
     while true {
       do throws(LMDBError) {
         return try writeOnce(body)
@@ -88,6 +88,7 @@ extension Environment {
   ) throws(LMDBError) -> R {
     gate.lockShared()
     defer { gate.unlock() }
+    try checkMapped()
     var begun: OpaquePointer?
     try check(mdb_txn_begin(raw, nil, 0, &begun), "beginning a write transaction")
     guard let begun else { throw LMDBError(code: MDB_PANIC, operation: "beginning a write transaction") }
