@@ -362,6 +362,10 @@ SCENARIOS = {
     "hash-taken": Scenario(maintain("HashKV", rpc_pb2.HashKVRequest(), rpc_pb2.HashKVResponse)),
     "defragment-asked": Scenario(
         maintain("Defragment", rpc_pb2.DefragmentRequest(), rpc_pb2.DefragmentResponse)),
+    "defragment-before-rename": Scenario(
+        maintain("Defragment", rpc_pb2.DefragmentRequest(), rpc_pb2.DefragmentResponse)),
+    "defragment-renamed": Scenario(
+        maintain("Defragment", rpc_pb2.DefragmentRequest(), rpc_pb2.DefragmentResponse)),
     "backup-begun": Scenario(asking(s.back_up)),
     "backup-piece-sent": Scenario(asking(s.back_up)),
     "status-asked": Scenario(maintain("Status", rpc_pb2.StatusRequest(), rpc_pb2.StatusResponse)),

@@ -39,6 +39,8 @@ public enum Failpoint: String, CaseIterable, Sendable {
   case checkpointBeforeReport = "checkpoint-before-report"
   case compactionBeforeCommit = "compaction-before-commit"
   case compactionCommitted = "compaction-committed"
+  case defragmentBeforeRename = "defragment-before-rename"
+  case defragmentRenamed = "defragment-renamed"
   // A snapshot on its way out.
   case snapshotOpened = "snapshot-opened"
   case snapshotOfferTaken = "snapshot-offer-taken"

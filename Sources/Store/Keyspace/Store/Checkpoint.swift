@@ -26,7 +26,7 @@ extension VersionStore {
     next.position = position
     if Planted.has(.appliedIndexAhead), position.appliedIndex > 3 { next.position.appliedIndex += 1 }
     let tally = try writing { (transaction, databases) throws(LMDBError) in
-      let tally = ContentTally(meta.content, scan: scan)
+      let tally = ContentTally(meta.content, scan: scan, defragmentation: defragmentation)
       try CheckpointWriting.write(
         checkpoint.frozen, compactRevision: position.compactRevision, transaction, databases, tally)
       for (name, bytes) in checkpoint.blobs {
@@ -106,7 +106,9 @@ private enum CheckpointWriting {
     var dropped = [Bool](repeating: false, count: log.count)
     for index in 0..<log.count where log.revision(index).main <= compactRevision {
       let previous = Int(log[index].previous)
-      if previous >= 0, !log[previous].isDeletion { dropped[previous] = true }
+      guard previous >= 0, !log[previous].isDeletion else { continue }
+      // A watch from the compact revision gets every change of that revision.
+      dropped[previous] = log.revision(previous).main < compactRevision
     }
     return dropped
   }

@@ -19,7 +19,7 @@ extension VersionStore {
       guard meta.compactedBefore.main < target else { return false }
       let start = meta
       let (result, tally) = try writing { (transaction, databases) throws(LMDBError) in
-        let tally = ContentTally(start.content, scan: scan)
+        let tally = ContentTally(start.content, scan: scan, defragmentation: defragmentation)
         let least = max(maxRevisions, 1)
         let share = Int(clamping: (target - start.compactedBefore.main) / 8)
         let result = try CompactionStep.run(
@@ -31,6 +31,7 @@ extension VersionStore {
       lock.lockAlone()
       defer { lock.unlock() }
       meta = result
+      publish()
       return meta.compactedBefore.main < target
     }
   }
@@ -104,7 +105,9 @@ private enum CompactionStep {
     _ candidate: Candidate, target: Int64, _ writer: inout IndexWriter,
     _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
   ) throws(LMDBError) {
-    for older in try versions(before: candidate.revision, of: candidate.key, transaction.handle, databases) {
+    // A txn can delete a key and put it. A watch from the compact revision gets both changes.
+    let bound = min(candidate.revision, Revision(main: target))
+    for older in try versions(before: bound, of: candidate.key, transaction.handle, databases) {
       try remove(candidate.key, older, &writer, transaction, databases, tally)
     }
     if candidate.isDeletion, candidate.revision.main < target {

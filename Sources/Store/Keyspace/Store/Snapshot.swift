@@ -15,8 +15,13 @@ extension VersionStore {
   ) throws(StoreError) -> SnapshotStream {
     maintenance.lockAlone()
     defer { maintenance.unlock() }
+    let environment = core.environment
+    // A file begins with two meta pages.
+    let size =
+      compacting
+      ? try Self.liveBytes(environment, core.databases) + 2 * environment.pageSize : environment.usedSize
     return try SnapshotStream(
-      core.environment, position: meta.position, chunkBytes: chunkBytes, compacting: compacting)
+      environment, position: meta.position, size: size, chunkBytes: chunkBytes, compacting: compacting)
   }
 
   /// Copies the last checkpoint to a new file at `path`, synced. Checkpoints may go on meanwhile; the
@@ -83,6 +88,7 @@ extension VersionStore {
       dropSessions()
       begun = nil
       scan = nil
+      defragmentation = nil
       (core, meta) = try VersionStore.openCore(directory: directory, options: options)
       publish()
       Failpoints.reach(.installReopened)

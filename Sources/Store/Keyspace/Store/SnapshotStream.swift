@@ -25,6 +25,8 @@ package struct SnapshotChunk: Sendable {
 package final class SnapshotStream: @unchecked Sendable {
   /// What the snapshot stands for: the checkpoint that was the last one when the stream began.
   package let position: StorePosition
+  /// The bytes of all chunks together; an upper bound unless the stream leaves free pages out.
+  package let size: Int
   private let chunkBytes: Int
   private let input: Int32
   private let outcome: Outcome
@@ -39,7 +41,7 @@ package final class SnapshotStream: @unchecked Sendable {
   }
 
   /// Called with no checkpoint going on, so that the copy begins at `position`.
-  init(_ environment: Environment, position: StorePosition, chunkBytes: Int, compacting: Bool)
+  init(_ environment: Environment, position: StorePosition, size: Int, chunkBytes: Int, compacting: Bool)
     throws(StoreError)
   {
     var ends: [Int32] = [-1, -1]
@@ -50,6 +52,7 @@ package final class SnapshotStream: @unchecked Sendable {
     for end in ends { _ = fcntl(end, F_SETFD, FD_CLOEXEC) }
     let outcome = Outcome()
     self.position = position
+    self.size = size
     self.chunkBytes = max(chunkBytes, 4096)
     self.input = input
     self.outcome = outcome

@@ -1,6 +1,7 @@
 package import LMDB
 
-/// Why the store could not do what it was asked; the member must stop serving on all but `snapshot`.
+/// Why the store could not do what it was asked; the member must stop serving on all but `snapshot`,
+/// `defragmentation` and `noSpace`.
 package enum StoreError: Error, CustomStringConvertible {
   /// LMDB or the file system refused. After a failed commit the store is poisoned: nothing is tried again.
   case storage(LMDBError)
@@ -10,6 +11,8 @@ package enum StoreError: Error, CustomStringConvertible {
   case format(String)
   /// A snapshot that cannot be installed, copied or streamed; the store itself is whole.
   case snapshot(String)
+  /// A defragmentation was abandoned; the store itself is unchanged.
+  case defragmentation(String)
   /// There was no room to write it. Nothing is lost: the same may be asked again when there is.
   case noSpace(String)
   /// An earlier write or sync failed; its text.
@@ -21,6 +24,7 @@ package enum StoreError: Error, CustomStringConvertible {
     case .corrupt(let text): "the keyspace on disk is corrupt: \(text)"
     case .format(let text): "this version of Tern cannot read the keyspace on disk: \(text)"
     case .snapshot(let text): "snapshot failed: \(text)"
+    case .defragmentation(let text): "defragmentation failed, and nothing was changed: \(text)"
     case .noSpace(let text): text
     case .poisoned(let text): "the keyspace stopped after an earlier failure: \(text)"
     }

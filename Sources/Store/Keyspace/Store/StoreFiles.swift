@@ -16,6 +16,11 @@ enum StoreFiles {
     return stat(path, &status) == 0 ? Int(status.st_size) : nil
   }
 
+  /// A file that cannot be looked at is not missing.
+  static func isMissing(_ path: String) -> Bool {
+    access(path, F_OK) != 0 && errno == ENOENT
+  }
+
   /// Makes the file at least `size` bytes long. LMDB counts pages at its end that one transaction took and let go of
   /// again, and never writes them; and a page beyond the end would be a SIGBUS for whoever reads it. What is really
   /// missing reads as zeros then, which LMDB and the sums find out.

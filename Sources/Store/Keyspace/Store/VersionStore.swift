@@ -17,7 +17,7 @@ internal import Synchronization
 ///   wait for each other.
 ///
 /// `@unchecked Sendable`: `lock` guards `core` (changed while it is held alone), `maintenance` guards `meta`,
-/// `begun`, `scan`, `isFullForTrial` and `poison`; the rest is constant or guards itself.
+/// `begun`, `scan`, `defragmentation`, `isFullForTrial` and `poison`; the rest is constant or guards itself.
 package final class VersionStore: @unchecked Sendable {
   struct Core {
     var environment: Environment
@@ -33,6 +33,7 @@ package final class VersionStore: @unchecked Sendable {
     var checkpoint: StorePosition
     var activeBytes = 0
     var frozenBytes = 0
+    var compactedBefore: Int64
   }
 
   package let directory: String
@@ -47,6 +48,11 @@ package final class VersionStore: @unchecked Sendable {
   var begun: BegunCheckpoint?
   /// The one under way.
   var scan: ContentScan?
+  /// The one under way.
+  var defragmentation: Defragmentation?
+  /// Held alone for the whole of a defragmentation.
+  let defragmenting = ReaderWriterLock()
+  let isDefragmentationCancelled = Atomic(false)
   private var isFullForTrial = false
   private(set) var poison: String?
   private let corruption = CorruptionReport()
@@ -58,7 +64,9 @@ package final class VersionStore: @unchecked Sendable {
     self.options = options
     self.core = core
     self.meta = meta
-    published = Mutex(Published(position: meta.position, checkpoint: meta.position))
+    published = Mutex(
+      Published(
+        position: meta.position, checkpoint: meta.position, compactedBefore: meta.compactedBefore.main))
   }
 
   /// Opens the store in `directory`, which is made when it is missing. Takes no time that grows with the
@@ -67,6 +75,7 @@ package final class VersionStore: @unchecked Sendable {
     directory: String, options: StoreOptions = StoreOptions()
   ) throws(StoreError) -> VersionStore {
     try StoreFiles.makeDirectory(directory)
+    Defragmentation.removeCopy(in: directory)
     let (core, meta) = try openCore(directory: directory, options: options)
     return VersionStore(directory: directory, options: options, core: core, meta: meta)
   }
@@ -113,6 +122,11 @@ package final class VersionStore: @unchecked Sendable {
   package var position: StorePosition { published.withLock { $0.position } }
   /// What a crash leaves: the position of the last durable checkpoint.
   package var checkpointPosition: StorePosition { published.withLock { $0.checkpoint } }
+  /// Returns whether the versions that a compaction at `revision` made unreadable are gone from the file.
+  package func hasFinishedCompaction(at revision: Int64) -> Bool {
+    published.withLock { $0.compactedBefore >= revision }
+  }
+
   /// Bytes in memory that no checkpoint holds yet.
   package var deltaBytes: Int { published.withLock { $0.activeBytes + $0.frozenBytes } }
   /// Whether the active generation has grown to half of `deltaLimit`.
@@ -125,6 +139,7 @@ package final class VersionStore: @unchecked Sendable {
     published.withLock {
       $0.position = core.position
       $0.checkpoint = meta.position
+      $0.compactedBefore = meta.compactedBefore.main
       $0.activeBytes = core.active.bytes
       $0.frozenBytes = core.frozen?.bytes ?? 0
     }
@@ -201,7 +216,7 @@ package final class VersionStore: @unchecked Sendable {
       return try body()
     } catch {
       switch error {
-      case .snapshot, .noSpace: throw error
+      case .snapshot, .noSpace, .defragmentation: throw error
       case .corrupt(let text): corruption.found(text)
       default: break
       }
@@ -265,18 +280,20 @@ package final class VersionStore: @unchecked Sendable {
     return (core.environment, core.databases)
   }
 
-  /// Bytes of the data file, and how many of them hold something.
+  /// Bytes of the data file, and how many of them hold something. Both count the Delta as if it had been
+  /// checkpointed, so that they follow each write.
   package func sizes() throws(StoreError) -> (file: Int, inUse: Int) {
     let (environment, databases) = environmentNow()
-    return try storing { () throws(LMDBError) in
-      let pages = try environment.read { (transaction) throws(LMDBError) in
-        try transaction.pages(of: [
-          databases.index, databases.branches, databases.revisions, databases.leases, databases.leaseKeys,
-          databases.meta,
-        ])
+    let inUse = try Self.liveBytes(environment, databases) + deltaBytes
+    return (max(StoreFiles.size(of: StoreFiles.data(directory)) ?? 0, inUse), inUse)
+  }
+
+  /// The bytes of all pages that hold records.
+  static func liveBytes(_ environment: Environment, _ databases: Databases) throws(StoreError) -> Int {
+    try storing { () throws(LMDBError) in
+      try environment.read { (transaction) throws(LMDBError) in
+        try transaction.pages(of: ContentPart.allCases.map { databases[$0] }) * environment.pageSize
       }
-      let size = StoreFiles.size(of: StoreFiles.data(directory)) ?? environment.usedSize
-      return (size, pages * environment.pageSize)
     }
   }
 }

@@ -89,8 +89,10 @@ struct ContentChecksums: Equatable, Sendable {
 final class ContentTally {
   private(set) var checksums: ContentChecksums
   private(set) var scan: ContentScan?
+  private let defragmentation: Defragmentation?
 
-  init(_ checksums: ContentChecksums, scan: ContentScan?) {
+  init(_ checksums: ContentChecksums, scan: ContentScan?, defragmentation: Defragmentation? = nil) {
+    self.defragmentation = defragmentation
     self.checksums = checksums
     self.scan = scan
   }
@@ -100,12 +102,14 @@ final class ContentTally {
     let hash = ContentChecksums.hash(of: record)
     checksums.add(hash, to: part)
     if scan?.hasPassed(key, in: part) == true { scan?.checksums.add(hash, to: part) }
+    defragmentation?.recordChanged(key, in: part)
   }
 
   func removed(_ record: UnsafeRawBufferPointer, under key: UnsafeRawBufferPointer, from part: ContentPart) {
     let hash = ContentChecksums.hash(of: record)
     checksums.remove(hash, from: part)
     if scan?.hasPassed(key, in: part) == true { scan?.checksums.remove(hash, from: part) }
+    defragmentation?.recordChanged(key, in: part)
   }
 
   /// Of a record that must be new.

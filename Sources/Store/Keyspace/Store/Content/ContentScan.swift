@@ -111,7 +111,7 @@ struct ContentScan: Sendable {
   }
 
   /// LMDB's order of keys.
-  private static func precedes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Bool {
+  static func precedes(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Bool {
     let common = min(left.count, right.count)
     if common > 0, let leftBase = left.baseAddress, let rightBase = right.baseAddress {
       let order = memcmp(leftBase, rightBase, common)

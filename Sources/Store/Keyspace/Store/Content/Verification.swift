@@ -29,7 +29,7 @@ extension VersionStore {
   /// nil: there is no file.
   package static func check(directory: String) throws(StoreError) -> CheckedStore? {
     let path = StoreFiles.data(directory)
-    guard StoreFiles.size(of: path) != nil else { return nil }
+    guard !StoreFiles.isMissing(path) else { return nil }
     return try storing { () throws(LMDBError) in
       try StoreFiles.readAll(path)
       let environment = try Environment(readingFile: path)

@@ -1,0 +1,108 @@
+internal import Failpoints
+internal import LMDB
+internal import Synchronization
+
+#if canImport(Glibc)
+  internal import Glibc
+#else
+  internal import Musl
+#endif
+
+extension VersionStore {
+  /// Syncing this often keeps unwritten pages from piling up ahead of the log's syncs.
+  private static let stepsPerSync = 4
+
+  /// Replaces the file by a copy without free pages. Reads, writes, checkpoints and compaction go on
+  /// meanwhile. A crash leaves the old file or the new one, and both hold the same checkpoint.
+  ///
+  /// `pause` runs between two steps, with no lock held. Its default lets a waiting checkpoint go first.
+  package func defragment(pause: () -> Void = { VersionStore.pauseBriefly() }) throws(StoreError) {
+    defragmenting.lockAlone()
+    defer { defragmenting.unlock() }
+    defer {
+      maintenance.lockAlone()
+      let abandoned = defragmentation.take()
+      maintenance.unlock()
+      _ = abandoned
+      Defragmentation.removeCopy(in: directory)
+    }
+    try copyRecords(pause: pause)
+    let replaced = try maintain { () throws(StoreError) in try replaceFile() }
+    // Closing the old file frees its blocks, which can take seconds, so no lock is held for it.
+    withExtendedLifetime(replaced) {}
+  }
+
+  package static func pauseBriefly() {
+    usleep(1000)
+  }
+
+  /// Ends the running defragmentation after its current step, and refuses later ones. For shutdown.
+  package func cancelDefragmentation() {
+    isDefragmentationCancelled.store(true, ordering: .relaxed)
+  }
+
+  private func copyRecords(pause: () -> Void) throws(StoreError) {
+    let (environment, databases) = environmentNow()
+    let needed = try Self.liveBytes(environment, databases)
+    guard !StoreFiles.isFull(directory, below: needed + needed / 8) else {
+      throw .defragmentation("\(directory) needs \(needed + needed / 8) bytes of free space for the copy")
+    }
+    let copy = try copying { () throws(LMDBError) in try Defragmentation(in: directory) }
+    try maintain { defragmentation = copy }
+    var steps = 0
+    while !copy.hasReachedEnd {
+      try maintain { () throws(StoreError) in try stepDefragmentation() }
+      steps += 1
+      if steps % Self.stepsPerSync == 0 || copy.hasReachedEnd {
+        try copying { () throws(LMDBError) in try copy.sync() }
+      }
+      pause()
+    }
+  }
+
+  /// For use within `maintain`.
+  private func stepDefragmentation() throws(StoreError) {
+    guard !isDefragmentationCancelled.load(ordering: .relaxed) else {
+      throw .defragmentation("the member is stopping")
+    }
+    guard let defragmentation else {
+      throw .defragmentation("a snapshot from the leader replaced the keyspace; try again")
+    }
+    let (environment, databases) = environmentNow()
+    try copying { () throws(LMDBError) in
+      try environment.read { (transaction) throws(LMDBError) in
+        try defragmentation.step(from: transaction.handle, databases)
+      }
+    }
+  }
+
+  /// Returns the environment of the old file. For use within `maintain`.
+  private func replaceFile() throws(StoreError) -> Environment {
+    try stepDefragmentation()
+    try copying { () throws(LMDBError) in try defragmentation?.finish(meta) }
+    // This closes the copy: LMDB forbids opening a file twice in one process.
+    defragmentation = nil
+    Failpoints.reach(.defragmentBeforeRename)
+    let copy = StoreFiles.data(Defragmentation.copyDirectory(in: directory))
+    guard rename(copy, StoreFiles.data(directory)) == 0 else {
+      throw .defragmentation("moving \(copy) into \(directory): \(String(cString: strerror(errno)))")
+    }
+    Failpoints.reach(.defragmentRenamed)
+    // The table of readers belongs to the old file, which serves reads until the new one is open.
+    unlink(StoreFiles.lock(directory))
+    let (opened, _) = try VersionStore.openCore(directory: directory, options: options)
+    lock.lockAlone()
+    defer { lock.unlock() }
+    let replaced = core.environment
+    core.environment = opened.environment
+    core.databases = opened.databases
+    dropSessions()
+    return replaced
+  }
+
+  /// A failure to make the copy must not stop the store. The periodic check judges whether the original is
+  /// corrupt.
+  private func copying<R>(_ body: () throws(LMDBError) -> R) throws(StoreError) -> R {
+    do throws(LMDBError) { return try body() } catch { throw .defragmentation(error.description) }
+  }
+}
