@@ -43,6 +43,7 @@ public enum PlantedBug: String, CaseIterable, Sendable {
   case takesForwardsTwice = "takes-forwards-twice"
   case readsLocally = "reads-locally"
   case trustsNewDirectory = "trusts-new-directory"
+  case snapshotSkipsCheckpoint = "snapshot-skips-checkpoint"
 }
 
 public enum Planted {

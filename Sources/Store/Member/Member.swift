@@ -22,6 +22,8 @@ package final class Member: ServingMember {
     package var diskTiming: DiskTiming
     /// What a check of the directory has found wrong with it, beforehand.
     package var knownCorruption: String?
+    /// See `ForcedCluster`.
+    package var forcesNewCluster: Bool
     /// For snapshots that peers send.
     package var inspectSnapshot: SnapshotInspection
     /// Called once, on any thread, when the member can no longer keep its promises. The process must end: no
@@ -31,6 +33,7 @@ package final class Member: ServingMember {
     package init(
       configuration: ClusterConfiguration, member: MemberConfiguration, dataDirectory: String, logger: Logger,
       seed: UInt64, diskTiming: DiskTiming = DiskTiming(), knownCorruption: String? = nil,
+      forcesNewCluster: Bool = false,
       inspectSnapshot: @escaping SnapshotInspection = DataCheck.inspect(snapshot:),
       onFatal: @escaping @Sendable (any Error) -> Void
     ) {
@@ -41,12 +44,12 @@ package final class Member: ServingMember {
       self.seed = seed
       self.diskTiming = diskTiming
       self.knownCorruption = knownCorruption
+      self.forcesNewCluster = forcesNewCluster
       self.inspectSnapshot = inspectSnapshot
       self.onFatal = onFatal
     }
   }
 
-  private let clusterID: UInt64
   private let name: String
   private let ownID: OwnID
   package let keyspace: Keyspace
@@ -70,6 +73,7 @@ package final class Member: ServingMember {
   package static func start(
     _ options: Options, on platform: any Platform = ProcessPlatform()
   ) async throws -> Member {
+    try ForcedCluster.prepare(options, on: platform)
     let member: Member
     do {
       member = try Member(options, on: platform)
@@ -96,9 +100,8 @@ package final class Member: ServingMember {
     let (dataIdentity, opened) = try OpenedData.openOrQuarantine(
       options, on: platform, quarantining: corruption)
     Failpoints.reach(.startDataOpened)
-    clusterID = configuration.clusterID
     name = options.member.name
-    ownID = OwnID(dataIdentity.memberID)
+    ownID = OwnID(dataIdentity.memberID, cluster: dataIdentity.clusterID)
     logger = options.logger
     keyspace = opened.keyspace
     log = opened.log
@@ -272,7 +275,7 @@ package final class Member: ServingMember {
   // MARK: ServingMember
 
   package var identity: MemberIdentity {
-    MemberIdentity(clusterID: clusterID, memberID: ownID.value, name: name)
+    MemberIdentity(clusterID: ownID.cluster, memberID: ownID.value, name: name)
   }
 
   package var status: MemberStatus { loop.published.withLock { $0 } }

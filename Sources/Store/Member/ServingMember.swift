@@ -46,6 +46,9 @@ package protocol ServingMember: AnyObject, Sendable {
   /// So many more (or, negative, fewer) watches want the versions before the events that they get. Events
   /// applied while there are none come without, and so may a few after the first one.
   func changePreviousWanted(by count: Int)
+
+  /// Asks for a checkpoint without waiting for one to be due.
+  func checkpointNow()
 }
 
 package struct MemberIdentity: Hashable, Sendable {

@@ -42,6 +42,7 @@ package enum Simulation {
     for client in world.clients { client.start() }
     for watcher in world.watchers { watcher.start() }
     world.nemesis.start()
+    Backups(world, directory: own + "/backup", seed: ~options.seed).start()
     run(world, for: UInt64(options.seconds) * second)
     if world.violations.isEmpty { Liveness.check(world) }
     let watches = Liveness.finish(world)

@@ -2,6 +2,7 @@ import EtcdAPI
 import Failpoints
 import HTTP2
 import Keyspace
+import Logging
 import Member
 import NIOCore
 import Raft
@@ -43,10 +44,30 @@ enum MaintenanceService {
     call.respond(KVEncoding.header(call.context.header()))
   }
 
-  /// Pages that compaction freed are used again by themselves; there is nothing to wait or stop for.
+  /// Shrinks this member's file while it goes on serving. As in etcd, the work continues if the client gives
+  /// up.
   static let defragment: UnaryBody = { call, _ throws(GRPCStatus) in
     Failpoints.reach(.defragmentAsked)
-    call.respond(KVEncoding.header(call.context.header()))
+    let context = call.context
+    let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
+    // If the compaction takes longer than this, the space that it has freed so far is returned.
+    context.member.awaitCompaction(timeout: .seconds(60), on: call.eventLoop) { _ in
+      bound.value.respondFromPool(context.pools.hashes) { defragmentKeyspace(context) }
+    }
+  }
+
+  private static func defragmentKeyspace(_ context: ServiceContext) -> Result<ByteBuffer, GRPCStatus> {
+    let store = context.keyspace.store
+    do throws(StoreError) {
+      let before = try store.sizes().file
+      try store.defragment()
+      let after = try store.sizes().file
+      context.logger.notice("keyspace defragmented", metadata: ["before": "\(before)", "after": "\(after)"])
+      return .success(KVEncoding.header(context.header()))
+    } catch {
+      context.logger.error("\(error)")
+      return .failure(GRPCStatus(.internalError, "\(error)"))
+    }
   }
 
   static let hash: UnaryBody = { call, _ throws(GRPCStatus) in

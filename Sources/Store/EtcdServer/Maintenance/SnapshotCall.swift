@@ -2,12 +2,15 @@ import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
+import Member
 import Metrics
 import NIOCore
 import NIOPosix
+import SnapshotFile
 import Synchronization
 
-/// One `Maintenance/Snapshot` stream: the keyspace's data file at one moment, then the SHA-256 of it, as etcd
+/// One `Maintenance/Snapshot` stream. It holds every write that was acknowledged before the request, so it
+/// needs a quorum. It consists of the live pages of the keyspace's data file, then the SHA-256 of it, as etcd
 /// ends its own (the file's size is a multiple of 512, which is how a reader knows that a digest follows).
 /// Pieces are read on the pool and at the client's pace, one ahead. A client that leaves what it was sent
 /// standing for too long is given up, since pages that the keyspace frees meanwhile can't be used again.
@@ -29,7 +32,6 @@ final class SnapshotCall: CallHandler {
     self.counters = counters
   }
 
-  /// To open the stream waits for a checkpoint that is under way.
   func received(_ message: ByteBuffer) {
     guard !hasStarted, let call else { return }
     hasStarted = true
@@ -37,6 +39,18 @@ final class SnapshotCall: CallHandler {
       return end(EtcdError.tooManyRequests)
     }
     hasPlace = true
+    let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
+    context.member.prepareSnapshot(timeout: context.limits.requestTimeout, on: call.eventLoop) { result in
+      switch result {
+      case .success: bound.value.open()
+      case .failure(let error): bound.value.end(GRPCStatus(error))
+      }
+    }
+  }
+
+  /// Opens the stream on the pool, since that waits for a checkpoint that is under way.
+  private func open() {
+    guard let call else { return }
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
     let loop = call.eventLoop
     let (store, chunkBytes) = (context.keyspace.store, context.limits.snapshotChunkBytes)
@@ -124,12 +138,13 @@ final class SnapshotCall: CallHandler {
 
   private func read(_ piece: Result<SnapshotSource.Piece?, GRPCStatus>) {
     isReading = false
-    guard let call else { return }
+    guard let call, let source else { return }
     switch piece {
     case .failure(let status): end(status)
     case .success(nil): end(.ok)
     case .success(let piece?):
-      call.send(Self.message(context.header(), piece, version: context.version))
+      let header = context.header(revision: source.stream.position.revision)
+      call.send(Self.message(header, piece, version: context.version))
       Failpoints.reach(.backupPieceSent)
       readOn()
     }
@@ -154,12 +169,12 @@ final class SnapshotCall: CallHandler {
 private final class SnapshotSource: Sendable {
   struct Piece: Sendable {
     var bytes: [UInt8]
-    /// What is still to come, as far as it can be told before.
+    /// The bytes of the keyspace that are still to come.
     var remaining: UInt64
   }
 
   private struct Progress: Sendable {
-    var hash = SHA256()
+    let checksum = SnapshotChecksum()
     var sent: UInt64 = 0
     var isComplete = false
   }
@@ -169,15 +184,14 @@ private final class SnapshotSource: Sendable {
   /// Carries the progress from one thread of the pool to the next.
   private let progress = Mutex(Progress())
 
-  private init(_ stream: SnapshotStream, size: Int) {
+  private init(_ stream: SnapshotStream) {
     self.stream = stream
-    self.size = UInt64(max(0, size))
+    size = UInt64(stream.size)
   }
 
   static func open(_ store: VersionStore, chunkBytes: Int) -> Result<SnapshotSource, GRPCStatus> {
     do throws(StoreError) {
-      let size = try store.sizes().file
-      return .success(SnapshotSource(try store.snapshotStream(chunkBytes: chunkBytes), size: size))
+      return .success(SnapshotSource(try store.snapshotStream(chunkBytes: chunkBytes, compacting: true)))
     } catch {
       return .failure(GRPCStatus(.internalError, "\(error)"))
     }
@@ -191,14 +205,14 @@ private final class SnapshotSource: Sendable {
     }
     return progress.withLock { progress in
       if let chunk {
-        progress.hash.update(chunk.bytes)
+        progress.checksum.update(chunk.bytes[...])
         progress.sent += UInt64(chunk.bytes.count)
         let remaining = size > progress.sent ? size - progress.sent : 0
         return .success(Piece(bytes: chunk.bytes, remaining: remaining))
       }
       guard !progress.isComplete, progress.sent > 0, progress.sent % 512 == 0 else { return .success(nil) }
       progress.isComplete = true
-      return .success(Piece(bytes: progress.hash.digest(), remaining: 0))
+      return .success(Piece(bytes: progress.checksum.digest, remaining: 0))
     }
   }
 }

@@ -135,6 +135,7 @@ package final class Applier: Sendable {
         committed.append(
           CommittedEntry(index: entry.index, term: entry.term, payload: entry.payload, start: start))
       }
+      let compactRevision = keyspace.position.compactRevision
       Failpoints.reach(.applyBeforeBatch)
       let batch = try keyspace.apply(committed, collectsPrevious: feeds.wantsPrevious)
       Failpoints.reach(.applyAfterBatch)
@@ -149,7 +150,10 @@ package final class Applier: Sendable {
         AppliedNews(
           index: batch.position.appliedIndex, term: batch.position.appliedTerm,
           leaseChanges: batch.leaseChanges))
-      if keyspace.store.wantsCheckpoint { sinks.checkpointWanted() }
+      // A compaction frees no space before it is checkpointed.
+      if keyspace.store.wantsCheckpoint || batch.position.compactRevision > compactRevision {
+        sinks.checkpointWanted()
+      }
     }
 
     private func respond(

@@ -28,7 +28,7 @@ package enum DataCheck {
       checked.records = store.records
       checked.revision = store.position.revision
     }
-    guard access(directory + "/log", F_OK) == 0 else { return checked }
+    guard access(directory + "/log", F_OK) == 0 || errno != ENOENT else { return checked }
     guard let log = try WriteAheadLog.inspect(directory: directory + "/log", locks: !isHeld) else {
       return checked
     }

@@ -1,3 +1,4 @@
+internal import Configuration
 internal import Logging
 internal import PlantedBugs
 internal import Raft
@@ -35,6 +36,52 @@ package struct ReplacedIdentity: Error, CustomStringConvertible {
 
 /// Which data directory may speak for a slot.
 extension ConsensusLoop {
+  /// Returns nil if the peer belongs to this cluster. A directory without data cannot know that its cluster
+  /// was recovered under a new ID, so it takes the ID from the first member that dials it.
+  func verifyCluster(of hello: Hello) -> Welcome? {
+    let configuredID = parts.configuration.clusterID
+    // A member whose identity file is corrupt knows only the configured ID.
+    if hello.clusterID == identity.clusterID || (hello.purpose == .inquiry && hello.clusterID == configuredID)
+    {
+      return nil
+    }
+    guard ClusterID.haveSameName(hello.clusterID, configuredID), identity.slot.holds(hello.to),
+      let link = linkToSlot(of: hello.from)
+    else { return .refused(reason: "cluster ID mismatch: check the cluster name in cluster.conf") }
+    if hello.membershipState == .bootstrapping, membershipState.isMember {
+      // It must not bootstrap an empty cluster with other new directories.
+      link.dial()
+      return .refusedIncarnation
+    }
+    // Term 0 proves that it has never voted, nor heard from a leader.
+    if hello.membershipState.isMember, hello.clusterID != configuredID, !membershipState.isMember,
+      status.term == 0
+    {
+      join(cluster: hello.clusterID, of: name(of: hello.from))
+      return .refused(reason: "the peer is joining this cluster")
+    }
+    return .refused(
+      reason: """
+        cluster ID mismatch: the peer is in cluster \(String(identity.clusterID, radix: 16)), not \
+        \(String(hello.clusterID, radix: 16)), because one of the two was restored or forced to start a new \
+        cluster. A member with an empty data directory joins the recovered cluster by itself
+        """)
+  }
+
+  private func join(cluster id: UInt64, of peer: String) {
+    do {
+      try identity.join(cluster: id)
+    } catch {
+      return parts.onFatal(error)
+    }
+    core = nil
+    parts.ownID.cluster = id
+    logger.notice(
+      "the cluster was recovered under a new ID; joining it with this empty data directory",
+      metadata: ["peer": "\(peer)", "cluster": "\(String(id, radix: 16))", "id": "\(myself)"])
+    restartHandshakes()
+  }
+
   /// nil if the peer in a handshake is accepted.
   func verifyIdentity(
     _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, _ slot: MemberSlot
@@ -130,13 +177,18 @@ extension ConsensusLoop {
     } catch {
       return parts.onFatal(error)
     }
+    logger.notice(
+      "this data directory is new, but a peer has recorded an earlier one; rejoining with a new member ID",
+      metadata: MemberEvent.memberIDChanged.metadata(["peer": "\(peer)", "id": "\(myself)"]))
+    restartHandshakes()
+  }
+
+  /// Forgets what was known under the previous member ID.
+  private func restartHandshakes() {
     parts.ownID.value = myself
     parts.applier.appliedMembership.withLock { $0 = (.none, 0) }
     restored.snapshot.membership = .none
     admittedBy = []
-    logger.notice(
-      "this data directory is new, but a peer has recorded an earlier one; rejoining with a new member ID",
-      metadata: MemberEvent.memberIDChanged.metadata(["peer": "\(peer)", "id": "\(myself)"]))
     for link in links.values { link.drop() }
     listener?.dropConnections()
     startVotingIfAdmitted()

@@ -27,8 +27,8 @@ extension ConsensusLoop {
     guard let membership = core?.raft.membership else { return [] }
     let present = links.values.compactMap { link in link.peer.map { (slot: link.slot, present: $0) } }
     return (present + [(slot: identity.slot, present: myself)]).filter { slot, present in
-      // A slot that no voter has ever held is no part of the cluster, whatever cluster.conf says.
-      membership.voters.contains(where: slot.holds)
+      // A slot that the membership has nobody for is no part of the cluster, whatever cluster.conf says.
+      membership.all.contains(where: slot.holds)
         && (!membership.voters.contains(present) || membership.learners.contains(where: slot.holds))
     }.sorted { $0.slot.initialID < $1.slot.initialID }
   }
@@ -51,7 +51,8 @@ extension ConsensusLoop {
   ) -> (MembershipChange, Logger.Message)? {
     let others = membership.learners.filter { !slot.holds($0) }
     let learners = membership.learners.filter(slot.holds)
-    guard let voter = membership.voters.first(where: slot.holds) else { return nil }
+    // After a forced new cluster, a slot has no voter until its member rejoins.
+    let voter = membership.voters.first(where: slot.holds)
     if present == voter {
       guard !learners.isEmpty else { return nil }
       return (
@@ -59,7 +60,7 @@ extension ConsensusLoop {
         "member returned with its original data directory; removing the replacement learner"
       )
     }
-    if isHeard(voter) { return nil }
+    if let voter, isHeard(voter) { return nil }
     guard learners == [present] else {
       return (
         .set(voters: membership.voters, learners: others + [present]),
@@ -67,6 +68,7 @@ extension ConsensusLoop {
       )
     }
     guard hasCaughtUp(present) else { return nil }
+    guard let voter else { return (.promote(present), "learner caught up; promoting it to a voter") }
     return (
       .replace(voter, with: present),
       "learner caught up; promoting it to replace the lost member"

@@ -90,8 +90,8 @@ extension ConsensusLoop {
     return """
       no leader, and none can be elected: a majority of members do not have the cluster's data. Stop \
       them and put their data directories back; quarantined data is in damaged-TIME inside each data \
-      directory. If the data is permanently lost, keep a copy of what remains and empty all data \
-      directories to bootstrap a new, empty cluster. Tern cannot restore from a snapshot yet
+      directory. If the data is permanently lost, keep a copy of what remains. Then restart a surviving \
+      member with --force-new-cluster, or restore a snapshot with `tern snapshot restore`
       """
   }
 }

@@ -150,9 +150,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
         reason:
           "unsupported peer protocol version \(hello.version); this member uses version \(Hello.version)")
     }
-    guard hello.clusterID == identity.clusterID else {
-      return .refused(reason: "cluster ID mismatch: check the cluster name in cluster.conf")
-    }
+    if let refusal = verifyCluster(of: hello) { return refusal }
     // A snapshot is for one directory only; a consensus connection finds out which one there is.
     let isForMe = hello.purpose == .snapshot ? hello.to == myself : identity.slot.holds(hello.to)
     guard isForMe, let slot = linkToSlot(of: hello.from)?.slot else {

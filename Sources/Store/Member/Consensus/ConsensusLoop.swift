@@ -359,7 +359,7 @@ final class ConsensusLoop: @unchecked Sendable {
     let voters = membership.isJoint ? membership.outgoing : membership.voters
     let members = parts.configuration.members.flatMap { member in
       let slot = parts.configuration.slot(of: member)
-      var holders = membership.all.filter(slot.holds)
+      var holders = membership.all.filter { slot.holds($0) && $0 != MemberSlot.placeholder(for: $0) }
       if holders.isEmpty, slot == identity.slot { holders = [myself] }
       if holders.isEmpty, membership == .none { holders = [slot.initialID] }
       return holders.map { id in

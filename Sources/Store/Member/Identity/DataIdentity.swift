@@ -16,12 +16,13 @@ package import Raft
 /// the log itself has made it a learner, and then a voter in its predecessor's place.
 ///
 /// Invariants: `memberID` is the slot's initial ID or the one that follows from `incarnation`, and never changes
-/// once the directory `isAdmitted`; `knownPeers` has initial IDs only.
+/// once the directory has heard from a leader or may vote; `knownPeers` has initial IDs only.
 package struct DataIdentity: Sendable {
-  package let clusterID: UInt64
+  /// See `ClusterID`.
+  package private(set) var clusterID: UInt64
   package let slot: MemberSlot
   package private(set) var memberID: MemberID
-  package let incarnation: UInt64
+  package private(set) var incarnation: UInt64
   package private(set) var isAdmitted: Bool
   package private(set) var knownPeers: [MemberID: UInt64]
   /// The voters that the cluster is founded with, whatever cluster.conf says later. nil: it came later, or has not
@@ -50,6 +51,17 @@ package struct DataIdentity: Sendable {
     return identity
   }
 
+  /// Makes one for restored data. It is admitted at once, because nobody has voted in the new cluster.
+  static func createRestored(
+    directory: String, clusterID: UInt64, slot: MemberSlot, incarnation: UInt64, initialVoters: [MemberID]
+  ) throws {
+    var identity = DataIdentity(
+      clusterID: clusterID, slot: slot, memberID: slot.initialID, incarnation: incarnation, isAdmitted: true,
+      path: path(in: directory))
+    identity.initialVoters = initialVoters.sorted()
+    try identity.save()
+  }
+
   /// Puts the identity of a directory that takes a slot anew in the place of the one that is there.
   package static func replace(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
@@ -69,7 +81,7 @@ package struct DataIdentity: Sendable {
     try SmallFile.syncFolder(of: path)
     let identity = try DataIdentity(decoding: body, slot: slot, path: path)
     let own = [slot.initialID, slot.id(ofDirectory: identity.incarnation)]
-    guard identity.clusterID == clusterID, own.contains(identity.memberID) else {
+    guard ClusterID.haveSameName(identity.clusterID, clusterID), own.contains(identity.memberID) else {
       throw ForeignData(
         directory: directory, found: identity, clusterID: clusterID, memberID: slot.initialID)
     }
@@ -95,6 +107,24 @@ package struct DataIdentity: Sendable {
       $0.knownPeers = [:]
     }
     Failpoints.reach(.identityOwnIDTaken)
+  }
+
+  /// Moves a directory without data to a recovered cluster, under a member ID that no cluster has seen.
+  mutating func join(cluster id: UInt64) throws {
+    try change {
+      $0.clusterID = id
+      $0.incarnation &+= 1
+      $0.memberID = $0.slot.id(ofDirectory: $0.incarnation)
+      $0.knownPeers = [:]
+    }
+  }
+
+  /// Moves a directory with its data to a new cluster, in which it has met nobody.
+  mutating func startCluster(_ id: UInt64) throws {
+    try change {
+      $0.clusterID = id
+      $0.knownPeers = [:]
+    }
   }
 
   /// `initialVoters` are kept if it goes by the initial ID.

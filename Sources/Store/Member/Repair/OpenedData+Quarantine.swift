@@ -6,6 +6,13 @@ extension Member.Options {
   /// What is damaged is set aside where that is wanted, and where the others can be a quorum without this member.
   var quarantinesCorruptData: Bool { configuration.repair == .automatic && configuration.members.count > 2 }
 
+  /// The cluster ID in the identity file, or the configured one if that file cannot be read.
+  var storedClusterID: UInt64 {
+    let identity = try? DataIdentity.read(
+      directory: dataDirectory, clusterID: configuration.clusterID, slot: configuration.slot(of: member))
+    return identity?.clusterID ?? configuration.clusterID
+  }
+
   /// Damage that is not set aside now, with what there is to do about it.
   func explained(_ corruption: any Error) -> any Error {
     if configuration.members.count <= 2 { return CorruptionWithoutQuorum(cause: corruption) }
@@ -22,6 +29,7 @@ extension OpenedData {
   static func openOrQuarantine(
     _ options: Member.Options, on platform: any Platform, quarantining corruption: PendingQuarantine?
   ) throws -> (identity: DataIdentity, data: OpenedData) {
+    try RestoredData.checkComplete(options.dataDirectory)
     // Whose data it is comes first: what is another's, or can't be read now, is no damage, whatever a note says.
     let found = try StoredIdentity(options)
     if found.isAdmitted == true { try Quarantine.checkMounts(options.dataDirectory) }
@@ -79,7 +87,7 @@ extension OpenedData {
 
   private static func replaceIdentity(_ options: Member.Options) throws {
     try DataIdentity.replace(
-      directory: options.dataDirectory, clusterID: options.configuration.clusterID,
+      directory: options.dataDirectory, clusterID: options.storedClusterID,
       memberID: options.configuration.slot(of: options.member).initialID, incarnation: options.seed)
   }
 }
@@ -127,8 +135,8 @@ struct CorruptionWithoutQuorum: Error, CustomStringConvertible {
   var description: String {
     """
     \(cause). The cluster has too few members to recover from: the other members must form a majority \
-    without this one. Nothing was changed. Keep a copy of the data directory and check the disk. Tern \
-    cannot restore from a snapshot yet.
+    without this one. Nothing was changed. Keep a copy of the data directory and check the disk. Then \
+    restore the cluster from a snapshot with `tern snapshot restore`.
     """
   }
 }

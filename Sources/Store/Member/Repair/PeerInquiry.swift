@@ -36,6 +36,7 @@ package final class PeerInquiry: @unchecked Sendable {
   private let corruption: PendingQuarantine
   private let platform: any Platform
   private let needed: Int
+  private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
   /// What comes of an earlier round counts for nothing: its members may be gone.
@@ -50,6 +51,7 @@ package final class PeerInquiry: @unchecked Sendable {
     self.corruption = corruption
     self.platform = platform
     needed = options.configuration.quorum
+    clusterID = options.storedClusterID
   }
 
   private var peers: [MemberConfiguration] {
@@ -106,7 +108,7 @@ package final class PeerInquiry: @unchecked Sendable {
   private func hello(to slot: MemberSlot) -> Hello {
     let configuration = options.configuration
     return Hello(
-      clusterID: configuration.clusterID, from: configuration.slot(of: options.member).initialID,
+      clusterID: clusterID, from: configuration.slot(of: options.member).initialID,
       to: slot.initialID, membershipState: .joining, incarnation: 0, process: options.seed, purpose: .inquiry)
   }
 

@@ -16,7 +16,7 @@ package enum Quarantine {
   private static let prefix = "damaged-"
   /// Stays: it locks the directory while the process lives.
   private static let claimName = "tern.pid"
-  private static let staying = [claimName, "identity", noteName]
+  private static let staying = [claimName, "identity", noteName, ForcedCluster.markerName]
 
   /// Whether the error says that what was durable has changed or is missing. A disk that refuses, is full or is
   /// not allowed, data of another program's version, or data in use are no damage: they may be there again
@@ -180,7 +180,7 @@ package enum Quarantine {
     return "\(date)T\(padded(parts.tm_hour))\(padded(parts.tm_min))\(padded(parts.tm_sec))Z"
   }
 
-  private static func names(in directory: String) throws -> [String] {
+  static func names(in directory: String) throws -> [String] {
     guard let entries = opendir(directory) else {
       throw FileError(action: "list", path: directory, errno: errno)
     }

@@ -15,6 +15,15 @@ final class Truth {
 
   var lastRevision: Int64 { commits.last?.revision ?? 1 }
 
+  /// Returns the keys that exist at a revision.
+  func keys(at revision: Int64) -> Set<History.KeyValue> {
+    var live: [History.Bytes: History.KeyValue] = [:]
+    for commit in commits where commit.revision <= revision {
+      for event in commit.events { live[event.keyValue.key] = event.isDelete ? nil : event.keyValue }
+    }
+    return Set(live.values)
+  }
+
   func add(_ entries: [Entry], _ batch: AppliedBatch, from name: String) {
     for change in batch.changes {
       let known = lastRevision

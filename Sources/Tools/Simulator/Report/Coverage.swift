@@ -9,6 +9,7 @@ package struct Coverage: Sendable {
     case compaction = "a compaction was applied"
     case snapshotSent = "a snapshot was streamed"
     case snapshotInstalled = "a snapshot was installed"
+    case backupVerified = "a backup was restored and verified"
     case restartWithLog = "a member restarted with a log to replay"
     case restartTornTail = "a restart dropped a torn tail"
     case crashInWrite = "a crash came in the middle of a write"

@@ -1,0 +1,95 @@
+internal import Configuration
+internal import Keyspace
+internal import Logging
+internal import Raft
+internal import WriteAheadLog
+
+#if canImport(Glibc)
+  internal import Glibc
+#endif
+
+/// `--force-new-cluster`: makes one member the only voter of a new cluster, with all of its data.
+enum ForcedCluster {
+  /// Exists from a forced start until the first start without the flag. Forcing the cluster again at every
+  /// restart would expel the members that have rejoined, and lose the writes that only they had.
+  static let markerName = "cluster-forced"
+
+  /// Prepares the data directory for `Member.start`. To be called at every start, with or without the flag.
+  static func prepare(_ options: Member.Options, on platform: any Platform) throws {
+    let marker = "\(options.dataDirectory)/\(markerName)"
+    switch (options.forcesNewCluster, access(marker, F_OK) == 0) {
+    case (false, false): break
+    case (false, true):
+      try SmallFile.remove(marker)
+      try SmallFile.syncFolder(of: marker)
+    case (true, true):
+      options.logger.warning(
+        """
+        ignoring --force-new-cluster, which has taken effect already; remove the flag. To force another new \
+        cluster, first start once without it, or delete the marker file
+        """, metadata: ["marker": "\(marker)"])
+    case (true, false):
+      try force(options, on: platform)
+      try SmallFile.write([], to: marker)
+      try SmallFile.syncFolder(of: marker)
+    }
+  }
+
+  /// If this is interrupted, it can be done again from the start.
+  private static func force(_ options: Member.Options, on platform: any Platform) throws {
+    var (identity, data) = try open(options, on: platform)
+    let last = data.log.durablePosition
+    guard last.index > 0 else {
+      try data.log.close()
+      throw noData(options)
+    }
+    // The ID changes first: a single voter must never run where members of the old cluster can reach it.
+    try identity.startCluster(ClusterID.replacing(identity.clusterID, entropy: options.seed))
+
+    let configuration = options.configuration
+    let known = configuration.members.map { configuration.slot(of: $0).initialID } + data.membership.all
+    let membership = Membership(
+      voters: [identity.memberID],
+      learners: known.filter { !identity.slot.holds($0) }.map(MemberSlot.placeholder(for:)))
+    // Committing this entry commits the whole log. Its last entries may have been acknowledged without this
+    // member hearing of it.
+    let term = max(data.restored.hardState.term, last.term) + 1
+    let entry = Entry(index: last.index + 1, term: term, kind: .membership, payload: membership.encoded)
+    try data.log.append(hardState: HardState(term: term), entries: [entry], commit: entry.index)
+    try data.log.close()
+    options.logger.notice(
+      "forced a new cluster with this member as its only voter; start the others with empty data directories",
+      metadata: ["cluster": "\(String(identity.clusterID, radix: 16))", "index": "\(last.index)"])
+  }
+
+  /// Corrupt data is an error here, because there is no peer to recover from.
+  private static func open(
+    _ options: Member.Options, on platform: any Platform
+  ) throws -> (DataIdentity, OpenedData) {
+    let directory = options.dataDirectory
+    try RestoredData.checkComplete(directory)
+    do {
+      let identity = try DataIdentity.read(
+        directory: directory, clusterID: options.configuration.clusterID,
+        slot: options.configuration.slot(of: options.member))
+      guard let identity, identity.isAdmitted else { throw noData(options) }
+      if let corruption = options.knownCorruption { throw RecordedCorruption(reason: corruption) }
+      try Quarantine.checkNote(in: directory)
+      try Quarantine.checkMounts(directory)
+      let data = try OpenedData(options, identity, on: platform)
+      if !data.isChecked { while try !data.keyspace.store.verifyStep() {} }
+      return (identity, data)
+    } catch  where Quarantine.isCorruption(error) {
+      throw RecoveryError(
+        "cannot force a new cluster from \(directory): \(error). Use another member, or restore a snapshot.")
+    }
+  }
+
+  private static func noData(_ options: Member.Options) -> RecoveryError {
+    RecoveryError(
+      """
+      cannot force a new cluster: \(options.dataDirectory) contains no data. Pass --force-new-cluster only \
+      to the surviving member, and start the others without it.
+      """)
+  }
+}

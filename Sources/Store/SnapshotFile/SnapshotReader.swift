@@ -1,0 +1,64 @@
+import Glibc
+
+/// Reads a snapshot file in pieces, and verifies its checksum.
+package final class SnapshotReader {
+  private static let pieceBytes = 1 << 20
+
+  package let path: String
+  /// The length of the file, with the checksum.
+  package let size: Int
+  private let descriptor: Int32
+
+  package init(path: String) throws(SnapshotFileError) {
+    // Opening a FIFO would otherwise wait for a writer.
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+    guard descriptor >= 0 else { throw .unreadable(path: path, cause: systemError) }
+    var status = stat()
+    guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else {
+      close(descriptor)
+      throw .unreadable(path: path, cause: "it is not a regular file")
+    }
+    self.path = path
+    self.descriptor = descriptor
+    size = Int(status.st_size)
+  }
+
+  deinit { close(descriptor) }
+
+  /// Passes the keyspace to `consume` in pieces, and returns its checksum. The pieces are not to be trusted
+  /// before this returns.
+  package func read(_ consume: (ArraySlice<UInt8>) throws -> Void) throws -> [UInt8] {
+    guard SnapshotChecksum.canEnd(fileOfLength: size) else {
+      throw SnapshotFileError.invalid(
+        path: path, reason: "its \(size) bytes do not end with a checksum; it may be truncated")
+    }
+    let checksum = SnapshotChecksum()
+    let end = size - SnapshotChecksum.size
+    for offset in stride(from: 0, to: end, by: Self.pieceBytes) {
+      let piece = try bytes(at: offset, count: min(Self.pieceBytes, end - offset))[...]
+      checksum.update(piece)
+      try consume(piece)
+    }
+    guard try bytes(at: end, count: SnapshotChecksum.size) == checksum.digest else {
+      throw SnapshotFileError.invalid(
+        path: path, reason: "SHA-256 checksum mismatch; it was altered or truncated")
+    }
+    return checksum.digest
+  }
+
+  private func bytes(at offset: Int, count: Int) throws(SnapshotFileError) -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: count)
+    var filled = 0
+    while filled < count {
+      let result = bytes[filled...].withUnsafeMutableBytes {
+        pread(descriptor, $0.baseAddress, $0.count, off_t(offset + filled))
+      }
+      if result < 0, errno == EINTR { continue }
+      guard result > 0 else {
+        throw .unreadable(path: path, cause: result == 0 ? "it shrank while it was read" : systemError)
+      }
+      filled += result
+    }
+    return bytes
+  }
+}
