@@ -33,6 +33,9 @@ struct CheckDataCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Verify this snapshot, and print its index and term.", visibility: .private))
   var snapshot: String?
 
+  @Option(help: ArgumentHelp("Verify this snapshot file, and print its summary.", visibility: .private))
+  var backup: String?
+
   @Option(help: ArgumentHelp("Exit when this parent process exits.", visibility: .private))
   var forProcess: Int32?
 
@@ -40,6 +43,8 @@ struct CheckDataCommand: ParsableCommand {
     if let forProcess { try OfflineCheck.exitWithParent(forProcess) }
     if let snapshot {
       try OfflineCheck.verify(snapshot: snapshot)
+    } else if let backup {
+      try OfflineCheck.verify(backup: backup)
     } else if let heldDirectory {
       try OfflineCheck.verify(lockedDirectory: heldDirectory)
     } else {

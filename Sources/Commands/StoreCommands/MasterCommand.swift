@@ -25,8 +25,19 @@ struct MasterCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Minimum log level. Overrides the configuration file.", valueName: "level"))
   var logLevel: LogConfiguration.Level?
 
+  @Flag(
+    help: ArgumentHelp(
+      "Recover from a lost quorum: make this member the only voter of a new cluster, with all of its data.",
+      discussion: """
+        The cluster gets a new ID. The other members rejoin when they are started with empty data \
+        directories. The flag is ignored from then on, until the member has been started once without it.
+        """))
+  var forceNewCluster = false
+
   func run() async throws {
-    try await Master.run(name: name, cluster: cluster.selection, version: TernVersion.current) { defaults in
+    try await Master.run(
+      name: name, cluster: cluster.selection, version: TernVersion.current, forcesNewCluster: forceNewCluster
+    ) { defaults in
       Logger(
         label: "tern.master", name: name,
         LogConfiguration(level: logLevel ?? defaults.level, format: logFormat ?? defaults.format))

@@ -17,7 +17,8 @@ struct TernStore: RootCommand {
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
-      StoreCommand.master, StoreCommand.down, StoreCommand.failover, StoreCommand.bench, StoreCommand.check,
+      StoreCommand.master, StoreCommand.down, StoreCommand.failover, StoreCommand.bench,
+      StoreCommand.snapshot, StoreCommand.check,
       StoreCommand.simulate,
     ])
 

@@ -19,7 +19,7 @@ struct Tern: RootCommand {
     subcommands: [
       StoreCommand.master, KubeCommand.up, StoreCommand.down, KubeCommand.status, StoreCommand.failover,
       KubeCommand.apiServer, KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,
-      StoreCommand.check, StoreCommand.simulate,
+      StoreCommand.snapshot, StoreCommand.check, StoreCommand.simulate,
     ])
 
   static func main() async {

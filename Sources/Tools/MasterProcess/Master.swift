@@ -7,9 +7,12 @@ package import Logging
 package enum Master {
   /// Returns after a graceful shutdown. `makeLogger` receives the logging section of the configuration.
   package static func run(
-    name: String, cluster: ClusterSelection, version: String, makeLogger: (LogConfiguration) -> Logger
+    name: String, cluster: ClusterSelection, version: String, forcesNewCluster: Bool,
+    makeLogger: (LogConfiguration) -> Logger
   ) async throws {
     let daemon = Daemon()
+    FileLimit.raise()
+    MallocArenas.limitIfAddressSpaceIsLimited()
     let configuration = try cluster.load()
     let member = try cluster.member(named: name, in: configuration)
     let directory = cluster.dataDirectory(of: member, in: configuration)
@@ -34,6 +37,7 @@ package enum Master {
       let corruption = try await StartupCheck.run(directory, logger)
       try await runMember(
         configuration: configuration, name: name, dataDirectory: directory, knownCorruption: corruption,
+        forcesNewCluster: forcesNewCluster,
         logger: logger)
     }
   }

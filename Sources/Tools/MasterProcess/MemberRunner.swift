@@ -4,6 +4,7 @@ import Failpoints
 import Glibc
 import HTTP2
 import Host
+import Keyspace
 import Logging
 import Member
 import Metrics
@@ -15,6 +16,7 @@ import NIOPosix
 /// fatal error it exits the process at once, since no further response may be sent.
 func runMember(
   configuration: ClusterConfiguration, name: String, dataDirectory: String, knownCorruption: String?,
+  forcesNewCluster: Bool,
   logger: Logger
 ) async throws {
   let own = try configuration.member(named: name)
@@ -27,7 +29,7 @@ func runMember(
         configuration: configuration, member: own, dataDirectory: dataDirectory, logger: logger,
         // The seed must differ at each start, and grow from one start to the next.
         seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry),
-        knownCorruption: knownCorruption,
+        knownCorruption: knownCorruption, forcesNewCluster: forcesNewCluster,
         inspectSnapshot: { try snapshots.inspect($0) },
         onFatal: { error in
           logger.critical("stopped: \(error)")
@@ -42,6 +44,9 @@ func runMember(
   registry.register(
     "tern_checkpoint_lacks_space", "1 while checkpoints are waiting for disk space.", .gauge
   ) { member.lacksSpace ? "1" : "0" }
+  let scheduler = configuration.snapshots.map {
+    SnapshotScheduler($0, member: member, registry: registry, logger: logger)
+  }
   let group = MultiThreadedEventLoopGroup(numberOfThreads: clientLoops)
   for loop in group.makeIterator() { loop.execute { SignalStack.install() } }
   let server: EtcdServer
@@ -57,17 +62,21 @@ func runMember(
   Failpoints.reach(.startServing)
   logger.notice(
     "serving", metadata: ["client": "\(own.client)", "peer": "\(own.peer)", "metrics": "\(own.metrics)"])
+  let scheduling = Task { await scheduler?.run() }
   while !Task.isCancelled {
     try? await Task.sleep(for: .seconds(3600))
   }
   // A cancelled task's awaits would end at once where they look at it; the way down must not.
   await Task.detached {
     Failpoints.reach(.stopBegun)
+    scheduling.cancel()
+    member.keyspace.store.cancelDefragmentation()
     snapshots.cancel()
     await member.handOver(timeout: .seconds(3))
     Failpoints.reach(.stopHandedOver)
     await server.stop(grace: .seconds(5))
     Failpoints.reach(.stopDrained)
+    await scheduling.value
     await member.stop()
     try? await group.shutdownGracefully()
   }.value
@@ -95,6 +104,7 @@ private func serverConfiguration(
     client: .init(host: member.client.host, port: member.client.port),
     metrics: .init(host: member.metrics.host, port: member.metrics.port))
   let limits = cluster.limits
+  configuration.limits.allow(forElectionTimeout: cluster.timing.electionTimeout)
   configuration.limits.maxRequestBytes = limits.maxRequestBytes
   configuration.limits.maxTxnOperations = limits.maxTransactionOperations
   configuration.limits.snapshotChunkBytes = limits.snapshotChunkBytes

@@ -26,7 +26,7 @@ final class CheckProcess: Sendable {
     }
   }
 
-  /// Returns when it has ended. To be called once.
+  /// Returns when it has ended. Calls must not overlap.
   func run(_ arguments: [String]) throws(CommandFailure) -> Outcome {
     var ends: [Int32] = [-1, -1]
     guard pipe(&ends) == 0 else { throw CommandFailure("cannot create a pipe: out of file descriptors") }

@@ -13,12 +13,17 @@ package enum OfflineCheck {
     let configuration = try cluster.load()
     let members = try name.map { [try cluster.member(named: $0, in: configuration)] } ?? configuration.members
     let directories = members.map { cluster.dataDirectory(of: $0, in: configuration) }
-      .filter { access($0, F_OK) == 0 }
+      .filter { access($0, F_OK) == 0 || errno != ENOENT }
     guard !directories.isEmpty else {
       throw CommandFailure("no member data found in \(cluster.dataDirectory(of: configuration))")
     }
     var worst: ExitStatus?
     for directory in directories {
+      guard access(directory, R_OK | X_OK) == 0 else {
+        StandardError.print("cannot read \(directory): \(String(cString: strerror(errno)))")
+        worst = worst ?? .unreadable
+        continue
+      }
       let lock = try DirectoryLock(directory)
       defer { withExtendedLifetime(lock) {} }
       if let status = check(directory, isLockedByParent: false), worst != .failure { worst = status }

@@ -1,0 +1,138 @@
+import ArgumentParser
+import Backup
+import ClusterControl
+import CommandSupport
+import Configuration
+import EtcdClient
+
+struct SnapshotCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "snapshot",
+    abstract: "Back up the store to a file, or restore a cluster from one.",
+    discussion: "For snapshots on a schedule, add a [snapshots] section to cluster.conf.",
+    subcommands: [SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotRestoreCommand.self])
+}
+
+struct SnapshotSaveCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "save",
+    abstract: "Save a snapshot of a running cluster.",
+    discussion: """
+      The snapshot holds every write that was acknowledged before the command started, so the cluster must \
+      have a quorum. It is written to FILE.part, verified, and then renamed, which replaces an existing \
+      FILE. Progress goes to standard error. The file contains all Secrets, unencrypted.
+      """)
+
+  @Argument(help: "The file to write.", completion: .file())
+  var file: String
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated host:port endpoints to try in order, instead of the configured members.",
+      valueName: "list"))
+  var endpoints: String?
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func validate() throws {
+
+    if file.isEmpty { throw ValidationError("the file name is empty") }
+  }
+
+  func run() async throws {
+    let status = try await SnapshotSave.run(to: file, from: sources())
+    try output.print(status, text: status.text)
+  }
+
+  private func sources() throws -> [Endpoint] {
+    if let endpoints {
+      do { return try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
+    }
+    return try cluster.selection.load().members.map { member in
+      let address = member.advertisedClient ?? member.client
+      return Endpoint(host: address.host, port: address.port)
+    }
+  }
+}
+
+struct SnapshotStatusCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "status",
+    abstract: "Verify a snapshot file and show what it contains.",
+    discussion: """
+      Checks the file's SHA-256 and every record, and does not modify it. Exits with 1 if the file is \
+      truncated, altered or not a snapshot of Tern, and with 74 if it cannot be read.
+      """)
+
+  @Argument(help: "The snapshot file.", completion: .file())
+  var file: String
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func run() throws {
+    let status = try SnapshotStatus.verify(file)
+    try output.print(status, text: status.text)
+  }
+}
+
+struct SnapshotRestoreCommand: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "restore",
+    abstract: "Create the data directories of a new cluster from a snapshot file.",
+    discussion: """
+      The file is verified first, and nothing is written unless it is valid and the directories are empty. \
+      The cluster gets a new ID, so members of the old one are rejected. The ID follows from the file, the \
+      names in the configuration and the options: use the same ones on every machine. Each member's \
+      directory is the one that `tern master` uses with the same --config and --data-dir.
+
+      For Kubernetes, pass --bump-revision 1000000000 --mark-compacted, so that clients that have seen later \
+      revisions list again instead of keeping stale caches.
+      """)
+
+  @Argument(
+    help: "The snapshot file, from `tern snapshot save` or `etcdctl snapshot save`.", completion: .file())
+  var file: String
+
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(help: ArgumentHelp("Restore only this member. Without it, all are restored.", valueName: "member"))
+  var name: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Raise the snapshot's revision by this much. Requires --mark-compacted.", valueName: "count"))
+  var bumpRevision: Int64 = 0
+
+  @Flag(help: "Compact the history at the raised revision. Requires --bump-revision.")
+  var markCompacted = false
+
+  @Option(
+    help: ArgumentHelp(
+      "Any text. It changes the new cluster ID, to tell two restores of the same file apart.",
+      valueName: "token"))
+  var initialClusterToken: String?
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func validate() throws {
+    guard bumpRevision >= 0 else { throw ValidationError("--bump-revision must not be negative") }
+    guard markCompacted == (bumpRevision > 0) else {
+      throw ValidationError(
+        "--mark-compacted is required if --bump-revision is above 0, and not allowed otherwise")
+    }
+  }
+
+  func run() throws {
+    var restore = SnapshotRestore(path: file, cluster: cluster.selection)
+    restore.memberName = name
+    restore.revisionBump = bumpRevision
+    restore.token = initialClusterToken ?? ""
+    let report = try restore.run()
+    try output.print(report, text: report.text)
+  }
+}

@@ -1,0 +1,136 @@
+import Bytes
+package import ClusterControl
+import Configuration
+package import Host
+import Member
+import SnapshotFile
+
+/// `tern snapshot restore`: writes the data directories of a new cluster from a snapshot file.
+package struct SnapshotRestore {
+  /// The property names are the keys of `--output json`.
+  package struct Report: Encodable {
+    struct RestoredMember: Encodable {
+      var name: String
+      var dataDirectory: String
+    }
+
+    var snapshot: SnapshotStatus
+    var clusterID: String
+    /// The new cluster's first revision.
+    var revision: Int64
+    var members: [RestoredMember]
+
+    package var text: String {
+      members.map { "restored member \($0.name) in \($0.dataDirectory)\n" }.joined()
+        + "cluster ID \(clusterID), revision \(revision), \(snapshot.keys) keys"
+    }
+  }
+
+  /// A higher revision would leave too few for the cluster's future.
+  private static let maxRevision = Int64(1) << 62
+
+  private let path: String
+  private let selection: ClusterSelection
+  /// The one member to restore, or nil for all.
+  package var memberName: String?
+  /// If positive, the revision is raised by this much and everything before it is compacted.
+  package var revisionBump: Int64 = 0
+  /// Makes the cluster ID differ from that of another restore of the same file.
+  package var token = ""
+
+  package init(path: String, cluster: ClusterSelection) {
+    self.path = path
+    selection = cluster
+  }
+
+  /// Writes nothing unless the snapshot is valid and every directory is empty.
+  package func run() throws(CommandFailure) -> Report {
+    let configuration = try selection.load()
+    var members = configuration.members
+    if let memberName { members = [try selection.member(named: memberName, in: configuration)] }
+    let targets = members.map {
+      (member: $0, data: RestoredData(directory: selection.dataDirectory(of: $0, in: configuration)))
+    }
+    let reader: SnapshotReader
+    let status: SnapshotStatus
+    do {
+      reader = try SnapshotReader(path: path)
+      try checkVacant(targets.map(\.data))
+      status = try SnapshotStatus(verifying: reader)
+      guard revisionBump <= Self.maxRevision - status.revision else {
+        throw CommandFailure(
+          "--bump-revision would raise the revision above \(Self.maxRevision)", status: .usage)
+      }
+    } catch {
+      throw CommandFailure(reporting: error, advice: "\nNothing was written.")
+    }
+    let cluster = RestoredData.Cluster(
+      configuration: configuration, entropy: entropy(status, configuration), revisionBump: revisionBump)
+    try write(targets, of: cluster, from: reader, sha256: status.sha256)
+    return Report(
+      snapshot: status, clusterID: String(cluster.id, radix: 16), revision: status.revision + revisionBump,
+      members: targets.map { Report.RestoredMember(name: $0.member.name, dataDirectory: $0.data.directory) })
+  }
+
+  private func checkVacant(_ targets: [RestoredData]) throws {
+    for data in targets {
+      if let process = DirectoryLock.holder(of: data.directory) {
+        throw CommandFailure(
+          "\(data.directory) is in use by process \(process). Stop the member first.", status: .busy)
+      }
+      try data.checkVacant()
+    }
+  }
+
+  /// Derived from everything that the members must agree on and from nothing else. Members that are restored
+  /// on different machines get the same cluster ID, and one that got another file or other options is
+  /// rejected.
+  private func entropy(_ status: SnapshotStatus, _ configuration: ClusterConfiguration) -> UInt64 {
+    var writer = ByteWriter()
+    writer.fixed(revisionBump)
+    for text in [status.sha256, token] + configuration.members.map(\.name).sorted() {
+      writer.prefixed(Array(text.utf8))
+    }
+    let checksum = SnapshotChecksum()
+    checksum.update(writer.bytes[...])
+    return checksum.digest.prefix(8).reduce(0) { $0 << 8 | UInt64($1) }
+  }
+
+  private func write(
+    _ targets: [(member: MemberConfiguration, data: RestoredData)], of cluster: RestoredData.Cluster,
+    from reader: SnapshotReader, sha256: String
+  ) throws(CommandFailure) {
+    var locks: [DirectoryLock] = []
+    defer { withExtendedLifetime(locks) {} }
+    do {
+      for (member, data) in targets {
+        locks.append(try DirectoryLock(data.directory))
+        try copyKeyspace(from: reader, sha256: sha256, to: data.begin(), member: member.name)
+        try data.initialize(member, of: cluster, incarnation: .random(in: 0 ... .max))
+      }
+      // Only now, so that an interrupted restore can be repeated for all members.
+      for (_, data) in targets { try data.commit() }
+    } catch {
+      // What cannot be removed stays marked as incomplete.
+      for (_, data) in targets.prefix(locks.count) { try? data.rollBack() }
+      throw CommandFailure(reporting: error, advice: "\nThe restore failed. Fix the cause and run it again.")
+    }
+  }
+
+  private func copyKeyspace(from reader: SnapshotReader, sha256: String, to path: String, member: String)
+    throws
+  {
+    let file = try PartialFile(path: path)
+    defer { file.close() }
+    var progress = ProgressMeter("restoring \(member)", total: reader.size)
+    let digest = try reader.read { piece in
+      try file.append(piece)
+      progress.advance(by: piece.count)
+    }
+    guard SnapshotStatus.hexadecimal(digest) == sha256 else {
+      throw SnapshotFileError.invalid(path: reader.path, reason: "it changed during the restore")
+    }
+    try file.commit()
+    progress.finish()
+  }
+}

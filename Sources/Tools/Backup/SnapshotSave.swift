@@ -1,0 +1,108 @@
+import EtcdAPI
+package import EtcdClient
+import Foundation
+import HTTP2
+package import Host
+import NIOCore
+import NIOPosix
+import SnapshotFile
+import SwiftProtobuf
+
+/// `tern snapshot save`: fetches a snapshot from a running cluster.
+package enum SnapshotSave {
+  /// Tries the endpoints in order. A file at `path` is replaced only by a complete and verified snapshot.
+  package static func run(to path: String, from endpoints: [Endpoint]) async throws(CommandFailure)
+    -> SnapshotStatus
+  {
+    for endpoint in endpoints {
+      do {
+        return try await save(to: path, from: endpoint)
+      } catch let status as GRPCStatus {
+        StandardError.print("no snapshot from \(endpoint): \(status.message)")
+      } catch SnapshotFileError.invalid(_, let reason) {
+        StandardError.print("the snapshot from \(endpoint) is not valid: \(reason)")
+      } catch {
+        throw CommandFailure(reporting: error, advice: ". No snapshot was saved.")
+      }
+    }
+    throw CommandFailure(
+      """
+      No snapshot was saved. A snapshot needs a running cluster with a quorum: check it with `tern status`. \
+      If the quorum is lost for good, recover from a surviving member with `tern master \
+      --force-new-cluster`.
+      """)
+  }
+
+  private static func save(to path: String, from endpoint: Endpoint) async throws -> SnapshotStatus {
+    let file = try PartialFile(path: path)
+    defer { file.close() }
+    let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
+    let done = eventLoop.makePromise(of: Void.self)
+    eventLoop.execute { SnapshotDownload(to: file, done: done).start(from: endpoint, on: eventLoop) }
+    try await done.futureResult.get()
+    var status = try SnapshotStatus(verifying: SnapshotReader(path: file.partialPath))
+    try file.commit()
+    status.file = path
+    return status
+  }
+}
+
+/// One `Maintenance/Snapshot` call. It writes on its event loop, so a slow disk slows the sender down.
+private final class SnapshotDownload: CallReceiver {
+  /// Nil once the call has ended.
+  private var file: PartialFile?
+  private let done: EventLoopPromise<Void>
+  private var connection: (any ClientConnection)?
+  private var progress = ProgressMeter("receiving", total: 0)
+
+  init(to file: PartialFile, done: EventLoopPromise<Void>) {
+    self.file = file
+    self.done = done
+  }
+
+  func start(from endpoint: Endpoint, on eventLoop: any EventLoop) {
+    var limits = ClientLimits()
+    // This detects a frozen member, however long the snapshot takes.
+    limits.keepaliveInterval = .seconds(6)
+    limits.keepaliveTimeout = .seconds(15)
+    GRPCClientConnector.connect(host: endpoint.host, port: endpoint.port, on: eventLoop, limits: limits)
+      .assumeIsolated().whenComplete { [self] result in
+        switch result {
+        case .failure(let error): finish(.failure(error))
+        case .success(let opened):
+          connection = opened
+          opened.start(path: RPC.Maintenance.snapshot.path, metadata: Headers(), timeout: nil, receiver: self)
+            .sendLast(ByteBuffer())
+        }
+      }
+  }
+
+  func received(_ message: ByteBuffer) {
+    guard let file else { return }
+    guard let response = try? Etcdserverpb_SnapshotResponse(serializedBytes: Array(message.readableBytesView))
+    else {
+      return finish(.failure(GRPCStatus(.internalError, "cannot decode the response")))
+    }
+    do {
+      try file.append(Array(response.blob)[...])
+    } catch {
+      return finish(.failure(error))
+    }
+    progress.total = file.size + Int(min(response.remainingBytes, 1 << 60))
+    progress.advance(by: response.blob.count)
+  }
+
+  func ended(_ status: GRPCStatus) {
+    guard status.code == .ok else { return finish(.failure(status)) }
+    progress.finish()
+    finish(.success(()))
+  }
+
+  private func finish(_ result: Result<Void, any Error>) {
+    guard file != nil else { return }
+    file = nil
+    connection?.close()
+    connection = nil
+    done.completeWith(result)
+  }
+}

@@ -1,0 +1,38 @@
+/// The names of one member's scheduled snapshots, `MEMBER-TIME-rREVISION.db`, and which of them to delete.
+struct SnapshotRetention {
+  struct Snapshot: Equatable {
+    var name: String
+    var revision: Int64
+  }
+
+  /// The time is in UTC, so that names sort by age. Each 0 stands for a digit.
+  private static let timePattern = Array("00000000T000000.000Z".utf8)
+
+  let member: String
+  let keep: Int
+
+  func name(rfc3339 time: String, revision: Int64) -> String {
+    "\(member)-\(time.filter { $0 != "-" && $0 != ":" })-r\(revision).db"
+  }
+
+  /// Returns nil for any file that is not a scheduled snapshot of this member.
+  func snapshot(named name: String) -> Snapshot? {
+    guard name.hasPrefix(member + "-"), name.hasSuffix(".db") else { return nil }
+    let parts = name.dropFirst(member.count + 1).dropLast(3).split(
+      separator: "-", omittingEmptySubsequences: false)
+    let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
+    guard parts.count == 2, parts[1].first == "r", let revision = Int64(parts[1].dropFirst()),
+      parts[0].utf8.map({ digits.contains($0) ? digits.lowerBound : $0 }) == Self.timePattern
+    else { return nil }
+    return Snapshot(name: name, revision: revision)
+  }
+
+  /// Returns the files to delete once `latest` is durable.
+  ///
+  /// Snapshots with a higher revision than `latest` are neither counted nor deleted. The cluster has then
+  /// lost data or was restored to an earlier state, and they may be the only copy.
+  func expired(among names: [String], latest: Snapshot) -> [String] {
+    let older = names.compactMap(snapshot(named:)).filter { $0 != latest && $0.revision <= latest.revision }
+    return older.map(\.name).sorted().dropLast(keep - 1)
+  }
+}

@@ -1,0 +1,148 @@
+import Configuration
+import Glibc
+import Host
+import Keyspace
+import Logging
+import Member
+import Metrics
+import NIOCore
+import NIOPosix
+import SnapshotFile
+import Synchronization
+
+/// Saves this member's snapshots at the interval in `cluster.conf`, and deletes old ones.
+final class SnapshotScheduler: Sendable {
+  private static let retryInterval = Duration.seconds(60)
+  private static let quorumTimeout = TimeAmount.seconds(10)
+
+  private let configuration: SnapshotConfiguration
+  private let retention: SnapshotRetention
+  private let member: Member
+  private let logger: Logger
+  private let failures: Counter
+  /// Seconds since 1970, or 0 if there is no snapshot.
+  private let lastSuccess = Atomic<Int>(0)
+  private let isCancelled = Atomic(false)
+  /// Runs one check after another. Shutdown cancels it.
+  private let verification = CheckProcess()
+
+  init(_ configuration: SnapshotConfiguration, member: Member, registry: MetricsRegistry, logger: Logger) {
+    self.configuration = configuration
+    self.member = member
+    self.logger = logger
+    retention = SnapshotRetention(member: member.identity.name, keep: configuration.keep)
+    failures = registry.counter("tern_snapshot_failures_total", "Scheduled snapshots that failed.")
+    registry.register(
+      "tern_snapshot_last_success_timestamp_seconds",
+      "Time of this member's newest scheduled snapshot, or 0 if there is none.", .gauge
+    ) { "\(self.lastSuccess.load(ordering: .relaxed))" }
+  }
+
+  /// Returns when the task is cancelled.
+  func run() async {
+    let pool = NIOThreadPool(numberOfThreads: 1)
+    pool.start()
+    await withTaskCancellationHandler {
+      var delay = (try? await pool.runIfActive { self.resume() }) ?? .zero
+      while (try? await Task.sleep(for: delay)) != nil {
+        let started = ContinuousClock.now
+        let succeeded = await attempt(on: pool)
+        let interval = succeeded ? configuration.interval : min(configuration.interval, Self.retryInterval)
+        delay = max(.zero, interval - started.duration(to: .now))
+      }
+    } onCancel: {
+      isCancelled.store(true, ordering: .relaxed)
+      verification.cancel()
+    }
+    try? await pool.shutdownGracefully()
+  }
+
+  /// Returns the time until the next snapshot is due. A restart neither postpones nor repeats one.
+  private func resume() -> Duration {
+    let times = fileNames().filter { retention.snapshot(named: $0) != nil }.compactMap { name in
+      var status = stat()
+      return stat(path(name), &status) == 0 ? Int(status.st_mtim.tv_sec) : nil
+    }
+    guard let newest = times.max() else { return .zero }
+    lastSuccess.store(newest, ordering: .relaxed)
+    return max(.zero, configuration.interval - .seconds(max(0, Self.now - newest)))
+  }
+
+  private func attempt(on pool: NIOThreadPool) async -> Bool {
+    do {
+      try await prepare()
+      try await pool.runIfActive { try self.save() }
+      return true
+    } catch {
+      guard !Task.isCancelled else { return false }
+      failures.add()
+      let cause = error is RequestError ? "no quorum, or no room for a checkpoint" : "\(error)"
+      logger.error(
+        "scheduled snapshot failed; will retry",
+        metadata: ["directory": "\(configuration.directory)", "error": "\(cause)"])
+      return false
+    }
+  }
+
+  /// A stream, unlike a continuation, ends when the task is cancelled, so that shutdown waits for no quorum.
+  private func prepare() async throws {
+    let (results, continuation) = AsyncStream.makeStream(of: Result<Void, RequestError>.self)
+    member.prepareSnapshot(timeout: Self.quorumTimeout, on: MultiThreadedEventLoopGroup.singleton.next()) {
+      continuation.yield($0)
+    }
+    for await result in results { return try result.get() }
+    throw CancellationError()
+  }
+
+  private func save() throws {
+    try Directories.create(configuration.directory)
+    for name in fileNames() where name.hasSuffix(PartialFile.suffix) {
+      // A crash left it.
+      if retention.snapshot(named: String(name.dropLast(PartialFile.suffix.count))) != nil {
+        unlink(path(name))
+      }
+    }
+    let stream = try member.keyspace.store.snapshotStream(compacting: true)
+    defer { stream.cancel() }
+    let revision = stream.position.revision
+    let name = retention.name(rfc3339: CurrentTime.rfc3339(), revision: revision)
+    let file = try PartialFile(path: path(name))
+    defer { file.close() }
+    let checksum = SnapshotChecksum()
+    while let chunk = try stream.next() {
+      if isCancelled.load(ordering: .relaxed) { throw CancellationError() }
+      checksum.update(chunk.bytes[...])
+      try file.append(chunk.bytes[...])
+    }
+    try file.append(checksum.digest[...])
+    // A snapshot of a corrupt keyspace must not displace a good one.
+    _ = try SnapshotSummary(verifying: file.partialPath, in: verification)
+    try file.commit()
+    lastSuccess.store(Self.now, ordering: .relaxed)
+    logger.info("snapshot saved", metadata: ["file": "\(path(name))", "bytes": "\(file.size)"])
+    deleteExpired(latest: SnapshotRetention.Snapshot(name: name, revision: revision))
+  }
+
+  private func deleteExpired(latest: SnapshotRetention.Snapshot) {
+    for name in retention.expired(among: fileNames(), latest: latest) where unlink(path(name)) != 0 {
+      let cause = String(cString: strerror(errno))
+      logger.warning(
+        "cannot delete an old snapshot", metadata: ["file": "\(path(name))", "error": "\(cause)"])
+    }
+  }
+
+  private static var now: Int { Int(Clocks.realtimeNanoseconds() / 1_000_000_000) }
+
+  private func path(_ name: String) -> String { "\(configuration.directory)/\(name)" }
+
+  private func fileNames() -> [String] {
+    guard let entries = opendir(configuration.directory) else { return [] }
+    defer { closedir(entries) }
+    var names: [String] = []
+    while let entry = readdir(entries) {
+      names.append(
+        withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) })
+    }
+    return names
+  }
+}
