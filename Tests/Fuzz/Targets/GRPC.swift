@@ -22,20 +22,14 @@ extension FuzzTarget {
     ]
   }
 
-  /// HTTP/1.1 on the gRPC port and on that of the metrics.
-  static let plainHTTP = FuzzTarget(name: "plain-http", maxBytes: 16_384) { bytes in
-    let whole = converse(bytes, cut: .max)
-    // Refusing noise at once needs it in pieces; what is whole is understood the same.
-    let cutUp = converse(bytes, cut: 1 + bytes.count / 16)
-    guard case .request = whole else { return }
-    try checkEqual(cutUp, whole, "a request depends on how it was cut")
+  /// A compressed message: it is refused, or it stays within the limit.
+  static let grpcGzip = FuzzTarget(name: "grpc-gzip", maxBytes: 1024) { bytes in
+    var inflater = MessageInflater(maxMessageBytes: 8192, bytesPerSecond: 1 << 20, now: .distantPast)
+    let message = try? inflater.inflate(ByteBuffer(bytes: bytes), encoding: "gzip", now: .distantPast)
+    try check(message?.readableBytes ?? 0 <= 8192, "a message beyond the limit")
   } seeds: {
-    [
-      ("get", Array("GET /health?serializable=true HTTP/1.1\r\nHost: a:2379\r\nAccept: */*\r\n\r\n".utf8)),
-      ("head", Array("HEAD /metrics HTTP/1.0\r\n\r\n".utf8)),
-      ("body", Array("GET / HTTP/1.1\r\nContent-Length:  4 \r\nX-\u{E9}: 1\r\n\r\nbody".utf8)),
-      ("post", Array("POST /version HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n".utf8)),
-    ]
+    let empty: [UInt8] = [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 3, 3, 0, 0, 0, 0, 0, 0, 0, 0, 0]
+    return [("empty", empty), ("two-members", empty + empty)]
   }
 }
 
@@ -70,17 +64,4 @@ private func checkTexts(_ text: String) throws {
   let encoded = StatusMessage.encode(text)
   try check(encoded.utf8.allSatisfy { (0x20...0x7e).contains($0) }, "\(encoded) is no field's value")
   try checkEqual(StatusMessage.decode(encoded), text, "a status message on its way")
-}
-
-private func converse(_ bytes: [UInt8], cut: Int) -> PlainConversation.Step {
-  var conversation = PlainConversation()
-  var input = ByteBuffer()
-  var rest = bytes[...]
-  while !rest.isEmpty {
-    input.writeBytes(rest.prefix(cut))
-    rest = rest.dropFirst(cut)
-    let step = conversation.next(&input)
-    if step != .needMoreBytes { return step }
-  }
-  return .needMoreBytes
 }

@@ -47,9 +47,13 @@ final class Server: Sendable {
     }.wait()
     if rpc == RPC.Watch.watch { try awaitHistory() }
     try loop.submit { bound.value.1?.receivedEnd() }.wait()
-    if rpc == RPC.Health.watch {
-      try loop.submit { bound.value.1?.cancelled() }.wait()
-      ended.succeed()
+    // Watches outlive the end of their requests.
+    if rpc == RPC.Health.watch || rpc == RPC.Watch.watch {
+      try loop.submit {
+        guard !bound.value.0.isEnded else { return }
+        bound.value.1?.cancelled()
+        ended.succeed()
+      }.wait()
     }
     let limit = loop.scheduleTask(in: .seconds(20)) {
       ended.fail(Broken(description: "\(rpc.path) has no end"))
