@@ -1,5 +1,6 @@
 import HTTP
 import KubeObject
+import PKI
 import Synchronization
 import Testing
 
@@ -20,6 +21,21 @@ struct ForwarderTests {
     #expect(
       world.kubelet.asked.withLock { $0 }
         == ["GET /containerLogs/default/web/app?follow=true&tailLines=5 apiserver-kubelet-client"])
+    await world.stop()
+  }
+
+  @Test("given a followed log, when the credentials are reloaded, then it goes on and new requests use them")
+  func reload() async throws {
+    let world = try await World()
+    let request = world.request("/pods/web/log?container=app&follow=true")
+    let followed = try await world.client.send(request)
+    #expect(text(try await followed.body.next()) == "one\n")
+
+    try world.forwarder.reload(kubeletCAs: [try Trust().authority.certificate], kubeletIdentity: nil)
+
+    #expect(try await world.client.send(request).status == 500)
+    world.kubelet.mayGoOn.withLock { $0 = true }
+    #expect(text(try await followed.body.collect(upTo: 100)) == "two\n")
     await world.stop()
   }
 

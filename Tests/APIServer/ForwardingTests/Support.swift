@@ -84,6 +84,7 @@ struct World {
   let servers: [WebServer]
   let client: WebClient
   let port: Int
+  let forwarder: Forwarder
 
   init(kubeletIsAlive: Bool = true) async throws {
     let trust = try Trust()
@@ -106,6 +107,7 @@ struct World {
         return .full(status: error.code, headers: [:], body: Array("\(error.reason): \(error.message)".utf8))
       }
     }
+    self.forwarder = forwarder
     servers = [node, api]
     port = api.port
     client = WebClient(group: group, options: WebClient.Options())
