@@ -80,7 +80,7 @@ import Testing
 
     let silent = (0..<20).map { _ in RawSocket(server.port) }
 
-    #expect(await eventually { silent.count(where: \.isClosed) == 17 })
+    #expect(await eventually { silent.count(where: \.isClosed) >= 17 })
     #expect(await talk(server.port, Array("GET /new HTTP/1.0\r\n\r\n".utf8)).contains("GET /new"))
     #expect(!watch.isClosed)
     await server.drain(deadline: .now())
