@@ -97,36 +97,41 @@ let modules: [Target] = [
   library("Metrics", in: .base),
   library("PlantedBugs", in: .base),
 
-  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", "TLS", deque, nio, nioPosix]),
-  library("HTTP2", in: .network, ["Bytes", deque, nio, nioPosix]),
-  library("LoadBalancer", in: .network, ["HTTP", "TLS", nio, nioPosix]),
+  library(
+    "HTTP", in: .network,
+    ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
+  library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", deque, nio, nioHTTP1, nioPosix]),
+  library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
+  library("Sockets", in: .network, [nio, nioPosix]),
   library("TLS", in: .network, ["COpenSSL", "PKI", nio]),
 
-  library("Configuration", in: .store, [toml]),
+  library("Configuration", in: .store, ["Host", toml]),
   library("EtcdAPI", in: .store, [protobuf]),
   library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
   library(
     "EtcdServer", in: .store,
     [
-      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio,
-      nioPosix, protobuf,
+      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile",
+      "Sockets", logging, nio, nioPosix, protobuf,
     ]),
   library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
   library(
     "Member", in: .store,
     [
-      "Bytes", "CScheduling", "Configuration", "Failpoints", "Keyspace", "PlantedBugs", "Raft",
-      "WriteAheadLog", deque, logging, nio, nioPosix,
+      "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft",
+      "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix,
     ]),
   library("Raft", in: .store, ["PlantedBugs", deque]),
+  library("SnapshotFile", in: .store, ["COpenSSL"]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
   library(
     "ControllerRuntime", in: .kubernetes,
     ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "PKI", deque, heap]),
-  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
+  library(
+    "KubeClient", in: .kubernetes, ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
   library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
@@ -136,12 +141,13 @@ let modules: [Target] = [
     "APIServer", in: .apiServer,
     [
       "Admission", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient", "Forwarding", "HTTP",
-      "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI",
-      "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache",
-      logging, nio, nioPosix,
+      "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
+      "Metrics", "PKI", "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore",
+      "WatchCache", logging, nio, nioPosix,
     ]),
   library(
-    "Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
+    "Admission", in: .apiServer,
+    ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "ValidationCore"]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   library(
@@ -165,7 +171,7 @@ let modules: [Target] = [
   library(
     "Strategies", in: .apiServer,
     [
-      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore",
+      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore",
       "WorkloadStrategies",
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
@@ -179,6 +185,12 @@ let modules: [Target] = [
   library(
     "APILoadGenerator", in: .tools,
     ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
+  library(
+    "Backup", in: .tools,
+    [
+      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace",
+      "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
+    ]),
   library("Checkers", in: .tools),
   library(
     "ClusterControl", in: .tools,
@@ -195,14 +207,14 @@ let modules: [Target] = [
   library(
     "LocalCluster", in: .tools,
     [
-      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "PKI", "TLS", nio,
-      nioPosix,
+      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject", "PKI",
+      "TLS", nio, nioPosix,
     ]),
   library(
     "MasterProcess", in: .tools,
     [
-      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Member",
-      "Metrics", "Raft", logging, nio, nioPosix,
+      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace",
+      "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix,
     ]),
   library("Reporting", in: .tools),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
@@ -226,7 +238,7 @@ let modules: [Target] = [
   library(
     "StoreCommands", in: .commands,
     [
-      "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
+      "Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
       "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging,
       nio,
     ]),
@@ -243,6 +255,7 @@ let moduleTests: [Target] = [
   tests("HTTP", in: .network, ["PKI", "TLS", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
   tests("PKI", in: .network),
+  tests("Sockets", in: .network, [nio, nioEmbedded]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
@@ -253,8 +266,9 @@ let moduleTests: [Target] = [
   tests("LMDB", in: .store),
   tests(
     "Member", in: .store,
-    ["Configuration", "Keyspace", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
+    ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
+  tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
   tests(
     "ControllerRuntime", in: .kubernetes,
@@ -267,7 +281,8 @@ let moduleTests: [Target] = [
   tests("KubeSchema", in: .kubernetes),
   tests("Regex", in: .kubernetes),
   tests(
-    "APIServer", in: .apiServer, ["KubeAccess", "KubeObject", "KubeSchema", "Strategies", "ValidationCore"]),
+    "APIServer", in: .apiServer,
+    ["Bytes", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "ValidationCore"]),
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
@@ -286,7 +301,9 @@ let moduleTests: [Target] = [
   tests(
     "ServiceAllocation", in: .apiServer,
     ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
-  tests("Strategies", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema", "ValidationCore"]),
+  tests(
+    "Strategies", in: .apiServer,
+    ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
@@ -300,6 +317,7 @@ let moduleTests: [Target] = [
   tests("FailoverTest", in: .tools),
   tests("LoadGenerator", in: .tools, [nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl"]),
+  tests("MasterProcess", in: .tools),
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
@@ -325,9 +343,9 @@ let powerLoss: [Target] = [
 /// The fuzzer's targets: tests of what the fuzzer kept, or the fuzzer.
 let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
-    "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdServer", "HTTP2", "Keyspace", "KubeObject",
-    "KubePatch", "KubeSchema", "LMDB", "Member", "Raft", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
-    protobuf,
+    "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace", "KubeObject",
+    "KubePatch", "KubeSchema", "LMDB", "Member", "PKI", "Raft", "WriteAheadLog", logging, nio, nioEmbedded,
+    nioPosix, protobuf,
   ]
   guard let fuzzing else {
     return .testTarget(
