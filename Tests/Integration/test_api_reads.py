@@ -183,9 +183,9 @@ def test_statusz_and_flagz_are_text_or_objects(kube, api):
     assert api.send("GET", "/statusz", accept="application/json")["code"] == 406
 
 
-def test_clients_of_beta_aggregated_discovery_get_the_plain_form(api):
+def test_clients_of_beta_aggregated_discovery_are_still_served(api):
     accept = "application/json;g=apidiscovery.k8s.io;v=v2beta1;as=APIGroupDiscoveryList,application/json"
-    assert api.read("/apis", accept=accept)["kind"] == "APIGroupList"
+    assert api.read("/apis", accept=accept)["apiVersion"] == "apidiscovery.k8s.io/v2beta1"
 
 
 def test_a_large_object_is_compressed(api):

@@ -209,7 +209,7 @@ def test_a_member_without_a_quorum_is_alive_but_ends_streams_that_require_a_lead
         ]
         for stream in streams:
             next(stream)
-        assert status(member, "/readyz") == (200, "ok\n")
+        assert status(member, "/readyz") == (200, '{"health":"true","reason":""}')
 
         for other in cluster.members[1:]:
             other.kill()

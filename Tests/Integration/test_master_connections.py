@@ -54,7 +54,7 @@ def test_idle_connections_cannot_use_up_the_descriptors(role, greeting):
         # Then new clients and probes are served, the log can grow, and the watch goes on.
         for _ in range(12):
             ctl("put", "filler", stdin="x" * 200_000)
-        assert member.get("/livez", timeout=30) == "ok\n"
+        assert member.get("/livez", timeout=30) == '{"health":"true","reason":""}'
         assert len(os.listdir(f"/proc/{member.process.pid}/fd")) < DESCRIPTORS - 32
         ctl("put", "w", "still watched")
         assert b"still watched" in next(messages)

@@ -20,13 +20,13 @@ struct HealthPagesTests {
     try await TestServer.run { server in
       server.member.setLeader(nil)
 
-      #expect(await get("/livez", from: server) == "200 ok\n")
+      #expect(await get("/livez", from: server) == #"200 {"health":"true","reason":""}"#)
       #expect(await get("/livez", "verbose", from: server) == "200 [+]serializable_read ok\nok\n")
       #expect(
         await get("/health", "serializable=true", from: server) == #"200 {"health":"true","reason":""}"#)
       #expect(await get("/health", from: server) == #"503 {"health":"false","reason":"RAFT NO LEADER"}"#)
       #expect(
-        await get("/readyz", from: server) == """
+        await get("/readyz", "verbose", from: server) == """
           503 [+]data_corruption ok
           [+]serializable_read ok
           [-]linearizable_read failed: etcdserver: no leader

@@ -27,8 +27,10 @@ struct DiscoveryForm {
           (self.encoding, aggregated) = (encoding, nil)
           return
         }
-        if mayAggregate, asked == [Self.aggregatedKind, Self.group, "v2"] {
-          (self.encoding, aggregated) = (encoding, "v2")
+        if mayAggregate, let version = asked[2], ["v2", "v2beta1"].contains(version),
+          asked == [Self.aggregatedKind, Self.group, version]
+        {
+          (self.encoding, aggregated) = (encoding, version)
           return
         }
       }

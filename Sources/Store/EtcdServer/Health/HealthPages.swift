@@ -1,7 +1,7 @@
 import HTTP2
 import NIOCore
 
-/// `/health`, `/livez` and `/readyz`, with etcd's parameters and bodies.
+/// `/health`, `/livez` and `/readyz`, with etcd's parameters and status codes.
 enum HealthPages {
   /// Returns nil if the path is none of these pages.
   static func respond(
@@ -12,7 +12,10 @@ enum HealthPages {
     }
     guard let checks = checks(for: request) else { return nil }
     let isVerbose = !request.values(of: "verbose").isEmpty
+    // Releases have promised JSON for the two paths without parameters, where etcd has text.
+    let isJSON = ["/livez", "/readyz"].contains(request.path) && (request.query ?? "").isEmpty
     return EventLoopFuture.whenAllSucceed(checks.map { $0.run(context, on: loop) }, on: loop).map { reasons in
+      if isJSON { return health(failure: reasons.compactMap { $0 }.first) }
       let lines = zip(checks, reasons).map { check, reason in
         reason.map { "[-]\(check.rawValue) failed: \($0)\n" } ?? "[+]\(check.rawValue) ok\n"
       }
@@ -44,11 +47,12 @@ enum HealthPages {
     return check.run(context, on: loop).map { health(failure: $0.map { "RANGE ERROR:\($0)" }) }
   }
 
-  /// The reasons are constants that need no escaping.
   private static func health(failure: String?) -> PlainResponse {
-    PlainResponse(
+    // A reason may quote an error of the store, so what JSON would have to escape is dropped.
+    let reason = String((failure ?? "").unicodeScalars.filter { $0 >= " " && $0 != "\"" && $0 != "\\" })
+    return PlainResponse(
       status: failure == nil ? 200 : 503, contentType: "application/json",
-      text: "{\"health\":\"\(failure == nil)\",\"reason\":\"\(failure ?? "")\"}")
+      text: "{\"health\":\"\(failure == nil)\",\"reason\":\"\(reason)\"}")
   }
 }
 
