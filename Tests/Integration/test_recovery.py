@@ -185,6 +185,19 @@ def test_a_follower_without_quorum_saves_no_snapshot_and_can_be_forced_more_than
         assert len(ids) == 3
 
 
+def test_a_force_flag_that_was_left_on_does_not_split_a_restored_cluster():
+    with Cluster(config=SMALL_LOG) as cluster:
+        snapshot(cluster, "save", "backup.db")
+        destroy(cluster.members)
+        snapshot(cluster, "restore", "backup.db")
+
+        force(cluster, cluster.members[0])
+        cluster.start()
+
+        assert len({cluster_id(member) for member in cluster.members}) == 1
+        assert "ignoring --force-new-cluster" in cluster.members[0].log.read_text()
+
+
 def test_a_member_without_data_cannot_be_forced():
     cluster = Cluster()
     try:

@@ -93,7 +93,6 @@ def test_the_commands_work_as_written():
             os.kill(pid, signal.SIGTERM)
             eventually(lambda: is_unlocked(cluster.members[0].data / "tern.pid"))
             shell.kill_masters()
-            (cluster.directory / "old-data").rename(cluster.directory / "older-data")
             shell.run("Recovering from one survivor")
             shell.run("Recovering from one survivor")
             wait_until_all_vote(cluster)

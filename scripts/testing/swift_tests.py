@@ -9,7 +9,6 @@ closed.
 # that is not listed runs serially, which is always safe.
 PURE_MODULES = frozenset(
     {
-        "APIServerTests",
         "AdmissionTests",
         "BytesTests",
         "CheckersTests",

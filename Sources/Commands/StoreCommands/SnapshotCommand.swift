@@ -89,6 +89,8 @@ struct SnapshotRestoreCommand: ParsableCommand {
       names in the configuration and the options: use the same ones on every machine. Each member's \
       directory is the one that `tern master` uses with the same --config and --data-dir.
 
+      Once the restored cluster has run, never restore a single member again: start it with an empty directory.
+
       For Kubernetes, pass --bump-revision 1000000000 --mark-compacted, so that clients that have seen later \
       revisions list again instead of keeping stale caches.
       """)

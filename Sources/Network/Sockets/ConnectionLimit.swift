@@ -99,7 +99,8 @@ package final class ConnectionLimit: Sendable {
 
   private func evict(_ slot: ConnectionSlot) {
     slot.channel.eventLoop.execute {
-      guard slot.activity != .busy else {
+      // The end of a response may still be on its way to a slow client.
+      guard slot.activity != .busy, slot.channel.unsentBytes == 0 else {
         return self.state.withLock { _ = $0.closing.remove(ObjectIdentifier(slot.channel)) }
       }
       slot.channel.pipeline.fireUserInboundEventTriggered(ConnectionEvicted())

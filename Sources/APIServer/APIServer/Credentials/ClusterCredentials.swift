@@ -207,6 +207,12 @@ package struct ClusterCredentials: Sendable {
       let key = try SmallFile.readIfPresent(administratorKeyFile)
     else { return [] }
     let present = try SmallFile.readIfPresent(kubeconfigFile).map { String(decoding: $0, as: UTF8.self) }
+    if present != nil, try !isIssuedByCABundle(administratorFile) {
+      return [
+        "\(administratorFile) was not issued by \(caFile), so \(kubeconfigFile) is left as it is. After a change "
+          + "of CA, remove the certificates that the old one issued, and restart."
+      ]
+    }
     let kubeconfig = AdminKubeconfig(ca: ca, certificate: certificate, key: key)
     guard let text = kubeconfig.text(replacing: present, server: server), text != present else { return [] }
     do {
@@ -215,6 +221,11 @@ package struct ClusterCredentials: Sendable {
       return ["the kubeconfig is out of date: \(error)"]
     }
     return []
+  }
+
+  private func isIssuedByCABundle(_ file: String) throws -> Bool {
+    let bundle = try readCertificates(caFile) ?? []
+    return try (readCertificates(file) ?? []).contains { bundle.contains(where: $0.isIssued(by:)) }
   }
 
   private func readCertificates(_ file: String) throws -> [Certificate]? {

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import Host
 
 /// A value that is parsed from a group of files, such as a certificate and its key, and parsed again when
@@ -12,20 +13,24 @@ struct WatchedFiles<Value: Sendable>: Sendable {
   /// What was last parsed, with or without success, and what the last poll found.
   private var handled: Result<Contents, FileError>
   private var polled: Result<Contents, FileError>
+  /// The content of pipes, such as `<(decrypt tokens.csv)`, which can be read only once.
+  private let fixed: Contents
 
   /// Empty paths stand for flags that are not set, and are left out.
   init(_ paths: [String], parse: @escaping @Sendable (Contents) throws -> Value) throws {
     self.paths = paths.filter { !$0.isEmpty }
     self.parse = parse
-    handled = Self.read(self.paths)
+    let contents = try Self.read(self.paths, fixed: [:]).get()
+    fixed = contents.filter { !Self.isRegularFile($0.key) }
+    handled = .success(contents)
     polled = handled
-    value = try parse(try handled.get())
+    value = try parse(contents)
   }
 
   /// Returns whether there is a new value. A change counts once two polls in a row have seen it, so that a
   /// file is not used while it is being written. Content that cannot be used throws once, and changes nothing.
   mutating func poll(apply: (Value) throws -> Void) throws -> Bool {
-    let contents = Self.read(paths)
+    let contents = Self.read(paths, fixed: fixed)
     defer { polled = contents }
     guard contents != handled, contents == polled else { return false }
     handled = contents
@@ -35,10 +40,15 @@ struct WatchedFiles<Value: Sendable>: Sendable {
     return true
   }
 
-  private static func read(_ paths: [String]) -> Result<Contents, FileError> {
-    var contents = Contents()
+  private static func isRegularFile(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+  }
+
+  private static func read(_ paths: [String], fixed: Contents) -> Result<Contents, FileError> {
+    var contents = fixed
     do {
-      for path in paths { contents[path] = try SmallFile.read(path) }
+      for path in paths where contents[path] == nil { contents[path] = try SmallFile.read(path) }
     } catch {
       return .failure(error)
     }

@@ -33,21 +33,6 @@ enum Responses {
     }
   }
 
-  /// Compresses a large response if the client accepts gzip. The threshold is that of Kubernetes.
-  static func compressed(_ response: WebResponse, for request: WebRequest) -> WebResponse {
-    guard case .full(let status, var headers, let body) = response, body.count > 128 << 10,
-      request.method != "HEAD", headers["content-encoding"] == nil, headers["etag"] == nil,
-      request.headers.has("accept-encoding", token: "gzip")
-    else { return response }
-    headers["content-encoding"] = "gzip"
-    headers.add("vary", "Accept-Encoding")
-    return .stream(status: status, headers: headers) { out in
-      let gzip = GzipWriter(out)
-      try await gzip.write(body)
-      try await gzip.finish()
-    }
-  }
-
   static func text(_ status: Int, _ text: String) -> WebResponse {
     var headers = headers("text/plain; charset=utf-8")
     headers["x-content-type-options"] = "nosniff"

@@ -40,7 +40,7 @@ final class RequestPipeline: Sendable {
     let insteadOfDenial = router.gate.insteadOfDenial
     let response: WebResponse
     do throws(APIStatus) {
-      response = Responses.compressed(try await respond(request, info, query), for: request)
+      response = try await respond(request, info, query)
     } catch {
       let failure = Responses.failure(
         namingOutage(error.code == 403 ? insteadOfDenial ?? error : error), request)

@@ -10,8 +10,8 @@ internal import WriteAheadLog
 
 /// `--force-new-cluster`: makes one member the only voter of a new cluster, with all of its data.
 enum ForcedCluster {
-  /// Exists from a forced start until the first start without the flag. Forcing the cluster again at every
-  /// restart would expel the members that have rejoined, and lose the writes that only they had.
+  /// Exists from a forced start or a restore until the first start without the flag. Forcing the cluster at
+  /// every restart would expel the members that have rejoined, and lose the writes that only they had.
   static let markerName = "cluster-forced"
 
   /// Prepares the data directory for `Member.start`. To be called at every start, with or without the flag.
@@ -25,8 +25,8 @@ enum ForcedCluster {
     case (true, true):
       options.logger.warning(
         """
-        ignoring --force-new-cluster, which has taken effect already; remove the flag. To force another new \
-        cluster, first start once without it, or delete the marker file
+        ignoring --force-new-cluster, because this cluster was already forced or restored; remove the flag. \
+        To force a new cluster, first start once without it, or delete the marker file
         """, metadata: ["marker": "\(marker)"])
     case (true, false):
       try force(options, on: platform)

@@ -87,6 +87,8 @@ package struct RestoredData {
       directory: directory + "/log", options: LogOptions(segmentBytes: configuration.limits.logSegmentBytes))
     try log.reset(to: position, hardState: HardState(term: position.term))
     try log.close()
+    // A --force-new-cluster that was left on would split this member from the other restored ones.
+    try SmallFile.write([], to: "\(directory)/\(ForcedCluster.markerName)")
     try DataIdentity.createRestored(
       directory: directory, clusterID: cluster.id, slot: configuration.slot(of: member),
       incarnation: incarnation, initialVoters: voters)
@@ -129,6 +131,7 @@ package struct RestoredData {
       // A mount point stays.
       rmdir(path)
     }
+    try SmallFile.remove("\(directory)/\(ForcedCluster.markerName)")
     try SmallFile.remove(directory + "/identity")
     try SmallFile.remove(directory + "/identity.new")
   }

@@ -109,6 +109,18 @@ import Testing
     #expect(warnings.count == 1 && warnings[0].contains("not made here"))
   }
 
+  @Test func `a new CA is reported, and leaves the kubeconfig as it is`() throws {
+    let ca = try CertificateAuthority.make(commonName: "other", notBefore: 0, notAfter: Self.now * 2)
+    try write(ca.certificate.pem, to: "ca.crt")
+    try write(ca.key.pem, to: "ca.key")
+    let before = try files()
+
+    let warnings = try ensure()
+
+    #expect(warnings.count == 1 && warnings[0].contains("admin.crt was not issued by"))
+    #expect(try files() == before)
+  }
+
   @Test func `servers that share the directory keep each other's names, through renewals too`() throws {
     try ensure(hosts: ["two.example", "10.43.0.1"])
     _ = try renew(afterDays: 330)
