@@ -22,6 +22,7 @@ func library(_ path: String, _ dependencies: [Target.Dependency] = [], testable:
 
 let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
+let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
 let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 
@@ -45,7 +46,10 @@ let package = Package(
     library("Store/Raft", ["PlantedBugs", collections]),
     library("Store/WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
     library("Store/Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections, heap]),
-    library("Network/HTTP2", ["Bytes", nio, nioPosix, collections], testable: true),
+    .target(name: "CZlib", path: "Sources/Network/CZlib", linkerSettings: [.linkedLibrary("z")]),
+    library("Network/Sockets", [nio, nioPosix]),
+    library(
+      "Network/HTTP2", ["Bytes", "CZlib", "Sockets", nio, nioHTTP1, nioPosix, collections], testable: true),
     library("Kubernetes/KubeSchema"),
     library("Kubernetes/KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),
     .executableTarget(
