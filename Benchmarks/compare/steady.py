@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Three members with both hands full for an hour: puts and reads as fast as they go, from clients on the same cores,
 with a compaction every twenty seconds. Nobody may call an election, and no request may fail. Beside it stands when
-the machine itself stood still: what no member can tell from a dead leader. README.md says more."""
+the machine itself stood still: what no member can tell from a dead leader. docs/benchmarks.md says more."""
 
 import argparse
 import os
