@@ -1,0 +1,76 @@
+/// Mistakes that are easy to make in a controller, one switch each. `tern simulate --cluster --planted` switches one
+/// on, and the cluster simulator must then find it.
+///
+/// The switches exist in debug builds and in builds with `-DPLANTED_BUGS`. In every other build `isPlanted` is
+/// constantly false, and nothing of them is left.
+public enum PlantedControllerBug: String, CaseIterable, Sendable {
+  // The controller runtime.
+  /// A key is reconciled again before the cache shows what it wrote.
+  case ignoresOwnWrites = "ignores-own-writes"
+  /// A write whose response was lost is taken for one that did not happen.
+  case forgetsLostResponse = "forgets-lost-response"
+  /// A new leader starts to work before its cache has caught up with its predecessor's writes.
+  case leadsWithStaleCache = "leads-with-stale-cache"
+  /// A relist leaves objects in the cache that were deleted while the watch was down.
+  case relistKeepsDeleted = "relist-keeps-deleted"
+  /// A key whose plan failed is not retried.
+  case dropsFailedKey = "drops-failed-key"
+
+  // Workloads.
+  /// A rolling update scales the new ReplicaSet up by one pod more than `maxSurge` allows.
+  case deploymentExceedsSurge = "deployment-exceeds-surge"
+  /// A rolling update scales old ReplicaSets down as if all pods of the new one were available.
+  case deploymentTrustsNewPods = "deployment-trusts-new-pods"
+  /// A ReplicaSet's status is written although it has not changed, and again every ten seconds.
+  case replicaSetRewritesStatus = "replicaset-rewrites-status"
+  /// A StatefulSet with the OrderedReady policy does not wait for a pod to be ready.
+  case statefulSetSkipsOrder = "statefulset-skips-order"
+  /// A DaemonSet overlooks its pods that are not bound to their node yet.
+  case daemonSetMissesUnboundPod = "daemonset-misses-unbound-pod"
+
+  // Jobs and budgets.
+  /// A finished pod is counted while it still has the tracking finalizer (KEP-2307).
+  case jobCountsTrackedPod = "job-counts-tracked-pod"
+  /// A disruption budget counts pods that are being deleted or were just evicted as healthy.
+  case budgetCountsEvictedPods = "budget-counts-evicted-pods"
+
+  // Garbage collection, namespaces and endpoints.
+  /// The garbage collector takes an owner that is not in its cache for deleted, without asking the server.
+  case collectorTrustsCache = "collector-trusts-cache"
+  /// A namespace is finalized while objects in it are still waiting for their deletion.
+  case namespaceFinalizesEarly = "namespace-finalizes-early"
+  /// An EndpointSlice lists a pod that is not ready as ready.
+  case sliceIgnoresReadiness = "slice-ignores-readiness"
+
+  // Nodes and volumes.
+  /// A pod CIDR counts as free until the cache shows the node that it was given to.
+  case allocatorForgetsPendingCIDR = "allocator-forgets-pending-cidr"
+  /// The volume binder gives a claim a volume that is reserved for another claim.
+  case binderIgnoresClaimRef = "binder-ignores-claim-ref"
+  /// Time in which the control plane was away counts as silence of the nodes.
+  case blamesNodesForOutage = "blames-nodes-for-outage"
+
+  // The scheduler.
+  /// A pod takes no resources of its node until the cache shows its binding.
+  case schedulerForgetsAssumedPod = "scheduler-forgets-assumed-pod"
+  /// The resources of a deleted pod are never given back to its node.
+  case schedulerLeaksDeletedPod = "scheduler-leaks-deleted-pod"
+
+  #if DEBUG || PLANTED_BUGS
+    /// Set once, before any simulation starts.
+    nonisolated(unsafe) private static var planted: PlantedControllerBug?
+
+    public static let canBePlanted = true
+
+    public func plant() { Self.planted = self }
+
+    public var isPlanted: Bool { Self.planted == self }
+  #else
+    public static let canBePlanted = false
+
+    public func plant() {}
+
+    @inlinable @inline(__always)
+    public var isPlanted: Bool { false }
+  #endif
+}
