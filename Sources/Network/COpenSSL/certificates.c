@@ -22,6 +22,9 @@ X509_NAME *tern_name_new(void) { return X509_NAME_new(); }
 int tern_name_add(X509_NAME *name, const char *type, const void *utf8, size_t length) {
   if (length > 65536) return 0;
   int good = X509_NAME_add_entry_by_txt(name, type, MBSTRING_UTF8, utf8, (int)length, -1, 0) == 1;
+  // OpenSSL holds values to X.520's lengths, which the common name of a node often exceeds. Go does not.
+  if (!good && length > 0)
+    good = X509_NAME_add_entry_by_txt(name, type, V_ASN1_UTF8STRING, utf8, (int)length, -1, 0) == 1;
   ERR_clear_error();
   return good;
 }
@@ -197,20 +200,9 @@ static int add_extension(X509 *certificate, X509 *issuer, int nid, const char *v
 }
 
 static int add_usages(X509 *certificate, X509 *issuer, const tern_certificate_request *request) {
-  char text[160] = "critical";
-  if (request->key_usage & TERN_KU_DIGITAL_SIGNATURE) strcat(text, ",digitalSignature");
-  if (request->key_usage & TERN_KU_KEY_ENCIPHERMENT) strcat(text, ",keyEncipherment");
-  if (request->key_usage & TERN_KU_CERT_SIGN) strcat(text, ",keyCertSign");
-  if (request->key_usage & TERN_KU_CRL_SIGN) strcat(text, ",cRLSign");
-  if (request->key_usage > 0 && !add_extension(certificate, issuer, NID_key_usage, text)) return 0;
-  const char *extended = NULL;
-  switch (request->extended_usage & (TERN_EKU_SERVER | TERN_EKU_CLIENT)) {
-  case TERN_EKU_SERVER: extended = "serverAuth"; break;
-  case TERN_EKU_CLIENT: extended = "clientAuth"; break;
-  case TERN_EKU_SERVER | TERN_EKU_CLIENT: extended = "serverAuth,clientAuth"; break;
-  default: break;
-  }
-  return extended == NULL || add_extension(certificate, issuer, NID_ext_key_usage, extended);
+  return (request->key_usage[0] == 0 || add_extension(certificate, issuer, NID_key_usage, request->key_usage))
+         && (request->extended_usage[0] == 0
+             || add_extension(certificate, issuer, NID_ext_key_usage, request->extended_usage));
 }
 
 static int fill(X509 *certificate, const tern_certificate_request *request) {
@@ -235,8 +227,10 @@ static int fill(X509 *certificate, const tern_certificate_request *request) {
   if (request->issuer != NULL && X509_get0_subject_key_id(request->issuer) != NULL
       && !add_extension(certificate, issuer, NID_authority_key_identifier, "keyid"))
     return 0;
+  // RFC 5280, 4.2.1.6: the names are critical if the subject is empty.
+  int critical = X509_NAME_entry_count(request->subject) == 0;
   if (request->sans != NULL && sk_GENERAL_NAME_num(request->sans) > 0
-      && X509_add1_ext_i2d(certificate, NID_subject_alt_name, request->sans, 0, X509V3_ADD_DEFAULT) != 1)
+      && X509_add1_ext_i2d(certificate, NID_subject_alt_name, request->sans, critical, X509V3_ADD_DEFAULT) != 1)
     return 0;
   return X509_sign(certificate, request->issuer_key, tern_key_digest(request->issuer_key)) > 0;
 }

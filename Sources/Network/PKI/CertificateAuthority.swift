@@ -38,6 +38,10 @@ package struct CertificateTemplate: Sendable {
   package var isCA: Bool
   package var forServer: Bool
   package var forClient: Bool
+  /// Replaces the usages that follow from `isCA`, `forServer` and `forClient`.
+  package var usages: Set<KeyUsage>?
+  /// At least 16 unpredictable bytes for the serial number. If nil, they come from the operating system.
+  package var serialNumberBytes: [UInt8]?
 
   package init(
     subject: DistinguishedName, alternativeNames: AlternativeNames = AlternativeNames(), notBefore: Int64,
@@ -56,28 +60,23 @@ package struct CertificateTemplate: Sendable {
     for key: PublicKey, issuer: Certificate?, issuerKey: PrivateKey
   ) throws(PKIError) -> Certificate {
     // RFC 5280, 4.1.2.2: positive, at most 20 bytes.
-    var serial = SecureRandom.bytes(16)
+    var serial = Array((serialNumberBytes ?? SecureRandom.bytes(16)).prefix(16))
+    precondition(serial.count == 16, "a serial number needs 16 bytes")
     serial[0] = serial[0] & 0x7f | 0x40
-    var usage = TERN_KU_DIGITAL_SIGNATURE | TERN_KU_KEY_ENCIPHERMENT
-    if isCA { usage |= TERN_KU_CERT_SIGN | TERN_KU_CRL_SIGN }
-    let extended = (forServer ? TERN_EKU_SERVER : 0) | (forClient ? TERN_EKU_CLIENT : 0)
+    let extensions = KeyUsage.extensionValues(usages ?? impliedUsages)
     let made = subject.withPointer { name in
       alternativeNames.withPointer { sans in
-        serial.withUnsafeBufferPointer { serial in
-          var request = tern_certificate_request()
-          request.subject = name
-          request.sans = sans
-          request.key = key.handle.pointer
-          request.issuer = issuer?.handle.pointer
-          request.issuer_key = issuerKey.handle.pointer
-          request.serial = serial.baseAddress
-          request.serial_length = serial.count
-          request.not_before = notBefore
-          request.not_after = notAfter
-          request.is_ca = isCA ? 1 : 0
-          request.key_usage = Int32(usage)
-          request.extended_usage = Int32(extended)
-          return withExtendedLifetime((key, issuer, issuerKey)) { taken(tern_certificate_make(&request)) }
+        var request = tern_certificate_request()
+        request.subject = name
+        request.sans = sans
+        request.key = key.handle.pointer
+        request.issuer = issuer?.handle.pointer
+        request.issuer_key = issuerKey.handle.pointer
+        request.not_before = notBefore
+        request.not_after = notAfter
+        request.is_ca = isCA ? 1 : 0
+        return withExtendedLifetime((key, issuer, issuerKey)) {
+          Self.make(request, serial: serial, keyUsage: extensions.basic, extendedUsage: extensions.extended)
         }
       }
     }
@@ -85,6 +84,31 @@ package struct CertificateTemplate: Sendable {
       throw PKIError("cannot create the certificate")
     }
     return try Certificate(der: der)
+  }
+
+  private var impliedUsages: Set<KeyUsage> {
+    var usages: Set<KeyUsage> = [.digitalSignature, .keyEncipherment]
+    if isCA { usages.formUnion([.keyCertSign, .cRLSign]) }
+    if forServer { usages.insert(.serverAuth) }
+    if forClient { usages.insert(.clientAuth) }
+    return usages
+  }
+
+  private static func make(
+    _ request: tern_certificate_request, serial: [UInt8], keyUsage: String, extendedUsage: String
+  ) -> [UInt8]? {
+    serial.withUnsafeBufferPointer { serial in
+      keyUsage.withCString { keyUsage in
+        extendedUsage.withCString { extendedUsage in
+          var request = request
+          request.serial = serial.baseAddress
+          request.serial_length = serial.count
+          request.key_usage = keyUsage
+          request.extended_usage = extendedUsage
+          return taken(tern_certificate_make(&request))
+        }
+      }
+    }
   }
 }
 

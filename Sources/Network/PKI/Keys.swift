@@ -121,6 +121,8 @@ package struct PrivateKey: Sendable {
 
   package var kind: KeyKind { KeyKind(tern_key_kind(handle.pointer)) }
   package var publicKey: PublicKey { PublicKey(handle) }
+  /// Whether both are copies of one loaded key. Keys that were loaded separately never are.
+  package func isIdentical(to other: PrivateKey) -> Bool { handle === other.handle }
   /// PKCS#8.
   package var der: [UInt8] { taken(tern_key_pkcs8(handle.pointer)) ?? [] }
 

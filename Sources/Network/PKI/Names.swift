@@ -20,6 +20,10 @@ package struct DistinguishedName: Hashable, Sendable {
     if let commonName { parts.append(Part(type: "CN", value: commonName)) }
   }
 
+  package init(parts: [Part]) {
+    self.parts = parts
+  }
+
   init(_ name: OpaquePointer?) {
     parts = []
     guard let name else { return }

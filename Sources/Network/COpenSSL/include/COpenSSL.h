@@ -82,13 +82,6 @@ const unsigned char *tern_sans_get(const tern_sans *sans, int index, int *type, 
 
 /// Certificates
 enum { TERN_EKU_SERVER = 1, TERN_EKU_CLIENT = 2, TERN_EKU_ANY = 4, TERN_EKU_OTHER = 8 };
-/// As X.509's bits are numbered from the left, with OpenSSL's values.
-enum {
-  TERN_KU_DIGITAL_SIGNATURE = 0x80,
-  TERN_KU_KEY_ENCIPHERMENT = 0x20,
-  TERN_KU_CERT_SIGN = 0x04,
-  TERN_KU_CRL_SIGN = 0x02
-};
 typedef struct {
   int is_ca;
   /// -1 where the extension is absent.
@@ -129,8 +122,9 @@ typedef struct {
   int64_t not_before;
   int64_t not_after;
   int is_ca;
-  int key_usage;
-  int extended_usage;
+  /// The values of the two extensions as in x509v3_config(5). An empty one is left out.
+  const char *key_usage;
+  const char *extended_usage;
 } tern_certificate_request;
 tern_bytes tern_certificate_make(const tern_certificate_request *request);
 
