@@ -51,13 +51,17 @@ final class CredentialsController: Sendable {
     }
   }
 
-  /// Runs `body` with the CA bundle for pods, and cancels and restarts it whenever that bundle changes.
-  func withRootCABundle(_ body: @escaping @Sendable (String) async -> Void) async {
+  /// Runs `body` with the CA bundle for pods and the key that signs service account tokens, and cancels and
+  /// restarts it whenever one of them changes.
+  func withPodCredentials(_ body: @escaping @Sendable (String, PrivateKey) async -> Void) async {
     while !Task.isCancelled {
       let bundle = current.rootCABundle
+      let key = current.accountKeys.value.signing
       await withTaskGroup { group in
-        group.addTask { await body(bundle) }
-        while !Task.isCancelled, current.rootCABundle == bundle {
+        group.addTask { await body(bundle, key) }
+        while !Task.isCancelled, current.rootCABundle == bundle,
+          current.accountKeys.value.signing.isIdentical(to: key)
+        {
           try? await Task.sleep(for: Self.pollInterval)
         }
         group.cancelAll()

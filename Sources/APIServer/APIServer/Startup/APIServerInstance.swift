@@ -7,7 +7,7 @@ internal import KubeStorage
 package import Logging
 internal import NIOCore
 internal import NIOPosix
-internal import PKI
+package import PKI
 internal import ServiceAllocation
 internal import TLS
 internal import WatchCache
@@ -21,11 +21,13 @@ package enum APIServerInstance {
     package var token: String
     /// PEM; what pods are to know the servers by. Empty where there is none.
     package var caBundle: String
+    /// The key that signs service account tokens.
+    package var tokenSigningKey: PrivateKey
   }
 
   /// Serves until the task is cancelled; then says that it goes, answers what it was asked, and returns.
   /// - companion: runs beside the server, from when it is ready to its end. It is restarted when the CA
-  ///   bundle changes.
+  ///   bundle or the token signing key changes.
   package static func run(
     _ options: APIServerOptions, logger: Logger,
     companion: @escaping @Sendable (Loopback) async -> Void = { _ in }
@@ -59,9 +61,11 @@ package enum APIServerInstance {
     let (host, port) = (isLocal ? "127.0.0.1" : options.host, server.port)
     let work = Task {
       await hooks.run {
-        await controller.withRootCABundle { bundle in
+        await controller.withPodCredentials { bundle, key in
           await companion(
-            Loopback(host: host, port: port, token: credentials.loopbackToken, caBundle: bundle))
+            Loopback(
+              host: host, port: port, token: credentials.loopbackToken, caBundle: bundle, tokenSigningKey: key
+            ))
         }
       }
     }
