@@ -35,6 +35,7 @@ enum Group: String {
   case kubernetes = "Kubernetes"
   case apiServer = "APIServer"
   case controllers = "Controllers"
+  case node = "Node"
   case tools = "Tools"
   case commands = "Commands"
 }

@@ -1,5 +1,3 @@
-package import KubeObject
-
 /// Where an object is among those of its resource.
 package struct ObjectKey: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// Empty for what belongs to no namespace.

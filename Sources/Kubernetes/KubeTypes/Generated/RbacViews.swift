@@ -1,0 +1,38 @@
+// Made by scripts/generate-kube-types. Don't change by hand.
+// swift-format-ignore-file
+
+package import KubeSchema
+
+/// api.rbac.v1.AggregationRule
+package struct AggregationRule: View {
+  package static var type: TypeID { TypeID(index: 836) }
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var clusterRoleSelectors: [LabelSelectorSpec] { get { storage.value(67, "clusterRoleSelectors") } set { storage.putUnlessZero("clusterRoleSelectors", newValue) } }
+}
+
+/// api.rbac.v1.ClusterRole
+package struct ClusterRole: ResourceView {
+  package static var type: TypeID { TypeID(index: 837) }
+  package static let groupVersionKind = GroupVersionKind(group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRole")
+  package static let resource = GroupVersionResource(group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles")
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var kind: String { get { storage.value(252, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(302, "metadata") } set { storage.put("metadata", newValue) } }
+  package var rules: [PolicyRule] { get { storage.value(468, "rules") } set { storage.putUnlessZero("rules", newValue) } }
+  package var aggregationRule: AggregationRule? { get { storage.optional(11, "aggregationRule") } set { storage.set("aggregationRule", newValue?.fieldJSON) } }
+}
+
+/// api.rbac.v1.PolicyRule
+package struct PolicyRule: View {
+  package static var type: TypeID { TypeID(index: 841) }
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var verbs: [String] { get { storage.value(619, "verbs") } set { storage.put("verbs", newValue) } }
+  package var apiGroups: [String] { get { storage.value(23, "apiGroups") } set { storage.putUnlessZero("apiGroups", newValue) } }
+  package var resources: [String] { get { storage.value(460, "resources") } set { storage.putUnlessZero("resources", newValue) } }
+  package var resourceNames: [String] { get { storage.value(458, "resourceNames") } set { storage.putUnlessZero("resourceNames", newValue) } }
+  package var nonResourceURLs: [String] { get { storage.value(340, "nonResourceURLs") } set { storage.putUnlessZero("nonResourceURLs", newValue) } }
+}

@@ -1,0 +1,13 @@
+package import KubeObject
+
+extension LabelSelector {
+  /// Nil selects nothing, and an empty selector everything.
+  package init(_ spec: LabelSelectorSpec?) throws(SelectorError) { try self.init(spec?.json) }
+
+  /// Selects what has all these labels, as the selector of a Service does.
+  package init(matching labels: FieldMap<String>) {
+    self.init(requirements: labels.map { LabelRequirement($0.key, .isIn, [$0.value]) })
+  }
+
+  package func matches(_ labels: FieldMap<String>) -> Bool { matches { labels[$0] } }
+}
