@@ -1,3 +1,4 @@
+internal import Cron
 internal import KubeObject
 package import KubeSchema
 package import ValidationCore
@@ -195,7 +196,7 @@ package enum BatchStrategies {
     } else if let problem = CronSchedule.problem(schedule) {
       errors.invalid(spec.child("schedule"), .string(schedule), problem)
     }
-    if let zone = values.optionalString(at: "timeZone"), let problem = TimeZones.problem(zone) {
+    if let zone = values.optionalString(at: "timeZone"), let problem = TimeZoneNames.problem(zone) {
       errors.invalid(spec.child("timeZone"), .string(zone), problem)
     }
     TemplateChecks.notNegative(

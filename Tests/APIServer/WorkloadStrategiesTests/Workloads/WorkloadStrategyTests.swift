@@ -103,18 +103,4 @@ struct WorkloadStrategyTests {
     let refused = changed.filter { $0.hasPrefix("spec.template: Invalid value:") }
     #expect(refused.count == 1 && refused.allSatisfy { $0.hasSuffix("field is immutable") })
   }
-
-  @Test(
-    "schedules are read as cron reads them",
-    arguments: [
-      ("*/5 * * * *", nil), ("0 0 1,15 JAN-MAR mon-fri", nil), ("@daily", nil), ("@every 1h", nil),
-      ("? * * * *", nil),
-      ("* * * *", "expected exactly 5 fields, found 4: [* * * *]"),
-      ("60 * * * *", "end of range (60) above maximum (59): 60"),
-      ("5-1 * * * *", "beginning of range (5) beyond end of range (1): 5-1"),
-      ("*/0 * * * *", "step of range should be a positive number: */0"),
-      ("@x", "unrecognized descriptor: @x"),
-      ("a * * * *", #"failed to parse int from a: strconv.Atoi: parsing "a": invalid syntax"#),
-    ] as [(String, String?)])
-  func schedules(_ text: String, _ problem: String?) { #expect(CronSchedule.problem(text) == problem) }
 }
