@@ -10,15 +10,16 @@ import Testing
     "Kubernetes": ["Base", "Network"],
     "APIServer": ["Base", "Network", "Kubernetes", "EtcdClient", "EtcdAPI"],
     "Controllers": ["Base", "Network", "Kubernetes"],
-    "Tools": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers"],
-    "Commands": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Tools"],
+    "Node": ["Base", "Network", "Kubernetes"],
+    "Tools": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node"],
+    "Commands": ["Base", "Network", "Store", "Kubernetes", "APIServer", "Controllers", "Node", "Tools"],
   ]
 
   /// Foundation costs memory and start-up time, and hides allocations.
   private static let withoutFoundation = [
     "Base/Bytes", "Base/Host", "Base/Metrics", "Network/HTTP2", "Network/LoadBalancer", "Store/Raft",
     "Store/WriteAheadLog", "Store/Keyspace", "Store/LMDB", "Store/Member", "Kubernetes", "APIServer",
-    "Controllers",
+    "Controllers", "Node",
   ]
 
   @Test func `every group has a rule`() throws {
@@ -52,7 +53,7 @@ import Testing
     }
 
     #expect(reached.contains("Raft"))
-    #expect(reached.filter { ["Kubernetes", "APIServer", "Controllers"].contains(groups[$0]) } == [])
+    #expect(reached.filter { ["Kubernetes", "APIServer", "Controllers", "Node"].contains(groups[$0]) } == [])
   }
 
   @Test func `the registry can run in memory, without a network`() throws {
