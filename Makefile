@@ -15,7 +15,7 @@
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
-# make bench         Compare Tern with etcd and with kube-apiserver.
+# make bench         Compare Tern with etcd and with Kubernetes' API server, scheduler and controller manager.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean
@@ -80,6 +80,7 @@ bench: build
 	scripts/setup test
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
+	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
 
 clean:
 	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist
