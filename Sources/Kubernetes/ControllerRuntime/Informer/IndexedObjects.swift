@@ -1,4 +1,4 @@
-package import KubeClient
+internal import KubeClient
 package import KubeObject
 
 /// Objects by namespace and name, and by what index functions say of them.
