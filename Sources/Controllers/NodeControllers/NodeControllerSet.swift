@@ -1,0 +1,57 @@
+package import ControllerRuntime
+package import KubeObject
+
+/// The controllers that look after nodes.
+package enum NodeControllerSet {
+  /// Each setting has the name and default of kube-controller-manager's flag.
+  package struct Settings: Sendable {
+    /// How long a node may be silent, unless its Lease states a duration of its own.
+    package var nodeMonitorGracePeriod = Duration.seconds(50)
+    /// How long a node may be silent before it has posted its first status.
+    package var nodeStartupGracePeriod = Duration.seconds(60)
+    /// Nodes a second that are tainted for eviction in one zone.
+    package var nodeEvictionRate = 0.1
+    /// The rate in a large zone that is partly disrupted. In a small one it is zero.
+    package var secondaryNodeEvictionRate = 0.01
+    package var largeClusterSizeThreshold = 50
+    /// The share of unhealthy nodes, three at least, from which a zone is partly disrupted.
+    package var unhealthyZoneThreshold = 0.55
+
+    /// The ranges from which nodes get their pod CIDRs, one for each IP family. With none, they get no pod CIDRs.
+    package var clusterCIDRs: [CIDR] = []
+    /// Pod CIDRs that would overlap these are not given out.
+    package var serviceCIDRs: [CIDR] = []
+    package var nodeCIDRMaskSizeIPv4 = 24
+    package var nodeCIDRMaskSizeIPv6 = 64
+
+    package init() {}
+
+    /// Says what is wrong with the settings, in terms of their flags, or is nil.
+    package var problem: String? {
+      if nodeMonitorGracePeriod <= .zero { return "--node-monitor-grace-period must be positive" }
+      if nodeStartupGracePeriod <= .zero { return "--node-startup-grace-period must be positive" }
+      if Set(clusterCIDRs.map(\.address.family)).count < clusterCIDRs.count {
+        return "--cluster-cidr takes at most one IPv4 range and one IPv6 range"
+      }
+      for range in clusterCIDRs where CIDRPool(range, maskSize: maskSize(for: range)) == nil {
+        let largest = min(range.address.family.bits, range.prefix + CIDRPool.maximumIndexBits)
+        return "the node CIDR mask size for --cluster-cidr \(range.text) must be between \(range.prefix) and "
+          + "\(largest), not \(maskSize(for: range))"
+      }
+      return nil
+    }
+
+    func maskSize(for range: CIDR) -> Int {
+      range.address.isIPv6 ? nodeCIDRMaskSizeIPv6 : nodeCIDRMaskSizeIPv4
+    }
+  }
+
+  /// The settings must have no `problem`.
+  package static func all(_ settings: Settings = Settings()) -> [any Reconciler] {
+    precondition(settings.problem == nil, "the settings of the node controllers were not validated")
+    return [
+      NodeLifecycleController(settings), TaintEvictionController(settings), NodeIPAMController(settings),
+      NodeTTLController(),
+    ]
+  }
+}
