@@ -1,4 +1,3 @@
-internal import KubeClient
 internal import KubeObject
 
 /// The rules of a ClusterRole that is made of others.

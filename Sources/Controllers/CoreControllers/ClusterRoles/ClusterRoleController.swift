@@ -1,45 +1,40 @@
 internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
+internal import KubeTypes
 
-/// Keeps the rules of aggregated ClusterRoles (admin, edit, view) those of the roles that they are made of.
-struct ClusterRoleController: Sendable {
-  let client: KubeClient
-
-  func run() async {
-    let queue = WorkQueue<String>()
-    let index = "aggregated"
-    let roles = Informer(
-      client, .clusterRoles, .init(indexes: [index: { $0["aggregationRule"]?.object == nil ? [] : [""] }]))
-    await roles.add { _ in
-      // Any role may be part of any that is made of others.
-      for role in roles.objects(by: index, "") { queue.add(role.name) }
-    }
-    await withTaskGroup { group in
-      group.addTask { await roles.run() }
-      group.addTask {
-        guard await roles.waitUntilSynced() else { return }
-        await queue.run { await reconcile($0, roles) }
-      }
-    }
+/// Gives each aggregated ClusterRole, such as admin, edit and view, the rules of the roles that it selects.
+struct ClusterRoleController: Reconciler {
+  private static let aggregated = CacheIndex<ClusterRole>("aggregated-clusterroles") { role in
+    role.aggregationRule == nil ? [] : [""]
   }
 
-  private func reconcile(_ name: String, _ roles: Informer) async -> WorkQueue<String>.Outcome {
-    guard let role = roles.object(name), let rules = AggregatedRules.rules(of: role, among: roles.all()),
-      rules != role["rules"]?.array ?? []
-    else { return .done }
-    let applied: JSONValue = [
-      "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRole",
-      "metadata": ["name": .string(name)],
-      "rules": .array(rules),
-    ]
-    do throws(APIStatus) {
-      _ = try await client.apply(
-        .clusterRoles, applied, manager: "clusterrole-aggregation-controller", isForced: true)
-      return .done
-    } catch {
-      if !error.isCancelled { client.report("failed to aggregate ClusterRole \(name): \(error.message)") }
-      return .failed
+  let name = "clusterrole-aggregation-controller"
+  let queueName = "ClusterRoleAggregator"
+
+  func register(_ watches: inout Watches) {
+    watches.index(Self.aggregated)
+    // Any role may be a part of any aggregated role.
+    watches.watch(ClusterRole.self) { _, _, cache in cache.keys(Self.aggregated, "") }
+  }
+
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    var plan = Plan()
+    guard let role = context.cache.get(ClusterRole.self, key), let aggregation = role.aggregationRule else {
+      return plan
     }
+    let selectors = aggregation.clusterRoleSelectors.compactMap { try? LabelSelector($0) }
+    let parts = context.cache.list(ClusterRole.self).filter { part in
+      selectors.contains { $0.matches(part.labels) }
+    }
+    guard let rules = AggregatedRules.rules(of: role.json, among: parts.map(\.json)),
+      rules.map({ PolicyRule($0) }) != role.rules
+    else { return plan }
+    var applied = ClusterRole.with { $0.metadata.name = key.name }.json
+    applied["rules"] = .array(rules)
+    var request = APIRequest.patch(role, .apply, applied)
+    request.parameters = ["fieldManager": name, "force": "true"]
+    plan.send(request)
+    return plan
   }
 }

@@ -2,336 +2,246 @@ internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
-internal import Synchronization
+internal import KubeTypes
 
-/// Deletes objects whose owners are gone, and lets owners go once their dependents are deleted or disowned:
-/// `kubectl delete --cascade` in all its forms. It follows the metadata of every resource.
-final class GarbageCollector: Sendable {
-  private struct Monitor {
-    let resource: GroupVersionResource
-    let kind: GroupKind
-    let task: Task<Void, Never>
-    var hasSynced = false
+/// Deletes objects whose owners are gone, and releases an owner once its dependents are deleted or orphaned. It
+/// watches the metadata of every resource.
+///
+/// The cache only says which objects need a look. Whether one is deleted or changed follows from what the API server
+/// says at that time, and the write holds only for the version that was read.
+struct GarbageCollector: Reconciler {
+  enum Step: Sendable {
+    case discovered
+    /// The response is the dependent.
+    case dependentRead(ObjectLocation, uid: String)
+    /// The responses are the owners that had to be looked up.
+    case ownersRead(ObjectLocation, ObjectMeta, owners: [OwnerLookup])
+    /// The responses are a batch of the dependents to orphan.
+    case orphansRead(
+      ObjectLocation, uid: String, dependents: [ObjectLocation], rest: ArraySlice<ObjectLocation>)
+    case orphansWritten(ObjectLocation, uid: String, rest: ArraySlice<ObjectLocation>)
+    /// The response is an owner that no longer needs this finalizer.
+    case ownerRead(ObjectLocation, uid: String, finalizer: String)
   }
 
-  /// Resources may come and go with custom resource definitions.
+  static let discoveryKey = ObjectKey(name: "discovery")
+  private static let discoveryAfterChangeKey = ObjectKey(name: "discovery-after-change")
+  static let startKey = ObjectKey(name: "start")
   private static let discoveryPeriod = Duration.seconds(30)
-  /// After this it begins also without the resources that can't be followed.
+  /// After this time the collector starts without the resources that cannot be watched.
   private static let syncTimeout = Duration.seconds(30)
-  private static let events = ["", "events.k8s.io"].map { GroupResource(group: $0, resource: "events") }
-  private static let rememberedAbsent = 10_000
 
-  private let client: KubeClient
-  private let graph = Mutex(OwnerGraph())
-  private let discovery = Mutex(Discovery([]))
-  private let monitors = Mutex<[GroupResource: Monitor]>([:])
-  /// Objects whose deletion a watch reported. They are known to be gone even after their CRD is.
-  private let absent = Mutex<[ObjectID: ObjectCoordinates]>([:])
-  private let recorder: EventRecorder
-  private let queue = WorkQueue<OwnerGraph.Work>()
-  private let discoveries = WorkQueue<Bool>()
+  let name = "garbage-collector-controller"
+  let serviceAccount = "generic-garbage-collector"
+  let queueName = "garbage_collector_attempt_to_delete"
 
-  init(_ client: KubeClient) {
-    self.client = client
-    recorder = EventRecorder(client, component: "garbage-collector-controller")
+  var graph = OwnerGraph()
+  var resources = MonitoredResources()
+  var absentOwners = AbsentOwners()
+  /// How often each dependent of an owner that no watch reports has been checked.
+  var polls: [ObjectLocation: Int] = [:]
+  /// The uptime of the first discovery.
+  private var discoveredAt: Duration?
+  /// Until the watches are synced, an owner would seem to have no dependents.
+  private var hasStarted = false
+
+  func register(_ watches: inout Watches) { watches.start(Self.discoveryKey) }
+
+  // MARK: Changes
+
+  mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
+    let isDefinition = change.resource == .customResourceDefinitions
+    let keys = affectedObjects(change, in: context.cache).map(\.workKey)
+    return isDefinition ? keys + [Self.discoveryAfterChangeKey] : keys
   }
 
-  func run() async {
-    discoveries.add(true)
-    await withTaskGroup { group in
-      group.addTask { await self.recorder.run() }
-      group.addTask {
-        await self.discoveries.run { _ in await self.syncMonitors() }
-      }
-      group.addTask {
-        guard await self.waitForMonitors() else { return }
-        await self.queue.run(workers: 5) { await self.reconcile($0) }
-      }
-    }
-    for monitor in monitors.withLock({ $0.values.map(\.task) }) { monitor.cancel() }
+  func didSync(_ resource: GroupVersionResource, in context: ReconcileContext) -> [ObjectKey] {
+    hasStarted ? [] : [Self.startKey]
   }
 
-  // MARK: Monitors
-
-  private func syncMonitors() async -> WorkQueue<Bool>.Outcome {
-    let found: Discovery
-    do throws(APIStatus) {
-      found = try await client.discover()
-    } catch {
-      if !error.isCancelled { client.report("garbage collector: discovery failed: \(error.message)") }
-      return .failed
-    }
-    discoveries.forget(true)
-    discovery.withLock { $0 = found }
-    let served = Set(found.all.map(\.resource))
-    let wanted = found.preferred.filter {
-      $0.verbs.isSuperset(of: ["list", "watch", "delete"]) && !Self.events.contains($0.resource.groupResource)
-    }
-    let names = Set(wanted.map(\.resource.groupResource))
-    let gone = monitors.withLock { monitors -> [Monitor] in
-      var gone: [Monitor] = []
-      for (name, monitor) in monitors where !names.contains(name) || !served.contains(monitor.resource) {
-        // What a server that doesn't answer has is there all the same.
-        let version = monitor.resource.group + "/" + monitor.resource.version
-        guard !found.stale.contains(version) else { continue }
-        gone.append(monitor)
-        monitors[name] = nil
-      }
-      for found in wanted where monitors[found.resource.groupResource] == nil {
-        monitors[found.resource.groupResource] = startMonitor(found.resource, found.kind.groupKind)
-      }
-      return gone
-    }
-    for monitor in gone {
-      monitor.task.cancel()
-      apply(.replace([]), monitor.resource, monitor.kind)
-    }
-    return .again(after: Self.discoveryPeriod)
-  }
-
-  private func startMonitor(_ resource: GroupVersionResource, _ kind: GroupKind) -> Monitor {
-    var selection = ListOptions()
-    selection.onlyMetadata = true
-    // Any change of a CRD may change what is served.
-    selection.onlyOwnership = resource != .customResourceDefinitions
-    let reflector = Reflector(client, resource, selection, transform: Self.trim) { [weak self] change in
-      self?.apply(change, resource, kind)
-    }
-    return Monitor(resource: resource, kind: kind, task: Task { await reflector.run() })
-  }
-
-  /// A list is held until it is whole, and the graph needs nothing of what can be large in it.
-  private static let trim: @Sendable (inout JSONValue) -> Void = { object in
-    object.remove("metadata", "labels")
-    object.remove("metadata", "annotations")
-  }
-
-  private func apply(_ change: ReflectorState.Change, _ resource: GroupVersionResource, _ kind: GroupKind) {
-    if case .remove(let object) = change {
-      absent.withLock { absent in
-        if absent.count >= Self.rememberedAbsent { absent = [:] }
-        absent[ObjectID(object.uid)] = ObjectCoordinates(
-          kind: kind, namespace: object.namespace, name: object.name)
+  private mutating func affectedObjects(_ change: CacheChange, in cache: Cache) -> [ObjectLocation] {
+    let (old, new) = (change.old?.metadata, change.new?.metadata)
+    if let old, let new, Self.haveSameOwnership(old, new) { return [] }
+    let location = ObjectLocation(resource: change.resource, key: change.key)
+    graph.update(location, from: old, to: new)
+    guard let uid = (new ?? old)?.uid else { return [] }
+    if new == nil {
+      polls[location] = nil
+      // The objects of a watch that has ended are reported as deleted too, but may exist in another version.
+      if let kind = resources.kind(of: change.resource) {
+        absentOwners.insert(uid, kind: kind, key: change.key)
       }
     }
-    add(graph.withLock { $0.apply(change, of: resource, kind: kind) })
-    if case .replace = change { monitors.withLock { $0[resource.groupResource]?.hasSynced = true } }
-    // It takes the servers a moment to serve what a new CRD defines.
-    if resource == .customResourceDefinitions { discoveries.add(true, after: .seconds(1)) }
-  }
+    guard hasStarted else { return [] }
 
-  private func add(_ work: [OwnerGraph.Work]) {
-    for item in work { queue.add(item) }
-  }
-
-  private func waitForMonitors() async -> Bool {
-    let start = ContinuousClock.now
-    while ContinuousClock.now - start < Self.syncTimeout {
-      if monitors.withLock({ !$0.isEmpty && $0.values.allSatisfy(\.hasSynced) }) { return true }
-      do { try await Task.sleep(for: .milliseconds(50)) } catch { return false }
+    var affected: [ObjectLocation] = []
+    if let new, needsAttention(new, in: cache) { affected.append(location) }
+    if new == nil || (new?.pendingPropagation == .foreground && old?.pendingPropagation != .foreground) {
+      affected += graph.dependents(of: uid)
+    } else if old == nil, !change.key.namespace.isEmpty {
+      affected += graph.dependents(of: uid).filter { $0.key.namespace != change.key.namespace }
     }
-    return !Task.isCancelled
+    // This may have been the last dependent that an owner was waiting for.
+    for reference in old?.ownerReferences ?? [] {
+      if let owner = cachedOwner(reference, from: change.key.namespace, in: cache),
+        owner.metadata.pendingPropagation == .foreground
+      {
+        affected.append(owner.location)
+      }
+    }
+    return affected
+  }
+
+  private static func haveSameOwnership(_ old: ObjectMeta, _ new: ObjectMeta) -> Bool {
+    old.uid == new.uid && old.pendingPropagation == new.pendingPropagation
+      && old.ownerReferences.elementsEqual(new.ownerReferences) {
+        $0.uid == $1.uid && $0.blockOwnerDeletion == $1.blockOwnerDeletion && $0.name == $1.name
+          && $0.kind == $1.kind && $0.apiVersion == $1.apiVersion
+      }
+  }
+
+  /// Whether the object waits for its dependents, or has an owner that the cache does not show as present.
+  func needsAttention(_ object: ObjectMeta, in cache: Cache) -> Bool {
+    guard object.deletionTimestamp == nil else { return object.pendingPropagation != nil }
+    return object.ownerReferences.contains { reference in
+      cachedOwner(reference, from: object.namespace, in: cache).map { OwnerState($0.metadata) } != .present
+    }
+  }
+
+  func cachedOwner(_ reference: OwnerReference, from namespace: String, in cache: Cache)
+    -> (location: ObjectLocation, metadata: ObjectMeta)?
+  {
+    guard case .location(let location) = resources.resolve(reference, from: namespace),
+      let owner = cached(location, in: cache), exactly(owner.uid, reference.uid)
+    else { return nil }
+    return (location, owner)
+  }
+
+  /// The cache may also hold resources of other controllers, whose changes the collector does not learn of.
+  func cached(_ location: ObjectLocation, in cache: Cache) -> ObjectMeta? {
+    resources.kind(of: location.resource) == nil ? nil : cache.get(location.resource, location.key)?.metadata
   }
 
   // MARK: Reconciliation
 
-  private func reconcile(_ work: OwnerGraph.Work) async -> WorkQueue<OwnerGraph.Work>.Outcome {
-    do throws(APIStatus) {
-      switch work {
-      case .dependent(let id):
-        try await reconcileDependent(id)
-        // No watch reports the deletion of an owner that none has seen, such as an Event. It is polled with backoff.
-        if hasUnobservedOwner(id) { return .failed }
-      case .invalidNamespace(let dependent, let owner): warn(dependent, ofInvalidNamespace: owner)
-      case .owner(let id): try await reconcileOwner(id)
+  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
+    var plan = ReconcilePlan<Step>()
+    switch key {
+    case Self.discoveryKey:
+      return .awaiting(.discovery, then: .discovered)
+    case Self.discoveryAfterChangeKey:
+      // It takes the API servers a moment to serve what a new CRD defines.
+      plan.enqueue(Self.discoveryKey, after: .seconds(1))
+      return plan
+    case Self.startKey:
+      return start(in: context)
+    default:
+      guard let location = ObjectLocation(workKey: key) else { return plan }
+      guard let object = cached(location, in: context.cache), needsAttention(object, in: context.cache) else {
+        polls[location] = nil
+        return plan
       }
-      return .done
+      guard object.deletionTimestamp == nil else { return release(location, object, in: context.cache) }
+      return .awaiting(location.metadataRequest, then: .dependentRead(location, uid: object.uid))
+    }
+  }
+
+  mutating func resume(
+    _ key: ObjectKey, at step: Step, responses: [APIResponse], in context: ReconcileContext
+  )
+    -> ReconcilePlan<Step>
+  {
+    do throws(APIStatus) {
+      switch step {
+      case .discovered:
+        return monitor(Discovery(try responses.first.body().array ?? []), at: context.uptime)
+      case .dependentRead(let location, let uid):
+        guard let object = try Self.object(in: responses.first, at: location), object.uid == uid else {
+          return ReconcilePlan()
+        }
+        return try lookUpOwners(of: object, at: location, in: context.cache)
+      case .ownersRead(let location, let object, let owners):
+        return try collect(object, at: location, owners: owners, responses: responses, in: context.cache)
+      case .orphansRead(let location, let uid, let dependents, let rest):
+        return try orphan(dependents, read: responses, of: location, uid: uid, rest: rest)
+      case .orphansWritten(let location, let uid, let rest):
+        for case .failure(let error) in responses where !error.isNotFound { throw error }
+        return readOrphans(rest, of: location, uid: uid)
+      case .ownerRead(let location, let uid, let finalizer):
+        guard let owner = try Self.object(in: responses.first, at: location), owner.uid == uid else {
+          return ReconcilePlan()
+        }
+        return remove(finalizer, from: owner, at: location)
+      }
     } catch {
-      // What is gone by now needs nothing.
-      if error.isNotFound { return .done }
-      if !error.isConflict, !error.isCancelled {
-        client.report("garbage collector: reconciliation failed: \(error.message)")
+      return .retrying(after: error)
+    }
+  }
+
+  private mutating func monitor(_ discovery: Discovery, at uptime: Duration) -> ReconcilePlan<Step> {
+    var plan = ReconcilePlan<Step>()
+    let (removed, added) = resources.update(to: discovery)
+    for resource in removed { plan.unsubscribe(resource) }
+    for resource in added {
+      // Any change of a CRD may change what is served.
+      plan.subscribe(resource, onlyOwnership: resource != .customResourceDefinitions)
+    }
+    discoveredAt = discoveredAt ?? uptime
+    if !hasStarted { plan.enqueue(Self.startKey) }
+    plan.requeue(after: Self.discoveryPeriod)
+    return plan
+  }
+
+  private mutating func start(in context: ReconcileContext) -> ReconcilePlan<Step> {
+    var plan = ReconcilePlan<Step>()
+    guard !hasStarted, let discoveredAt else { return plan }
+    let unsynced = resources.all.filter { !context.cache.isSynced($0) }
+    if !unsynced.isEmpty {
+      let wait = discoveredAt + Self.syncTimeout - context.uptime
+      guard wait <= .zero else {
+        plan.requeue(after: wait)
+        return plan
       }
-      return .failed
+      let names = unsynced.map { "\($0.groupResource)" }.joined(separator: ", ")
+      plan.log(.warning, "starting without resources that cannot be watched yet: \(names)")
     }
-  }
-
-  private func hasUnobservedOwner(_ id: ObjectID) -> Bool {
-    let unobserved = graph.withLock { graph -> [OwnerReference] in
-      guard let owned = graph.owned[id], !owned.isBeingDeleted else { return [] }
-      return owned.owners.filter {
-        !graph.isPresent($0.id) && !isOutOfScope($0, from: owned.place.key.namespace)
+    hasStarted = true
+    for resource in resources.all {
+      for object in context.cache.list(resource) where needsAttention(object.metadata, in: context.cache) {
+        plan.enqueue(ObjectLocation(resource: resource, key: object.key).workKey)
       }
     }
-    return absent.withLock { absent in unobserved.contains { absent[$0.id] == nil } }
+    return plan
   }
 
-  /// Whether a cluster-scoped dependent names a namespaced kind, which leaves no place to look for the owner.
-  private func isOutOfScope(_ owner: OwnerReference, from namespace: String) -> Bool {
-    namespace.isEmpty && resource(of: owner)?.isNamespaced == true
-  }
+  // MARK: Requests
 
-  private func resource(of owner: OwnerReference) -> DiscoveredResource? {
-    discovery.withLock { discovery in
-      discovery.resource(of: owner.kind)
-        ?? discovery.preferred.first {
-          $0.kind.group == owner.kind.group && $0.kind.kind.lowercased() == owner.kind.kind
-        }
-    }
-  }
-
-  private func warn(_ dependent: OwnerGraph.Place, ofInvalidNamespace owner: OwnerReference) {
-    guard let kind = discovery.withLock({ $0.all.first { $0.resource == dependent.resource }?.kind }) else {
-      return
-    }
-    let namespace = dependent.key.namespace
-    let object: JSONValue = [
-      "apiVersion": .string(kind.apiVersion), "kind": .string(kind.kind),
-      "metadata": [
-        "name": .string(dependent.key.name), "namespace": .string(namespace), "uid": .string(dependent.uid),
-      ],
-    ]
-    recorder.record(
-      object, type: "Warning", reason: "OwnerRefInvalidNamespace",
-      message:
-        "ownerRef [\(owner.kind.apiVersion)/\(owner.kind.kind), namespace: \(namespace), name: \(owner.name), "
-        + "uid: \(owner.uid)] does not exist in namespace \(goQuoted(namespace))")
-  }
-
-  private func reconcileDependent(_ id: ObjectID) async throws(APIStatus) {
-    let found = graph.withLock { graph -> (place: OwnerGraph.Place, hasDependents: Bool, hasEnding: Bool)? in
-      guard let owned = graph.owned[id], !owned.isBeingDeleted || graph.isEndingBeforeItself(id),
-        // All is well as long as no owner is missing: it would have been told of.
-        owned.owners.contains(where: {
-          !graph.resolves($0, from: owned.place.key.namespace) || graph.isEndingBeforeItself($0.id)
-        })
-      else { return nil }
-      let dependents = graph.dependents(of: id)
-      return (
-        owned.place, !dependents.isEmpty,
-        dependents.contains { graph.isEndingBeforeItself(ObjectID($0.place.uid)) }
-      )
-    }
-    guard let found else { return }
-    guard let object = try await current(found.place) else { return add(graph.withLock { $0.remove(id) }) }
-    if object.at("metadata", "deletionTimestamp") != nil {
-      if OwnerGraph.ending(object) == .foreground { queue.add(.owner(id)) }
-      return
-    }
-    var owners: [(uid: String, state: DependentVerdict.Owner)] = []
-    for owner in OwnerReference.all(of: object) {
-      // As in Kubernetes, such an object is neither deleted nor changed until its reference is corrected.
-      if isOutOfScope(owner, from: found.place.key.namespace) { return }
-      owners.append((owner.uid, try await state(of: owner, in: found.place.key.namespace)))
-    }
-    let verdict = DependentVerdict.of(
-      object, owners: owners, hasDependents: found.hasDependents, hasEndingDependents: found.hasEnding)
-    switch verdict {
-    case .keep: return
-    case .disown(let uids): try await disown(found.place, object, uids)
-    case .delete(let propagation, let unblocks):
-      if unblocks { try await unblock(found.place, object) }
-      var options = DeleteOptions(propagation: propagation, uid: found.place.uid)
-      // Whoever gave it another owner meanwhile wants to keep it.
-      if !unblocks { options.resourceVersion = object.resourceVersion }
-      try await client.delete(
-        found.place.resource, found.place.key.name, in: found.place.key.namespace, options)
-    }
-  }
-
-  private func reconcileOwner(_ id: ObjectID) async throws(APIStatus) {
-    guard let (place, how) = graph.withLock({ $0.ending[id] }) else { return }
-    switch how {
-    case .foreground:
-      let blocking = graph.withLock { $0.blocking(id) }
-      for dependent in blocking { queue.add(.dependent(ObjectID(dependent.place.uid))) }
-      if blocking.isEmpty { try await remove(finalizer: OwnerGraph.foregroundFinalizer, place) }
-    case .orphaning:
-      for dependent in graph.withLock({ $0.dependents(of: id) }) {
-        guard let object = try await current(dependent.place) else { continue }
-        do throws(APIStatus) {
-          try await disown(dependent.place, object, [place.uid])
-        } catch {
-          guard error.isNotFound else { throw error }
-        }
-      }
-      try await remove(finalizer: OwnerGraph.orphanFinalizer, place)
-    }
-  }
-
-  private func state(
-    of owner: OwnerReference, in namespace: String
-  ) async throws(APIStatus) -> DependentVerdict.Owner {
-    let known = graph.withLock { graph -> DependentVerdict.Owner? in
-      guard graph.resolves(owner, from: namespace) else { return nil }
-      return graph.isEndingBeforeItself(owner.id) ? .ending : .there
-    }
-    if let known { return known }
-    if absent.withLock({ $0[owner.id]?.match(owner, from: namespace) == .exact }) { return .gone }
-    guard let found = resource(of: owner) else {
-      throw APIStatus(
-        code: 500, reason: "InternalError",
-        message: "owner \(owner.name) has kind \(owner.kind), which the server does not serve")
-    }
-    // Discovery may have changed since the caller checked the scope.
-    if found.isNamespaced, namespace.isEmpty { return .there }
-    let key = ObjectKey(namespace: found.isNamespaced ? namespace : "", name: owner.name)
-    let place = OwnerGraph.Place(resource: found.resource, key: key, uid: owner.uid)
-    if let object = try await current(place) {
-      return OwnerGraph.ending(object) == .foreground ? .ending : .there
-    }
-    return .gone
-  }
-
-  // MARK: Objects
-
-  /// The object's metadata; nil where it is gone, or another one has its name.
-  private func current(_ place: OwnerGraph.Place) async throws(APIStatus) -> JSONValue? {
-    do throws(APIStatus) {
-      let object = try await client.get(
-        place.resource, place.key.name, in: place.key.namespace, onlyMetadata: true)
-      return exactly(object.uid, place.uid) ? object : nil
+  /// Returns the metadata in the response to a get, or nil if there is no such object.
+  static func object(in response: APIResponse?, at location: ObjectLocation) throws(APIStatus) -> ObjectMeta?
+  {
+    do {
+      return Unstructured(try response.body()).metadata
     } catch {
       guard error.isNotFound else { throw error }
-      // A version that is no longer served says nothing of its objects.
+      // A version that is no longer served says nothing about its objects.
       guard error.details?.name.isEmpty == false else {
         throw .internalError(
-          "\(place.resource.groupResource) is not served in version \(place.resource.version)")
+          "\(location.resource.groupResource) is not served in version \(location.resource.version)")
       }
       return nil
     }
   }
 
-  private func patch(
-    _ place: OwnerGraph.Place, _ object: JSONValue, _ field: String, _ value: [JSONValue]
-  ) async throws(APIStatus) {
-    // With its resource version it holds only for the object as it was seen.
-    let metadata: JSONValue = [
-      "uid": .string(place.uid), "resourceVersion": .string(object.resourceVersion), field: .array(value),
-    ]
-    _ = try await client.patch(
-      place.resource, place.key.name, in: place.key.namespace, .merge, ["metadata": metadata])
-  }
-
-  private func disown(_ place: OwnerGraph.Place, _ object: JSONValue, _ uids: [String])
-    async throws(APIStatus)
+  /// Returns a request that replaces one list in the metadata, if the object is still as it was read.
+  static func patch(
+    _ object: ObjectMeta, at location: ObjectLocation, _ field: String, to values: [JSONValue]
+  )
+    -> APIRequest
   {
-    let owners = object.at("metadata", "ownerReferences")?.array ?? []
-    let left = owners.filter { !uids.contains($0["uid"]?.string ?? "") }
-    if left.count < owners.count { try await patch(place, object, "ownerReferences", left) }
-  }
-
-  private func unblock(_ place: OwnerGraph.Place, _ object: JSONValue) async throws(APIStatus) {
-    var owners = object.at("metadata", "ownerReferences")?.array ?? []
-    guard owners.contains(where: { $0["blockOwnerDeletion"]?.bool == true }) else { return }
-    for index in owners.indices { owners[index]["blockOwnerDeletion"] = false }
-    try await patch(place, object, "ownerReferences", owners)
-  }
-
-  private func remove(finalizer: String, _ place: OwnerGraph.Place) async throws(APIStatus) {
-    guard let object = try await current(place) else { return }
-    let finalizers = object.at("metadata", "finalizers")?.array ?? []
-    let left = finalizers.filter { $0.string != finalizer }
-    if left.count < finalizers.count { try await patch(place, object, "finalizers", left) }
+    let metadata: JSONValue = ["resourceVersion": .string(object.resourceVersion), field: .array(values)]
+    var request = APIRequest.patch(
+      location.resource, location.key, uid: object.uid, .merge, ["metadata": metadata])
+    request.onlyMetadata = true
+    return request
   }
 }

@@ -1,160 +1,66 @@
-internal import ControllerRuntime
-internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import KubeTypes
 
-/// Who belongs to whom, as far as the watches have told; and what is to be looked at after each change.
-/// Whether an object is really to be deleted is decided with what the server says then: the graph may lag.
+/// Leads from the UID of an owner to the objects that name it. Everything else about an object is in the cache, so
+/// the graph costs about 100 bytes for each, and shares its names with the cache.
 ///
 /// Invariants:
-/// - `dependents[owner]` has exactly the objects of `owned` that name it;
-/// - an object is in `owned` only when it names an owner, and in `ending` only while it is being deleted with
-///   dependents to see to. Of all others only the UID and the coordinates are known.
+/// - `dependents[owner]` has exactly the observed objects that name this owner, and is never empty.
+/// - `namespaces` has exactly the observed objects that are namespaced.
 struct OwnerGraph: Sendable {
-  enum Work: Hashable, Sendable {
-    /// Does the object still belong to anyone?
-    case dependent(ObjectID)
-    /// An object that ends: are its dependents seen to?
-    case owner(ObjectID)
-    /// The dependent names an owner in another namespace, which its users are warned of.
-    case invalidNamespace(dependent: Place, owner: OwnerReference)
-  }
-
-  /// Where an object is found.
-  struct Place: Sendable, Hashable {
-    let resource: GroupVersionResource
+  private struct Dependent: Hashable, Comparable {
+    /// An index into `resources`.
+    let resource: Int
     let key: ObjectKey
-    let uid: String
+
+    static func < (one: Self, other: Self) -> Bool { (one.resource, one.key) < (other.resource, other.key) }
   }
 
-  struct Owned: Sendable {
-    let place: Place
-    var owners: [OwnerReference]
-    var isBeingDeleted: Bool
-  }
+  private var resources: [GroupVersionResource] = []
+  private var resourceNumbers: [GroupVersionResource: Int] = [:]
+  private var dependents: [ObjectID: Set<Dependent>] = [:]
+  /// The hash of each object's namespace, which serves only to warn of references across namespaces.
+  private var namespaces: [ObjectID: Int] = [:]
 
-  enum Ending: Sendable, Hashable {
-    /// After its dependents.
-    case foreground
-    /// Its dependents stay.
-    case orphaning
-  }
+  var isEmpty: Bool { dependents.isEmpty && namespaces.isEmpty }
 
-  static let foregroundFinalizer = "foregroundDeletion"
-  static let orphanFinalizer = "orphan"
-
-  private var present: [ObjectID: (resource: GroupVersionResource, coordinates: ObjectCoordinates)] = [:]
-  private(set) var owned: [ObjectID: Owned] = [:]
-  private var dependents: [ObjectID: Set<ObjectID>] = [:]
-  private(set) var ending: [ObjectID: (place: Place, how: Ending)] = [:]
-
-  func isPresent(_ id: ObjectID) -> Bool { present[id] != nil }
-  func isEndingBeforeItself(_ id: ObjectID) -> Bool { ending[id]?.how == .foreground }
-  func dependents(of id: ObjectID) -> [Owned] { (dependents[id] ?? []).compactMap { owned[$0] } }
-
-  /// Whether the owner is present, and is the object that the reference names from the dependent's namespace.
-  func resolves(_ owner: OwnerReference, from namespace: String) -> Bool {
-    present[owner.id]?.coordinates.match(owner, from: namespace) == .exact
-  }
-
-  /// The dependents without whose end `id` must not end.
-  func blocking(_ id: ObjectID) -> [Owned] {
-    dependents(of: id).filter { $0.owners.contains { $0.id == id && $0.isBlocking } }
-  }
-
-  static func ending(_ object: JSONValue) -> Ending? {
-    guard object.at("metadata", "deletionTimestamp") != nil else { return nil }
-    let finalizers = object.at("metadata", "finalizers")?.array ?? []
-    if finalizers.contains(where: { $0.string == orphanFinalizer }) { return .orphaning }
-    return finalizers.contains { $0.string == foregroundFinalizer } ? .foreground : nil
-  }
-
-  // MARK: What the watches tell
-
-  mutating func apply(_ change: ReflectorState.Change, of resource: GroupVersionResource, kind: GroupKind)
-    -> [Work]
-  {
-    switch change {
-    case .put(let object): return put(object, resource, kind)
-    case .remove(let object): return remove(ObjectID(object.uid))
-    case .replace(let objects):
-      let kept = Set(objects.map { ObjectID($0.uid) })
-      let gone = present.filter { $0.value.resource == resource && !kept.contains($0.key) }
-      return gone.keys.flatMap { remove($0) } + objects.flatMap { put($0, resource, kind) }
-    }
-  }
-
-  private mutating func put(_ object: JSONValue, _ resource: GroupVersionResource, _ kind: GroupKind)
-    -> [Work]
-  {
-    let id = ObjectID(object.uid)
-    var work: [Work] = []
-    if present[id] == nil {
-      present[id] = (resource, ObjectCoordinates(kind: kind, namespace: object.namespace, name: object.name))
-      for dependent in dependents(of: id) {
-        work += dependent.owners.filter { $0.id == id }.flatMap { verify($0, of: dependent.place) }
+  mutating func update(_ location: ObjectLocation, from old: ObjectMeta?, to new: ObjectMeta?) {
+    let dependent = Dependent(resource: number(of: location.resource), key: location.key)
+    if let old {
+      namespaces[ObjectID(old.uid)] = nil
+      for owner in old.ownerReferences.map({ ObjectID($0.uid) }) {
+        dependents[owner]?.remove(dependent)
+        if dependents[owner]?.isEmpty == true { dependents[owner] = nil }
       }
     }
-    let owners = OwnerReference.all(of: object)
-    let how = Self.ending(object)
-    // Most objects end here.
-    if owners.isEmpty, how == nil, owned[id] == nil, ending[id] == nil { return work }
-    let place = Place(resource: resource, key: object.key, uid: object.uid)
-    let isBeingDeleted = object.at("metadata", "deletionTimestamp") != nil
-    return work + link(id, place, owners, isBeingDeleted) + end(id, place, how)
+    guard let new else { return }
+    if !location.key.namespace.isEmpty { namespaces[ObjectID(new.uid)] = location.key.namespace.hashValue }
+    for owner in new.ownerReferences { dependents[ObjectID(owner.uid), default: []].insert(dependent) }
   }
 
-  /// The work for a reference that does not name a present object.
-  private func verify(_ owner: OwnerReference, of dependent: Place) -> [Work] {
-    switch present[owner.id]?.coordinates.match(owner, from: dependent.key.namespace) {
-    case .exact: []
-    case .otherKindOrName, nil: [.dependent(ObjectID(dependent.uid))]
-    case .otherNamespace:
-      [.invalidNamespace(dependent: dependent, owner: owner), .dependent(ObjectID(dependent.uid))]
-    }
+  /// Returns the objects that name this owner, in a fixed order.
+  func dependents(of uid: String) -> [ObjectLocation] {
+    (dependents[ObjectID(uid)] ?? []).sorted().map(location)
   }
 
-  private mutating func link(
-    _ id: ObjectID, _ place: Place, _ owners: [OwnerReference], _ isBeingDeleted: Bool
-  ) -> [Work] {
-    let before = owned[id]?.owners ?? []
-    owned[id] = owners.isEmpty ? nil : Owned(place: place, owners: owners, isBeingDeleted: isBeingDeleted)
-    guard before != owners else { return [] }
-    var work: [Work] = []
-    for owner in before where !owners.contains(owner) {
-      if !owners.contains(where: { $0.id == owner.id }) { unlink(id, from: owner.id) }
-      // It may have been the last that held its owner.
-      if isEndingBeforeItself(owner.id) { work.append(.owner(owner.id)) }
-    }
-    for owner in owners {
-      dependents[owner.id, default: []].insert(id)
-      work += verify(owner, of: place)
-      if isEndingBeforeItself(owner.id) { work.append(.dependent(id)) }
-    }
-    return work
+  func hasDependent(of uid: String, where isWanted: (ObjectLocation) -> Bool = { _ in true }) -> Bool {
+    dependents[ObjectID(uid)]?.contains { isWanted(location($0)) } ?? false
   }
 
-  private mutating func end(_ id: ObjectID, _ place: Place, _ how: Ending?) -> [Work] {
-    let before = ending[id]?.how
-    ending[id] = how.map { (place, $0) }
-    guard let how, how != before else { return [] }
-    return (how == .foreground ? (dependents[id] ?? []).map { .dependent($0) } : []) + [.owner(id)]
+  /// Whether an object with this UID is known, and is in another namespace than this one.
+  func isInOtherNamespace(_ uid: String, than namespace: String) -> Bool {
+    namespaces[ObjectID(uid)].map { $0 != namespace.hashValue } ?? false
   }
 
-  /// Also for an object that the server turned out not to have.
-  mutating func remove(_ id: ObjectID) -> [Work] {
-    present[id] = nil
-    ending[id] = nil
-    var work: [Work] = []
-    for owner in owned.removeValue(forKey: id)?.owners ?? [] {
-      unlink(id, from: owner.id)
-      if isEndingBeforeItself(owner.id) { work.append(.owner(owner.id)) }
-    }
-    return work + (dependents[id] ?? []).map { .dependent($0) }
+  private func location(_ dependent: Dependent) -> ObjectLocation {
+    ObjectLocation(resource: resources[dependent.resource], key: dependent.key)
   }
 
-  private mutating func unlink(_ id: ObjectID, from owner: ObjectID) {
-    dependents[owner]?.remove(id)
-    if dependents[owner]?.isEmpty == true { dependents[owner] = nil }
+  private mutating func number(of resource: GroupVersionResource) -> Int {
+    if let number = resourceNumbers[resource] { return number }
+    resourceNumbers[resource] = resources.count
+    resources.append(resource)
+    return resources.count - 1
   }
 }

@@ -1,60 +1,45 @@
 internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
-internal import KubeSchema
+internal import KubeTypes
 
 /// A controller that maintains one object with a fixed name in every namespace.
-protocol NamespaceDefaultController: Sendable {
-  var resource: GroupVersionResource { get }
-  var name: String { get }
+protocol NamespaceDefaultController: Reconciler where Step == Never {
+  associatedtype Object: ResourceView
 
-  /// Returns the object to write, or nil if the existing one needs no change.
-  func desired(_ existing: JSONValue?) -> JSONValue?
+  static var objectName: String { get }
+
+  /// Gives the object the contents that it must have.
+  func complete(_ object: inout Object)
 }
 
 extension NamespaceDefaultController {
-  /// Runs until the task is cancelled.
-  func run(_ client: KubeClient, namespaces: Informer) async {
-    let queue = WorkQueue<String>()
-    let objects = Informer(client, resource, .init(fieldSelector: "metadata.name=\(name)"))
-    await objects.add { change in queue.add(change.object.namespace) }
-    let handler = await namespaces.add { change in
-      if case .deleted = change { return }
-      queue.add(change.object.name)
+  func register(_ watches: inout Watches) {
+    let name = Self.objectName
+    watches.reconcile(Namespace.self)
+    watches.narrow(Object.self, fieldSelector: "metadata.name=\(name)")
+    watches.watch(Object.self) { old, new, _ in
+      guard let key = (new ?? old)?.key, key.name == name else { return [] }
+      return [ObjectKey(name: key.namespace)]
     }
-    await withTaskGroup { group in
-      group.addTask { await objects.run() }
-      group.addTask {
-        guard await objects.waitUntilSynced() else { return }
-        await queue.run(workers: 2) { await reconcile($0, client, namespaces: namespaces, objects: objects) }
-      }
-    }
-    await namespaces.remove(handler: handler)
   }
 
-  private func reconcile(_ namespace: String, _ client: KubeClient, namespaces: Informer, objects: Informer)
-    async -> WorkQueue<String>.Outcome
-  {
-    guard let space = namespaces.object(namespace), space.at("metadata", "deletionTimestamp") == nil else {
-      return .done
-    }
-    let existing = objects.object(name, in: namespace)
-    guard let updated = desired(existing) else { return .done }
-    do throws(APIStatus) {
-      if existing == nil {
-        _ = try await client.create(resource, updated, in: namespace)
-      } else {
-        _ = try await client.update(resource, updated, in: namespace)
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    var plan = Plan()
+    guard context.cache.get(Namespace.self, key)?.isDeleting == false else { return plan }
+    let existing = context.cache.get(Object.self, namespace: key.name, name: Self.objectName)
+    var object =
+      existing
+      ?? Object.with {
+        $0.metadata.name = Self.objectName
+        $0.metadata.namespace = key.name
       }
-      return .done
-    } catch {
-      // Whoever was quicker, or took the namespace away, is seen by the informers, too.
-      if error.isAlreadyExists || error.isNamespaceTerminating || error.isNotFound { return .done }
-      if !error.isConflict, !error.isCancelled {
-        client.report(
-          "failed to reconcile \(resource.resource) \(namespace)/\(name): \(error.message)")
-      }
-      return .failed
-    }
+    complete(&object)
+    guard object != existing else { return plan }
+    // The cache will show whoever was quicker, or has deleted the namespace.
+    plan.send(
+      existing == nil ? .create(object) : .update(object),
+      ignoring: { $0.isAlreadyExists || $0.isNamespaceTerminating || $0.isNotFound })
+    return plan
   }
 }

@@ -1,24 +1,24 @@
-internal import KubeClient
-internal import KubeObject
-internal import KubeSchema
+internal import ControllerRuntime
+internal import KubeTypes
 
 /// Publishes the CA bundle with which pods verify the API server as a ConfigMap in every namespace.
 struct RootCAPublisher: NamespaceDefaultController {
-  let resource = GroupVersionResource.configMaps
-  let name = "kube-root-ca.crt"
+  typealias Step = Never
+
+  static let objectName = "kube-root-ca.crt"
+
+  let name = "root-ca-certificate-publisher-controller"
+  let serviceAccount = "root-ca-cert-publisher"
+  let queueName = "root_ca_cert_publisher"
   /// The CA certificates in PEM.
   let caBundle: String
 
-  func desired(_ existing: JSONValue?) -> JSONValue? {
-    let data: JSONValue = ["ca.crt": .string(caBundle)]
+  func complete(_ configMap: inout ConfigMap) {
+    let data: FieldMap<String> = ["ca.crt": caBundle]
     let annotation = "kubernetes.io/description"
-    var object: JSONValue =
-      existing ?? ["apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": .string(name)]]
-    let isDescribed = !(object.annotations[annotation]?.string ?? "").isEmpty
-    if existing != nil, isDescribed, object["data"] == data { return nil }
-    object["data"] = data
-    object.set("metadata", "annotations", annotation, to: .string(Self.description))
-    return object
+    guard configMap.data != data || (configMap.annotations[annotation] ?? "").isEmpty else { return }
+    configMap.data = data
+    configMap.metadata.annotations[annotation] = Self.description
   }
 
   private static let description =

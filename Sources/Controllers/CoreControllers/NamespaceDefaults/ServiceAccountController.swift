@@ -1,14 +1,15 @@
-internal import KubeClient
-internal import KubeObject
-internal import KubeSchema
+internal import ControllerRuntime
+internal import KubeTypes
 
 /// Creates the ServiceAccount `default`, which pods use when they name no other, in every namespace.
 struct ServiceAccountController: NamespaceDefaultController {
-  let resource = GroupVersionResource.serviceAccounts
-  let name = "default"
+  typealias Step = Never
 
-  func desired(_ existing: JSONValue?) -> JSONValue? {
-    guard existing == nil else { return nil }
-    return ["apiVersion": "v1", "kind": "ServiceAccount", "metadata": ["name": .string(name)]]
-  }
+  static let objectName = "default"
+
+  let name = "serviceaccount-controller"
+  let serviceAccount = "service-account-controller"
+
+  /// The account only has to exist.
+  func complete(_ account: inout ServiceAccount) {}
 }

@@ -1,125 +1,121 @@
 internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
-internal import KubeSchema
+internal import KubeTypes
+internal import PlantedBugs
 
-/// Empties namespaces that are to go, and then lets them go.
-struct NamespaceController: Sendable {
+/// Deletes the contents of a terminating namespace, and then removes the finalizer that keeps it.
+struct NamespaceController: Reconciler {
+  enum Step: Sendable {
+    /// The response is the namespace.
+    case read
+    case discovered(Namespace)
+    case swept(Namespace, NamespaceSweep)
+    /// The response is the namespace with its new conditions.
+    case reported(NamespaceRemains)
+  }
+
+  private struct Deletion {
+    let uid: String
+    /// The uptime of the first pass.
+    let start: Duration
+    var passes = 0
+  }
+
   private static let finalizer = "kubernetes"
-  private static let pods = GroupVersionResource.pods.groupResource
 
-  let client: KubeClient
-  let namespaces: Informer
-  /// From a namespace's deletion to the first look at it. Until then every API server knows that nothing may
-  /// be created there any more.
-  let delay: Duration
+  let name = "namespace-controller"
+  private let delay: Duration
+  private var deletions: [ObjectKey: Deletion] = [:]
 
-  func run() async {
-    let queue = WorkQueue<String>(QueueCore(shortest: .milliseconds(100)))
-    let delay = delay
-    let handler = await namespaces.add { change in
-      guard case .deleted = change else {
-        if Self.isDeleted(change.object) { queue.add(change.object.name, after: delay) }
-        return
-      }
+  init(delay: Duration) { self.delay = delay }
+
+  func register(_ watches: inout Watches) {
+    watches.watch(Namespace.self) { old, new, _ in
+      guard let namespace = new ?? old, namespace.isDeleting else { return [] }
+      let isOwnReport = old?.isDeleting == true && new != nil && old?.status != new?.status
+      return isOwnReport ? [] : [namespace.key]
     }
-    await queue.run(workers: 5) { name in
-      do throws(APIStatus) {
-        return try await reconcile(name, attempt: queue.failures(of: name))
-      } catch {
-        if !error.isConflict, !error.isCancelled {
-          client.report("failed to delete namespace \(name): \(error.message)")
-        }
-        return .failed
-      }
-    }
-    await namespaces.remove(handler: handler)
   }
 
-  private static func isDeleted(_ namespace: JSONValue) -> Bool {
-    namespace.at("metadata", "deletionTimestamp") != nil
+  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
+    var plan = ReconcilePlan<Step>()
+    guard let namespace = context.cache.get(Namespace.self, key), namespace.isDeleting else {
+      deletions[key] = nil
+      return plan
+    }
+    if deletions[key]?.uid != namespace.uid {
+      deletions[key] = Deletion(uid: namespace.uid, start: context.uptime + delay)
+    }
+    if let start = deletions[key]?.start, start > context.uptime {
+      plan.requeue(after: start - context.uptime)
+      return plan
+    }
+    // The cache may still show a namespace whose name a new one has taken.
+    return .awaiting(.get(Namespace.resource, key), then: .read)
   }
 
-  private func reconcile(_ name: String, attempt: Int) async throws(APIStatus) -> WorkQueue<String>.Outcome {
-    var namespace: JSONValue
-    do throws(APIStatus) {
-      namespace = try await client.get(.namespaces, name)
+  mutating func resume(
+    _ key: ObjectKey, at step: Step, responses: [APIResponse], in context: ReconcileContext
+  )
+    -> ReconcilePlan<Step>
+  {
+    do {
+      switch step {
+      case .read:
+        return begin(Namespace(try responses.first.body()))
+      case .discovered(let namespace):
+        let sweep = NamespaceSweep(
+          key.name, deletedAt: namespace.metadata.deletionTimestamp ?? context.now,
+          discovery: Discovery(try responses.first.body().array ?? []))
+        return proceed(sweep, in: namespace, at: context.now)
+      case .swept(let namespace, var sweep):
+        sweep.advance(with: responses, at: context.now)
+        return proceed(sweep, in: namespace, at: context.now)
+      case .reported(let remains):
+        return conclude(Namespace(try responses.first.body()), remains)
+      }
     } catch {
-      guard error.isNotFound else { throw error }
-      return .done
+      if case .discovered = step { return .retrying(after: error) }
+      return error.isNotFound ? ReconcilePlan() : .retrying(after: error)
     }
-    guard Self.isDeleted(namespace) else { return .done }
-    if namespace.at("status", "phase")?.string != "Terminating" {
-      namespace.set("status", "phase", to: "Terminating")
-      namespace = try await client.updateStatus(.namespaces, namespace)
-    }
-    var finalizers = namespace.at("spec", "finalizers")?.array ?? []
-    guard finalizers.contains(where: { $0.string == Self.finalizer }) else { return .done }
-    let remains = try await empty(
-      name, deletedAt: namespace.at("metadata", "deletionTimestamp")?.string ?? "")
-    if let conditions = remains.conditions(namespace.at("status", "conditions")?.array ?? [], .now()) {
-      namespace.set("status", "conditions", to: .array(conditions))
-      namespace = try await client.updateStatus(.namespaces, namespace)
-    }
-    if remains.hasFailed { return .failed }
-    guard remains.isEmpty else {
-      // Most finalizers run within a moment: the first looks come soon, the later ones with upstream's pause.
-      return attempt < 6 ? .failed : .again(after: .seconds(remains.seconds / 2 + 1))
-    }
-    finalizers.removeAll { $0.string == Self.finalizer }
-    namespace.set("spec", "finalizers", to: .array(finalizers))
-    _ = try await client.update(.namespaces, namespace, subresource: "finalize")
-    return .done
   }
 
-  /// Deletes what is there, and says what is left. Pods come first and alone: what they use outlives them.
-  private func empty(_ name: String, deletedAt: String) async throws(APIStatus) -> NamespaceRemains {
-    let discovery = try await client.discover()
-    let resources = discovery.preferred.filter {
-      $0.isNamespaced && $0.verbs.isSuperset(of: ["delete", "list"])
+  private func begin(_ namespace: Namespace) -> ReconcilePlan<Step> {
+    guard namespace.isDeleting, namespace.uid == deletions[namespace.key]?.uid else { return ReconcilePlan() }
+    guard namespace.status.phase == "Terminating" else {
+      return .awaiting(.updateStatus(namespace.with { $0.status.phase = "Terminating" }), then: .read)
     }
-    let since = Timestamp(rfc3339: deletedAt)?.seconds ?? 0
-    var remains = NamespaceRemains()
-    remains.isMissing(groupVersions: discovery.stale)
-    let isPod = { (found: DiscoveredResource) in found.resource.groupResource == Self.pods }
-    for found in resources.filter(isPod) + resources.filter({ !isPod($0) }) {
-      do throws(APIStatus) {
-        let left = try await delete(found, in: name)
-        let elapsed = Int(clamping: Timestamp.now().seconds - since)
-        remains.add(found.resource, left, in: name, elapsed: elapsed)
-      } catch {
-        if error.isCancelled { throw error }
-        remains.failed(error.message)
-      }
-      if isPod(found), !remains.isEmpty { break }
-    }
-    return remains
+    guard namespace.spec.finalizers.contains(Self.finalizer) else { return ReconcilePlan() }
+    return .awaiting(.discovery, then: .discovered(namespace))
   }
 
-  /// Gives the objects that are still there afterwards.
-  private func delete(_ found: DiscoveredResource, in name: String) async throws(APIStatus) -> [JSONValue] {
-    var options = ListOptions(limit: 500)
-    options.onlyMetadata = true
-    do throws(APIStatus) {
-      let there = try await client.listAll(found.resource, in: name, options).items
-      guard !there.isEmpty else { return [] }
-      if found.verbs.contains("deletecollection") {
-        try await client.deleteCollection(
-          found.resource, in: name, ListOptions(), .init(propagation: .background))
-      } else {
-        for object in there {
-          do throws(APIStatus) {
-            try await client.delete(found.resource, object.name, in: name, .init(propagation: .background))
-          } catch {
-            guard error.isNotFound else { throw error }
-          }
-        }
-      }
-      return try await client.listAll(found.resource, in: name, options).items
-    } catch {
-      // A resource that went away, or that can't do this after all, holds nothing back.
-      guard error.isNotFound || error.code == 405 else { throw error }
-      return []
+  private mutating func proceed(_ sweep: NamespaceSweep, in namespace: Namespace, at now: Timestamp)
+    -> ReconcilePlan<Step>
+  {
+    let requests = sweep.requests
+    guard requests.isEmpty else { return .awaiting(requests, then: .swept(namespace, sweep)) }
+    guard let conditions = sweep.remains.conditions(updating: namespace.status.conditions, at: now) else {
+      return conclude(namespace, sweep.remains)
     }
+    return .awaiting(
+      .updateStatus(namespace.with { $0.status.conditions = conditions }), then: .reported(sweep.remains))
+  }
+
+  private mutating func conclude(_ namespace: Namespace, _ remains: NamespaceRemains) -> ReconcilePlan<Step> {
+    var plan = ReconcilePlan<Step>()
+    let passes = deletions[namespace.key]?.passes ?? 0
+    deletions[namespace.key]?.passes += 1
+    if remains.hasFailed {
+      // The conditions tell users what is wrong.
+      plan.requeue(after: .milliseconds(100 << min(passes, 9)))
+    } else if remains.isEmpty || PlantedControllerBug.namespaceFinalizesEarly.isPlanted {
+      let finalized = namespace.with { $0.spec.finalizers.removeAll { $0 == Self.finalizer } }
+      plan.send(.update(finalized, subresource: "finalize"), ignoring: { $0.isNotFound })
+    } else {
+      // Most finalizers run within a moment, so the first passes come soon and only later ones at upstream's pace.
+      plan.requeue(after: passes < 6 ? .milliseconds(100 << passes) : .seconds(remains.seconds / 2 + 1))
+    }
+    return plan
   }
 }

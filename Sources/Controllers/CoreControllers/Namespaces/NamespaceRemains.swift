@@ -1,77 +1,68 @@
 internal import KubeObject
 internal import KubeSchema
+internal import KubeTypes
 
-/// What was found in a namespace that is to be emptied, and what of it the namespace's conditions say.
+/// What is left in a terminating namespace after a pass, and the conditions that report it.
 struct NamespaceRemains: Sendable {
-  /// An object whose finalizers run is looked for again after this many seconds.
-  static let finalizerSeconds = 15
+  /// The estimate, in seconds, for an object that waits for its finalizers.
+  private static let finalizerSeconds = 15
+  /// A grace period may be of any length, but a pod may stop long before its end.
+  private static let longestEstimate = 600
 
   private var objects: [String: Int] = [:]
   private var finalizers: [String: Int] = [:]
   private var failures: [String] = []
   private var undiscovered: [String] = []
-  /// When the rest may be gone.
+  /// An estimate of the time until the remaining objects are gone.
   private(set) var seconds = 0
 
   var isEmpty: Bool { objects.isEmpty }
   var hasFailed: Bool { !failures.isEmpty || !undiscovered.isEmpty }
 
-  mutating func isMissing(groupVersions: [String]) { undiscovered += groupVersions }
+  mutating func failedToDiscover(_ groupVersions: [String]) { undiscovered += groupVersions }
   mutating func failed(_ message: String) { failures.append(message) }
 
-  /// `left` are the objects of a resource that are there after all were deleted; `elapsed` seconds after the
-  /// namespace was.
-  mutating func add(_ resource: GroupVersionResource, _ left: [JSONValue], in namespace: String, elapsed: Int)
-  {
+  /// Adds the objects of a resource that still exist after their deletion, `elapsed` seconds after that of the
+  /// namespace.
+  mutating func add(
+    _ resource: GroupVersionResource, _ left: [ObjectMeta], in namespace: String, elapsed: Int
+  ) {
     guard !left.isEmpty else { return }
     objects["\(resource.resource).\(resource.group)"] = left.count
-    var grace = 0
-    var isFinalizing = false
-    for object in left {
-      grace = max(grace, object.at("metadata", "deletionGracePeriodSeconds")?.int ?? 0)
-      for finalizer in object.at("metadata", "finalizers")?.array ?? [] {
-        finalizers[finalizer.string ?? "", default: 0] += 1
-        isFinalizing = true
-      }
-    }
+    let names = left.flatMap(\.finalizers)
+    for name in names { finalizers[name, default: 0] += 1 }
+    let grace = left.compactMap(\.deletionGracePeriodSeconds).max() ?? 0
     if elapsed < grace {
-      seconds = max(seconds, grace)
-    } else if isFinalizing {
+      seconds = max(seconds, min(grace, Self.longestEstimate))
+    } else if !names.isEmpty {
       seconds = max(seconds, Self.finalizerSeconds)
     } else {
       failures.append("unexpected items still remain in namespace: \(namespace) for gvr: \(resource)")
     }
   }
 
-  /// The namespace's conditions after this; nil where they say it already.
-  func conditions(_ old: [JSONValue], _ clock: Timestamp) -> [JSONValue]? {
+  /// Returns the namespace's new conditions, or nil if the old ones say the same.
+  func conditions(updating old: [NamespaceCondition], at now: Timestamp) -> [NamespaceCondition]? {
     var conditions = old
-    var hasChanged = false
     for wanted in [discovery, parsing, content, remaining, finalizing] {
-      var condition: JSONValue = [
-        "type": .string(wanted.type), "status": wanted.isTrue ? "True" : "False",
-        "lastTransitionTime": .string(clock.text), "reason": .string(wanted.reason),
-        "message": .string(wanted.message),
-      ]
-      guard let index = conditions.firstIndex(where: { $0["type"]?.string == wanted.type }) else {
-        conditions.append(condition)
-        hasChanged = true
-        continue
+      let index = conditions.firstIndex { $0.type == wanted.type }
+      let known = index.map { conditions[$0] }
+      let status: ConditionStatus = wanted.isTrue ? .true : .false
+      let condition = NamespaceCondition.with {
+        $0.type = wanted.type
+        $0.status = status
+        $0.lastTransitionTime = known?.status == status ? known?.lastTransitionTime : now
+        $0.reason = wanted.reason
+        $0.message = wanted.message
       }
-      let known = conditions[index]
-      if known["status"] == condition["status"] {
-        condition["lastTransitionTime"] = known["lastTransitionTime"]
-      }
-      guard known != condition else { continue }
-      conditions[index] = condition
-      hasChanged = true
+      if let index { conditions[index] = condition } else { conditions.append(condition) }
     }
-    return hasChanged ? conditions : nil
+    return conditions == old ? nil : conditions
   }
 
-  private typealias Condition = (type: String, isTrue: Bool, reason: String, message: String)
+  private typealias Report = (type: String, isTrue: Bool, reason: String, message: String)
 
-  private var discovery: Condition {
+  private var discovery: Report {
     let type = "NamespaceDeletionDiscoveryFailure"
     guard !undiscovered.isEmpty else {
       return (type, false, "ResourcesDiscovered", "All resources successfully discovered")
@@ -84,14 +75,14 @@ struct NamespaceRemains: Sendable {
     )
   }
 
-  private var parsing: Condition {
+  private var parsing: Report {
     (
       "NamespaceDeletionGroupVersionParsingFailure", false, "ParsedGroupVersions",
       "All legacy kube types successfully parsed"
     )
   }
 
-  private var content: Condition {
+  private var content: Report {
     let type = "NamespaceDeletionContentFailure"
     guard !failures.isEmpty else {
       return (
@@ -105,7 +96,7 @@ struct NamespaceRemains: Sendable {
     )
   }
 
-  private var remaining: Condition {
+  private var remaining: Report {
     let type = "NamespaceContentRemaining"
     guard !objects.isEmpty else { return (type, false, "ContentRemoved", "All content successfully removed") }
     let each = objects.map { "\($0.key) has \($0.value) resource instances" }.sorted()
@@ -114,7 +105,7 @@ struct NamespaceRemains: Sendable {
     )
   }
 
-  private var finalizing: Condition {
+  private var finalizing: Report {
     let type = "NamespaceFinalizersRemaining"
     guard !finalizers.isEmpty else {
       return (type, false, "ContentHasNoFinalizers", "All content-preserving finalizers finished")

@@ -2,7 +2,7 @@ internal import KubeSchema
 
 /// The kind, name and namespace of an object. They are hashed, because the graph holds them for every object of
 /// the cluster.
-struct ObjectCoordinates: Sendable {
+struct LegacyObjectCoordinates: Sendable {
   /// How a reference that has the object's UID relates to the object.
   enum Match: Sendable {
     case exact
@@ -21,7 +21,7 @@ struct ObjectCoordinates: Sendable {
   }
 
   /// - namespace: that of the dependent, which is empty if it is cluster-scoped.
-  func match(_ reference: OwnerReference, from namespace: String) -> Match {
+  func match(_ reference: LegacyOwnerReference, from namespace: String) -> Match {
     if let own = self.namespace, own != namespace.hashValue { return .otherNamespace }
     return kindAndName == Self.hash(reference.kind.groupKind, reference.name) ? .exact : .otherKindOrName
   }

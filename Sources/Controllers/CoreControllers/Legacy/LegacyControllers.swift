@@ -38,16 +38,17 @@ package enum Controllers {
     await withTaskGroup { group in
       group.addTask { await namespaces.run() }
       group.addTask {
-        await NamespaceController(client: client, namespaces: namespaces, delay: options.namespaceDelay).run()
+        await LegacyNamespaceController(client: client, namespaces: namespaces, delay: options.namespaceDelay)
+          .run()
       }
-      group.addTask { await ServiceAccountController().run(client, namespaces: namespaces) }
+      group.addTask { await LegacyServiceAccountController().run(client, namespaces: namespaces) }
       if !options.caBundle.isEmpty {
         group.addTask {
-          await RootCAPublisher(caBundle: options.caBundle).run(client, namespaces: namespaces)
+          await LegacyRootCAPublisher(caBundle: options.caBundle).run(client, namespaces: namespaces)
         }
       }
-      group.addTask { await GarbageCollector(client).run() }
-      group.addTask { await ClusterRoleController(client: client).run() }
+      group.addTask { await LegacyGarbageCollector(client).run() }
+      group.addTask { await LegacyClusterRoleController(client: client).run() }
     }
   }
 }

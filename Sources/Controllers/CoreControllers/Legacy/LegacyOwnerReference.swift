@@ -2,8 +2,8 @@ internal import KubeObject
 internal import KubeSchema
 
 /// What an object says of one that it belongs to.
-struct OwnerReference: Sendable, Hashable {
-  let id: ObjectID
+struct LegacyOwnerReference: Sendable, Hashable {
+  let id: LegacyObjectID
   let uid: String
   let kind: GroupVersionKind
   let name: String
@@ -12,7 +12,7 @@ struct OwnerReference: Sendable, Hashable {
   init?(_ value: JSONValue) {
     guard let uid = value["uid"]?.string, !uid.isEmpty else { return nil }
     self.uid = uid
-    id = ObjectID(uid)
+    id = LegacyObjectID(uid)
     let version = value.apiVersion
     let slash = version.firstIndex(of: "/")
     kind = GroupVersionKind(
@@ -22,7 +22,7 @@ struct OwnerReference: Sendable, Hashable {
     isBlocking = value["blockOwnerDeletion"]?.bool ?? false
   }
 
-  static func all(of object: JSONValue) -> [OwnerReference] {
-    (object.at("metadata", "ownerReferences")?.array ?? []).compactMap(OwnerReference.init)
+  static func all(of object: JSONValue) -> [LegacyOwnerReference] {
+    (object.at("metadata", "ownerReferences")?.array ?? []).compactMap(LegacyOwnerReference.init)
   }
 }
