@@ -1,0 +1,33 @@
+internal import KubeObject
+internal import KubeTypes
+
+/// The contents of an Endpoints object in the terms of EndpointSlices.
+struct MirroredEndpoints {
+  private(set) var groups: [SliceGroup: [SliceEndpoint]] = [:]
+  /// How many addresses are no IP addresses.
+  private(set) var invalidCount = 0
+  /// How many addresses are over the limit of their subset.
+  private(set) var excessCount = 0
+
+  /// Ready addresses are mirrored first.
+  init(_ endpoints: Endpoints, limitPerSubset: Int) {
+    for subset in endpoints.subsets.map(Subset.init).repacked {
+      var room = limitPerSubset
+      for (position, address) in (subset.ready + subset.notReady).enumerated() {
+        guard room > 0 else {
+          excessCount += subset.count - position
+          break
+        }
+        guard let ip = IPAddress(address.ip)?.unmapped else {
+          invalidCount += 1
+          continue
+        }
+        room -= 1
+        groups[SliceGroup(addressType: ip.family.rawValue, ports: subset.ports), default: []].append(
+          SliceEndpoint(
+            addresses: [ip.text], hostname: address.hostname.isEmpty ? nil : address.hostname,
+            nodeName: address.nodeName, target: address.target, isReady: position < subset.ready.count))
+      }
+    }
+  }
+}
