@@ -88,7 +88,7 @@ struct ServiceAccountAdmission: AdmissionPlugin {
       return known
     }
     for attempt in 0..<(name == "default" ? 10 : 1) {
-      if attempt > 0 {
+      if attempt > 0, pause > .zero {
         do { try await Task.sleep(for: pause) } catch { return nil }
       }
       let found = try await reader.object(.serviceAccounts, namespace: namespace, name: name, isNewest: true)

@@ -11,6 +11,7 @@ extension Registry {
   func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall) throws(APIStatus)
     -> JSONValue
   {
+    guard environment.tracksManagedFields else { return new }
     let served = call.scope.served
     var before: JSONValue?
     if let live { before = try versioned(live, as: served.kind) }

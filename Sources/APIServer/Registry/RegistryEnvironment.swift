@@ -10,6 +10,8 @@ package struct RegistryEnvironment: Sendable {
   /// Below the number given.
   package var random: @Sendable (Int) -> Int
   package var admission: any AdmissionSteps
+  /// Whether writes other than server-side apply record their managed fields. Simulations save that time.
+  package var tracksManagedFields = true
 
   package init(
     now: @escaping @Sendable () -> Timestamp, makeUID: @escaping @Sendable () -> String,

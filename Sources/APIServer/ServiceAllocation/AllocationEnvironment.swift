@@ -6,6 +6,8 @@ package struct AllocationEnvironment: Sendable {
   package var makeUID: @Sendable () -> String
   /// Any 64 bits.
   package var random: @Sendable () -> UInt64
+  /// Runs the allocator's own tasks; nil for the global executor. A simulation keeps them on its thread.
+  package var executor: (any TaskExecutor)?
 
   package init(
     now: @escaping @Sendable () -> Timestamp, makeUID: @escaping @Sendable () -> String,

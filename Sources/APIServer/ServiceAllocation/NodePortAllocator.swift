@@ -34,7 +34,7 @@ actor NodePortAllocator {
       waiting.append((order, done))
       if !isWriting {
         isWriting = true
-        Task { await self.work() }
+        Task(executorPreference: environment.executor) { await self.work() }
       }
     }
     return try result.get()
