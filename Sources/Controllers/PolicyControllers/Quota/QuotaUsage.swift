@@ -1,0 +1,61 @@
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+
+/// What objects use, under the names that a quota's `hard` has for it.
+struct QuotaUsage: Equatable {
+  private var amounts: [String: Quantity] = [:]
+  /// When a terminating pod stops counting although it still exists.
+  private(set) var nextExpiry: Timestamp?
+
+  subscript(_ name: String) -> Quantity { amounts[name] ?? Quantity(0) }
+
+  mutating func add(_ pod: Pod, at now: Timestamp) {
+    add(1, to: "count/pods")
+    guard !pod.isTerminal else { return }
+    // A pod on a lost node must not block its replacement for ever.
+    if let deletion = pod.metadata.deletionTimestamp,
+      let gracePeriod = pod.metadata.deletionGracePeriodSeconds
+    {
+      let expiry = deletion.adding(seconds: Int64(gracePeriod))
+      guard now < expiry else { return }
+      nextExpiry = min(expiry, nextExpiry ?? expiry)
+    }
+    add(1, to: "pods")
+    for (name, amount) in pod.requests(.includingStatus) {
+      let isNative = QuotaSource.computeResources.contains(name) || name.hasPrefix("hugepages-")
+      if isNative { add(amount, to: name) }
+      if isNative || QuotaSource.isExtended(name[...]) { add(amount, to: "requests." + name) }
+    }
+    for (name, amount) in pod.limits(.includingStatus) where QuotaSource.computeResources.contains(name) {
+      add(amount, to: "limits." + name)
+    }
+  }
+
+  mutating func add(_ service: Service) {
+    add(1, to: "services")
+    add(1, to: "count/services")
+    let spec = service.spec
+    let isLoadBalancer = spec.type == "LoadBalancer"
+    if isLoadBalancer { add(1, to: "services.loadbalancers") }
+    guard isLoadBalancer || spec.type == "NodePort" else { return }
+    let allocatesAll = !isLoadBalancer || spec.allocateLoadBalancerNodePorts != false
+    add(spec.ports.count { allocatesAll || $0.nodePort != 0 }, to: "services.nodeports")
+  }
+
+  mutating func add(_ claim: PersistentVolumeClaim) {
+    add(1, to: "count/persistentvolumeclaims")
+    // A request that was lowered after a failed expansion frees nothing that was allocated (KEP-1790).
+    var size = max(claim.requestedStorage, claim.status.allocatedResources["storage"] ?? Quantity(0))
+    if size < Quantity(size.value) { size = Quantity(size.value, format: size.format) }
+    let className = claim.className
+    for prefix in className.isEmpty ? [""] : ["", className + QuotaSource.storageClassInfix] {
+      add(1, to: prefix + "persistentvolumeclaims")
+      add(size, to: prefix + "requests.storage")
+    }
+  }
+
+  private mutating func add(_ count: Int, to name: String) { add(Quantity(Int64(count)), to: name) }
+
+  private mutating func add(_ amount: Quantity, to name: String) { amounts[name] = self[name] + amount }
+}
