@@ -1,0 +1,102 @@
+import ControllerRuntime
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import Kubelet
+
+/// What the simulated runtime never does: slow calls, failed calls and sandboxes that die.
+@Suite("A pod's worker on a runtime that is slow or fails")
+struct PodWorkerTests {
+  private var worker: PodWorker
+  private var state = PodRuntimeState()
+  private var time = ComponentTime(now: Timestamp(seconds: 1000), uptime: .zero)
+  private var pending: [RuntimeCall] = []
+
+  init() throws {
+    let yaml = "{metadata: {name: web, uid: u}, spec: {containers: [{name: main, image: a}]}}"
+    worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))))
+    worker.admit(at: time)
+    step()
+    complete()
+    state.sandbox = Sandbox(id: "s0", attempt: 0, isReady: true, addresses: [])
+    complete()
+    complete()
+  }
+
+  private var operations: [String] { pending.map { String("\($0.operation)".prefix { $0 != "(" }) } }
+  private var phase: PodPhase { PodStatusReport(worker, now: time.now).status(hostIP: "").phase }
+
+  private mutating func step(_ change: (inout PodWorker, inout PodActions) -> Void = { _, _ in }) {
+    var actions = PodActions(podUID: "u", at: time)
+    change(&worker, &actions)
+    worker.step(podCIDRs: [], mayStart: true, &actions)
+    pending += actions.calls
+  }
+
+  private mutating func complete(error: String? = nil) {
+    let result = RuntimeResult(pending.removeFirst(), error: error, state: state)
+    step { $0.receive(result, &$1) }
+  }
+
+  private mutating func create() {
+    state.containers = [
+      ContainerInstance(id: "c0", name: "main", sandboxID: "s0", attempt: 0, image: "a", imageID: "")
+    ]
+    complete()
+  }
+
+  private mutating func start() {
+    state.containers[0].startedAt = time.now
+    complete()
+  }
+
+  @Test("given a call in flight, then further steps do not repeat it")
+  mutating func noRepetition() {
+    step()
+
+    #expect(operations == ["createContainer"])
+  }
+
+  @Test("given a deletion while a container starts, then the pod ends only after that has been stopped")
+  mutating func deletionDuringStart() {
+    create()
+
+    step { worker, _ in
+      worker.update(worker.pod.with { $0.metadata.deletionTimestamp = Timestamp(seconds: 1) })
+    }
+    #expect(phase == .pending)
+
+    start()
+    #expect(operations == ["stopContainer"] && phase == .running)
+
+    state.containers[0].exit = ContainerInstance.Exit(code: 143, finishedAt: time.now)
+    complete()
+    #expect(phase == .failed)
+    #expect(operations == [], "the sandbox keeps its address until the API has the phase")
+  }
+
+  @Test("given a call that fails, then the status says why, and it is retried after a pause")
+  mutating func failure() {
+    complete(error: "no space left")
+    #expect(worker.containers[0].waiting?.message == "no space left" && operations == [])
+
+    time.uptime += .seconds(10)
+    step()
+    #expect(operations == ["createContainer"])
+  }
+
+  @Test("given a sandbox that dies, then it is stopped before another is run")
+  mutating func deadSandbox() {
+    create()
+    start()
+
+    state.sandbox?.isReady = false
+    step { [state] in $0.observe(state, &$1) }
+    #expect(operations == ["stopSandbox"])
+
+    state.containers[0].exit = ContainerInstance.Exit(code: 137, finishedAt: time.now)
+    complete()
+    #expect(operations == ["runSandbox"] && phase == .running)
+  }
+}
