@@ -40,9 +40,15 @@ struct HeartbeatMonitor: Sendable {
   /// The last sign that heartbeats could not get through: a failed or slow probe, or most nodes overdue at once.
   private var lastDisturbance: Duration?
   /// The last time at which most nodes were overdue or silent.
-  private(set) var lastMassSilence: Duration?
+  private var lastMassSilence: Duration?
+  private var isMassSilence = false
 
   func state(of node: String) -> State? { entries[node]?.state }
+
+  /// The last time at which most nodes were silent, unless that is over and this node was heard afterwards.
+  func lastMassSilence(affecting node: String) -> Duration? {
+    lastMassSilence.flatMap { isMassSilence || (entries[node]?.lastHeard ?? $0) <= $0 ? $0 : nil }
+  }
 
   /// The time at which the node becomes overdue, if it is alive.
   func overdueTime(of node: String) -> Duration? {
@@ -101,7 +107,8 @@ struct HeartbeatMonitor: Sendable {
       }
     }
     if late > alive { lastDisturbance = uptime }
-    if countedAlive * 2 < counted { lastMassSilence = uptime }
+    isMassSilence = countedAlive * 2 < counted
+    if isMassSilence { lastMassSilence = uptime }
     if let firstOverdue {
       if lastAnswer == nil { lastAnswer = uptime }
       return .probe(firstOverdue)

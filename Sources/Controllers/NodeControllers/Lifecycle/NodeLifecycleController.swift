@@ -326,7 +326,10 @@ struct NodeLifecycleController: Reconciler {
     if node.spec.taints.contains(where: ConditionTaints.isEvicting) { return true }
 
     // Nodes come back one by one after a general fault, and the last ones must get their chance.
-    var doubts = [monitor.lastMassSilence, wasSuspended ? uptime : suspensionChange].compactMap { $0 }
+    var doubts = monitor.lastMassSilence(affecting: node.name).map { [$0] } ?? []
+    if let resumption = wasSuspended ? uptime : suspensionChange, record.readinessSince <= resumption {
+      doubts.append(resumption)
+    }
     if record.readiness == .unreachable && monitor.state(of: node.name) != .silent {
       doubts.append(record.readinessSince)
     }

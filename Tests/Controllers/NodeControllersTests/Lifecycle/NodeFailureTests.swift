@@ -166,6 +166,37 @@ struct NodeFailureTests {
     #expect(fleet.evictedPods == [])
   }
 
+  @Test func aNodeThatDiesAfterAGeneralFaultIsTaintedAtOnce() throws {
+    let fleet = try NodeFleet(nodes: 3)
+    fleet.silent = ["n0", "n1", "n2"]
+    try fleet.advance(15)
+    fleet.silent = []
+    for node in ["n0", "n1", "n2"] { try fleet.post("Ready", "True", on: node) }
+    try fleet.advance(2)
+
+    fleet.silent = ["n1"]
+    try fleet.advance(4.3)
+    #expect(fleet.evictingNodes == ["n1"])
+  }
+
+  @Test func aRenewalQueuesNothing() {
+    var controller = NodeLifecycleController(.init())
+    var context = ReconcileContext(cache: Cache(for: controller), now: Timestamp(seconds: 0))
+    func lease(_ second: Int64) -> Lease {
+      Lease([
+        "metadata": ["namespace": "kube-node-lease", "name": "n"],
+        "spec": ["renewTime": .string(Timestamp(seconds: second).microText)],
+      ])
+    }
+    _ = controller.observe(context.cache.put(Node(["metadata": ["name": "n"]])), in: context)
+    _ = controller.reconcile(NodeLifecycleController.monitorKey, in: context)
+
+    context.uptime = .seconds(10)
+    #expect(controller.observe(context.cache.put(lease(10)), in: context) == [])
+    #expect(
+      controller.reconcile(NodeLifecycleController.monitorKey, in: context).requeueAfter == .seconds(30))
+  }
+
   @Test func nodesOfAZoneAreTaintedOneInTenSeconds() throws {
     let fleet = try NodeFleet(nodes: 5)
     fleet.silent = ["n0", "n1"]
