@@ -1,0 +1,31 @@
+import ControllerRuntime
+import KubeSchema
+import KubeTypes
+
+/// The watches of the scheduler. The roles of `system:kube-scheduler` allow all of them.
+enum Feed: Int, CaseIterable, Sendable {
+  case nodes, pods, namespaces, services, replicationControllers, replicaSets, statefulSets, disruptionBudgets
+  case claims, volumes, storageClasses, csiNodes, csiDrivers, storageCapacities, volumeAttachments
+
+  var id: SubscriptionID { SubscriptionID(rawValue) }
+
+  var subscription: Subscription {
+    switch self {
+    case .nodes: Subscription(Node.resource)
+    case .pods: Subscription(Pod.resource, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed")
+    case .namespaces: Subscription(Namespace.resource, onlyMetadata: true)
+    case .services: Subscription(Service.resource)
+    case .replicationControllers: Subscription(ReplicationController.resource)
+    case .replicaSets: Subscription(ReplicaSet.resource)
+    case .statefulSets: Subscription(StatefulSet.resource)
+    case .disruptionBudgets: Subscription(PodDisruptionBudget.resource)
+    case .claims: Subscription(PersistentVolumeClaim.resource)
+    case .volumes: Subscription(PersistentVolume.resource)
+    case .storageClasses: Subscription(StorageClass.resource)
+    case .csiNodes: Subscription(CSINode.resource)
+    case .csiDrivers: Subscription(CSIDriver.resource)
+    case .storageCapacities: Subscription(CSIStorageCapacity.resource)
+    case .volumeAttachments: Subscription(VolumeAttachment.resource)
+    }
+  }
+}

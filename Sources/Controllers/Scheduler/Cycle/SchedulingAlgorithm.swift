@@ -1,0 +1,157 @@
+import Bytes
+
+/// What the algorithm decided for one pod.
+enum Decision: Sendable {
+  struct Failure: Sendable {
+    var message: String
+    var remedies: ClusterChanges
+    /// The node that the pod is nominated for from now on, or an empty string.
+    var nominatedNode = ""
+    /// The pods to remove from that node, the most important first.
+    var victims: [PodInfo] = []
+    var triedPreemption = false
+  }
+
+  case place(node: String, volumes: VolumePlan)
+  case unschedulable(Failure)
+}
+
+/// Chooses a node for one pod at a time. It leaves the pods of the cluster as they are.
+struct SchedulingAlgorithm: Sendable {
+  private static let signatureLimit = 32
+  private static let smallestSample = 100
+
+  let profiles: [SchedulerProfile]
+  private var random: SplitMix64
+  private var results: [Interned<PodSignature>: SignatureResults] = [:]
+  /// Where the next search starts in the order of the nodes, so that every node gets its turn.
+  private var cursor = 0
+
+  init(profiles: [SchedulerProfile], seed: UInt64) {
+    self.profiles = profiles
+    random = SplitMix64(seed: seed)
+  }
+
+  mutating func decide(_ pod: PodRequest, nominatedNode: String = "", in cluster: inout ClusterState)
+    -> Decision
+  {
+    guard cluster.nodes.count > 0 else {
+      return .unschedulable(.init(message: "no nodes available to schedule pods", remedies: .node))
+    }
+    var cycle: SchedulingCycle
+    do {
+      cycle = try beginCycle(for: pod, in: &cluster)
+    } catch {
+      return .unschedulable(failure(of: pod, because: error, nodeCount: cluster.nodes.count))
+    }
+    defer { endCycle(cycle) }
+
+    var found = Candidates()
+    if let slot = cluster.nodes.slot(ofNode: nominatedNode), cycle.rejection(by: slot, in: &cluster).isEmpty {
+      found.slots = [slot]
+    } else {
+      found = search(&cycle, in: &cluster)
+    }
+    guard let first = found.slots.first else {
+      return .unschedulable(failure(&cycle, found.rejected, nominatedNode: nominatedNode, in: &cluster))
+    }
+    let slot =
+      found.slots.count == 1 ? first : cycle.scores(of: found.slots, in: &cluster).best(using: &random)
+    return .place(
+      node: cluster.nodes.names[slot], volumes: cycle.volumes?.plan(on: slot, in: cluster) ?? .init())
+  }
+
+  /// The cycle takes the cached results, so that it can change them in place, until `endCycle`.
+  mutating func beginCycle(
+    for pod: PodRequest, in cluster: inout ClusterState
+  ) throws(PodProblem) -> SchedulingCycle {
+    let profile = profiles[pod.signature.value.profile]
+    let cached =
+      results.removeValue(forKey: pod.signature) ?? SignatureResults(pod.signature.value, profile: profile)
+    return try SchedulingCycle(pod, profile: profile, results: cached, in: &cluster)
+  }
+
+  mutating func endCycle(_ cycle: SchedulingCycle) {
+    guard cycle.results.evaluator.nodeNames == nil else { return }
+    if results.count >= Self.signatureLimit { results.removeAll() }
+    results[cycle.pod.signature] = cycle.results
+  }
+
+  /// Filters nodes until enough of them fit. If none does, every node has been looked at.
+  private mutating func search(_ cycle: inout SchedulingCycle, in cluster: inout ClusterState) -> Candidates {
+    if let names = cycle.results.evaluator.nodeNames {
+      var named = Candidates(slots: names.compactMap(cluster.nodes.slot(ofNode:)))
+      cycle.filter(&named, in: &cluster)
+      return named
+    }
+    let order = cluster.nodeOrder()
+    let wanted = Self.sampleSize(nodeCount: order.count, percentage: cycle.profile.percentageOfNodesToScore)
+    var fitting: [NodeSlot] = []
+    var batch = Candidates()
+    var remaining = order.count
+    while remaining > 0, fitting.count < wanted {
+      if cursor >= order.count { cursor = 0 }
+      let size = min(max(wanted - fitting.count, Self.smallestSample), remaining, order.count - cursor)
+      batch.slots.removeAll(keepingCapacity: true)
+      batch.slots += order[cursor..<cursor + size]
+      // The reasons matter only if no node fits.
+      if !fitting.isEmpty { batch.rejected.removeAll(keepingCapacity: true) }
+      cycle.filter(&batch, in: &cluster)
+      fitting += batch.slots
+      cursor += size
+      remaining -= size
+    }
+    return Candidates(slots: fitting, rejected: batch.rejected)
+  }
+
+  /// Returns how many fitting nodes are enough to choose from. Without a percentage, Kubernetes takes half of a
+  /// small cluster and a tenth of one with 5,000 nodes.
+  static func sampleSize(nodeCount: Int, percentage: Int) -> Int {
+    let percentage = percentage > 0 ? percentage : max(50 - nodeCount / 125, 5)
+    return min(max(nodeCount * percentage / 100, smallestSample), nodeCount)
+  }
+
+  // MARK: Failures
+
+  private func failure(of pod: PodRequest, because problem: PodProblem, nodeCount: Int) -> Decision.Failure {
+    let profile = profiles[pod.signature.value.profile]
+    var message = Diagnosis.summary(nodeCount: nodeCount, problem.message)
+    if profile.preempts, !pod.constraints.value.hasResourceClaims {
+      let outcome = Preemption.outcomeWithoutCandidates(for: pod, nodeCount: nodeCount)
+      message += Self.postFilterMessage(outcome, profile: profile)
+    }
+    return Decision.Failure(message: message, remedies: problem.remedies)
+  }
+
+  private mutating func failure(
+    _ cycle: inout SchedulingCycle, _ rejected: [Candidates.Rejected], nominatedNode: String,
+    in cluster: inout ClusterState
+  ) -> Decision.Failure {
+    var diagnosis = Diagnosis()
+    for node in rejected { diagnosis.add(node.reason) }
+    diagnosis.add(.notNamed, nodes: cluster.nodes.count - rejected.count)
+    var failure = Decision.Failure(
+      message: diagnosis.summary(for: cycle.pod.info.footprint.value.requests), remedies: diagnosis.remedies)
+    guard cycle.profile.preempts else { return failure }
+
+    failure.triedPreemption = true
+    let outcome = Preemption.run(&cycle, rejected, nominatedNode: nominatedNode, in: &cluster, using: &random)
+    failure.message += Self.postFilterMessage(outcome, profile: cycle.profile)
+    switch outcome {
+    case .preempt(let slot, let victims):
+      (failure.nominatedNode, failure.victims) = (cluster.nodes.names[slot], victims)
+    case .notEligible: failure.nominatedNode = nominatedNode
+    case .impossible: break
+    }
+    return failure
+  }
+
+  private static func postFilterMessage(_ outcome: Preemption.Outcome, profile: SchedulerProfile) -> String {
+    switch outcome {
+    case .preempt: ""
+    case .notEligible(let reason), .impossible(let reason):
+      // Kubernetes' DynamicResources plugin puts these words into every summary, so readers expect them.
+      (profile.mentionsClaims ? " no new claims to deallocate," : "") + " preemption: \(reason)"
+    }
+  }
+}

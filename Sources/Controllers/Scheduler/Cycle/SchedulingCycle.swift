@@ -1,0 +1,113 @@
+import KubeObject
+
+/// The plugins, prepared for one pod. The cluster must not change while a cycle is in use, except for "what if".
+struct SchedulingCycle: Sendable {
+  let pod: PodRequest
+  let profile: SchedulerProfile
+  let volumes: PodVolumes?
+  var results: SignatureResults
+  private let spread: PodTopologySpread
+  private let affinity: InterPodAffinity
+  /// The other pods whose room this one must leave free, by node.
+  private var rivals: [NodeSlot: [PodInfo]] = [:]
+
+  /// Whether the filters read the counts of affinity and spreading.
+  var readsTopology: Bool { spread.hasRequirements || affinity.hasRequirements }
+
+  init(
+    _ pod: PodRequest, profile: SchedulerProfile, results: consuming SignatureResults,
+    in cluster: inout ClusterState
+  ) throws(PodProblem) {
+    if results.evaluator.nodeNames?.isEmpty == true {
+      throw PodProblem(message: "pod affinity terms conflict", remedies: [])
+    }
+    if pod.constraints.value.hasResourceClaims {
+      throw PodProblem(
+        message: "the pod has resource claims, and dynamic resource allocation is not supported", remedies: []
+      )
+    }
+    volumes = try PodVolumes(pod.info, filters: profile.filters, in: cluster.storage)
+    self.pod = pod
+    self.profile = profile
+    self.results = results
+    cluster.topology.trim()
+    spread = PodTopologySpread(pod, profile: profile, in: &cluster)
+    affinity = InterPodAffinity(pod.info, profile: profile, in: &cluster)
+    for (node, nominated) in cluster.nominations {
+      let ahead = nominated.filter { $0.priority >= pod.info.priority && $0.key != pod.info.key }
+      if !ahead.isEmpty, let slot = cluster.nodes.slot(ofNode: node) { rivals[slot] = ahead }
+    }
+  }
+
+  // MARK: Filtering
+
+  /// Keeps the nodes that fit. A node with nominated pods must fit both with and without them.
+  mutating func filter(_ candidates: inout Candidates, in cluster: inout ClusterState) {
+    if !rivals.isEmpty {
+      candidates.filter { slot in
+        guard let pods = rivals[slot] else { return [] }
+        for pod in pods { cluster.count(pod, on: slot, sign: 1, withTopology: readsTopology) }
+        defer { for pod in pods { cluster.count(pod, on: slot, sign: -1, withTopology: readsTopology) } }
+        var single = Candidates(slots: [slot])
+        runFilters(&single, in: cluster)
+        return single.rejected.first?.reason ?? []
+      }
+    }
+    runFilters(&candidates, in: cluster)
+  }
+
+  mutating func rejection(by slot: NodeSlot, in cluster: inout ClusterState) -> Rejection {
+    var single = Candidates(slots: [slot])
+    filter(&single, in: &cluster)
+    return single.rejected.first?.reason ?? []
+  }
+
+  /// The order is Kubernetes', as the first filter that fails gives the reason.
+  private mutating func runFilters(_ candidates: inout Candidates, in cluster: ClusterState) {
+    results.filter(&candidates, in: cluster.nodes)
+    volumes?.filter(&candidates, in: cluster)
+    spread.filter(&candidates, in: cluster.topology)
+    affinity.filter(&candidates, in: cluster.topology)
+    let features = pod.constraints.value.features
+    if !features.isEmpty, profile.filters.contains(.nodeDeclaredFeatures) {
+      candidates.filter {
+        cluster.nodes.infos[$0]?.features.isSuperset(of: features) == true ? [] : .features
+      }
+    }
+  }
+
+  // MARK: Scoring
+
+  func scores(of slots: [NodeSlot], in cluster: inout ClusterState) -> Scores {
+    var scores = nodeScores(of: slots, in: cluster.nodes)
+    let weights = profile.weights
+    if weights.podTopologySpread > 0 {
+      spread.score(&scores, weight: weights.podTopologySpread, for: pod, in: &cluster)
+    }
+    if weights.interPodAffinity > 0 { affinity.score(&scores, profile: profile, for: pod.info, in: &cluster) }
+    if weights.imageLocality > 0 {
+      ImageLocality.score(&scores, weight: weights.imageLocality, for: pod.constraints.value, in: cluster)
+    }
+    return scores
+  }
+
+  /// Returns the scores for resources, taints and node affinity. The last two are relative to the best node.
+  private func nodeScores(of slots: [NodeSlot], in nodes: NodeTable) -> Scores {
+    let (taintWeight, affinityWeight) = (profile.weights.taintToleration, profile.weights.nodeAffinity)
+    var (mostTaints, highestPreference): (Int32, Int32) = (0, 0)
+    var totals = [Int](repeating: 100 * taintWeight, count: slots.count)
+    for position in slots.indices {
+      let result = results.result(for: slots[position], in: nodes)
+      totals[position] += Int(result.resourceScore)
+      mostTaints = max(mostTaints, result.discouragements)
+      highestPreference = max(highestPreference, result.preference)
+    }
+    guard mostTaints > 0 || highestPreference > 0 else { return Scores(slots: slots, totals: totals) }
+    for position in slots.indices {
+      let result = results.result(for: slots[position], in: nodes)
+      totals[position] -= taintWeight * (100 * Int(result.discouragements) / Int(max(mostTaints, 1)))
+      totals[position] += affinityWeight * (100 * Int(result.preference) / Int(max(highestPreference, 1)))
+    }
+    return Scores(slots: slots, totals: totals)
+  }
+}
