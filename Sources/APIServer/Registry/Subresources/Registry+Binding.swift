@@ -40,6 +40,12 @@ extension Registry {
     }
     let uid = binding.at("metadata", "uid")?.string ?? ""
     if !uid.isEmpty { try checkIdentity(binding, pod, scope) }
+    let (meant, there) = (binding.resourceVersion, pod.resourceVersion)
+    if !meant.isEmpty, meant != there {
+      throw scope.conflict(
+        "Precondition failed: ResourceVersion in precondition: \(meant), ResourceVersion in object meta: \(there)"
+      )
+    }
     if pod.at("metadata", "deletionTimestamp")?.string != nil {
       throw refuse("pod \(scope.name) is being deleted, cannot be assigned to a host")
     }
