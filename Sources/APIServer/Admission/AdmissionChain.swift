@@ -27,7 +27,8 @@ package struct AdmissionChain: AdmissionSteps {
   ///   most.
   package init(
     reader: any ObjectReader, authorizer: ClusterAuthorizer, random: @escaping @Sendable (Int) -> Int,
-    accountPause: Duration = .milliseconds(150)
+    accountPause: Duration = .milliseconds(150),
+    tolerationSeconds: DefaultTolerationSeconds = DefaultTolerationSeconds()
   ) {
     let signers = SignerPermission(authorizer: authorizer)
     let all: [any AdmissionPlugin] = [
@@ -37,7 +38,7 @@ package struct AdmissionChain: AdmissionSteps {
       NodeRestriction(reader: reader, authorizer: authorizer),
       TaintNodesByCondition(),
       PodPriority(reader: reader),
-      DefaultTolerationSeconds(),
+      tolerationSeconds,
       DefaultStorageClass(reader: reader),
       ClaimResize(reader: reader),
       RuntimeClassAdmission(reader: reader),

@@ -2,8 +2,13 @@ package import KubeObject
 
 extension Backend {
   /// The kubelet of a node, as the node's status tells. Throws 500 where it tells no address of a kind that
-  /// is used.
+  /// is used, and 400 for a simulated node, which has no kubelet to connect to.
   package static func kubelet(of node: JSONValue, _ options: ForwardingOptions) throws(APIStatus) -> Backend {
+    guard node.labels["tern.dev/simulated"]?.string != "true" else {
+      throw .badRequest(
+        "node \(node.name) is simulated: no container runs there, so its pods have no logs, and nothing can "
+          + "be executed in them or forwarded to them")
+    }
     let told = node.at("status", "daemonEndpoints", "kubeletEndpoint", "Port")?.int ?? 0
     return Backend(
       secure: true, host: try address(of: node, options.addressTypes),

@@ -8,10 +8,11 @@ import NIOCore
 struct StatusCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "status",
-    abstract: "Show the status of a cluster's members and API servers.",
+    abstract: "Show the status of a cluster's members, API servers and nodes.",
     discussion: """
       The member list comes from the first endpoint that responds. API servers are shown if their \
-      credentials are in the data directory and --endpoints is not set.
+      credentials are in the data directory and --endpoints is not set. With a [nodes] section, so are the \
+      schedulers, the controller managers and the nodes.
 
       Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
       quorum.

@@ -9,7 +9,8 @@ struct UpCommand: ParsableCommand {
     discussion: """
       Starts a process for each member in the configuration file, for each API server in its [kubernetes] \
       section, and for a load balancer in front of the API servers. It writes a kubeconfig next to their \
-      certificates and prints its path.
+      certificates and prints its path. With a [nodes] section it also starts two schedulers, two \
+      controller managers and the simulated nodes.
 
       On a terminal it shows the leader, terms, indexes, write rate and lag, and has keys to kill, pause and \
       restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \
@@ -27,7 +28,7 @@ struct UpCommand: ParsableCommand {
   @Flag(
     help: """
       Start servers again whenever they exit. With --detach, a background process does so until `tern down`, \
-      and logs to up.log in the data directory.
+      and logs to up.log in the data directory. A killed node stays down until its pods have been replaced.
       """)
   var restart = false
 

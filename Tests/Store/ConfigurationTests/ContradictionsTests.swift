@@ -194,6 +194,32 @@ struct ContradictionsTests {
   }
 
   @Test(
+    "Mistakes in [nodes] are named",
+    arguments: [
+      ("count", "", .missingKey, "nodes.count"),
+      ("count", "count = 5001", .outOfRange, "nodes.count"),
+      ("runtime", "runtime = \"containerd\"", .notSupported, "nodes.runtime"),
+      ("runtime", "runtime = \"docker\"", .outOfRange, "nodes.runtime"),
+      ("#lease-duration", "lease-duration = \"2.5s\"", .badDuration, "nodes.lease-duration"),
+      ("name = \"a\"", "name = \"node-1\"", .duplicateName, "members[0].name"),
+    ] as [(String, String, ConfigurationIssue.Kind, String)])
+  func nodes(old: String, new: String, kind: ConfigurationIssue.Kind, key: String) {
+    let found = issues(replacing: old, with: new)
+
+    #expect(found.map(\.kind) == [kind])
+    #expect(found.map(\.key) == [key])
+  }
+
+  @Test("Nodes need the Kubernetes API")
+  func nodesWithoutAPI() {
+    let text = ["[kubernetes]", "address =", "replicas ="].reduce(ClusterConfiguration.exampleText) {
+      $0.replacing("\n" + $1, with: "\n#" + $1)
+    }
+
+    #expect(issues(in: text).map(\.key) == ["nodes"])
+  }
+
+  @Test(
     "Mistakes in [snapshots] are named",
     arguments: [
       ("keep = 3", "snapshots.directory"), ("directory = \"x\"\nkeep = 0", "snapshots.keep"),

@@ -39,6 +39,17 @@ struct StatusReportTests {
     #expect(report.text().hasSuffix("quorum: 2 of 3 members reachable; leader is a"))
   }
 
+  @Test("given many nodes, then the text shows those that are not ready, and the totals")
+  func manyNodes() {
+    var report = report(member(1, leader: 1))
+    report.nodes = (1...100).map { .init(name: "node-\($0)", ready: $0 != 77, simulated: true, pods: 2) }
+
+    let text = report.text()
+
+    #expect(text.contains("node-77") && !text.contains("node-78"))
+    #expect(text.contains("99 of 100 nodes ready, with 200 pods"))
+  }
+
   @Test("given different terms, no leader, or agreement only with a learner, then there is no quorum")
   func noQuorum() {
     #expect(!report(member(1, leader: 1), member(2, leader: 1, term: 1), unreachable).hasQuorum)

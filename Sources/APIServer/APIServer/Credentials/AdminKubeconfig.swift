@@ -1,11 +1,12 @@
 internal import Bytes
 internal import PKI
 
-/// The text of `admin.conf`, given the PEM files that it embeds.
+/// The text of `admin.conf` or of a component's kubeconfig, given the PEM files that it embeds.
 struct AdminKubeconfig {
   var ca: [UInt8]
   var certificate: [UInt8]
   var key: [UInt8]
+  var user = "kubernetes-admin"
 
   private static let certificateField = "client-certificate-data"
 
@@ -13,13 +14,13 @@ struct AdminKubeconfig {
   /// other was written or edited by somebody else: only an older certificate for our key is renewed in it.
   func text(replacing present: String?, server: String?) -> String? {
     let encoded = [ca, certificate, key].map { Base64.encode($0) }
-    guard let present else { return server.map { Self.render(encoded, server: $0) } }
+    guard let present else { return server.map { render(encoded, server: $0) } }
     let embedded = ["certificate-authority-data", Self.certificateField, "client-key-data"].map {
       Self.values(of: $0, in: present).first ?? ""
     }
     let presentServer = Self.values(of: "server", in: present).first ?? ""
-    if present == Self.render(embedded, server: presentServer) {
-      return Self.render(encoded, server: server ?? presentServer)
+    if present == render(embedded, server: presentServer) {
+      return render(encoded, server: server ?? presentServer)
     }
     return Self.values(of: Self.certificateField, in: present).filter(isSuperseded).reduce(present) {
       $0.replacing($1, with: encoded[1])
@@ -42,7 +43,7 @@ struct AdminKubeconfig {
   }
 
   /// `encoded` holds the CA, the certificate and the key in base64.
-  private static func render(_ encoded: [String], server: String) -> String {
+  private func render(_ encoded: [String], server: String) -> String {
     """
     apiVersion: v1
     kind: Config
@@ -52,16 +53,16 @@ struct AdminKubeconfig {
         certificate-authority-data: \(encoded[0])
         server: \(server)
     users:
-    - name: kubernetes-admin
+    - name: \(user)
       user:
         client-certificate-data: \(encoded[1])
         client-key-data: \(encoded[2])
     contexts:
-    - name: kubernetes-admin@tern
+    - name: \(user)@tern
       context:
         cluster: tern
-        user: kubernetes-admin
-    current-context: kubernetes-admin@tern
+        user: \(user)
+    current-context: \(user)@tern
 
     """
   }

@@ -51,6 +51,29 @@ package struct ClusterCredentials: Sendable {
     return try update(leaves, ca, creates: true, now: now) + updateKubeconfig(server: server)
   }
 
+  /// Creates or renews `NAME.crt`, `NAME.key` and the kubeconfig `NAME.conf` for a component of the cluster.
+  /// Call `ensure` first. With an external CA, whichever of them exist are used as they are.
+  package func ensureClient(
+    _ name: String, user: String, groups: [String] = [], server: String, now: Int64
+  ) throws -> (kubeconfigFile: String, warnings: [String]) {
+    let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+    defer { if lock >= 0 { close(lock) } }
+    while lock >= 0, flock(lock, LOCK_EX) != 0, errno == EINTR {}
+    guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
+    let subject = DistinguishedName(commonName: user, organizations: groups)
+    let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject, now: now)
+    let file = path(name + ".conf")
+    let warnings =
+      try update([leaf], ca, creates: true, now: now)
+      + updateKubeconfig(file, user: user, certificateFile: leaf.file, keyFile: leaf.keyFile, server: server)
+    guard access(file, F_OK) == 0 else {
+      throw CredentialsError(
+        "\(file) is missing, and cannot be created without \(caKeyFile). Provide a kubeconfig for \(user) there."
+      )
+    }
+    return (file, warnings)
+  }
+
   /// The periodic check of a running server. It creates nothing, because a file may be missing only for the
   /// moment in which an operator replaces it.
   func renew(hosts: [String], now: Int64) throws -> [String] {
@@ -111,31 +134,32 @@ package struct ClusterCredentials: Sendable {
   }
 
   private func readLeaves(hosts: [String], now: Int64) throws -> [Leaf] {
-    func leaf(_ file: String, _ keyFile: String, _ subject: DistinguishedName, hosts: [String] = []) throws
-      -> Leaf
-    {
-      let chain = try readCertificates(file) ?? []
-      let key = try readKey(keyFile)
-      if let key, chain.first?.matches(key: key) == false {
-        throw CredentialsError(
-          "\(keyFile) is not the key of \(file). Restore the matching file, or remove both to get a new pair."
-        )
-      }
-      let template = CertificateTemplate(
-        subject: subject, alternativeNames: Self.names(of: hosts), notBefore: now - Self.clockSkew,
-        notAfter: now + Self.lifetime, forServer: file == serverFile, forClient: file != serverFile)
-      return Leaf(file: file, keyFile: keyFile, template: template, chain: chain, key: key)
-    }
-    return [
-      try leaf(serverFile, serverKeyFile, DistinguishedName(commonName: "kube-apiserver"), hosts: hosts),
-      try leaf(
+    [
+      try readLeaf(
+        serverFile, serverKeyFile, DistinguishedName(commonName: "kube-apiserver"), hosts: hosts, now: now),
+      try readLeaf(
         kubeletClientFile, kubeletClientKeyFile,
         DistinguishedName(
-          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"])),
-      try leaf(
+          commonName: "kube-apiserver-kubelet-client", organizations: ["kubeadm:cluster-admins"]), now: now),
+      try readLeaf(
         administratorFile, administratorKeyFile,
-        DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"])),
+        DistinguishedName(commonName: "kubernetes-admin", organizations: ["system:masters"]), now: now),
     ]
+  }
+
+  private func readLeaf(
+    _ file: String, _ keyFile: String, _ subject: DistinguishedName, hosts: [String] = [], now: Int64
+  ) throws -> Leaf {
+    let chain = try readCertificates(file) ?? []
+    let key = try readKey(keyFile)
+    if let key, chain.first?.matches(key: key) == false {
+      throw CredentialsError(
+        "\(keyFile) is not the key of \(file). Restore the matching file, or remove both to get a new pair.")
+    }
+    let template = CertificateTemplate(
+      subject: subject, alternativeNames: Self.names(of: hosts), notBefore: now - Self.clockSkew,
+      notAfter: now + Self.lifetime, forServer: file == serverFile, forClient: file != serverFile)
+    return Leaf(file: file, keyFile: keyFile, template: template, chain: chain, key: key)
   }
 
   private func update(_ leaves: [Leaf], _ ca: CA, creates: Bool, now: Int64) throws -> [String] {
@@ -202,21 +226,29 @@ package struct ClusterCredentials: Sendable {
 
   /// Without `server`, an existing kubeconfig keeps its URL and a missing one is not created.
   private func updateKubeconfig(server: String?) throws -> [String] {
+    try updateKubeconfig(
+      kubeconfigFile, user: "kubernetes-admin", certificateFile: administratorFile,
+      keyFile: administratorKeyFile, server: server)
+  }
+
+  private func updateKubeconfig(
+    _ file: String, user: String, certificateFile: String, keyFile: String, server: String?
+  ) throws -> [String] {
     guard let ca = try SmallFile.readIfPresent(caFile),
-      let certificate = try SmallFile.readIfPresent(administratorFile),
-      let key = try SmallFile.readIfPresent(administratorKeyFile)
+      let certificate = try SmallFile.readIfPresent(certificateFile),
+      let key = try SmallFile.readIfPresent(keyFile)
     else { return [] }
-    let present = try SmallFile.readIfPresent(kubeconfigFile).map { String(decoding: $0, as: UTF8.self) }
-    if present != nil, try !isIssuedByCABundle(administratorFile) {
+    let present = try SmallFile.readIfPresent(file).map { String(decoding: $0, as: UTF8.self) }
+    if present != nil, try !isIssuedByCABundle(certificateFile) {
       return [
-        "\(administratorFile) was not issued by \(caFile), so \(kubeconfigFile) is left as it is. After a change "
+        "\(certificateFile) was not issued by \(caFile), so \(file) is left as it is. After a change "
           + "of CA, remove the certificates that the old one issued, and restart."
       ]
     }
-    let kubeconfig = AdminKubeconfig(ca: ca, certificate: certificate, key: key)
+    let kubeconfig = AdminKubeconfig(ca: ca, certificate: certificate, key: key, user: user)
     guard let text = kubeconfig.text(replacing: present, server: server), text != present else { return [] }
     do {
-      try write(text, to: kubeconfigFile, mode: 0o600)
+      try write(text, to: file, mode: 0o600)
     } catch  where present != nil {
       return ["the kubeconfig is out of date: \(error)"]
     }

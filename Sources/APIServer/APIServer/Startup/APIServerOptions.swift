@@ -37,6 +37,10 @@ package struct APIServerOptions: Sendable {
   package var serviceRanges = ["10.96.0.0/12"]
   package var nodePorts = 30000...32767
 
+  /// For how long pods without a toleration of their own stay on a failed node.
+  package var notReadyTolerationSeconds: Int64 = 300
+  package var unreachableTolerationSeconds: Int64 = 300
+
   package var kubeletCertificateFile = ""
   package var kubeletKeyFile = ""
   package var kubeletCAFile = ""

@@ -43,8 +43,13 @@ final class ServerComponents: Sendable {
     let reader = CachedObjectReader(handlers)
     let authorizer = ClusterAuthorizer(modes: options.authorizationModes)
     self.authorizer = authorizer
+    var tolerationSeconds = DefaultTolerationSeconds()
+    tolerationSeconds.notReady = options.notReadyTolerationSeconds
+    tolerationSeconds.unreachable = options.unreachableTolerationSeconds
     let environment = RegistryEnvironment.system(
-      AdmissionChain(reader: reader, authorizer: authorizer, random: { Int.random(in: 0..<$0) }))
+      AdmissionChain(
+        reader: reader, authorizer: authorizer, random: { Int.random(in: 0..<$0) },
+        tolerationSeconds: tolerationSeconds))
     allocator = StoredServiceAllocator(
       store, prefix: options.storePrefix, ranges: options.serviceRanges.compactMap { AddressRange($0) },
       nodePorts: options.nodePorts,

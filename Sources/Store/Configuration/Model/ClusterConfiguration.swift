@@ -20,6 +20,8 @@ package struct ClusterConfiguration: Hashable, Sendable {
   package var logging: LogConfiguration
   /// nil: `tern up` runs the store alone.
   package var kubernetes: KubernetesConfiguration?
+  /// nil: `tern up` runs no nodes, schedulers or controller managers.
+  package var nodes: NodeConfiguration?
   /// nil: no snapshots are scheduled.
   package var snapshots: SnapshotConfiguration?
 

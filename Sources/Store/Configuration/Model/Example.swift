@@ -76,6 +76,18 @@ extension ClusterConfiguration {
     # One address per API server. API servers are stateless, so any of them can fail at any time.
     replicas = ["127.0.0.1:16443", "127.0.0.1:26443"]
 
+    # The nodes that `tern up` runs, with two schedulers and two controller managers. Without this section the API
+    # stores objects, but a Deployment gets no pods.
+    [nodes]
+    count = 3
+    # "simulated": pods are scheduled, become ready, finish and are deleted, but no container runs.
+    runtime = "simulated"
+    # A node that is silent for this long is marked as not ready, and its pods leave their Services. Without this key
+    # it is "4s" for up to 100 nodes, and grows to "40s" for 1,000 or more.
+    #lease-duration = "4s"
+    # How long pods then stay on the node before they are replaced, unless they have tolerations of their own.
+    eviction-delay = "10s"
+
     # Scheduled snapshots, for `tern snapshot restore`. Without this section none are saved.
     #[snapshots]
     # Where each member saves its snapshots. Use another disk than that of data-dir, and copy them off the machine.

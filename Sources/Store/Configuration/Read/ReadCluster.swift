@@ -68,6 +68,14 @@ struct ClusterReader {
     if let kubernetes = root.table("kubernetes", &findings) {
       configuration.kubernetes = apiServers(kubernetes, &findings)
     }
+    if let table = root.table("nodes", &findings) {
+      configuration.nodes = NodesReader.read(table, &findings)
+      if root.value("kubernetes") == nil {
+        findings.add(
+          .missingKey, "nodes", "needs the Kubernetes API, but there is no [kubernetes] section",
+          "Add that section as in cluster.conf.example, or remove [nodes] to run only the store.")
+      }
+    }
     if let table = root.table("snapshots", &findings) {
       configuration.snapshots = snapshots(table, &findings)
     }

@@ -3,6 +3,7 @@ extension ClusterConfiguration {
   func reportContradictions(_ findings: inout Findings) {
     reportMemberCount(&findings)
     reportDuplicateNames(&findings)
+    reportReservedNames(&findings)
     reportSlotCollisions(&findings)
     reportUnreachable(&findings)
     reportDuplicateAddresses(&findings)
@@ -31,6 +32,21 @@ extension ClusterConfiguration {
       } else {
         first[member.name] = index
       }
+    }
+  }
+
+  /// The processes that come with `[nodes]` have their directories beside those of the members.
+  private func reportReservedNames(_ findings: inout Findings) {
+    guard nodes != nil else { return }
+    for (index, member) in members.enumerated() {
+      let parts = member.name.split(separator: "-")
+      guard parts.count == 2, Int(parts[1]) != nil,
+        ["node", "nodes", "scheduler", "controllers"].contains(parts[0])
+      else { continue }
+      findings.add(
+        .duplicateName, "members[\(index)].name",
+        "'\(member.name)' is of the form that names the processes of the [nodes] section",
+        "Choose another name for this member or, if it already has data, remove [nodes].")
     }
   }
 

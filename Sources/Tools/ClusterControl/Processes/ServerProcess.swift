@@ -1,7 +1,7 @@
 import Glibc
 package import Host
 
-/// A member, API server or load balancer that runs as a child process. It has a session of its own, so Ctrl-C
+/// A member or another server of `tern up` that runs as a child process. It has a session of its own, so Ctrl-C
 /// in the terminal reaches only the parent, which then stops its children gracefully.
 package struct ServerProcess: Sendable {
   package enum State: Hashable, Sendable {

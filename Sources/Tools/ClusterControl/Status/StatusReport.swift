@@ -52,6 +52,10 @@ package struct StatusReport: Codable, Sendable {
   var members: [Member]
   /// Absent where their keys are not on this machine, so that they can't be asked.
   package var apiServers: [APIServer]?
+  /// Absent without a `[nodes]` section.
+  package var components: [Component]?
+  /// Absent without a `[nodes]` section, and while no API server responds.
+  package var nodes: [Node]?
 
   package init(_ survey: ClusterSurvey) {
     clusterID = survey.clusterID.map(Self.hexadecimal)
@@ -103,7 +107,7 @@ package struct StatusReport: Codable, Sendable {
         "NO QUORUM: \(responding) of \(members.count) members reachable, and no majority agrees on a leader. "
           + "Check the logs of the members that are down, and restart them."
       }
-    return table.text() + "\n\n" + verdict + apiServersText()
+    return table.text() + "\n\n" + verdict + apiServersText() + componentsText() + nodesText()
   }
 
   private func apiServersText() -> String {

@@ -16,7 +16,10 @@ struct Screen {
       lines.append(line(row, number: index + 1, isSelected: index == selected))
     }
     if !servers.isEmpty { lines += ["", serverHeader()] }
-    for (index, row) in servers.enumerated() {
+    // On a low terminal the servers scroll with the selection. Five lines follow them.
+    let room = max(3, height - lines.count - 5)
+    let first = max(0, selected - overview.rows.count - room + 1)
+    for (index, row) in servers.enumerated().dropFirst(first).prefix(room) {
       let number = overview.rows.count + index
       lines.append(line(row, number: number + 1, isSelected: number == selected))
     }
@@ -26,7 +29,7 @@ struct Screen {
     let names = overview.rows.map(\.name) + servers.map(\.name)
     let name = names.indices.contains(selected) ? names[selected] : ""
     let keys =
-      "  1-\(names.count) select · \(name): k kill -9 · p pause/resume · r restart · q quit"
+      "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): k kill -9 · p pause/resume · r restart · q quit"
     lines += ["", style(keys, .dim)]
     return lines.map { clip($0) }
   }
@@ -82,7 +85,7 @@ struct Screen {
   }
 
   private func line(_ row: ServerRow, number: Int, isSelected: Bool) -> String {
-    var text = " \(isSelected ? "›" : " ")\(number) " + padded(row.name, 14)
+    var text = " \(isSelected ? "›" : " ")\(number > 9 ? " " : "\(number)") " + padded(row.name, 14)
     text += style(padded(row.state, 14), row.isHealthy ? .cyan : row.hasExited ? .red : .yellow)
     text += padded(row.address, 22)
     if let sample = row.sample {

@@ -1,13 +1,15 @@
 import ClusterControl
 import Host
 
-/// The row of an API server or the load balancer in the live view.
+/// The row of a server other than a member in the live view.
 struct ServerRow {
   var name: String
+  /// For a node, which has no address, what runs there.
   var address: String
   var process: ServerProcess.State
   var isReady: Bool
   var sample: APIServerSample?
+  var readyState = "ready"
 
   var hasExited: Bool { if case .ended = process { true } else { false } }
   var isHealthy: Bool { if case .running = process { isReady } else { false } }
@@ -15,7 +17,7 @@ struct ServerRow {
   var state: String {
     switch process {
     case .notStarted: "starting"
-    case .running: isReady ? "ready" : "not ready"
+    case .running: isReady ? readyState : "not ready"
     case .paused: "paused"
     case .ended(.signal(let signal)): "killed (\(signal))"
     case .ended(.code(let code)): "exited (\(code))"

@@ -46,6 +46,13 @@ struct APIServerProbe: Sendable {
 
   func close() { probe.close() }
 
+  /// Throws unless the response is 200 with JSON.
+  func object(_ path: String, from address: Address) async throws -> JSONValue {
+    let response = try await probe.get(path, from: address)
+    guard response.status == 200 else { throw CommandFailure("\(path): status \(response.status)") }
+    return try JSONValue.parse(Array(response.text.utf8), limits: .stored)
+  }
+
   func sample(_ address: Address, after before: APIServerSample? = nil) async -> Outcome {
     let ready: HTTPProbe.Response
     do {

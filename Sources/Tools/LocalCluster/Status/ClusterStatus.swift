@@ -4,6 +4,7 @@ import Configuration
 import EtcdClient
 import Glibc
 import Host
+import KubeObject
 package import NIOCore
 
 /// `tern status` for a cluster whose configuration is on this machine.
@@ -13,26 +14,47 @@ package enum ClusterStatus {
     let configuration = try cluster.load()
     let endpoints = configuration.members.map { Endpoint(host: $0.client.host, port: $0.client.port) }
     var report = StatusReport(await ClusterSurvey.take(endpoints: endpoints, timeout: timeout))
-    if let addresses = configuration.kubernetes?.replicas {
-      let directory = cluster.dataDirectory(of: configuration) + "/kubernetes"
-      report.apiServers = await apiServers(at: addresses, ClusterCredentials(directory: directory))
+    let directory = cluster.dataDirectory(of: configuration)
+    guard let addresses = configuration.kubernetes?.replicas,
+      let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"))
+    else { return report }
+    defer { probe.close() }
+    report.apiServers = await apiServers(at: addresses, probe)
+    if configuration.nodes != nil {
+      let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .current)
+      report.components = components(in: directory, sample)
+      // The shorter name first, so that node-2 comes before node-10.
+      report.nodes = sample?.nodes.values.sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
     }
     return report
   }
 
-  private static func apiServers(
-    at addresses: [Address], _ credentials: ClusterCredentials
-  ) async -> [StatusReport.APIServer]? {
+  private static func probe(_ credentials: ClusterCredentials) -> APIServerProbe? {
     guard access(credentials.administratorFile, F_OK) == 0 || errno != ENOENT else { return nil }
-    let probe: APIServerProbe
     do {
-      probe = try APIServerProbe(credentials: credentials)
+      return try APIServerProbe(credentials: credentials)
     } catch {
       // The exit code reports the quorum, which any user may check.
       StandardError.print("warning: cannot query the API servers: \(error)")
       return nil
     }
-    defer { probe.close() }
+  }
+
+  private static func components(in directory: String, _ sample: WorkloadSample?) -> [StatusReport.Component]
+  {
+    WorkloadLayout.Role.allCases.flatMap { role in
+      role.instances.map { name in
+        var state = StatusReport.Component.State.unknown
+        if let sample { state = sample.leaders[role] == name ? .active : .standby }
+        if DirectoryLock.holder(of: "\(directory)/\(name)") == nil { state = .stopped }
+        return StatusReport.Component(name: name, role: role.rawValue, state: state)
+      }
+    }
+  }
+
+  private static func apiServers(at addresses: [Address], _ probe: APIServerProbe) async -> [StatusReport
+    .APIServer]
+  {
     var servers: [StatusReport.APIServer] = []
     for address in addresses {
       let outcome = await probe.sample(address)

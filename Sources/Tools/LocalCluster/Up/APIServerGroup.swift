@@ -14,7 +14,10 @@ final class APIServerGroup: Sendable {
   private let outcomes: Mutex<[APIServerProbe.Outcome]>
 
   /// Makes keys, certificates and the kubeconfig where they are missing.
-  init(_ configuration: KubernetesConfiguration, stores: [MemberConfiguration], directory: String) throws {
+  init(
+    _ configuration: KubernetesConfiguration, stores: [MemberConfiguration], evictionDelay: Duration?,
+    directory: String
+  ) throws {
     self.configuration = configuration
     let credentials = ClusterCredentials(directory: directory + "/kubernetes")
     self.credentials = credentials
@@ -30,6 +33,9 @@ final class APIServerGroup: Sendable {
     } catch {
       throw CommandFailure("cannot set up the API servers' certificates and keys: \(error)")
     }
+    let tolerations = ["not-ready", "unreachable"].flatMap { taint in
+      evictionDelay.map { ["--default-\(taint)-toleration-seconds", "\($0.components.seconds)"] } ?? []
+    }
     var processes = configuration.replicas.enumerated().map { index, address in
       let name = "apiserver-\(index + 1)"
       return ServerProcess(
@@ -38,7 +44,7 @@ final class APIServerGroup: Sendable {
           "apiserver", "--etcd-servers", endpoints, "--bind-address", address.host, "--secure-port",
           "\(address.port)", "--advertise-address", address.host, "--cert-dir", credentials.directory,
           "--control-plane-endpoint", "\(configuration.address)", "--claim", "\(directory)/\(name)",
-        ])
+        ] + tolerations)
     }
     processes.append(
       ServerProcess(
@@ -58,6 +64,10 @@ final class APIServerGroup: Sendable {
     zip(servers, outcomes.withLock { $0 }).filter { $1.sample?.isReady != true }.map { server, outcome in
       server.name + (outcome.credentialsError.map { " (\($0))" } ?? "")
     }
+  }
+
+  var hasReadyServer: Bool {
+    outcomes.withLock { $0.contains { $0.sample?.isReady == true } }
   }
 
   var welcome: [String] {

@@ -21,9 +21,16 @@ package enum ClusterStartup {
     try Directories.create(parent)
     let file = try UpStateFile(in: parent)
     let apiServers = try configuration.kubernetes.map { kubernetes in
-      try APIServerGroup(kubernetes, stores: configuration.members, directory: Directories.absolute(parent))
+      try APIServerGroup(
+        kubernetes, stores: configuration.members, evictionDelay: configuration.nodes?.evictionDelay,
+        directory: Directories.absolute(parent))
     }
     servers += apiServers?.servers ?? []
+    var workloads: WorkloadGroup?
+    if let nodes = configuration.nodes, let api = configuration.kubernetes {
+      workloads = try WorkloadGroup(nodes, api: api, directory: Directories.absolute(parent))
+    }
+    servers += workloads?.servers ?? []
     try adoptRunning(&servers)
     if !restart, servers.allSatisfy(\.isRunning) {
       throw CommandFailure(
@@ -32,7 +39,7 @@ package enum ClusterStartup {
     }
     for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
     let session = UpSession(
-      configuration: configuration, servers: servers, apiServers: apiServers,
+      configuration: configuration, servers: servers, apiServers: apiServers, workloads: workloads,
       startArguments: cluster.arguments,
       file: file, isDetached: detach, restarts: restart && !detach)
     guard session.run() else { throw CommandFailure() }

@@ -8,7 +8,9 @@ struct LocalServer: Sendable {
   var process: ServerProcess
   let addresses: [Address]
   var backoff = RestartBackoff()
-  /// The process that was seen to listen on all of the addresses.
+  /// The least time for which `--restart` leaves it down after a kill.
+  var downtimeAfterKill = Duration.zero
+  /// The process that was seen to listen on all of the addresses or, without any, to hold its directory.
   private var listener: Int32?
 
   init(_ process: ServerProcess, addresses: [Address]) {
@@ -25,7 +27,11 @@ struct LocalServer: Sendable {
 
   mutating func checkListening() {
     guard let id = process.process, listener != id else { return }
-    if ListeningPorts.of(process: id)?.isSuperset(of: addresses.map(\.port)) ?? true { listener = id }
+    if addresses.isEmpty {
+      if DirectoryLock.holder(of: process.directory) == id { listener = id }
+    } else if ListeningPorts.of(process: id)?.isSuperset(of: addresses.map(\.port)) ?? true {
+      listener = id
+    }
   }
 
   /// Throws if another process listens on one of the addresses. A member must not start then: with an empty

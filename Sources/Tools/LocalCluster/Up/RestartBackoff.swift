@@ -14,12 +14,12 @@ struct RestartBackoff: Sendable {
     dueTime = nil
   }
 
-  /// Schedules the next start, and returns the delay until then.
-  mutating func exited(at now: Duration) -> Duration {
+  /// Schedules the next start, and returns the delay until then, which is at least `downtime`.
+  mutating func exited(at now: Duration, downtime: Duration = .zero) -> Duration {
     if now - startTime >= Self.stableUptime { delay = Self.firstDelay }
     defer { delay = min(delay * 2, Self.longestDelay) }
-    dueTime = now + delay
-    return delay
+    dueTime = now + max(delay, downtime)
+    return max(delay, downtime)
   }
 
   func isDue(at now: Duration) -> Bool { dueTime.map { $0 <= now } ?? false }

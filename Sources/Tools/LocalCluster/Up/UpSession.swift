@@ -3,13 +3,17 @@ import Configuration
 import Glibc
 import Host
 
-/// One run of `tern up`: a loop on one thread that owns the processes, the members first and then the API
-/// servers, takes signals and keys, and shows what it sees four times a second.
+/// One run of `tern up`: a loop on one thread that owns the processes, takes signals and keys, and shows
+/// what it sees four times a second. The members come first in `servers`, then the API servers, then their
+/// clients.
 final class UpSession {
   private let configuration: ClusterConfiguration
   private var servers: [LocalServer]
   private let memberCount: Int
   private let apiServers: APIServerGroup?
+  private let workloads: WorkloadGroup?
+  /// The index of the first server that is a client of the API.
+  private let firstClient: Int
   private let pollers: [MemberPoller]
   private let startArguments: [String]
   private let file: UpStateFile
@@ -22,6 +26,10 @@ final class UpSession {
   private var selected = 0
   /// Members that are to be started again once they have ended.
   private var restarting: Set<Int> = []
+  /// Clients that are started once the API is ready, so that they do not begin with errors and back-off.
+  private var deferred: [Int] = []
+  /// A client whose process could not be created.
+  private var failedClient: String?
   private var wasReady = false
   private var terminal: Terminal?
   private var lastSummary: UInt64 = 0
@@ -32,12 +40,14 @@ final class UpSession {
 
   init(
     configuration: ClusterConfiguration, servers: [LocalServer], apiServers: APIServerGroup?,
-    startArguments: [String], file: UpStateFile, isDetached: Bool, restarts: Bool
+    workloads: WorkloadGroup?, startArguments: [String], file: UpStateFile, isDetached: Bool, restarts: Bool
   ) {
     self.configuration = configuration
     self.servers = servers
     memberCount = configuration.members.count
     self.apiServers = apiServers
+    self.workloads = workloads
+    firstClient = servers.count - (workloads?.servers.count ?? 0)
     self.startArguments = startArguments
     self.file = file
     self.restarts = restarts
@@ -57,17 +67,19 @@ final class UpSession {
         "\(servers.count - missing.count) of \(servers.count) servers are already running"
           + (missing.isEmpty ? "" : "; starting \(names)"))
     }
-    for index in missing where !start(index) {
+    deferred = missing.filter { $0 >= firstClient }
+    for index in missing where index < firstClient && !start(index) {
       return stop(signals, afterFailure: true)
     }
-    let watchers = pollers.map { $0.watch() } + [apiServers?.watch()].compactMap { $0 }
-    defer { for watcher in watchers { watcher.cancel() } }
     if !isDetached, Terminal.isAvailable { terminal = Terminal() }
+    let groups = [apiServers?.watch(), workloads?.watch(forLiveView: terminal != nil)]
+    let watchers = pollers.map { $0.watch() } + groups.compactMap { $0 }
+    defer { for watcher in watchers { watcher.cancel() } }
     let began = Clocks.monotonicNanoseconds()
     while true {
       let (shouldStop, pressed) = wait(signals)
       if shouldStop { return stop(signals, afterFailure: false) }
-      for key in pressed {
+      for key in Key.all(in: pressed) {
         if handle(key) == .quit { return stop(signals, afterFailure: false) }
       }
       refresh()
@@ -104,6 +116,12 @@ final class UpSession {
       (state: $0.process.state, sample: $0.isListening ? $1.sample : nil)
     }
     for event in overview.observe(looks) { note(event) }
+    if !deferred.isEmpty, apiServers?.hasReadyServer == true, servers[firstClient - 1].isListening {
+      for index in deferred where servers[index].process.state == .notStarted && !start(index) {
+        failedClient = servers[index].name
+      }
+      deferred = []
+    }
     if !wasReady, unready.isEmpty {
       wasReady = true
       for line in welcome() { note(line) }
@@ -113,8 +131,11 @@ final class UpSession {
   /// The servers that keep the cluster from being ready.
   private var unready: [String] {
     let members = overview.rows.filter { $0.health != .serving }.map(\.name)
-    let silent = servers[memberCount...].filter { !$0.isListening }.map(\.name)
-    return members + (silent.isEmpty ? apiServers?.unready ?? [] : silent)
+    let silent = servers[memberCount..<firstClient].filter { !$0.isListening }.map(\.name)
+    let below = members + (silent.isEmpty ? apiServers?.unready ?? [] : silent)
+    guard below.isEmpty else { return below }
+    let clients = servers[firstClient...].filter { !$0.isListening }.map(\.name)
+    return clients.isEmpty ? workloads?.unready ?? [] : clients
   }
 
   private func handleExit(_ index: Int) {
@@ -133,7 +154,11 @@ final class UpSession {
 
   private func scheduleRestart(_ index: Int) {
     guard restarts else { return }
-    let delay = servers[index].backoff.exited(at: now)
+    // How an adopted process has ended is unknown.
+    let wasKilled =
+      servers[index].hasExited && [nil, .signal(SIGKILL)].contains(servers[index].process.termination)
+    let delay = servers[index].backoff.exited(
+      at: now, downtime: wasKilled ? servers[index].downtimeAfterKill : .zero)
     note("\(servers[index].name) will be restarted in \(delay / .seconds(1)) s")
   }
 
@@ -147,13 +172,15 @@ final class UpSession {
     let ended = servers.filter(\.hasExited)
     if isDetached {
       if wasReady { return .leaveRunning }
-      if let first = ended.first { return .giveUp("\(first.name) failed to start") }
+      if let name = ended.first?.name ?? failedClient { return .giveUp("\(name) failed to start") }
       if elapsed > Self.timeout {
         let names = unready.joined(separator: ", ")
         return .giveUp("the cluster did not become ready within 60 seconds; not ready: \(names)")
       }
     }
-    if ended.count == servers.count, restarting.isEmpty, !wasReady || (terminal == nil && !restarts) {
+    if ended.count + deferred.count >= servers.count, restarting.isEmpty,
+      !wasReady || (terminal == nil && !restarts)
+    {
       return .giveUp("all servers have exited")
     }
     return .keepWaiting
@@ -163,21 +190,15 @@ final class UpSession {
 
   private enum KeyEffect { case handled, quit }
 
-  private func handle(_ key: UInt8) -> KeyEffect {
+  private func handle(_ key: Key) -> KeyEffect {
     switch key {
-    case UInt8(ascii: "q"), 4:
-      return .quit
-    case UInt8(ascii: "1")...UInt8(ascii: "9"):
-      let index = Int(key - UInt8(ascii: "1"))
-      if servers.indices.contains(index) { selected = index }
-    case UInt8(ascii: "k"):
-      servers[selected].process.kill()
-    case UInt8(ascii: "p"):
-      pauseOrResume(selected)
-    case UInt8(ascii: "r"):
-      restart(selected)
-    default:
-      break
+    case .quit: return .quit
+    case .select(let index): if servers.indices.contains(index) { selected = index }
+    case .previous: selected = (selected + servers.count - 1) % servers.count
+    case .next: selected = (selected + 1) % servers.count
+    case .kill: servers[selected].process.kill()
+    case .pause: pauseOrResume(selected)
+    case .restart: restart(selected)
     }
     return .handled
   }
@@ -283,6 +304,7 @@ final class UpSession {
     var lines = ["the cluster is ready at \(endpoints)"]
     lines.append("try: ETCDCTL_API=3 etcdctl --endpoints=\(endpoints) put hello world")
     if let apiServers { lines += apiServers.welcome }
+    if let workloads { lines += workloads.welcome }
     if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
     return lines
   }
@@ -291,7 +313,9 @@ final class UpSession {
     if let terminal {
       let size = terminal.size
       let screen = Screen(width: size.width)
-      let rows = apiServers?.rows(servers[memberCount...]) ?? []
+      let rows =
+        (apiServers?.rows(servers[memberCount..<firstClient]) ?? [])
+        + (workloads?.rows(servers[firstClient...]) ?? [])
       terminal.draw(
         screen.lines(overview, servers: rows, selected: selected, events: events, height: size.height))
     } else if !isDetached, !restarts, wasReady, Clocks.monotonicNanoseconds() - lastSummary > 10_000_000_000 {

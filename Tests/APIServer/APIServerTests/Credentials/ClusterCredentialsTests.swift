@@ -52,6 +52,21 @@ import Testing
     #expect(try files() == before)
   }
 
+  @Test func aComponentGetsAKubeconfigThatIsRenewedWhenDue() throws {
+    func ensureClient(afterDays days: Int64) throws -> String {
+      let client = try credentials.ensureClient(
+        "scheduler", user: "system:kube-scheduler", server: "https://one.example:6443",
+        now: Self.now + days * Self.day)
+      return try SmallFile.readText(client.kubeconfigFile)
+    }
+
+    let first = try ensureClient(afterDays: 0)
+
+    #expect(try certificate("scheduler.crt").subject.commonName == "system:kube-scheduler")
+    #expect(try ensureClient(afterDays: 100) == first)
+    #expect(try ensureClient(afterDays: 330) != first)
+  }
+
   @Test(arguments: ["ca.crt", "ca.key", "sa.key", "apiserver.crt", "apiserver.key", "admin.crt", "admin.key"])
   func `a file that cannot be parsed or read stops everything`(name: String) throws {
     try write("garbage", to: name)

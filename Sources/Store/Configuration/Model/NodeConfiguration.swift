@@ -1,0 +1,27 @@
+/// The nodes that `tern up` runs, together with the schedulers and controller managers that they need.
+package struct NodeConfiguration: Hashable, Sendable {
+  package enum Runtime: String, Hashable, Sendable, CaseIterable {
+    /// Pods go through their life cycle, but no container runs.
+    case simulated
+  }
+
+  package static let counts = 0...5000
+
+  package var count: Int
+  package var runtime = Runtime.simulated
+  /// For how long a node may be silent before it is marked as not ready. A whole number of seconds.
+  package var leaseDuration: Duration
+  /// For how long pods stay on a node that is not ready, unless they say otherwise. A whole number of seconds.
+  package var evictionDelay = Duration.seconds(10)
+
+  package init(count: Int) {
+    self.count = count
+    leaseDuration = Self.defaultLeaseDuration(count: count)
+  }
+
+  /// A Lease is renewed four times in its duration. This keeps a cluster at 100 renewals a second until the
+  /// duration reaches that of upstream's kubelet.
+  package static func defaultLeaseDuration(count: Int) -> Duration {
+    .seconds(min(max(count / 25, 4), 40))
+  }
+}

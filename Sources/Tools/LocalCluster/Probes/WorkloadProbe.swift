@@ -1,0 +1,74 @@
+import ClusterControl
+import Configuration
+import Glibc
+import KubeObject
+
+/// What the API says about the active components and the nodes.
+struct WorkloadSample: Sendable {
+  /// The instance that holds each role's Lease. A role whose Lease is missing or has expired has none.
+  var leaders: [WorkloadLayout.Role: String] = [:]
+  var nodes: [String: StatusReport.Node] = [:]
+}
+
+/// Reads Leases, nodes and pods from one API server.
+struct WorkloadProbe {
+  let probe: APIServerProbe
+  let address: Address
+
+  /// Asks the API servers in turn. Returns nil if none of them responds.
+  static func sample(
+    _ probe: APIServerProbe, from addresses: [Address], countsPods: Bool, now: Timestamp
+  ) async -> WorkloadSample? {
+    for address in addresses {
+      let server = WorkloadProbe(probe: probe, address: address)
+      if let sample = try? await server.sample(countsPods: countsPods, now: now) { return sample }
+    }
+    return nil
+  }
+
+  private func sample(countsPods: Bool, now: Timestamp) async throws -> WorkloadSample {
+    var sample = WorkloadSample()
+    try await list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases") { lease in
+      guard let role = WorkloadLayout.Role.allCases.first(where: { $0.lease == lease.name }) else { return }
+      sample.leaders[role] = Self.holder(of: lease, now: now)
+    }
+    try await list("/api/v1/nodes") { node in
+      sample.nodes[node.name] = StatusReport.Node(
+        name: node.name, ready: node.holds("Ready"),
+        simulated: node.labels["tern.dev/simulated"]?.string == "true", pods: 0)
+    }
+    guard countsPods else { return sample }
+    try await list("/api/v1/pods") { pod in
+      guard !["Succeeded", "Failed"].contains(pod.string(at: "status", "phase")) else { return }
+      sample.nodes[pod.string(at: "spec", "nodeName")]?.pods += 1
+    }
+    return sample
+  }
+
+  /// An identity is the instance's name, an underscore and a random suffix.
+  static func holder(of lease: JSONValue, now: Timestamp) -> String? {
+    guard let renewed = Timestamp(rfc3339: lease.string(at: "spec", "renewTime")),
+      now < renewed.adding(seconds: lease.int64(at: "spec", "leaseDurationSeconds"))
+    else { return nil }
+    return lease.string(at: "spec", "holderIdentity").split(separator: "_").first.map(String.init)
+  }
+
+  private func list(_ path: String, _ visit: (JSONValue) -> Void) async throws {
+    var token = ""
+    repeat {
+      let escaped = token.utf8.map { "%" + ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
+      let page = try await probe.object("\(path)?limit=200&continue=\(escaped)", from: address)
+      page.array(at: "items").forEach(visit)
+      token = page.string(at: "metadata", "continue")
+    } while !token.isEmpty
+  }
+}
+
+extension Timestamp {
+  /// The time of this machine, which is also that of the components of `tern up`.
+  static var current: Timestamp {
+    var time = timespec()
+    clock_gettime(CLOCK_REALTIME, &time)
+    return Timestamp(seconds: Int64(time.tv_sec), nanoseconds: time.tv_nsec)
+  }
+}

@@ -1,0 +1,46 @@
+import Configuration
+
+/// The processes that a `[nodes]` section adds to `tern up`: schedulers, controller managers and nodes.
+struct WorkloadLayout: Sendable {
+  /// A role of which one instance is active at a time.
+  enum Role: String, CaseIterable, Sendable {
+    case scheduler
+    case controllerManager = "controller-manager"
+
+    /// The name of its Lease in kube-system.
+    var lease: String { "kube-" + rawValue }
+    var user: String { "system:kube-" + rawValue }
+    var instances: [String] { (1...2).map { self == .scheduler ? "scheduler-\($0)" : "controllers-\($0)" } }
+  }
+
+  /// One process, which runs the nodes with these numbers.
+  struct NodeProcess: Equatable, Sendable {
+    var name: String
+    var numbers: ClosedRange<Int>
+
+    var nodeNames: [String] { numbers.map { "\(WorkloadLayout.nodePrefix)\($0)" } }
+  }
+
+  static let nodePrefix = "node-"
+  /// It has a /24 for each of 16,384 nodes, and does not overlap the default range of Services.
+  static let podRange = "10.128.0.0/10"
+  private static let mostSingleNodes = 8
+  /// A process with several nodes has to watch all pods, so there are only a few of them.
+  private static let groups = 4
+
+  let nodeProcesses: [NodeProcess]
+
+  init(_ nodes: NodeConfiguration) {
+    guard nodes.count > Self.mostSingleNodes else {
+      nodeProcesses = (0..<nodes.count).map { index in
+        NodeProcess(name: "\(Self.nodePrefix)\(index + 1)", numbers: (index + 1)...(index + 1))
+      }
+      return
+    }
+    nodeProcesses = (0..<Self.groups).map { group in
+      let first = nodes.count * group / Self.groups + 1
+      return NodeProcess(
+        name: "nodes-\(group + 1)", numbers: first...(nodes.count * (group + 1) / Self.groups))
+    }
+  }
+}

@@ -1,0 +1,99 @@
+"""`tern up` with a [nodes] section: schedulers, controller managers and simulated nodes."""
+
+import json
+import os
+import signal
+import subprocess
+
+import pytest
+
+from cluster import Cluster, eventually, free_ports
+from kube import KUBECTL
+
+pytestmark = pytest.mark.tern
+
+PROCESSES = ["scheduler-1", "scheduler-2", "controllers-1", "controllers-2", "node-1", "node-2", "node-3"]
+
+
+class Up:
+    def __init__(self, cluster):
+        self.cluster = cluster
+        self.data = cluster.directory / "data"
+
+    def run(self, *command):
+        return subprocess.run(command, cwd=self.cluster.directory, capture_output=True, text=True, timeout=90)
+
+    def output(self, *command):
+        done = self.run(*command)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def tern(self, *arguments):
+        return self.output(self.cluster.binary, *arguments)
+
+    def kubectl(self, *arguments):
+        return self.output(KUBECTL, "--kubeconfig", self.data / "kubernetes/admin.conf", *arguments)
+
+    def status(self, part):
+        return {
+            entry["name"]: entry
+            for entry in json.loads(self.tern("status", "--output", "json")).get(part, [])
+        }
+
+    def active(self):
+        return [name for name, entry in self.status("components").items() if entry["state"] == "active"]
+
+    def kill(self, name):
+        os.kill(int((self.data / name / "tern.pid").read_text()), signal.SIGKILL)
+
+    def nodes_of_ready_pods(self):
+        pods = json.loads(self.kubectl("get", "pods", "-o", "json"))["items"]
+        return [
+            pod["spec"]["nodeName"]
+            for pod in pods
+            if any(
+                each["type"] == "Ready" and each["status"] == "True"
+                for each in pod["status"].get("conditions", [])
+            )
+        ]
+
+
+@pytest.fixture
+def up():
+    balancer, server = free_ports(2)
+    cluster = Cluster(
+        size=1,
+        config=f"""
+        limits.log-segment-bytes = "4MiB"
+        kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
+        nodes = {{ count = 3, eviction-delay = "1s" }}
+        """,
+    )
+    up = Up(cluster)
+    try:
+        assert "3 simulated nodes are ready" in up.tern("up", "--detach")
+        yield up
+    finally:
+        up.run(cluster.binary, "down")
+        cluster.close()
+
+
+def test_pods_run_and_outlive_a_scheduler_a_controller_manager_and_a_node(up):
+    up.kubectl("create", "deployment", "web", "--image=nginx", "--replicas=3")
+    up.kubectl("rollout", "status", "deployment/web")
+    eventually(lambda: sum(node["pods"] for node in up.status("nodes").values()) == 3)
+    logs = up.run(KUBECTL, "--kubeconfig", up.data / "kubernetes/admin.conf", "logs", "deployment/web")
+    assert "is simulated" in logs.stderr
+
+    eventually(lambda: len(up.active()) == 2)
+    killed = [*up.active(), up.nodes_of_ready_pods()[0]]
+    for name in killed:
+        up.kill(name)
+
+    eventually(lambda: len(nodes := up.nodes_of_ready_pods()) == 3 and killed[-1] not in nodes, timeout=60)
+    assert not up.status("nodes")[killed[-1]]["ready"]
+    assert [up.status("components")[name]["state"] for name in killed[:-1]] == ["stopped"] * (len(killed) - 1)
+
+    assert "servers are already running; starting" in up.tern("up", "--detach")
+    assert "stopped 10 servers" in up.tern("down")
+    assert [(up.data / name / "tern.pid").read_text().strip() for name in PROCESSES] == [""] * len(PROCESSES)

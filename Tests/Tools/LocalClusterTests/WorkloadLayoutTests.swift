@@ -1,0 +1,50 @@
+import Configuration
+import KubeObject
+import Testing
+
+@testable import LocalCluster
+
+@Suite("The processes of a [nodes] section")
+struct WorkloadLayoutTests {
+  @Test("given any count, then each node is in exactly one process", arguments: [0, 1, 8, 9, 1001, 5000])
+  func coverage(count: Int) {
+    let layout = WorkloadLayout(NodeConfiguration(count: count))
+
+    #expect(layout.nodeProcesses.flatMap(\.numbers) == Array(1..<count + 1))
+    #expect(layout.nodeProcesses.count == (count > 8 ? 4 : count))
+  }
+
+  @Test("given a Lease, then its holder is active until it expires")
+  func holder() throws {
+    let lease: JSONValue = [
+      "spec": [
+        "holderIdentity": "scheduler-2_8f3a", "leaseDurationSeconds": 2,
+        "renewTime": "1970-01-01T00:01:40.000000Z",
+      ]
+    ]
+
+    #expect(WorkloadProbe.holder(of: lease, now: Timestamp(seconds: 101)) == "scheduler-2")
+    #expect(WorkloadProbe.holder(of: lease, now: Timestamp(seconds: 102)) == nil)
+  }
+
+  @Test("given more servers than lines, then the selected one is shown")
+  func scrolling() {
+    let rows = (1...15).map {
+      ServerRow(name: "node-\($0)", address: "", process: .running(1), isReady: true)
+    }
+    let overview = Overview(members: [("a", "")])
+
+    let lines = Screen(hasColor: false).lines(
+      overview, servers: rows, selected: 15, events: ["x"], height: 18)
+
+    #expect(lines.count == 18)
+    #expect(lines.contains { $0.hasPrefix(" ›  node-15") })
+  }
+
+  @Test("given arrow keys and other escape sequences, then their bytes are not taken for keys")
+  func keys() {
+    let bytes = Array("2\u{1B}[B\u{1B}OA\u{1B}[15~k".utf8)
+
+    #expect(Key.all(in: bytes) == [.select(1), .next, .previous, .kill])
+  }
+}
