@@ -3,7 +3,8 @@ internal import KubeObject
 internal import KubeTypes
 internal import PlantedBugs
 
-/// A DaemonSet's pods, node by node. Building it and each question about it take one walk over nodes and pods.
+/// A DaemonSet's pods, node by node. Building it and each question about it take one walk over nodes and
+/// pods.
 struct DaemonLayout {
   struct Slot {
     let node: String

@@ -2,8 +2,8 @@ internal import ControllerRuntime
 internal import KubeHelpers
 internal import KubeTypes
 
-/// One pass over a DaemonSet. It first gives each node the right number of pods. A rolling update takes a step only in
-/// a pass in which they all have it.
+/// One pass over a DaemonSet. It first gives each node the right number of pods. A rolling update takes a
+/// step only in a pass in which they all have it.
 struct DaemonPass {
   private let set: DaemonSet
   private let layout: DaemonLayout
@@ -66,7 +66,8 @@ struct DaemonPass {
     }
   }
 
-  /// Keeps the first pod. With a surge it keeps the first old and the first new one, while the old one is of use.
+  /// Keeps the first pod. With a surge it keeps the first old and the first new one, while the old one is of
+  /// use.
   private mutating func removeExtraPods(of slot: DaemonLayout.Slot) {
     let active = slot.pods.filter(\.isActive)
     guard maxSurge > 0 else { return podsToDelete += active.dropFirst() }
@@ -83,7 +84,8 @@ struct DaemonPass {
 
   // MARK: Rolling update
 
-  /// Deletes old pods while at most `maxUnavailable` nodes lack an available one. An unavailable old pod always goes.
+  /// Deletes old pods while at most `maxUnavailable` nodes lack an available one. An unavailable old pod
+  /// always goes.
   private mutating func replaceInPlace() {
     var unavailable = 0
     var candidates: [Pod] = []
@@ -100,8 +102,8 @@ struct DaemonPass {
     podsToDelete += candidates.prefix(max(0, maxUnavailable - unavailable))
   }
 
-  /// Starts new pods beside old ones, on at most `maxSurge` nodes at a time. A node whose old pod is unavailable gets a
-  /// new one at once (KEP-1591). `removeExtraPods` deletes the old pods.
+  /// Starts new pods beside old ones, on at most `maxSurge` nodes at a time. A node whose old pod is
+  /// unavailable gets a new one at once (KEP-1591). `removeExtraPods` deletes the old pods.
   private mutating func surge() {
     var (surging, available) = (0, 0)
     var candidates: [String] = []

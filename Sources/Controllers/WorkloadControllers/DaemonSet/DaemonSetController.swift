@@ -12,7 +12,6 @@ struct DaemonSetController: Reconciler {
   let name = "daemonset-controller"
   let serviceAccount = "daemon-set-controller"
 
-  private var pacer = ReconcilePacer()
   private var backoffs: [ObjectKey: FailureBackoff] = [:]
 
   func register(_ watches: inout Watches) {
@@ -22,7 +21,8 @@ struct DaemonSetController: Reconciler {
     watches.adopts(ControllerRevision.self, for: DaemonSet.self) {
       LabelSelector(ofWorkload: $0.spec.selector)
     }
-    // A new revision queues nothing. The conformance test of revisions adds a duplicate and expects to see it.
+    // A new revision queues nothing. The conformance test of revisions adds a duplicate and expects to see
+    // it.
     watches.watch(ControllerRevision.self) { old, new, _ in
       guard let old else { return [] }
       return [old.controller, new?.controller].compactMap { $0 }.filter { $0.kind == "DaemonSet" }
@@ -40,10 +40,6 @@ struct DaemonSetController: Reconciler {
 
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Adoption> {
     var plan = ReconcilePlan<Adoption>()
-    if let delay = pacer.delay(of: key, at: context.uptime) {
-      plan.requeue(after: delay)
-      return plan
-    }
     let cache = context.cache
     guard let set = cache.get(DaemonSet.self, key), !set.isDeleting,
       let selector = LabelSelector(ofWorkload: set.spec.selector)
@@ -69,7 +65,7 @@ struct DaemonSetController: Reconciler {
     let layout = DaemonLayout(
       set, pods: claim.owned, nodes: cache.list(Node.self), hash: Self.hash(of: history.latest),
       now: context.now)
-    let writes = place(set, layout, in: &plan, context)
+    place(set, layout, in: &plan, context)
     plan.send(all: Self.trimming(history, of: set, pods: claim.owned), despiteFailures: true)
     var status = layout.status(of: set)
     if history.collisionCount != 0 { status.collisionCount = history.collisionCount }
@@ -77,8 +73,6 @@ struct DaemonSetController: Reconciler {
       plan.finally(.updateStatus(set.with { $0.status = status }), ignoring: { $0.isNotFound })
     }
     if let delay = layout.availability.nextChange(among: claim.owned) { plan.requeue(after: delay) }
-    pacer.recordPass(
-      of: key, reads: layout.slots.count + claim.owned.count, writes: writes, at: context.uptime)
     return plan
   }
 
@@ -88,11 +82,11 @@ struct DaemonSetController: Reconciler {
     adoption.plan(after: responses)
   }
 
-  /// Plans the creations and deletions of pods, and returns their number.
+  /// Plans the creations and deletions of pods.
   private mutating func place(
     _ set: DaemonSet, _ layout: DaemonLayout, in plan: inout ReconcilePlan<Adoption>,
     _ context: ReconcileContext
-  ) -> Int {
+  ) {
     let version = "\(set.uid)/\(set.metadata.generation)"
     var backoff =
       backoffs[set.key].flatMap { $0.version == version ? $0 : nil } ?? FailureBackoff(version: version)
@@ -108,12 +102,11 @@ struct DaemonSetController: Reconciler {
       return .create(pod, for: set)
     }
     let deletions: [PlannedRequest] = pass.podsToDelete.prefix(Self.burstLimit).map { .delete($0, for: set) }
-    // Deletions go first, because they can free the quota that the creations need.
-    plan.send(all: deletions, despiteFailures: true)
-    plan.send(all: creations)
+    // The first creation goes with the deletions, so that neither kind can block the other by failing.
+    plan.send(all: deletions + creations.prefix(1), despiteFailures: true)
+    plan.send(all: Array(creations.dropFirst()))
     for event in pass.events { plan.event(event) }
     if let wait = pass.wait { plan.requeue(after: wait) }
-    return creations.count + deletions.count
   }
 
   private static func hash(of revision: ControllerRevision) -> String {

@@ -38,7 +38,8 @@ struct DaemonTemplate {
     return effects.contains(.noExecute) ? .remove : effects.contains(.noSchedule) ? .keep : .run
   }
 
-  /// Whether the pod was made from the current template. The generation tells so even if the hash has changed.
+  /// Whether the pod was made from the current template. The generation tells so even if the hash has
+  /// changed.
   func isCurrent(_ pod: Pod, hash: String) -> Bool {
     let labels = pod.labels
     return labels[RevisionHistory.podLabel] == hash

@@ -1,5 +1,5 @@
-/// Slows down the replacement of a DaemonSet's failed pods, node by node. A kubelet that rejects the pod would otherwise
-/// get new ones without end.
+/// Slows down the replacement of a DaemonSet's failed pods, node by node. A kubelet that rejects the pod
+/// would otherwise get new ones without end.
 struct FailureBackoff: Sendable {
   private static let initialDelay: Duration = .seconds(1)
   private static let maxDelay: Duration = .seconds(15 * 60)
@@ -12,7 +12,8 @@ struct FailureBackoff: Sendable {
 
   var isEmpty: Bool { entries.isEmpty }
 
-  /// Returns how long the failed pod of this node must stay. Nil means that it may go now, and doubles the next wait.
+  /// Returns how long the failed pod of this node must stay. Nil means that it may go now, and doubles the
+  /// next wait.
   mutating func wait(on node: String, at uptime: Duration) -> Duration? {
     let entry = entries[node]
     if let entry, entry.since + entry.delay > uptime { return entry.since + entry.delay - uptime }

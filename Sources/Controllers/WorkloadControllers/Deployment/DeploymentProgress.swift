@@ -38,7 +38,8 @@ struct DeploymentProgress {
     revision = deployment.annotations[DeploymentAnnotation.revision]
   }
 
-  /// The Deployment with its new status, or nil if nothing changed. The status subresource takes annotations too.
+  /// The Deployment with its new status, or nil if nothing changed. The status subresource takes annotations
+  /// too.
   var changed: Deployment? {
     if status == deployment.status, revision == deployment.annotations[DeploymentAnnotation.revision] {
       return nil
@@ -118,7 +119,8 @@ struct DeploymentProgress {
     }
   }
 
-  /// Compares the counts with the former ones to set the Progressing condition, and passes on a ReplicaFailure.
+  /// Compares the counts with the former ones to set the Progressing condition, and passes on a
+  /// ReplicaFailure.
   mutating func judge(_ sets: [ReplicaSet], newSet: ReplicaSet?) {
     let subject = newSet.map { "ReplicaSet \"\($0.name)\"" } ?? "Deployment \"\(deployment.name)\""
     if deadline == nil {
@@ -157,8 +159,8 @@ struct DeploymentProgress {
     if condition(type) != nil { status.conditions.removeAll { $0.type == type } }
   }
 
-  /// Moves the condition to the end of the list with new content. One with the same status and reason stays as it is,
-  /// unless `refreshing`.
+  /// Moves the condition to the end of the list with new content. One with the same status and reason stays
+  /// as it is, unless `refreshing`.
   private mutating func set(
     _ type: String, _ state: ConditionStatus, _ reason: String, _ message: String, at time: Timestamp? = nil,
     refreshing: Bool = false

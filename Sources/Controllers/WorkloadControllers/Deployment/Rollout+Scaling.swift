@@ -5,7 +5,8 @@ extension Rollout {
   /// Whether the Deployment was scaled since its ReplicaSets last were.
   var isScalingEvent: Bool { activeIndices.contains(where: missedScaling) }
 
-  /// Brings the ReplicaSets to the Deployment's size. In the middle of a rolling update they keep their proportions.
+  /// Brings the ReplicaSets to the Deployment's size. In the middle of a rolling update they keep their
+  /// proportions.
   mutating func scale() {
     let active = activeIndices
     if active.count <= 1 {

@@ -3,10 +3,10 @@ internal import PlantedBugs
 
 /// The steps of the two strategies.
 ///
-/// The bounds hold for pods, not only for the sizes of the ReplicaSets. Upstream goes by the sizes, and so exceeds the
-/// surge while a ReplicaSet has yet to delete its pods. Here a step waits until every status describes its spec. A
-/// ReplicaSet then has at most max(size, status.replicas) pods, and will keep min(size, status.availableReplicas)
-/// available.
+/// The bounds hold for pods, not only for the sizes of the ReplicaSets. Upstream goes by the sizes, and so
+/// exceeds the surge while a ReplicaSet has yet to delete its pods. Here a step waits until every status
+/// describes its spec. A ReplicaSet then has at most max(size, status.replicas) pods, and will keep min(size,
+/// status.availableReplicas) available.
 extension Rollout {
   private var isObserved: Bool { cached.allSatisfy(\.isObserved) }
 
@@ -28,7 +28,8 @@ extension Rollout {
     }
   }
 
-  /// Removes unavailable pods first, and then as many available ones as the minimum allows, the oldest sets first.
+  /// Removes unavailable pods first, and then as many available ones as the minimum allows, the oldest sets
+  /// first.
   private mutating func shrinkOldSets(new: Int) {
     let old = oldIndices.filter { sets[$0].size > 0 }
     let newAvailable =

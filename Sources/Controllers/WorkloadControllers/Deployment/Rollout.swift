@@ -2,8 +2,8 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 
-/// A Deployment with its ReplicaSets. Its methods change the ReplicaSets in memory, and the controller then writes each
-/// changed one once.
+/// A Deployment with its ReplicaSets. Its methods change the ReplicaSets in memory, and the controller then
+/// writes each changed one once.
 struct Rollout {
   let deployment: Deployment
   let bounds: RolloutBounds
@@ -11,8 +11,8 @@ struct Rollout {
   let cached: [ReplicaSet]
   /// The same ReplicaSets as they should become.
   private(set) var sets: [ReplicaSet]
-  /// The place of the ReplicaSet that has the Deployment's template. It is found by content, not by hash, so that
-  /// those made by another controller manager are kept.
+  /// The place of the ReplicaSet that has the Deployment's template. It is found by content, not by hash, so
+  /// that those made by another controller manager are kept.
   let newIndex: Int?
   private var edited: Set<Int> = []
 

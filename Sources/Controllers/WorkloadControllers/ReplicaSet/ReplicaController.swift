@@ -21,20 +21,14 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
   var eventSource: String { Owner.serviceAccount }
   var queueName: String { Owner.queueName }
 
-  private var pacer = ReconcilePacer()
-
   func register(_ watches: inout Watches) {
     watches.reconcile(Owner.self)
     watches.owns(Pod.self, ownedBy: Owner.self)
     watches.adopts(Pod.self, for: Owner.self) { $0.podSelector }
   }
 
-  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
-    if let delay = pacer.delay(of: key, at: context.uptime) {
-      plan.requeue(after: delay)
-      return plan
-    }
     guard let owner = context.cache.get(Owner.self, key), let selector = owner.podSelector else {
       return plan
     }
@@ -51,7 +45,6 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
 
     let missing = owner.isDeleting ? 0 : max(0, owner.replicaSpec.replicas ?? 1) - pods.count
     let count = min(abs(missing), Self.burstLimit)
-    pacer.recordPass(of: key, reads: candidates.count, writes: count, at: context.uptime)
     if missing > 0 {
       plan.send(all: creations(count, for: owner, cache: context.cache))
       plan.resume(at: .report(owner, status, failureReason: "FailedCreate"))
@@ -66,7 +59,7 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
     return plan
   }
 
-  mutating func resume(
+  func resume(
     _ key: ObjectKey, at step: Step, responses: [APIResponse], in context: ReconcileContext
   ) -> ReconcilePlan<Step> {
     switch step {

@@ -1,7 +1,8 @@
 internal import KubeObject
 internal import KubeTypes
 
-/// A ReplicaSet or a ReplicationController. They differ only in their selectors, and in one field of the status.
+/// A ReplicaSet or a ReplicationController. They differ only in their selectors, and in one field of the
+/// status.
 protocol ReplicaOwner: ResourceView {
   static var controllerName: String { get }
   static var serviceAccount: String { get }

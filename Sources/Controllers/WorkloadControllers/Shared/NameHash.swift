@@ -3,8 +3,8 @@ enum NameHash {
   /// Upstream's alphabet for generated names. It has no vowels, so it spells no words.
   static let alphabet = Array("bcdfghjklmnpqrstvwxz2456789".utf8)
 
-  /// Hashes the bytes and the decimal collision count with FNV-1, and maps each decimal digit of the result to a
-  /// letter. For a StatefulSet's revision this is upstream's value.
+  /// Hashes the bytes and the decimal collision count with FNV-1, and maps each decimal digit of the result
+  /// to a letter. For a StatefulSet's revision this is upstream's value.
   static func of(_ bytes: [UInt8], collisionCount: Int) -> String {
     var hash: UInt32 = 2_166_136_261
     for byte in bytes + Array(String(collisionCount).utf8) { hash = (hash &* 16_777_619) ^ UInt32(byte) }

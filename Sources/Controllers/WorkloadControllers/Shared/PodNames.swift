@@ -2,10 +2,12 @@ internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
 
-/// Names for new pods. They look like those that the API server generates, but follow from the owner's version.
+/// Names for new pods. They look like those that the API server generates, but follow from the owner's
+/// version.
 ///
-/// That makes a creation idempotent. If a request arrives late, or comes from a former leader, its pod usually has a name
-/// that the current leader uses too, and the API server refuses the second one.
+/// That makes a creation idempotent. If a request arrives late, or comes from a former leader, its pod
+/// usually has a name that the current leader uses too, and the API server refuses the second one.
+/// If the owner has changed in between, the pod is one too many and the next pass deletes it.
 struct PodNames {
   private let prefix: String
   private let namespace: String

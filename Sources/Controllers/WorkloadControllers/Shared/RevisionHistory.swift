@@ -4,11 +4,11 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 
-/// A pod template in the form that a ControllerRevision stores: a strategic merge patch that restores it, which
-/// `kubectl rollout undo` applies.
+/// A pod template in the form that a ControllerRevision stores: a strategic merge patch that restores it,
+/// which `kubectl rollout undo` applies.
 ///
-/// Upstream finds a revision by comparing these bytes, and restarts the pods if it finds none. So the form must stay
-/// exactly as Go writes it: the template as the API server returns it, with all keys sorted.
+/// Upstream finds a revision by comparing these bytes, and restarts the pods if it finds none. So the form
+/// must stay exactly as Go writes it: the template as the API server returns it, with all keys sorted.
 struct RevisionData {
   let json: JSONValue
 
@@ -20,8 +20,8 @@ struct RevisionData {
 
   var bytes: [UInt8] { json.encoded() }
 
-  /// Whether the revision holds this template. Kubernetes 1.33 and older wrote `creationTimestamp: null`, so nulls
-  /// don't count.
+  /// Whether the revision holds this template. Kubernetes 1.33 and older wrote `creationTimestamp: null`, so
+  /// nulls don't count.
   func isStored(in revision: ControllerRevision) -> Bool {
     let stored = revision.data
     return stored == json || Self.withoutNulls(stored) == Self.withoutNulls(json)
@@ -66,8 +66,8 @@ struct RevisionHistory {
   let write: APIRequest?
   let collisionCount: Int
 
-  /// Finds or makes the revision of `template`. A new one has its hash in the label `hashLabel`. `known` names a
-  /// revision that counts as holding the template whatever its data.
+  /// Finds or makes the revision of `template`. A new one has its hash in the label `hashLabel`. `known`
+  /// names a revision that counts as holding the template whatever its data.
   init(
     of owner: some ResourceView, template: PodTemplateSpec, revisions: [ControllerRevision],
     hashLabel: String,

@@ -2,8 +2,8 @@ internal import KubeHelpers
 internal import KubeSchema
 internal import KubeTypes
 
-/// A StatefulSet's retention policy, as owner references on its claims. The garbage collector does the deleting
-/// (KEP-1847).
+/// A StatefulSet's retention policy, as owner references on its claims. The garbage collector does the
+/// deleting (KEP-1847).
 struct ClaimRetention {
   let deletesWithSet: Bool
   let deletesOnScaleDown: Bool
@@ -19,7 +19,8 @@ struct ClaimRetention {
   /// The owners of a claim that is being created.
   var initialOwners: [OwnerReference] { deletesWithSet ? [setReference] : [] }
 
-  /// Whether the claim belongs to a former pod of this name, and so is about to be deleted. A new pod must wait for that.
+  /// Whether the claim belongs to a former pod of this name, and so is about to be deleted. A new pod must
+  /// wait for that.
   func isDoomed(_ claim: PersistentVolumeClaim, podName: String) -> Bool {
     deletesOnScaleDown && claim.metadata.ownerReferences.contains { Self.isPod($0, named: podName) }
   }

@@ -7,7 +7,8 @@ struct StatefulIdentity {
   static let indexLabel = "apps.kubernetes.io/pod-index"
 
   let set: StatefulSet
-  /// The ordinals that should have a pod (KEP-3335). There can be two thousand million, so never walk them all.
+  /// The ordinals that should have a pod (KEP-3335). There can be two thousand million, so never walk them
+  /// all.
   let ordinals: Range<Int>
   let claimTemplates: [PersistentVolumeClaim]
   private let setName: String

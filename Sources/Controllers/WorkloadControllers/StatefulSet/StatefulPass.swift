@@ -4,8 +4,9 @@ internal import KubeObject
 internal import KubeTypes
 internal import PlantedBugs
 
-/// One pass over a StatefulSet. It fills the ordinals upwards, then removes the surplus downwards, and then replaces
-/// outdated pods downwards. With the OrderedReady policy it ends at the first pod that is not available.
+/// One pass over a StatefulSet. It fills the ordinals upwards, then removes the surplus downwards, and then
+/// replaces outdated pods downwards. With the OrderedReady policy it ends at the first pod that is not
+/// available.
 struct StatefulPass {
   /// A template with the name of its ControllerRevision.
   struct Revision {

@@ -4,14 +4,13 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 
-/// Keeps one pod, with its claims, for each ordinal of a StatefulSet. A pod's name is its ordinal, so the API server
-/// itself rules out a second one.
+/// Keeps one pod, with its claims, for each ordinal of a StatefulSet. A pod's name is its ordinal, so the API
+/// server itself rules out a second one.
 struct StatefulSetController: Reconciler {
   private static let hashLabel = "controller.kubernetes.io/hash"
 
   let name = "statefulset-controller"
   private let honorsMaxUnavailable: Bool
-  private var pacer = ReconcilePacer()
 
   init(honorsMaxUnavailable: Bool = false) { self.honorsMaxUnavailable = honorsMaxUnavailable }
 
@@ -33,12 +32,8 @@ struct StatefulSetController: Reconciler {
     }
   }
 
-  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Adoption> {
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Adoption> {
     var plan = ReconcilePlan<Adoption>()
-    if let delay = pacer.delay(of: key, at: context.uptime) {
-      plan.requeue(after: delay)
-      return plan
-    }
     let cache = context.cache
     guard let set = cache.get(StatefulSet.self, key),
       let selector = LabelSelector(ofWorkload: set.spec.selector)
@@ -55,7 +50,8 @@ struct StatefulSetController: Reconciler {
     }
     if let plan = claim.plan(resumingAt: { $0 }) { return plan }
 
-    // With an unchanged spec the recorded revision stands, even if a newer API server adds defaults to the template.
+    // With an unchanged spec the recorded revision stands, even if a newer API server adds defaults to the
+    // template.
     let isObserved = set.status.observedGeneration == set.metadata.generation
     let history = RevisionHistory(
       of: set, template: set.spec.template, revisions: revisions.owned, hashLabel: Self.hashLabel,
@@ -76,7 +72,6 @@ struct StatefulSetController: Reconciler {
     }
     let availability = Availability(minReadySeconds: set.spec.minReadySeconds, now: context.now)
     if let delay = availability.nextChange(among: claim.owned) { plan.requeue(after: delay) }
-    pacer.recordPass(of: key, reads: claim.owned.count, writes: pass.writes.count, at: context.uptime)
     return plan
   }
 

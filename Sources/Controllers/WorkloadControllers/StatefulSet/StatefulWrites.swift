@@ -26,7 +26,8 @@ struct StatefulWrites {
   var isFull: Bool { count >= Self.burstLimit }
   private var set: StatefulSet { identity.set }
 
-  /// Creates the pod after its claims, unless one of them is on its way out. Its removal queues the set again.
+  /// Creates the pod after its claims, unless one of them is on its way out. Its removal queues the set
+  /// again.
   mutating func create(_ pod: Pod, _ ordinal: Int) {
     for claim in existingClaims(ordinal) {
       if retention.isDoomed(claim, podName: pod.name) { return }
@@ -74,8 +75,8 @@ struct StatefulWrites {
       guard let updated else { continue }
       if retention.hasForeignController(claim, pod: pod) {
         let message = """
-          PersistentVolumeClaim \(claim.name) has a conflicting OwnerReference that acts as a managing controller, \
-          the retention policy is ignored for this claim
+          PersistentVolumeClaim \(claim.name) has a conflicting OwnerReference that acts as a managing \
+          controller, the retention policy is ignored for this claim
           """
         events.append(RecordedEvent(set, .warning, reason: "ConflictingController", message: message))
       }

@@ -5,7 +5,8 @@ package import KubeTypes
 
 /// What a controller owns, and which objects it must adopt or release because of their labels.
 ///
-/// An owner that is being deleted neither adopts nor releases, and an object that is being deleted is not adopted.
+/// An owner that is being deleted neither adopts nor releases, and an object that is being deleted is not
+/// adopted.
 package struct Claim<Child: ResourceView> {
   /// The most objects that change hands in one plan. Their changes queue the owner for the rest.
   private static var batchLimit: Int { 500 }
@@ -38,8 +39,8 @@ package struct Claim<Child: ResourceView> {
     }
   }
 
-  /// The plan that settles ownership, or nil if it is settled. The owner must do nothing else until then, because it
-  /// would miscount.
+  /// The plan that settles ownership, or nil if it is settled. The owner must do nothing else until then,
+  /// because it would miscount.
   package func plan<Step>(resumingAt step: (Adoption) -> Step) -> ReconcilePlan<Step>? {
     if adoptions.isEmpty, releases.isEmpty { return nil }
     var plan = ReconcilePlan<Step>()
@@ -67,8 +68,8 @@ package struct Claim<Child: ResourceView> {
 
 /// An adoption that waits for a live read of the owner.
 ///
-/// The cache may show the orphans of a deleted owner before it shows the deletion. Adopting them again would hand them
-/// to the garbage collector.
+/// The cache may show the orphans of a deleted owner before it shows the deletion. Adopting them again would
+/// hand them to the garbage collector.
 package struct Adoption: Sendable {
   let ownerUID: String
   let patches: [APIRequest]
@@ -98,7 +99,8 @@ extension Cache {
 }
 
 extension Watches {
-  /// Queues the owners that select an object when it appears without a controller, loses it, or gets other labels.
+  /// Queues the owners that select an object when it appears without a controller, loses it, or gets other
+  /// labels.
   package mutating func adopts<Child: ResourceView, Owner: ResourceView>(
     _ child: Child.Type, for owner: Owner.Type, selector: @escaping @Sendable (Owner) -> LabelSelector?
   ) {
