@@ -110,7 +110,7 @@ struct EndpointSliceController: Reconciler {
     }
     writes.send(in: &plan, onFailure: failure)
     // A write may fail, so the next reconciliation has to look at all of this again.
-    for slice in writes.affectedSlices { tracker.touch(slice: slice.name, of: key, pods: slice.addedPods) }
+    for slice in writes.affectedSlices { tracker.touch(slice: slice.name, of: key, pods: slice.movedPods) }
     return plan
   }
 

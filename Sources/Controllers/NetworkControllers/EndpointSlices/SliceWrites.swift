@@ -9,8 +9,8 @@ struct SliceWrites {
   private var updates: [APIRequest] = []
   private var creations: [APIRequest] = []
   private var deletions: [APIRequest] = []
-  /// The slices that are written. A new one has no name yet.
-  private(set) var affectedSlices: [(name: String, addedPods: Set<String>)] = []
+  /// The slices that are written, with the pods that they gain or lose. A new one has no name yet.
+  private(set) var affectedSlices: [(name: String, movedPods: Set<String>)] = []
 
   /// - Parameters:
   ///   - foreign: Slices to delete besides the obsolete ones.
@@ -32,7 +32,7 @@ struct SliceWrites {
       decorate(&slice.metadata)
       let pods = Set(draft.endpoints.compactMap(\.target?.name))
       affectedSlices.append(
-        (slice.name, pods.subtracting(draft.stored?.endpoints.compactMap(\.target?.name) ?? [])))
+        (slice.name, pods.symmetricDifference(draft.stored?.endpoints.compactMap(\.target?.name) ?? [])))
       if draft.stored != nil {
         updates.append(.update(slice))
       } else if !owner.isDeleting {
@@ -42,7 +42,7 @@ struct SliceWrites {
     }
     for slice in packing.obsolete.map(\.slice) + foreign {
       deletions.append(.delete(slice))
-      affectedSlices.append((slice.name, []))
+      affectedSlices.append((slice.name, slice.podNames))
     }
   }
 
