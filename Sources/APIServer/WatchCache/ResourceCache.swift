@@ -102,6 +102,8 @@ package struct WatchRequest: Sendable {
   package var bookmarks: Bool
   /// When the caller will end the watch: a last bookmark comes shortly before.
   package var deadline: ContinuousClock.Instant?
+  /// With `after`: a bookmark comes as soon as everything that the store had at the start has been delivered.
+  package var reportsCatchUp = false
 
   package init(
     scope: CacheScope, start: Start, bookmarks: Bool, deadline: ContinuousClock.Instant? = nil

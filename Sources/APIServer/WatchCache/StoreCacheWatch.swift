@@ -15,10 +15,11 @@ extension StoreCache {
     switch request.start {
     case .after(let revision):
       if revision > 0 { try await reachBack(to: revision) }
+      if request.reportsCatchUp { try await reach(.consistent) }
       let begun = state.withLock { state -> Subscriber? in
         let start = revision > 0 ? revision : state.revision
         guard start >= state.window.floor else { return nil }
-        let subscriber = Subscriber(selection, after: start, limits)
+        let subscriber = Subscriber(selection, after: start, limits, reportsCatchUp: request.reportsCatchUp)
         state.subscribe(subscriber, bookmarks: request.bookmarks, deadline: deadline, now: now)
         return subscriber
       }
@@ -27,9 +28,7 @@ extension StoreCache {
       }
       subscriber = begun
     case .state(let version, let endBookmark):
-      guard try await newEnough(version) != nil else {
-        throw .store(.unavailable("timed out waiting for the watch cache to reach the store's revision"))
-      }
+      try await reach(version)
       subscriber = state.withLock { state in
         let reader = SnapshotReader(state.snapshot, selection)
         let subscriber = Subscriber(
@@ -45,6 +44,12 @@ extension StoreCache {
     }
     try checkRunning()
     return watcher
+  }
+
+  private func reach(_ version: VersionMatch) async throws(CacheFailure) {
+    guard try await newEnough(version) != nil else {
+      throw .store(.unavailable("timed out waiting for the watch cache to reach the store's revision"))
+    }
   }
 }
 

@@ -38,6 +38,8 @@ package final class Subscriber: Sendable {
     /// All up to here was taken or is in `events`; what comes later isn't.
     var revision: Int64
     var initial: InitialState?
+    /// A bookmark is due when the watcher has caught up.
+    var reportsCatchUp: Bool
     var isLive = false
     var isCancelled = false
     /// Told when `events` has been taken.
@@ -64,10 +66,13 @@ package final class Subscriber: Sendable {
   private let inbox: Mutex<Inbox>
 
   /// Begins after `revision`, or with a state and then after that.
-  init(_ selection: Selection, after revision: Int64, _ limits: CacheLimits, initial: InitialState? = nil) {
+  init(
+    _ selection: Selection, after revision: Int64, _ limits: CacheLimits, initial: InitialState? = nil,
+    reportsCatchUp: Bool = false
+  ) {
     self.selection = selection
     self.limits = limits
-    inbox = Mutex(Inbox(revision: revision, initial: initial))
+    inbox = Mutex(Inbox(revision: revision, initial: initial, reportsCatchUp: reportsCatchUp))
   }
 
   // MARK: The watcher's side
@@ -141,6 +146,10 @@ package final class Subscriber: Sendable {
       guard !inbox.isCancelled, inbox.failure == nil else { return }
       inbox.revision = max(inbox.revision, revision)
       inbox.isLive = isLive
+      if isLive, inbox.reportsCatchUp {
+        inbox.reportsCatchUp = false
+        inbox.events.append(.bookmark(revision: inbox.revision, endsInitialEvents: false))
+      }
     }
   }
 

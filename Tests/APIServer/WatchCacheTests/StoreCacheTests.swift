@@ -220,6 +220,21 @@ struct StoreCacheTests {
     await #expect(throws: CacheFailure.stopped) { try await cache.watch(request) }
   }
 
+  @Test func `a watch can ask for a bookmark as soon as it has caught up`() async throws {
+    let first = store.put("/things/a/1", "x||")
+    let cache = makeCache()
+    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
+    let second = store.put("/things/a/2", "x||")
+    let other = store.put("/others/1", "x||")
+    var request = WatchRequest(scope: Things.scope(), start: .after(first), bookmarks: true)
+    request.reportsCatchUp = true
+
+    let watcher = try await cache.watch(request)
+
+    #expect(try await read(watcher, until: other).map(\.revision) == [second, other])
+    cache.stop()
+  }
+
   @Test("bookmarks tell the store's revision, though the resource is quiet, and come before the deadline")
   func bookmarks() async throws {
     store.put("/things/a/1", "x||")

@@ -31,11 +31,16 @@ extension ResourceHandler {
     let seconds =
       options.timeout.flatMap { $0 > 0 ? min($0, Self.maxTimeout) : nil }
       ?? Self.defaultTimeouts.lowerBound + registry.environment.random(Self.defaultTimeouts.count)
-    let request = WatchRequest(
+    var request = WatchRequest(
       scope: cacheScope, start: try Self.start(options), bookmarks: options.sendsBookmarks,
       deadline: .now + .seconds(seconds))
     let events = CachedEvents(EventWriter(try writer(format, call.query)))
-    let headers = Responses.headers(format.contentType(stream: true))
+    var headers = Responses.headers(format.contentType(stream: true))
+    // Tern's components ask for this to learn when their caches are current, which otherwise takes a relist.
+    if call.query["tern.dev/catchUp"] == "true", options.sendsBookmarks, case .after = request.start {
+      request.reportsCatchUp = true
+      headers["tern-catch-up"] = "true"
+    }
     let watcher: any CacheWatcher
     do throws(CacheFailure) {
       watcher = try await cache.watch(request)
