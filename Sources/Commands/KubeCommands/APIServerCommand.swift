@@ -1,15 +1,18 @@
 import APIServer
 import ArgumentParser
 import CommandSupport
+import ComponentHost
 import Configuration
+import ControllerRuntime
 import CoreControllers
 import EtcdClient
 import Host
 import KubeAccess
 import KubeClient
+import KubeObject
 import Logging
 import NIOCore
-import NIOPosix
+import NetworkControllers
 
 struct APIServerCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -121,6 +124,18 @@ struct APIServerCommand: AsyncParsableCommand {
   var serviceNodePortRange = "30000-32767"
 
   @Option(
+    help: ArgumentHelp(
+      "Time for which pods without their own toleration stay on a node that is not ready.",
+      valueName: "seconds"))
+  var defaultNotReadyTolerationSeconds: UInt32 = 300
+
+  @Option(
+    help: ArgumentHelp(
+      "Time for which pods without their own toleration stay on a node that is unreachable.",
+      valueName: "seconds"))
+  var defaultUnreachableTolerationSeconds: UInt32 = 300
+
+  @Option(
     help: ArgumentHelp("Client certificate for TLS connections to kubelets.", valueName: "file"),
     completion: .file())
   var kubeletClientCertificate: String?
@@ -152,7 +167,8 @@ struct APIServerCommand: AsyncParsableCommand {
     inversion: .prefixedNo,
     help: ArgumentHelp(
       """
-      Run the core controllers, such as namespace deletion, service accounts and garbage collection.
+      Run the core controllers, such as namespace deletion, service accounts and garbage collection, \
+      while no controller manager runs them.
       """))
   var controllers = true
 
@@ -190,10 +206,22 @@ struct APIServerCommand: AsyncParsableCommand {
     let server = ServerAddress(host: loopback.host, port: loopback.port)
     // The server is this process, so its certificate needs no verification.
     let config = KubeConfig(server: server, trust: .anyone, token: .text(loopback.token))
+    let settings = CoreControllerSettings(
+      caBundle: loopback.caBundle, tokenSigningKey: loopback.tokenSigningKey)
+    let controllers = StandInManager(
+      reconcilers: CoreControllerSet.builtIn(settings) + NetworkControllerSet.builtIn,
+      seed: ComponentProcess.seed)
+    var options = ComponentHost.Options(name: "tern-controllers", config: config)
+    var election = LeaderElection.Settings(
+      lease: ObjectKey(namespace: "kube-system", name: options.name),
+      identity: ElectionOptions.identity(of: nil))
+    // These are client-go's times. Nothing that a bare cluster needs is urgent.
+    election.leaseDurationSeconds = 15
+    election.renewDeadline = .seconds(10)
+    election.retryPeriod = .seconds(2)
+    options.election = election
     do {
-      let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
-      await Controllers.run(
-        client: client, options: Controllers.Options(caBundle: loopback.caBundle), logger: logger)
+      try await ComponentHost(options, logger: logger).run(controllers)
     } catch {
       logger.error("cannot start the controllers: \(error)")
     }
@@ -248,6 +276,8 @@ struct APIServerCommand: AsyncParsableCommand {
     }
     options.shutdownDelay = shutdownDelayDuration.duration
     options.compactionInterval = etcdCompactionInterval.duration
+    options.notReadyTolerationSeconds = Int64(defaultNotReadyTolerationSeconds)
+    options.unreachableTolerationSeconds = Int64(defaultUnreachableTolerationSeconds)
     options.threads = threads
     return options
   }

@@ -5,6 +5,10 @@ package enum KubeCommand {
   package static let up: any ParsableCommand.Type = UpCommand.self
   package static let status: any ParsableCommand.Type = StatusCommand.self
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
+  package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
+  package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self
+  package static let node: any ParsableCommand.Type = NodeCommand.self
   package static let balance: any ParsableCommand.Type = BalanceCommand.self
   package static let benchAPI: any ParsableCommand.Type = BenchAPICommand.self
+  package static let benchScheduler: any ParsableCommand.Type = BenchSchedulerCommand.self
 }

@@ -2,6 +2,7 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import KubeCommands
+import SimulateCommands
 import StoreCommands
 
 /// The executable that is shipped. Every role of Tern is one of its subcommands.
@@ -18,8 +19,10 @@ struct Tern: RootCommand {
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
       StoreCommand.master, KubeCommand.up, StoreCommand.down, KubeCommand.status, StoreCommand.failover,
-      KubeCommand.apiServer, KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,
-      StoreCommand.snapshot, StoreCommand.check, StoreCommand.simulate,
+      KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
+      KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,
+      KubeCommand.benchScheduler,
+      StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,
     ])
 
   static func main() async {

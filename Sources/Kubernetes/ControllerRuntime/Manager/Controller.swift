@@ -22,7 +22,7 @@ struct Controller: Sendable {
     /// Of `ReconcilePlan.synchronize`, for when the requests are answered.
     var resourcesToSynchronize: [GroupVersionResource] = []
     var requeueAt: Duration?
-    var retryReason: String?
+    var retry: (reason: String, isRoutine: Bool)?
     var listedObjects = 0
     var requestCount = 0
   }

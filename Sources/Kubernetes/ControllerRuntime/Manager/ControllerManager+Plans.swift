@@ -34,7 +34,7 @@ extension ControllerManager {
     task.listedObjects += Int(shared.cache.listedObjects.current - listedBefore)
     task.execution = PlanExecution(plan)
     task.resourcesToSynchronize = plan.synchronized
-    task.retryReason = task.retryReason ?? plan.retryReason
+    task.retry = task.retry ?? plan.retryReason.map { ($0, plan.retriesQuietly) }
     if let delay = plan.requeueAfter {
       let at = time.uptime + min(delay, .seconds(1 << 32))
       task.requeueAt = min(at, task.requeueAt ?? at)
@@ -206,12 +206,9 @@ extension ControllerManager {
     controllers[index].workDuration.record(now - task.startedAt)
     if let at = task.requeueAt { controllers[index].queue.add(key, after: at - now, at: now) }
     if let (request, status) = execution.failure {
-      // These follow from a stale cache, and are part of normal operation.
-      let isRoutine =
-        status.isConflict || status.isNotFound || status.isAlreadyExists || status.isNamespaceTerminating
-      retry(key, index, because: "\(request): \(status.message)", isRoutine: isRoutine)
-    } else if let reason = task.retryReason {
-      retry(key, index, because: reason, isRoutine: false)
+      retry(key, index, because: "\(request): \(status.message)", isRoutine: status.isRoutine)
+    } else if let (reason, isRoutine) = task.retry {
+      retry(key, index, because: reason, isRoutine: isRoutine)
     } else {
       controllers[index].queue.forgetFailures(of: key)
     }

@@ -33,6 +33,12 @@ package struct ControllerManager: Component {
     self.warmsStandby = warmsStandby
   }
 
+  /// Replaces the reconcilers of a manager that caches nothing, which is one on standby without `warmsStandby`.
+  mutating func replaceReconcilers(with reconcilers: [any Reconciler]) {
+    precondition(!shared.isOpen, "the cache belongs to the reconcilers")
+    (controllers, turn) = (reconcilers.map(Controller.init), 0)
+  }
+
   package var cache: Cache { shared.cache }
 
   var context: ReconcileContext { ReconcileContext(cache: shared.cache, now: time.now, uptime: time.uptime) }

@@ -70,6 +70,9 @@ extension APIRequest {
 }
 
 extension APIStatus {
+  /// Whether the failure is part of normal operation with a cache that lags.
+  var isRoutine: Bool { isConflict || isNotFound || isAlreadyExists || isNamespaceTerminating }
+
   /// Whether a write that failed with this status may have taken effect, or may still. A server reports a timeout
   /// of its store as an ordinary error. A webhook fails before anything is stored.
   package var mayHaveTakenEffect: Bool {

@@ -47,10 +47,13 @@ struct RequestAttempt: Sendable {
       isUncertain = true
       return request.isIdempotent && attempts <= Self.maxAttempts ? .resend : .finish(response)
     }
-    guard status.isAlreadyExists, hasGeneratedName, let body = request.body else { return .finish(response) }
+    guard status.isAlreadyExists, let body = request.body, body.hasValue(at: "metadata", "generateName")
+    else {
+      return .finish(response)
+    }
     // The object is that of an earlier attempt. Otherwise the name happens to be taken.
     if isUncertain { return .finish(.success(body)) }
-    guard attempts <= Self.maxAttempts else { return .finish(response) }
+    guard hasGeneratedName, attempts <= Self.maxAttempts else { return .finish(response) }
     generateName(&random)
     return .resend
   }

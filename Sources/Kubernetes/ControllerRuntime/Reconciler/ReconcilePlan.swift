@@ -24,6 +24,7 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
   package private(set) var logs: [(level: LogLevel, message: String)] = []
   package private(set) var requeueAfter: Duration?
   package private(set) var retryReason: String?
+  private(set) var retriesQuietly = false
   package private(set) var enqueued: [(key: ObjectKey, after: Duration)] = []
   package private(set) var subscribed: [GroupVersionResource] = []
   /// Those of `subscribed` of which every update is wanted.
@@ -85,6 +86,12 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
   /// Reconciles the key again with back-off, and logs the reason.
   package mutating func retry(because reason: String) { retryReason = retryReason ?? reason }
 
+  /// Like `retry(because:)`, but a failure that follows from a stale cache is not logged as a warning.
+  package mutating func retry(after failure: APIStatus) {
+    if retryReason == nil { retriesQuietly = failure.isRoutine }
+    retry(because: failure.message)
+  }
+
   /// Queues another key of the same reconciler.
   package mutating func enqueue(_ key: ObjectKey, after delay: Duration = .zero) {
     enqueued.append((key, delay))
@@ -129,6 +136,7 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
     plan.logs = logs
     plan.requeueAfter = requeueAfter
     plan.retryReason = retryReason
+    plan.retriesQuietly = retriesQuietly
     plan.enqueued = enqueued
     plan.subscribed = subscribed
     plan.subscribedToAllUpdates = subscribedToAllUpdates

@@ -26,7 +26,7 @@ package struct ListOptions: Sendable, Equatable {
     self.limit = limit
   }
 
-  var query: [(name: String, value: String)] {
+  package var query: [(name: String, value: String)] {
     var query: [(name: String, value: String)] = []
     if !labelSelector.isEmpty { query.append(("labelSelector", labelSelector)) }
     if !fieldSelector.isEmpty { query.append(("fieldSelector", fieldSelector)) }
@@ -60,7 +60,7 @@ package struct ObjectList: Sendable {
 
   /// The items of built-in kinds come without kind and apiVersion, those of watches with them: here all have
   /// them.
-  init(_ list: JSONValue) {
+  package init(_ list: JSONValue) {
     let metadata = list["metadata"]
     resourceVersion = metadata?["resourceVersion"]?.string ?? ""
     continuation = metadata?["continue"]?.string ?? ""
@@ -120,7 +120,7 @@ package struct DeleteOptions: Sendable {
     self.uid = uid
   }
 
-  var json: JSONValue {
+  package var json: JSONValue {
     var options: JSONValue = ["kind": "DeleteOptions", "apiVersion": "v1"]
     if let gracePeriodSeconds { options["gracePeriodSeconds"] = .number(JSONNumber(gracePeriodSeconds)) }
     if let propagation { options["propagationPolicy"] = .string(propagation.rawValue) }

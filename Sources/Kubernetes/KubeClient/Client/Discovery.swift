@@ -64,7 +64,9 @@ package struct Discovery: Sendable {
 }
 
 extension KubeClient {
-  package func discover() async throws(APIStatus) -> Discovery {
+  package func discover() async throws(APIStatus) -> Discovery { Discovery(try await discoveryDocuments()) }
+
+  package func discoveryDocuments() async throws(APIStatus) -> [JSONValue] {
     let accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
     var documents: [JSONValue] = []
     for path in ["/api", "/apis"] {
@@ -76,6 +78,6 @@ extension KubeClient {
       }
       documents.append(document)
     }
-    return Discovery(documents)
+    return documents
   }
 }

@@ -3,7 +3,7 @@ package import KubeObject
 package import KubeSchema
 
 extension KubeClient {
-  private static func accept(_ onlyMetadata: Bool, isList: Bool = false) -> String {
+  package static func accept(_ onlyMetadata: Bool, isList: Bool = false) -> String {
     guard onlyMetadata else { return "application/json" }
     return
       "application/json;as=PartialObjectMetadata\(isList ? "List" : "");g=meta.k8s.io;v=v1,application/json"

@@ -15,6 +15,8 @@ package struct KubeClient: Sendable {
     package var spreads = false
     /// Requests a second, and at once; nil: without bound.
     package var limit: (rate: Double, burst: Int)?
+    /// A connection that is silent for this long is pinged, and given up after twice as long.
+    package var pingAfter = Duration.seconds(30)
 
     package init(spreads: Bool = false) { self.spreads = spreads }
   }
@@ -22,8 +24,12 @@ package struct KubeClient: Sendable {
   let transport: Transport
   /// Until the head of an answer, for each attempt. The server's own limit is a minute.
   package var timeout: Duration = .seconds(65)
+  /// Whether a request is repeated after the pause that Retry-After asks for. Otherwise it fails.
+  package var waitsToRetry = true
   package var userAgent = "tern"
   package var impersonation: KubeConfig.Impersonation?
+  /// Sent in place of the configuration's token. A server prefers a client certificate, so have none.
+  package var token: String?
   /// Hears, in a sentence, of failures that are tried again: for a log.
   package var report: @Sendable (String) -> Void = { _ in }
 
@@ -34,7 +40,7 @@ package struct KubeClient: Sendable {
     let choice = ServerChoice(
       count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads)
     transport = try Transport(
-      config, group: group, choice: choice,
+      config, group: group, choice: choice, pingAfter: options.pingAfter,
       bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) })
     impersonation = config.impersonation
   }
@@ -59,6 +65,15 @@ package struct KubeClient: Sendable {
     return try await perform(call)
   }
 
+  /// A GET whose response is read as it comes.
+  package func stream(
+    _ path: String, query: [(name: String, value: String)], accept: String
+  ) async throws(APIStatus) -> ResponseStream {
+    var call = Call(method: "GET", path: path + RequestText.query(query), timeout: timeout)
+    call.headers["accept"] = accept
+    return ResponseStream(response: try await send(call))
+  }
+
   func perform(_ call: Call) async throws(APIStatus) -> RawResponse {
     let response = try await send(call)
     do {
@@ -77,7 +92,9 @@ package struct KubeClient: Sendable {
 
   func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
     var call = call
+    call.waitsToRetry = waitsToRetry
     call.headers["user-agent"] = userAgent
+    if let token { call.headers["authorization"] = "Bearer " + token }
     if let impersonation {
       call.headers["impersonate-user"] = impersonation.user
       if !impersonation.uid.isEmpty { call.headers["impersonate-uid"] = impersonation.uid }

@@ -1,7 +1,9 @@
-internal import KubeSchema
+package import KubeSchema
 
 /// Paths and queries of the API.
-enum RequestText {
+package enum RequestText {
+  private static let digits = Array("0123456789ABCDEF".utf8)
+
   /// Unreserved characters of RFC 3986.
   private static func isPlain(_ byte: UInt8) -> Bool {
     switch byte {
@@ -11,10 +13,8 @@ enum RequestText {
   }
 
   static func encode(_ text: String, keeping kept: StaticString = "", into bytes: inout [UInt8]) {
-    let digits = Array("0123456789ABCDEF".utf8)
     for byte in text.utf8 {
-      let isKept = kept.withUTF8Buffer { $0.contains(byte) }
-      if isPlain(byte) || isKept {
+      if isPlain(byte) || kept.withUTF8Buffer({ $0.contains(byte) }) {
         bytes.append(byte)
       } else {
         bytes += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
@@ -23,17 +23,21 @@ enum RequestText {
   }
 
   /// `/api/v1/namespaces/default/pods/name/status`. Empty parts are left out.
-  static func path(
+  package static func path(
     _ resource: GroupVersionResource, namespace: String, name: String = "", subresource: String = ""
   ) -> String {
-    var bytes = Array((resource.group.isEmpty ? "/api/" : "/apis/\(resource.group)/").utf8)
-    bytes += resource.version.utf8
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(128)
+    bytes += (resource.group.isEmpty ? "/api" : "/apis/").utf8
+    encode(resource.group, into: &bytes)
+    bytes.append(UInt8(ascii: "/"))
+    encode(resource.version, into: &bytes)
     if !namespace.isEmpty {
       bytes += "/namespaces/".utf8
       encode(namespace, into: &bytes)
     }
     bytes.append(UInt8(ascii: "/"))
-    bytes += resource.resource.utf8
+    encode(resource.resource, into: &bytes)
     if !name.isEmpty {
       bytes.append(UInt8(ascii: "/"))
       encode(name, keeping: ":@", into: &bytes)

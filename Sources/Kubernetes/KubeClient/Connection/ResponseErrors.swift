@@ -18,6 +18,11 @@ extension APIStatus {
     return status
   }
 
+  /// The request never left this process.
+  package static func notSent(_ why: String) -> APIStatus {
+    APIStatus(code: 503, reason: unreachableReason, message: why)
+  }
+
   static func brokenWatch(_ why: String) -> APIStatus {
     APIStatus(code: 503, reason: unreachableReason, message: "the watch connection was lost: \(why)")
   }
@@ -52,7 +57,7 @@ enum ResponseErrors {
   /// The Status in an answer's body, or else one that its code stands for.
   static func status(_ response: WebClientResponse, _ call: Call) async -> APIStatus {
     let body = (try? await response.body.collect(upTo: limit)) ?? []
-    if let json = try? JSONValue.parse(body), let status = APIStatus(json: json) { return status }
+    if let json = try? ObjectDecoder().object(body), let status = APIStatus(json: json) { return status }
     let (reason, message) = generic(response.status, call.method)
     let text = String(decoding: body.prefix(2048), as: UTF8.self)
     var details = APIStatus.Details()

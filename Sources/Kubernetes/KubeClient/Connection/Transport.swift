@@ -13,6 +13,7 @@ struct Call: Sendable {
   var body: [UInt8] = []
   /// Until the answer's head, for each attempt.
   var timeout: Duration?
+  var waitsToRetry = true
 }
 
 /// Sends requests to the servers of a configuration, with its credentials.
@@ -20,9 +21,6 @@ final class Transport: Sendable {
   private struct State {
     var choice: ServerChoice
     var web: WebClient
-    /// Made with certificates that were renewed since; closed at the next look, so that what is under way can
-    /// end.
-    var retired: WebClient?
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
@@ -35,28 +33,32 @@ final class Transport: Sendable {
 
   let config: KubeConfig
   private let group: any EventLoopGroup
+  private let pingAfter: Duration
   private let token: TokenSource?
   private let state: Mutex<State>
 
   init(
-    _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, bucket: TokenBucket?
+    _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, pingAfter: Duration,
+    bucket: TokenBucket?
   ) throws(KubeConfigError) {
     self.config = config
     self.group = group
+    self.pingAfter = pingAfter
     token = config.token.map(TokenSource.init)
     let material = try TLSMaterial(config)
     state = Mutex(
       State(
-        choice: choice, web: try Self.web(config, material, group), material: material,
+        choice: choice, web: try Self.web(config, material, group, pingAfter), material: material,
         materialCheckedAt: .now, bucket: bucket))
   }
 
   private static func web(
-    _ config: KubeConfig, _ material: TLSMaterial, _ group: any EventLoopGroup
+    _ config: KubeConfig, _ material: TLSMaterial, _ group: any EventLoopGroup, _ pingAfter: Duration
   ) throws(KubeConfigError) -> WebClient {
     let isSecure = config.servers.contains(where: \.isSecure)
     var options = WebClient.Options(tls: isSecure ? try material.context(config) : nil)
     options.connectTimeout = connectTimeout
+    options.pingAfter = amount(pingAfter)
     return WebClient(group: group, options: options)
   }
 
@@ -67,7 +69,7 @@ final class Transport: Sendable {
   func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
     var attempts = CallAttempts(
       servers: config.servers.count, changesNothing: call.method == "GET" || call.method == "HEAD")
-    var usedToken = token?.current()
+    var usedToken = call.headers["authorization"] == nil ? token?.current() : nil
     var hasRenewed = false
     while true {
       try await throttle()
@@ -92,7 +94,8 @@ final class Transport: Sendable {
         usedToken = other
         continue
       }
-      let verdict = attempts.judge(outcome, from: index)
+      var verdict = attempts.judge(outcome, from: index)
+      if case .wait = verdict, !call.waitsToRetry { verdict = .accept }
       note(outcome, verdict, index)
       switch verdict {
       case .accept:
@@ -170,12 +173,11 @@ final class Transport: Sendable {
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
     guard now - state.materialCheckedAt >= Self.materialPeriod else { return }
     state.materialCheckedAt = now
-    state.retired.take()?.close()
     guard let material = try? TLSMaterial(config), material != state.material,
-      let web = try? Self.web(config, material, group)
+      let web = try? Self.web(config, material, group, pingAfter)
     else { return }
     state.material = material
-    state.retired = state.web
+    state.web.closeWhenIdle()
     state.web = web
   }
 }

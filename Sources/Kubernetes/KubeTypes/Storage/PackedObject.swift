@@ -16,6 +16,8 @@ package final class PackedObject: @unchecked Sendable {
     (start, byteCount) = writer.finish()
   }
 
+  init(_ writer: consuming PackedWriter) { (start, byteCount) = writer.finish() }
+
   deinit { start.deallocate() }
 
   package var json: JSONValue { withExtendedLifetime(self) { PackedValue(at: start).json } }

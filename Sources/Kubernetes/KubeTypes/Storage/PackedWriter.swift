@@ -5,7 +5,7 @@ internal import KubeObject
 struct PackedWriter: ~Copyable {
   private var capacity = 2048
   private var buffer = UnsafeMutablePointer<UInt8>.allocate(capacity: 2048)
-  private var count = 0
+  private(set) var count = 0
 
   deinit { buffer.deallocate() }
 
@@ -40,15 +40,25 @@ struct PackedWriter: ~Copyable {
     }
   }
 
-  private mutating func write(name: String) {
+  mutating func write(name: String) {
     let number = FieldNames.numbers[name] ?? FieldNames.spelledOut
     if number == FieldNames.spelledOut { write(name, as: .string) }
+    write(nameNumber: number)
+  }
+
+  mutating func write(nameNumber number: Int) {
     let bytes = prepend(2)
     bytes[0] = UInt8(number & 0xFF)
     bytes[1] = UInt8(number >> 8)
   }
 
-  private mutating func write(_ text: String, as kind: PackedValue.Kind) {
+  mutating func write(utf8 text: UnsafeBufferPointer<UInt8>) {
+    let bytes = prepend(text.count)
+    if let start = text.baseAddress { bytes.update(from: start, count: text.count) }
+    writeHeader(.string, length: text.count)
+  }
+
+  mutating func write(_ text: String, as kind: PackedValue.Kind) {
     var text = text
     let length = text.utf8.count
     let bytes = prepend(length)
@@ -56,7 +66,7 @@ struct PackedWriter: ~Copyable {
     writeHeader(kind, length: length)
   }
 
-  private mutating func writeHeader(_ kind: PackedValue.Kind, length: Int) {
+  mutating func writeHeader(_ kind: PackedValue.Kind, length: Int) {
     var rest = length << 3 | Int(kind.rawValue)
     var size = 1
     while rest >> (7 * size) != 0 { size += 1 }

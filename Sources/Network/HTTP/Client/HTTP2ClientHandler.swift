@@ -22,10 +22,14 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   private var isClosed = false
   private var isDraining = false
   private var lastHeard = NIODeadline.now()
+  private let pingAfter: TimeAmount
+  /// Checks since the last bytes came. They are counted, so a stall of this process is not taken for silence.
+  private var silentChecks = 0
   private var timer: Scheduled<Void>?
 
-  init(loop: any EventLoop) {
+  init(loop: any EventLoop, pingAfter: TimeAmount) {
     self.loop = loop
+    self.pingAfter = pingAfter
     deadlines = Deadlines(loop)
     session = HTTP2Session(isServer: false, limits: HTTP2Session.Limits(), now: .now())
   }
@@ -117,6 +121,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     lastHeard = .now()
+    silentChecks = 0
     guard !isClosed else { return }
     var input = unwrapInboundIn(data)
     isReading = true
@@ -230,13 +235,12 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     isFlushing = false
   }
 
-  /// client-go's: a connection that is silent for 30 seconds is pinged, and given up after 15 more.
   private func scheduleCheck() {
-    timer = loop.assumeIsolated().scheduleTask(in: .seconds(15)) {
+    timer = loop.assumeIsolated().scheduleTask(in: .nanoseconds(pingAfter.nanoseconds / 2)) {
       guard let context = self.context else { return }
-      let silence = NIODeadline.now() - self.lastHeard
-      if silence >= .seconds(60) { return context.close(promise: nil) }
-      if silence >= .seconds(30) {
+      self.silentChecks += 1
+      if self.silentChecks > 4 { return context.close(promise: nil) }
+      if self.silentChecks > 2 {
         self.session.ping()
         self.scheduleFlush()
       }

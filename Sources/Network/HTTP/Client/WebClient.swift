@@ -54,6 +54,8 @@ package final class WebClient: Sendable {
     package var connectTimeout: TimeAmount = .seconds(30)
     /// Idle connections of HTTP/1.1 that are kept, per host.
     package var maxIdlePerHost = 25
+    /// An HTTP/2 connection that is silent for this long is pinged, and given up after twice as long.
+    package var pingAfter: TimeAmount = .seconds(30)
 
     package init(tls: TLSClientContext? = nil) {
       self.tls = tls
@@ -289,7 +291,8 @@ package final class WebClient: Sendable {
           // Not in a channel initializer, which also runs for the addresses of a name that fail.
           do {
             let pipeline = channel.pipeline.syncOperations
-            let chooser = ClientChooser(secure: tls != nil, promise: promise) { [weak self] connection in
+            let chooser = ClientChooser(secure: tls != nil, pingAfter: options.pingAfter, promise: promise) {
+              [weak self] connection in
               guard let self, !onlyHTTP1 else { return connection.close() }
               self.release(connection, key)
             }
@@ -314,14 +317,16 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
   typealias InboundIn = ByteBuffer
 
   private let secure: Bool
+  private let pingAfter: TimeAmount
   private let promise: EventLoopPromise<any ClientConnection>
   private let onIdle: @Sendable (HTTP1ClientHandler) -> Void
 
   init(
-    secure: Bool, promise: EventLoopPromise<any ClientConnection>,
+    secure: Bool, pingAfter: TimeAmount, promise: EventLoopPromise<any ClientConnection>,
     onIdle: @escaping @Sendable (HTTP1ClientHandler) -> Void
   ) {
     self.secure = secure
+    self.pingAfter = pingAfter
     self.promise = promise
     self.onIdle = onIdle
   }
@@ -352,7 +357,7 @@ private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandle
     do {
       let pipeline = context.pipeline.syncOperations
       if isHTTP2 {
-        let connection = HTTP2ClientHandler(loop: context.eventLoop)
+        let connection = HTTP2ClientHandler(loop: context.eventLoop, pingAfter: pingAfter)
         try pipeline.addHandler(connection, position: .after(self))
         promise.succeed(connection)
       } else {

@@ -1,0 +1,49 @@
+import ArgumentParser
+import CommandSupport
+import ComponentHost
+import Configuration
+import ControllerRuntime
+import Host
+import KubeClient
+import Logging
+
+/// The process of a subcommand that runs one component until SIGTERM or SIGINT.
+struct ComponentProcess {
+  /// A new seed for a component.
+  static var seed: UInt64 { .random(in: .min ... .max) }
+
+  var options: ComponentHost.Options
+  let logger: Logger
+  private let daemon = Daemon()
+  private let claim: String?
+
+  /// `name` is the user agent and the default name of the Lease. A `defaultPort` of 0 serves nothing.
+  init(
+    name: String, connection: ConnectionOptions, election: ElectionOptions?, serving: ServingOptions,
+    defaultPort: Int
+  ) throws {
+    let (rateLimit, election) = (try connection.rateLimit(), try election?.settings(defaultName: name))
+    let endpoints = try serving.serving(defaultPort: defaultPort)
+    do {
+      options = ComponentHost.Options(name: name, config: try connection.config())
+    } catch let error as KubeConfigError {
+      throw CommandFailure("--kubeconfig: \(error)")
+    }
+    options.rateLimit = rateLimit
+    options.election = election
+    options.serving = endpoints
+    claim = serving.claim
+    let shortName = name.hasPrefix("kube-") ? String(name.dropFirst(5)) : name
+    logger = Logger(
+      label: "tern.\(shortName)", name: shortName,
+      LogConfiguration(level: serving.logLevel, format: serving.logFormat))
+  }
+
+  func run(_ component: some Component) async throws {
+    let lock = try claim.map { try DirectoryLock($0) }
+    defer { withExtendedLifetime(lock) {} }
+    let host = ComponentHost(options, logger: logger)
+    logger.info("connecting to \(options.config.servers.map(\.description).joined(separator: ", "))")
+    try await daemon.run(logger: logger) { try await host.run(component) }
+  }
+}

@@ -1,0 +1,98 @@
+import ArgumentParser
+import CommandSupport
+import ComponentHost
+import Glibc
+import KubeObject
+import PKI
+
+/// Leader election, with upstream's flags.
+struct ElectionOptions: ParsableArguments {
+  @Option(
+    defaultAsFlag: true,
+    help: ArgumentHelp(
+      "Work only while holding a Lease, so that several instances can run. On by default.",
+      valueName: "true|false"))
+  var leaderElect: Bool?
+
+  @Option(
+    name: .customLong("leader-elect-lease-duration"),
+    help: ArgumentHelp(
+      "Time after the last renewal at which a standby takes over. Rounded up to seconds.",
+      valueName: "duration"))
+  var leaseDuration: DurationArgument = 2
+
+  @Option(
+    name: .customLong("leader-elect-renew-deadline"),
+    help: ArgumentHelp(
+      "Time without a renewal after which the leader stands by. Defaults to 90% of the duration.",
+      valueName: "duration"))
+  var renewDeadline: DurationArgument?
+
+  @Option(
+    name: .customLong("leader-elect-retry-period"),
+    help: ArgumentHelp(
+      "Interval between renewals. Defaults to a quarter of the duration, and at most 2s.",
+      valueName: "duration"))
+  var retryPeriod: DurationArgument?
+
+  @Option(
+    name: .customLong("leader-elect-resource-name"),
+    help: ArgumentHelp("Name of the Lease. Defaults to upstream's.", valueName: "name"))
+  var resourceName: String?
+
+  @Option(
+    name: .customLong("leader-elect-resource-namespace"),
+    help: ArgumentHelp("Namespace of the Lease.", valueName: "name"))
+  var resourceNamespace = "kube-system"
+
+  @Option(
+    name: .customLong("leader-elect-resource-lock"),
+    help: ArgumentHelp("Must be leases.", visibility: .hidden))
+  var resourceLock = "leases"
+
+  @Option(
+    help: ArgumentHelp(
+      "Start of this process's identity in the Lease. Defaults to the host name.", valueName: "name"))
+  var instanceName: String?
+
+  var isEnabled: Bool {
+    get { leaderElect ?? true }
+    set { leaderElect = newValue }
+  }
+
+  /// Returns nil if there is no election.
+  func settings(defaultName: String) throws -> LeaderElection.Settings? {
+    guard isEnabled else { return nil }
+    let lease = ObjectKey(namespace: resourceNamespace, name: resourceName ?? defaultName)
+    guard resourceLock == "leases" else {
+      throw ValidationError("--leader-elect-resource-lock must be leases, not '\(resourceLock)'")
+    }
+    if let problem = NameRules.dnsSubdomain(lease.name).first ?? NameRules.dnsLabel(lease.namespace).first {
+      throw ValidationError("--leader-elect-resource-name and -namespace: \(lease) is not valid: \(problem)")
+    }
+    guard (1...86_400).contains(leaseDuration.wholeSeconds) else {
+      throw ValidationError("--leader-elect-lease-duration must be between 1s and 24h")
+    }
+    var settings = LeaderElection.Settings(lease: lease, identity: Self.identity(of: instanceName))
+    let duration = Duration.seconds(leaseDuration.wholeSeconds)
+    settings.leaseDurationSeconds = leaseDuration.wholeSeconds
+    settings.renewDeadline = renewDeadline?.duration ?? duration * 9 / 10
+    settings.retryPeriod = retryPeriod?.duration ?? min(duration / 4, settings.renewDeadline / 2, .seconds(2))
+    guard settings.renewDeadline < duration else {
+      throw ValidationError("--leader-elect-renew-deadline must be less than --leader-elect-lease-duration")
+    }
+    guard settings.retryPeriod >= .milliseconds(10), settings.retryPeriod < settings.renewDeadline else {
+      throw ValidationError(
+        "--leader-elect-retry-period must be at least 10ms, and less than --leader-elect-renew-deadline")
+    }
+    return settings
+  }
+
+  /// Upstream's form: the host name, an underscore and a UUID.
+  static func identity(of instanceName: String?) -> String {
+    var bytes = [CChar](repeating: 0, count: 256)
+    gethostname(&bytes, bytes.count - 1)
+    let host = String(decoding: bytes.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+    return "\(instanceName ?? host)_\(SecureRandom.uuid())"
+  }
+}

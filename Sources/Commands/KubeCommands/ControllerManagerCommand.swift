@@ -1,0 +1,170 @@
+import ArgumentParser
+import BatchControllers
+import CommandSupport
+import ComponentHost
+import ControllerRuntime
+import ControllerSet
+import CoreControllers
+import Cron
+import KubeClient
+import KubeObject
+import Logging
+import NetworkControllers
+import PolicyControllers
+import StorageControllers
+import WorkloadControllers
+
+struct ControllerManagerCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "controller-manager",
+    abstract: "Run the controllers of workloads, endpoints, nodes, volumes and identity.",
+    discussion: """
+      Any number of instances can run. The one that holds the Lease kube-system/kube-controller-manager works, \
+      and the others keep their caches warm. On SIGTERM it releases the Lease. Options that \
+      kube-controller-manager also has use its names, and the default port is its 10257.
+
+      \(DurationArgument.help)
+
+      Controllers: \(AllControllers.names.joined(separator: ", ")).
+      """)
+
+  @OptionGroup(title: "Connection") var connection: ConnectionOptions
+
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp(
+      "Comma-separated controllers to run: * is all, NAME enables one, and -NAME disables it.",
+      valueName: "names"))
+  var controllers = ["*"]
+
+  @Option(
+    defaultAsFlag: true,
+    help: ArgumentHelp(
+      "Send each controller's requests as its own service account. Off by default.", valueName: "true|false"))
+  var useServiceAccountCredentials: Bool?
+
+  @Option(
+    help: ArgumentHelp("Only MaxUnavailableStatefulSet=true|false is supported.", valueName: "gates"))
+  var featureGates: String?
+
+  @Option(
+    name: .customLong("terminated-pod-gc-threshold"),
+    help: ArgumentHelp("Terminated pods above which the oldest are deleted. 0 keeps all.", valueName: "count")
+  )
+  var terminatedPodThreshold = 12_500
+
+  @Option(help: ArgumentHelp("Endpoints in one EndpointSlice.", valueName: "count"))
+  var maxEndpointsPerSlice = 100
+
+  @Option(help: ArgumentHelp("Addresses of one Endpoints subset that are mirrored.", valueName: "count"))
+  var mirroringMaxEndpointsPerSubset = 1000
+
+  @Option(
+    defaultAsFlag: true,
+    help: ArgumentHelp(
+      "Hand claims to the provisioner of their class. On by default.", valueName: "true|false"))
+  var enableDynamicProvisioning: Bool?
+
+  @Option(
+    defaultAsFlag: true,
+    help: ArgumentHelp(
+      "Never detach a volume that an unhealthy node has not unmounted. Off by default.",
+      valueName: "true|false"))
+  var disableForceDetachOnTimeout: Bool?
+
+  @Option(help: ArgumentHelp("Interval at which autoscalers read metrics.", valueName: "duration"))
+  var horizontalPodAutoscalerSyncPeriod: DurationArgument = 15
+
+  @Option(help: ArgumentHelp("Deviation from a target that causes no scaling.", valueName: "fraction"))
+  var horizontalPodAutoscalerTolerance = 0.1
+
+  @Option(
+    help: ArgumentHelp("Time for which a recommendation prevents scaling below it.", valueName: "duration"))
+  var horizontalPodAutoscalerDownscaleStabilization: DurationArgument = 300
+
+  @Option(
+    help: ArgumentHelp(
+      "Time after a pod's start in which its CPU counts only if it is ready.", valueName: "duration"))
+  var horizontalPodAutoscalerCpuInitializationPeriod: DurationArgument = 300
+
+  @Option(
+    help: ArgumentHelp("Time after a pod's start in which it has not been ready yet.", valueName: "duration"))
+  var horizontalPodAutoscalerInitialReadinessDelay: DurationArgument = 30
+
+  @OptionGroup(title: "Nodes") var nodes: NodeControllerOptions
+  @OptionGroup(title: "Keys and certificates") var signing: SigningOptions
+  @OptionGroup(title: "Leader election") var election: ElectionOptions
+  @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
+
+  func run() async throws {
+    let selection: ControllerSelection
+    do { selection = try ControllerSelection(controllers) } catch {
+      throw ValidationError("--controllers: \(error)")
+    }
+    var settings = try settings()
+    var process = try ComponentProcess(
+      name: StandInManager.managerLease.name, connection: connection, election: election, serving: serving,
+      defaultPort: 10257)
+    if settings.core.caBundle.isEmpty {
+      settings.core.caBundle = try Self.caBundle(of: process.options.config)
+    }
+    let reconcilers = AllControllers.all(settings).filter { selection.includes($0.name) }
+    for name in selection.unsupported { process.logger.warning("\(name) is not supported, and will not run") }
+    process.options.usesServiceAccounts = useServiceAccountCredentials ?? false
+    if let holder = process.options.election?.identity {
+      process.options.election?.annotations[StandInManager.controllersAnnotation] = StandInManager.annotation(
+        holder: holder, controllers: reconcilers.map(\.name))
+    }
+    try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
+  }
+
+  private func settings() throws -> AllControllers.Settings {
+    var settings = AllControllers.Settings()
+    settings.nodes = try nodes.settings()
+    settings.policy = try autoscalerSettings()
+    settings.workloads.honorsStatefulSetMaxUnavailable = try honorsStatefulSetMaxUnavailable()
+    let capacities = NetworkControllerSettings.sliceCapacities
+    settings.network.maxEndpointsPerSlice = try Self.checked(
+      maxEndpointsPerSlice, in: capacities, "--max-endpoints-per-slice")
+    settings.network.mirroringMaxEndpointsPerSubset = try Self.checked(
+      mirroringMaxEndpointsPerSubset, in: capacities, "--mirroring-max-endpoints-per-subset")
+    settings.storage.enableDynamicProvisioning = enableDynamicProvisioning ?? true
+    settings.storage.disableForceDetachOnTimeout = disableForceDetachOnTimeout ?? false
+    settings.batch.terminatedPodThreshold = max(terminatedPodThreshold, 0)
+    settings.batch.timeZones = TimeZoneDatabase.read()
+    settings.core = try signing.settings()
+    return settings
+  }
+
+  private func autoscalerSettings() throws -> PolicyControllerSet.Settings {
+    guard horizontalPodAutoscalerSyncPeriod.duration > .zero else {
+      throw ValidationError("--horizontal-pod-autoscaler-sync-period must be positive")
+    }
+    var settings = PolicyControllerSet.Settings()
+    settings.autoscalerSyncPeriod = horizontalPodAutoscalerSyncPeriod.duration
+    settings.autoscalerTolerance = try Self.checked(
+      horizontalPodAutoscalerTolerance, in: 0...100, "--horizontal-pod-autoscaler-tolerance")
+    settings.downscaleStabilization = horizontalPodAutoscalerDownscaleStabilization.duration
+    settings.cpuInitializationPeriod = horizontalPodAutoscalerCpuInitializationPeriod.duration
+    settings.initialReadinessDelay = horizontalPodAutoscalerInitialReadinessDelay.duration
+    return settings
+  }
+
+  private func honorsStatefulSetMaxUnavailable() throws -> Bool {
+    let prefix = "MaxUnavailableStatefulSet="
+    return try (featureGates ?? "").split(separator: ",").reduce(false) { _, gate in
+      guard gate.hasPrefix(prefix), let isOn = Bool(String(gate.dropFirst(prefix.count))) else {
+        throw ValidationError("--feature-gates: '\(gate)' is not supported; only \(prefix)true|false is")
+      }
+      return isOn
+    }
+  }
+
+  private static func caBundle(of config: KubeConfig) throws -> String {
+    switch config.trust {
+    case .caBundle(.bytes(let bytes)): String(decoding: bytes, as: UTF8.self)
+    case .caBundle(.file(let path)): try CredentialFile.bundle(path, flag: "--kubeconfig")
+    case .system, .anyone: ""
+    }
+  }
+}

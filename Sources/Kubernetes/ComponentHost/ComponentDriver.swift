@@ -1,0 +1,179 @@
+internal import ControllerRuntime
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import Logging
+internal import NIOCore
+
+/// Delivers a component's inputs and carries out its outputs.
+///
+/// `@unchecked Sendable`: the state belongs to the loop of `executor`.
+final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
+  /// A timer that is due waits this long, so that the loop reads its sockets first and work comes in batches.
+  private static var batchDelay: Duration { .microseconds(200) }
+  /// Failures that all watches and events share are logged once in this time.
+  private static var outageLogInterval: Duration { .seconds(10) }
+
+  let executor: ComponentExecutor
+  private(set) var component: Hosted
+  /// Runs after each batch of inputs.
+  var afterInputs: ((Hosted) -> Void)?
+  private let clients: ComponentClients
+  /// Nil if the component always leads.
+  private let leadership: Leadership?
+  private let logger: Logger
+  private let sender: RequestSender
+  private lazy var events = EventWriter(clients, executor: executor, yieldingTo: sender) { [weak self] in
+    self?.logOutage("cannot write an Event: \($0.message)")
+  }
+  private var reflectors: [SubscriptionID: Reflector] = [:]
+  private var timer: (at: Duration, task: Scheduled<Void>)?
+  /// The term in which the component believes that it leads.
+  private var term: Int?
+  private var isRunning = false
+  private var outageLoggedAt: Duration?
+
+  init(
+    _ component: Hosted, clients: ComponentClients, executor: ComponentExecutor, leadership: Leadership?,
+    logger: Logger
+  ) {
+    self.component = component
+    self.clients = clients
+    self.executor = executor
+    self.leadership = leadership
+    self.logger = logger
+    sender = RequestSender(clients, executor: executor)
+  }
+
+  var droppedEventCount: Int { events.droppedCount }
+
+  func start() {
+    isRunning = true
+    sender.onResponse = { [weak self] in self?.deliver(CollectionOfOne(.response($0, $1))) }
+    handle(.started, at: executor.time)
+    poll()
+  }
+
+  /// Acts on a change of leadership, or of the component's deadline.
+  func poll() { deliver(EmptyCollection()) }
+
+  func modify(_ change: (inout Hosted) -> Void) {
+    change(&component)
+    poll()
+  }
+
+  /// Starts no more requests, and gives those in flight and the last events a moment to finish.
+  func stop(waitingUpTo patience: Duration) async {
+    isRunning = false
+    timer.take()?.task.cancel()
+    for reflector in reflectors.values { reflector.stop() }
+    reflectors = [:]
+    _ = sender.dropPending()
+    let deadline = executor.uptime + patience
+    while sender.inFlight > 0 || !events.isIdle, executor.uptime < deadline {
+      try? await Task.sleep(for: .milliseconds(2))
+    }
+    events.dropPending()
+    clients.close()
+  }
+
+  // MARK: Inputs
+
+  private func deliver(_ inputs: some Sequence<ComponentInput>) {
+    executor.loop.assertInEventLoop()
+    guard isRunning else { return }
+    let time = executor.time
+    followLeadership(at: time)
+    for input in inputs { handle(input, at: time) }
+    afterInputs?(component)
+    scheduleTimer()
+  }
+
+  private func followLeadership(at time: ComponentTime) {
+    let current = leadership.map { $0.term(at: time.uptime) } ?? 0
+    guard current != term else { return }
+    if term != nil {
+      let unsent = sender.dropPending()
+      handle(.lostLeadership, at: time)
+      for id in unsent { handle(.response(id, .failure(.notSent("this process no longer leads"))), at: time) }
+    }
+    term = current
+    if current != nil { handle(.becameLeader, at: time) }
+  }
+
+  private func scheduleTimer() {
+    guard let deadline = component.deadline else { return }
+    // A timer that is set too early only looks at the deadline again.
+    if let timer, timer.at <= deadline { return }
+    let now = executor.uptime
+    let at = min(max(deadline, now + Self.batchDelay), now + .seconds(3600))
+    if let timer, timer.at <= at { return }
+    timer?.task.cancel()
+    timer = (at, executor.loop.scheduleTask(in: TimeAmount(at - now)) { self.fireTimer() })
+  }
+
+  private func fireTimer() {
+    timer = nil
+    guard let deadline = component.deadline, deadline <= executor.uptime else { return poll() }
+    deliver(CollectionOfOne(.timer))
+  }
+
+  // MARK: Outputs
+
+  private func handle(_ input: ComponentInput, at time: ComponentTime) {
+    for output in component.handle(input, at: time) {
+      switch output {
+      case .subscribe(let id, let subscription): subscribe(id, subscription)
+      case .unsubscribe(let id): reflectors.removeValue(forKey: id)?.stop()
+      case .synchronize(let id): reflectors[id]?.synchronize()
+      case .send(let id, let request, let serviceAccount): sender.send(id, request, as: serviceAccount)
+      case .event(let event): events.record(event, at: time.now)
+      case .log(let level, let message): logger.log(level: Logger.Level(level), "\(message)")
+      }
+    }
+  }
+
+  private func subscribe(_ id: SubscriptionID, _ subscription: Subscription) {
+    var lastFailure: APIStatus?
+    let reflector = Reflector(
+      subscription, client: clients.watches, executor: executor, metrics: clients.metrics
+    ) {
+      [weak self] updates in
+      guard let self, !updates.isEmpty else { return }
+      if case .disconnected(let status) = updates[0] {
+        if !status.isNotFound || lastFailure?.isNotFound != true { log(status, of: subscription) }
+        lastFailure = status
+      }
+      // The component may unsubscribe in the middle of a batch.
+      deliver(updates.lazy.prefix { _ in self.reflectors[id] != nil }.map { .watch(id, $0) })
+    }
+    reflectors.updateValue(reflector, forKey: id)?.stop()
+    reflector.start()
+  }
+
+  private func log(_ failure: APIStatus, of subscription: Subscription) {
+    let message = "cannot watch \(subscription.resource.groupResource), and will retry: \(failure.message)"
+    if failure.isUnreachable || failure.code >= 500 { return logOutage(message) }
+    // A watch that falls behind expires, and a custom resource goes with its definition.
+    let isRoutine = failure.isExpired || (failure.isNotFound && subscription.onlyMetadata)
+    logger.log(level: isRoutine ? .debug : .warning, "\(message)")
+  }
+
+  private func logOutage(_ message: String) {
+    let now = executor.uptime
+    if let last = outageLoggedAt, now - last < Self.outageLogInterval { return }
+    outageLoggedAt = now
+    logger.warning("\(message)")
+  }
+}
+
+extension Logger.Level {
+  fileprivate init(_ level: LogLevel) {
+    switch level {
+    case .debug: self = .debug
+    case .info: self = .info
+    case .warning: self = .warning
+    case .error: self = .error
+    }
+  }
+}

@@ -1,0 +1,164 @@
+package import ControllerRuntime
+internal import HTTP
+package import KubeClient
+internal import KubeObject
+package import Logging
+internal import Metrics
+internal import NIOCore
+internal import NIOPosix
+package import TLS
+
+/// Runs any `Component` against API servers: watches, requests, events, leader election, health and metrics.
+///
+/// The component has one thread. The election and the health endpoints have another, with a connection of their
+/// own, so a busy component does not lose its Lease.
+package struct ComponentHost: Sendable {
+  package struct Options: Sendable {
+    /// The user agent, and so the field manager.
+    package var name: String
+    package var config: KubeConfig
+    /// Requests a second and at once, apart from watches and the election. Nil for no limit.
+    package var rateLimit: (rate: Double, burst: Int)?
+    /// A connection that is silent for this long is pinged. A server that hangs is left after about twice as long.
+    package var pingAfter = Duration.seconds(2)
+    /// Whether requests are sent as the service accounts that they name.
+    package var usesServiceAccounts = false
+    /// Nil if the component always leads.
+    package var election: LeaderElection.Settings?
+    package var serving: Serving?
+
+    package init(name: String, config: KubeConfig) {
+      self.name = name
+      self.config = config
+    }
+  }
+
+  /// Where `/healthz`, `/livez`, `/readyz` and `/metrics` are served.
+  package struct Serving: Sendable {
+    package var address: String
+    package var port: Int
+    package var tls: TLSServerContext
+
+    package init(address: String, port: Int, tls: TLSServerContext) {
+      self.address = address
+      self.port = port
+      self.tls = tls
+    }
+  }
+
+  /// A standby should be at work within 0.3 seconds of a SIGTERM.
+  private static let drainTime = Duration.milliseconds(100)
+  private static let releaseTime = Duration.seconds(1)
+
+  private let options: Options
+  private let logger: Logger
+
+  package init(_ options: Options, logger: Logger) {
+    self.options = options
+    self.logger = logger
+  }
+
+  /// Runs until the task is cancelled, and then releases the Lease. Throws only if it cannot start.
+  package func run<Hosted: Component>(_ component: Hosted) async throws {
+    let threads = MultiThreadedEventLoopGroup(numberOfThreads: 2)
+    let (work, control) = (ComponentExecutor(threads.next()), ComponentExecutor(threads.next()))
+    do {
+      try await run(component, on: work, control: control)
+    } catch {
+      try? await threads.shutdownGracefully()
+      throw error
+    }
+    // The tasks that were cancelled need their loops to end.
+    await Task.detached { try? await Task.sleep(for: .milliseconds(20)) }.value
+    try? await threads.shutdownGracefully()
+  }
+
+  private func run<Hosted: Component>(
+    _ component: Hosted, on work: ComponentExecutor, control: ComponentExecutor
+  ) async throws {
+    let metrics = ClientMetrics(server: options.config.servers[0])
+    let leadership = options.election.map { _ in Leadership() }
+    let driver = ComponentDriver(
+      component, clients: try ComponentClients(options, on: work.loop, metrics: metrics), executor: work,
+      leadership: leadership, logger: logger)
+    let timeout = (options.election?.renewDeadline ?? .seconds(20)) / 2
+    let controlClients = try ComponentClients(
+      election: options, timeout: timeout, on: control.loop, metrics: metrics)
+    let election = options.election.map {
+      ComponentDriver(
+        LeaderElection($0), clients: controlClients, executor: control, leadership: nil, logger: logger)
+    }
+    let endpoints = StatusEndpoints(
+      reviewer: controlClients,
+      unreadyReasons: { await work.run { driver.component.unreadyReasons } },
+      metrics: { await metricsPage(driver, metrics, leadership) })
+    let server = try await serve(endpoints, on: control.loop)
+
+    await work.run { driver.start() }
+    if let election, let leadership {
+      await control.run {
+        election.afterInputs = { state in
+          guard leadership.update(term: state.term, until: state.leadsUntil, at: control.uptime) else {
+            return
+          }
+          work.loop.execute { driver.poll() }
+        }
+        election.start()
+      }
+    }
+    while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
+
+    await work.run { await driver.stop(waitingUpTo: Self.drainTime) }
+    if let election { await control.run { await Self.resign(election) } }
+    controlClients.close()
+    await server?.drain(deadline: .now() + .milliseconds(100))
+  }
+
+  private static func resign(_ election: ComponentDriver<LeaderElection>) async {
+    // A standby has nothing to release, and need not wait for a server to say so.
+    let deadline = election.executor.uptime + (election.component.term > 0 ? releaseTime : drainTime)
+    election.modify { $0.resign() }
+    while !election.component.hasResigned, election.executor.uptime < deadline {
+      try? await Task.sleep(for: .milliseconds(2))
+    }
+    await election.stop(waitingUpTo: .zero)
+  }
+
+  private func serve(_ endpoints: StatusEndpoints, on loop: any EventLoop) async throws -> WebServer? {
+    guard let serving = options.serving else { return nil }
+    var limits = WebServer.Limits()
+    limits.maxConnections = 256
+    do {
+      let server = try await WebServer.start(
+        host: serving.address, port: serving.port, group: loop, tls: serving.tls, limits: limits,
+        handler: endpoints.respond)
+      logger.info("serving health and metrics on \(serving.address) port \(server.port)")
+      return server
+    } catch {
+      throw KubeConfigError(
+        "cannot listen on \(serving.address) port \(serving.port): \(error); "
+          + "choose another --secure-port, or 0 for none")
+    }
+  }
+
+  private func metricsPage(
+    _ driver: ComponentDriver<some Component>, _ client: ClientMetrics, _ leadership: Leadership?
+  ) async -> [UInt8] {
+    var text = await driver.executor.run {
+      var text = MetricText()
+      driver.component.writeMetrics(into: &text, at: driver.executor.time)
+      text.family("tern_events_dropped_total", .counter, "Events that could not be queued or written.")
+      text.sample("tern_events_dropped_total", "", Double(driver.droppedEventCount))
+      return text
+    }
+    if let leadership, let lease = options.election?.lease {
+      let name = "leader_election_master_status"
+      text.family(name, .gauge, "1 if this process holds the Lease, and 0 if it stands by.")
+      let leads = leadership.term(at: driver.executor.uptime) != nil
+      text.sample(name, "name=\"\(MetricText.escaped(lease.name))\"", leads ? 1 : 0)
+    }
+    client.write(into: &text)
+    ProcessMetrics.write(into: &text)
+    return text.bytes
+  }
+}

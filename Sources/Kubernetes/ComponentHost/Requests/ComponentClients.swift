@@ -1,0 +1,53 @@
+internal import KubeClient
+internal import NIOCore
+
+/// The connections of one component. Watches have their own, so that a long list doesn't delay responses.
+struct ComponentClients: Sendable {
+  let watches: KubeClient
+  let requests: KubeClient
+  /// For requests with the token of a service account. Nil if all requests use the identity of the process.
+  let withoutCredentials: KubeClient?
+  let metrics: ClientMetrics
+
+  /// The clients for a component's work.
+  init(_ options: ComponentHost.Options, on loop: any EventLoop, metrics: ClientMetrics)
+    throws(KubeConfigError)
+  {
+    var anonymous = options.config
+    (anonymous.identity, anonymous.token, anonymous.basic, anonymous.impersonation) = (nil, nil, nil, nil)
+    watches = try Self.client(options.config, options, loop, limit: nil)
+    requests = try Self.client(options.config, options, loop, limit: options.rateLimit)
+    withoutCredentials =
+      options.usesServiceAccounts ? try Self.client(anonymous, options, loop, limit: options.rateLimit) : nil
+    self.metrics = metrics
+  }
+
+  /// The one connection of an election, without a rate limit.
+  init(
+    election options: ComponentHost.Options, timeout: Duration, on loop: any EventLoop, metrics: ClientMetrics
+  ) throws(KubeConfigError) {
+    var client = try Self.client(options.config, options, loop, limit: nil, pingAfter: timeout)
+    watches = client
+    client.timeout = timeout
+    client.waitsToRetry = false
+    requests = client
+    withoutCredentials = nil
+    self.metrics = metrics
+  }
+
+  private static func client(
+    _ config: KubeConfig, _ options: ComponentHost.Options, _ loop: any EventLoop,
+    limit: (rate: Double, burst: Int)?, pingAfter: Duration? = nil
+  ) throws(KubeConfigError) -> KubeClient {
+    var clientOptions = KubeClient.Options()
+    clientOptions.limit = limit
+    clientOptions.pingAfter = pingAfter ?? options.pingAfter
+    var client = try KubeClient(config, group: loop, options: clientOptions)
+    client.userAgent = options.name
+    return client
+  }
+
+  func close() {
+    for client in [watches, requests, withoutCredentials] { client?.close() }
+  }
+}
