@@ -341,10 +341,6 @@ ACCEPTED = {
         ),
     ],
     # Not implemented yet.
-    "Tern warns about objects that it stores and does not enforce": [
-        *on("*/limitranges*", ".warnings: real [], tern [*limit ranges are not supported yet*]"),
-        *on("*/resourcequotas*", ".warnings: real [], tern [*quotas are not supported yet*]"),
-    ],
     "a stray $retainKeys gets no warning": unwarned("PATCH */deployments/*", "unknown field*$retainKeys"),
 }
 

@@ -6,13 +6,12 @@ internal import KubeSchema
 /// The plugins that are in force, in kube-apiserver's order.
 ///
 /// Those of its standard set that aren't here yet have their places:
-/// - LimitRanger: after NamespaceLifecycle.
 /// - PodSecurity: after TaintNodesByCondition.
 /// - StorageObjectInUseProtection: after DefaultStorageClass. It sets finalizers, so it must come together
 ///   with the controllers that remove them.
 /// - Mutating policies and webhooks: after PodResize. What they change must go through `validate` of
 ///   all.
-/// - Validating policies and webhooks, then ResourceQuota: at the end of `validate`.
+/// - Validating policies and webhooks: before ResourceQuota.
 ///
 /// Objects that would configure what isn't there are refused (`UnsupportedKinds`), or kept with a warning
 /// (`Unenforced`).
@@ -26,7 +25,8 @@ package struct AdmissionChain: AdmissionSteps {
   /// - accountPause: how long the service account "default" of a new namespace is waited for, ten times at
   ///   most.
   package init(
-    reader: any ObjectReader, authorizer: ClusterAuthorizer, random: @escaping @Sendable (Int) -> Int,
+    reader: any ObjectReader, quotas: any QuotaStore, authorizer: ClusterAuthorizer,
+    random: @escaping @Sendable (Int) -> Int,
     accountPause: Duration = .milliseconds(150),
     tolerationSeconds: DefaultTolerationSeconds = DefaultTolerationSeconds()
   ) {
@@ -34,6 +34,7 @@ package struct AdmissionChain: AdmissionSteps {
     let all: [any AdmissionPlugin] = [
       UnsupportedKinds(),
       NamespaceLifecycle(reader: reader),
+      LimitRanger(reader: reader),
       ServiceAccountAdmission(reader: reader, random: random, pause: accountPause),
       NodeRestriction(reader: reader, authorizer: authorizer),
       TaintNodesByCondition(),
@@ -53,6 +54,8 @@ package struct AdmissionChain: AdmissionSteps {
       ClaimStatusAuthorization(authorizer: authorizer),
       // Upstream asks this where roles are stored, after all that may change them.
       RoleEscalation(check: EscalationCheck(authorizer: authorizer, reader: reader)),
+      // It is last because it writes: a request that is refused must not be charged.
+      QuotaAdmission(reader: reader, store: quotas),
     ]
     general = all.filter { $0.resources == nil }
     let known = Set(all.flatMap { $0.resources ?? [] })

@@ -54,6 +54,8 @@ extension GroupResource {
   static let nodes = core("nodes")
   static let namespaces = core("namespaces")
   static let serviceAccounts = core("serviceaccounts")
+  static let services = core("services")
+  static let quotas = core("resourcequotas")
   static let claims = core("persistentvolumeclaims")
   static let signingRequests = GroupResource(
     group: "certificates.k8s.io", resource: "certificatesigningrequests")

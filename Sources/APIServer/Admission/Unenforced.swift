@@ -7,8 +7,6 @@ package enum Unenforced {
   package static func warnings(_ object: JSONValue, of kind: GroupVersionKind) -> [String] {
     let feature: String? =
       switch kind.kind {
-      case "ResourceQuota": "quotas"
-      case "LimitRange": "limit ranges"
       case "APIService" where object.hasValue(at: "spec", "service"): "aggregated API servers"
       case "Namespace"
       where object.labels["pod-security.kubernetes.io/enforce"] ?? "privileged" != "privileged":

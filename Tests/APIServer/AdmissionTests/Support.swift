@@ -8,16 +8,19 @@ import Testing
 @testable import Admission
 
 /// A cluster's objects, as this replica's cache has them and as the store has them.
-final class Objects: ObjectReader {
+final class Objects: ObjectReader, QuotaStore {
   private struct State {
     var cached: [String: JSONValue] = [:]
     var stored: [String: JSONValue] = [:]
     var reads = 0
+    var quotaWrites = 0
   }
 
   private let state = Mutex(State())
 
   var reads: Int { state.withLock { $0.reads } }
+
+  var quotaWrites: Int { state.withLock { $0.quotaWrites } }
 
   init(_ objects: [(GroupResource, JSONValue)] = []) {
     for (resource, object) in objects { put(resource, object) }
@@ -44,6 +47,18 @@ final class Objects: ObjectReader {
     }
   }
 
+  /// Takes some time, as a real write does, and leaves the cache behind.
+  func updateStatus(
+    of name: String, namespace: String, _ change: @escaping @Sendable (JSONValue) -> JSONValue
+  ) async throws(APIStatus) {
+    for _ in 0..<20 { await Task.yield() }
+    let key = Self.key(.quotas, namespace, name)
+    state.withLock {
+      $0.quotaWrites += 1
+      $0.stored[key] = $0.stored[key].map(change)
+    }
+  }
+
   func objects(_ resource: GroupResource, namespace: String) async throws(APIStatus) -> [JSONValue] {
     state.withLock { state in
       state.reads += 1
@@ -58,23 +73,26 @@ struct Cluster {
   let authorizer = ClusterAuthorizer()
   let chain: AdmissionChain
 
-  init(_ more: [(GroupResource, JSONValue)] = []) {
-    objects = Objects(
-      [
-        (.namespaces, ["metadata": ["name": "team"], "status": ["phase": "Active"]]),
-        (.serviceAccounts, ["metadata": ["name": "default", "namespace": "team"]]),
-      ] + more)
+  /// With `shared` it is another API server of that cluster.
+  init(_ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil) {
+    let team: [(GroupResource, JSONValue)] = [
+      (.namespaces, ["metadata": ["name": "team"], "status": ["phase": "Active"]]),
+      (.serviceAccounts, ["metadata": ["name": "default", "namespace": "team"]]),
+    ]
+    objects = shared ?? Objects(team + more)
     chain = AdmissionChain(
-      reader: objects, authorizer: authorizer, random: { _ in 0 }, accountPause: .milliseconds(1))
+      reader: objects, quotas: objects, authorizer: authorizer, random: { _ in 0 },
+      accountPause: .milliseconds(1))
   }
 
   /// What becomes of the object.
   func write(
     _ object: JSONValue, _ resource: GroupResource, old: JSONValue? = nil, subresource: String = "",
-    by user: UserInfo = UserInfo(name: "ann")
+    by user: UserInfo = UserInfo(name: "ann"), isDryRun: Bool = false
   ) async throws(APIStatus) -> JSONValue {
-    let request = try Self.request(
+    var request = try Self.request(
       old == nil ? .create : .update, resource, object, old: old, subresource: subresource, by: user)
+    request.isDryRun = isDryRun
     var object = object
     try await chain.mutate(&object, request)
     try await chain.validate(object, request)

@@ -48,7 +48,8 @@ final class ServerComponents: Sendable {
     tolerationSeconds.unreachable = options.unreachableTolerationSeconds
     let environment = RegistryEnvironment.system(
       AdmissionChain(
-        reader: reader, authorizer: authorizer, random: { Int.random(in: 0..<$0) },
+        reader: reader, quotas: StoredQuotas(handlers: handlers), authorizer: authorizer,
+        random: { Int.random(in: 0..<$0) },
         tolerationSeconds: tolerationSeconds))
     allocator = StoredServiceAllocator(
       store, prefix: options.storePrefix, ranges: options.serviceRanges.compactMap { AddressRange($0) },

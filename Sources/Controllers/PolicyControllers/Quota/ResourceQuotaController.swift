@@ -4,6 +4,7 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import Quotas
 
 /// Keeps `status.hard` and `status.used` of each ResourceQuota.
 ///
@@ -13,15 +14,15 @@ struct ResourceQuotaController: Reconciler {
 
   /// The key that keeps the watches in line with the quotas and with discovery.
   static let watchesKey = ObjectKey(name: "/watches")
-  /// Admission charges for an object before it is stored. A periodic recount returns what was never used.
-  private static let recountInterval = Duration.seconds(300)
 
   let name = "resourcequota-controller"
   let queueName = "resource_quota"
   private var served = ServedResources()
+  private var charges: [ObjectKey: RecentCharges] = [:]
   private var subscribed: [GroupResource: GroupVersionResource] = [:]
 
   func register(_ watches: inout Watches) {
+    watches.observe(ResourceQuota.self)
     watches.watch(ResourceQuota.self) { old, new, _ in
       (new.map { [$0.key] } ?? []) + (old.map(Self.counted) == new.map(Self.counted) ? [] : [Self.watchesKey])
     }
@@ -35,7 +36,12 @@ struct ResourceQuotaController: Reconciler {
     Self.watch(in: &watches) { (_: PersistentVolumeClaim, _) in true }
   }
 
-  func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
+  mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
+    if let quota = change.new(ResourceQuota.self) {
+      let before = change.old(ResourceQuota.self)?.status.used ?? [:]
+      charges[change.key, default: RecentCharges()].record(
+        from: before, to: quota.status.used, at: context.uptime)
+    }
     guard change.oldObject == nil || change.newObject == nil else { return [] }
     return context.cache.list(ResourceQuota.self, in: change.key.namespace)
       .filter { Self.counted(by: $0).contains(change.resource.groupResource) }.map(\.key)
@@ -49,7 +55,10 @@ struct ResourceQuotaController: Reconciler {
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
     if key == Self.watchesKey { return updateWatches(in: context) }
     var plan = ReconcilePlan<Step>()
-    guard let quota = context.cache.get(ResourceQuota.self, key) else { return plan }
+    guard let quota = context.cache.get(ResourceQuota.self, key) else {
+      charges[key] = nil
+      return plan
+    }
     let scope = QuotaScope(quota.spec)
     let sources = quota.spec.hard.keys.map { (name: $0, source: QuotaSource($0)) }
     let usage = usage(of: Set(sources.compactMap(\.source)), in: scope, for: key, context)
@@ -66,12 +75,18 @@ struct ResourceQuotaController: Reconciler {
         used[name] = usage[name]
       }
     }
+    charges[key]?.forget(at: context.uptime)
+    for (name, counted) in used {
+      guard let stored = quota.status.used[name], stored > counted else { continue }
+      guard let pending = charges[key]?.total(of: name) else { continue }
+      used[name] = min(stored, counted + pending)
+      plan.requeue(after: RecentCharges.lifetime / 3)
+    }
     let updated = quota.with {
       $0.status.hard = quota.spec.hard
       $0.status.used = used
     }
     if updated.status != quota.status { plan.send(.updateStatus(updated)) }
-    plan.requeue(after: Self.recountInterval)
     if let expiry = usage.nextExpiry { plan.requeue(after: expiry.elapsed(since: context.now)) }
     return plan
   }

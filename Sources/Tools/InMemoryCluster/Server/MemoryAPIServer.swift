@@ -25,11 +25,16 @@ final class MemoryAPIServer {
   init(_ surroundings: Surroundings) {
     self.surroundings = surroundings
     let random: @Sendable (Int) -> Int = { surroundings.random.below($0) }
-    let admission = AdmissionChain(
-      reader: StoreReader(store: store), authorizer: authorizer, random: random, accountPause: .zero)
     var environment = RegistryEnvironment(
-      now: { surroundings.now }, makeUID: { surroundings.makeUID() }, random: random, admission: admission)
+      now: { surroundings.now }, makeUID: { surroundings.makeUID() }, random: random, admission: NoAdmission()
+    )
     environment.tracksManagedFields = false
+    let quotas = BuiltInResources.resource(GroupResource(group: "", resource: "resourcequotas"))!
+    environment.admission = AdmissionChain(
+      reader: StoreReader(store: store),
+      quotas: QuotaRegistry(quotas, Registry(quotas, storage: store, environment: environment)),
+      authorizer: authorizer,
+      random: random, accountPause: .zero)
     self.environment = environment
     var allocation = AllocationEnvironment(
       now: environment.now, makeUID: environment.makeUID, random: { surroundings.random.next() })

@@ -25,7 +25,7 @@ struct QuotaTests {
   private func addQuota(_ names: some Sequence<String>, _ scope: String = "") throws {
     try add(
       "ResourceQuota", "quota",
-      "spec: {hard: {\(names.map { "\($0): '9'" }.joined(separator: ", "))}, \(scope)}")
+      "spec: {hard: {\(names.map { "\($0): '9Gi'" }.joined(separator: ", "))}, \(scope)}")
   }
 
   private func addPod(_ name: String, resources: String = "", _ spec: String = "") throws {
@@ -36,7 +36,7 @@ struct QuotaTests {
   func compute() throws {
     let expected = [
       "pods": "2", "count/pods": "3", "cpu": "1", "requests.memory": "512Mi", "limits.memory": "2Gi",
-      "limits.cpu": "0",
+      "ephemeral-storage": "0",
       "requests.example.com/gpu": "2", "hugepages-2Mi": "4Mi",
     ]
     try addQuota(expected.keys)
@@ -50,10 +50,38 @@ struct QuotaTests {
       )
     }
     try cluster.finish("c")
-    try cluster.settle()
+    try cluster.advance(by: .seconds(5))
 
     #expect(used == expected && cluster.get(ResourceQuota.self, "quota")?.status.hard.count == expected.count)
     #expect(try cluster.isAtRest())
+  }
+
+  @Test("a count from a stale cache does not undo a charge")
+  func staleCount() throws {
+    try add("ResourceQuota", "quota", "spec: {hard: {pods: '2'}}")
+    cluster.process("controller-manager")?.delayWatches(of: Pod.resource, by: .seconds(2), for: .seconds(5))
+
+    for name in ["a", "b"] { try addPod(name) }
+    try cluster.advance(by: .seconds(1))
+
+    #expect(used == ["pods": "2"])
+    #expect(throws: APIStatus.self) { try addPod("c") }
+  }
+
+  @Test("the charge of a failed write is returned, and an old object's at once")
+  func refunds() throws {
+    try addQuota(["pods"])
+    try addPod("a")
+    let copy = try #require(cluster.get(Pod.self, "a")).with { $0.metadata.resourceVersion = "" }
+
+    #expect(throws: APIStatus.self) { try cluster.create(copy) }
+    #expect(used == ["pods": "2"])
+    try cluster.advance(by: .seconds(5))
+    #expect(used == ["pods": "1"])
+    try cluster.delete(Pod.self, "a")
+    try cluster.settle()
+
+    #expect(used == ["pods": "0"])
   }
 
   @Test("a pod that is stuck terminating stops counting")
@@ -128,7 +156,7 @@ struct QuotaTests {
     try cluster.addWorkload("ReplicaSet", replicas: 0)
     for name in ["a", "b"] { try add("Secret", name, "type: Opaque") }
     try cluster.delete(Secret.self, "a")
-    try cluster.settle()
+    try cluster.advance(by: .seconds(5))
 
     #expect(used == ["secrets": "1", "resourcequotas": "1", "count/replicasets.apps": "1"])
     #expect(try cluster.isAtRest())

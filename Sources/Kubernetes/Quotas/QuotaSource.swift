@@ -1,8 +1,7 @@
-internal import KubeObject
-internal import KubeSchema
+package import KubeSchema
 
 /// The objects whose usage a name in a quota's `hard` limits.
-enum QuotaSource: Hashable {
+package enum QuotaSource: Hashable, Sendable {
   case pods
   case services
   case claims
@@ -13,7 +12,7 @@ enum QuotaSource: Hashable {
   static let computeResources = ["cpu", "memory", "ephemeral-storage"]
 
   /// Returns nil for a name that nothing counts.
-  init?(_ name: String) {
+  package init?(_ name: String) {
     switch name {
     case "pods", "count/pods": self = .pods
     case "services", "count/services", "services.nodeports", "services.loadbalancers": self = .services

@@ -1,11 +1,11 @@
 internal import KubeHelpers
-internal import KubeTypes
+package import KubeTypes
 
 /// The objects that a quota applies to. An object must meet every requirement.
-struct QuotaScope {
+package struct QuotaScope {
   private let requirements: [ScopedResourceSelectorRequirement]
 
-  init(_ spec: ResourceQuotaSpec) {
+  package init(_ spec: ResourceQuotaSpec) {
     let named = spec.scopes.map { name in
       ScopedResourceSelectorRequirement.with {
         $0.scopeName = name
@@ -16,9 +16,9 @@ struct QuotaScope {
   }
 
   /// Objects other than pods and claims meet no requirement.
-  var isUnrestricted: Bool { requirements.isEmpty }
+  package var isUnrestricted: Bool { requirements.isEmpty }
 
-  func contains(_ pod: Pod) -> Bool {
+  package func contains(_ pod: Pod) -> Bool {
     requirements.allSatisfy { requirement in
       switch requirement.scopeName {
       case "Terminating": pod.spec.activeDeadlineSeconds != nil
@@ -33,7 +33,7 @@ struct QuotaScope {
   }
 
   /// While a volume is being modified, its claim counts for the old and the new class (KEP-3751).
-  func contains(_ claim: PersistentVolumeClaim) -> Bool {
+  package func contains(_ claim: PersistentVolumeClaim) -> Bool {
     let classes = [
       claim.spec.volumeAttributesClassName, claim.status.currentVolumeAttributesClassName,
       claim.status.modifyVolumeStatus?.targetVolumeAttributesClassName,

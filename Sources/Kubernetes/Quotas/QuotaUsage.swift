@@ -1,16 +1,18 @@
 internal import KubeHelpers
-internal import KubeObject
-internal import KubeTypes
+package import KubeObject
+package import KubeTypes
 
 /// What objects use, under the names that a quota's `hard` has for it.
-struct QuotaUsage: Equatable {
+package struct QuotaUsage: Equatable, Sendable {
   private var amounts: [String: Quantity] = [:]
   /// When a terminating pod stops counting although it still exists.
-  private(set) var nextExpiry: Timestamp?
+  package private(set) var nextExpiry: Timestamp?
 
-  subscript(_ name: String) -> Quantity { amounts[name] ?? Quantity(0) }
+  package init() {}
 
-  mutating func add(_ pod: Pod, at now: Timestamp) {
+  package subscript(_ name: String) -> Quantity { amounts[name] ?? Quantity(0) }
+
+  package mutating func add(_ pod: Pod, at now: Timestamp) {
     add(1, to: "count/pods")
     guard !pod.isTerminal else { return }
     // A pod on a lost node must not block its replacement for ever.
@@ -32,7 +34,7 @@ struct QuotaUsage: Equatable {
     }
   }
 
-  mutating func add(_ service: Service) {
+  package mutating func add(_ service: Service) {
     add(1, to: "services")
     add(1, to: "count/services")
     let spec = service.spec
@@ -43,7 +45,7 @@ struct QuotaUsage: Equatable {
     add(spec.ports.count { allocatesAll || $0.nodePort != 0 }, to: "services.nodeports")
   }
 
-  mutating func add(_ claim: PersistentVolumeClaim) {
+  package mutating func add(_ claim: PersistentVolumeClaim) {
     add(1, to: "count/persistentvolumeclaims")
     // A request that was lowered after a failed expansion frees nothing that was allocated (KEP-1790).
     var size = max(claim.requestedStorage, claim.status.allocatedResources["storage"] ?? Quantity(0))

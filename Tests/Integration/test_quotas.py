@@ -1,0 +1,47 @@
+"""Quotas and limit ranges, with the controller manager and two API servers."""
+
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+
+from control_plane import ControlPlane, until
+from upstream import Client
+
+pytestmark = pytest.mark.tern
+
+CORE = "/api/v1/namespaces/default"
+POD = {"metadata": {"generateName": "racer-"}, "spec": {"containers": [{"name": "app", "image": "app"}]}}
+
+
+def test_two_api_servers_grant_exactly_the_quota():
+    with ControlPlane(components=None, nodes=0, api_servers=2) as plane:
+        plane.start_controller_manager("tern")
+        servers = plane.kube.replicas
+        limits = [{"type": "Container", "defaultRequest": {"cpu": "100m"}}]
+        plane.api.create(f"{CORE}/limitranges", "defaults", spec={"limits": limits})
+        plane.api.create(f"{CORE}/resourcequotas", "compute", spec={"hard": {"requests.cpu": "2"}})
+
+        def used(server=servers[0], query=""):
+            return Client(server).read(f"{CORE}/resourcequotas/compute{query}").get("status", {}).get("used")
+
+        def is_enforced(server):
+            answer = Client(server).send("POST", f"{CORE}/pods?dryRun=All", POD)
+            return answer["code"] == 201 and used(server, "?resourceVersion=0") == {"requests.cpu": "0"}
+
+        def create_pods(number):
+            client = Client(servers[number % 2])
+            return [client.send("POST", f"{CORE}/pods", POD) for _ in range(5)]
+
+        until(lambda: all(map(is_enforced, servers)), "both API servers know the quota")
+
+        with ThreadPoolExecutor(12) as pool:
+            answers = [answer for batch in pool.map(create_pods, range(12)) for answer in batch]
+
+        assert Counter(answer["code"] for answer in answers) == {201: 20, 403: 40}
+        assert {answer["body"]["message"] for answer in answers if answer["code"] == 403} == {
+            'pods "racer-" is forbidden: exceeded quota: compute, requested: requests.cpu=100m, '
+            "used: requests.cpu=2, limited: requests.cpu=2"
+        }
+        plane.api.done("DELETE", f"{CORE}/pods")
+        until(lambda: used() == {"requests.cpu": "0"}, "the quota is free again")
