@@ -10,7 +10,7 @@
 # make format        Format Swift and Python files.
 #
 # make simulate      Run the deterministic simulator (ARGS="--time 600").
-# make planted       Check that the simulator finds every planted bug.
+# make planted       Check that the simulators find every planted bug.
 # make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
@@ -57,6 +57,7 @@ simulate: build
 planted:
 	scripts/setup
 	scripts/planted $(ARGS)
+	scripts/planted-controllers $(ARGS)
 
 failpoints:
 	scripts/setup test

@@ -5,32 +5,32 @@ import PlantedBugs
 /// Looks for one planted bug in a process of its own: some bugs make the members trap.
 package enum PlantedBugSearch {
   struct Row {
-    var bug: PlantedBug
+    var bug: String
     /// Who found it: the invariant or checker; nil when nobody did.
     var finder: String?
     var seeds: String
     var seconds: Double
   }
 
-  /// Searches for each planted bug in turn, and prints a table. Returns whether all were found.
+  /// Searches for each planted bug of the store in turn, and prints a table. Returns whether all were found.
   package static func findAll(first: UInt64, seeds: UInt64, seconds: Int, jobs: Int) throws -> Bool {
-    let rows = try PlantedBug.allCases.map {
-      try run($0, first: first, seeds: seeds, seconds: seconds, jobs: jobs)
-    }
+    let arguments = [
+      "--first", "\(first)", "--seeds", "\(seeds)", "--time", "\(seconds)", "--jobs", "\(jobs)",
+    ]
+    return try findAll(PlantedBug.allCases.map(\.rawValue), arguments: arguments)
+  }
+
+  /// The same for any bugs. `arguments` are those of `tern simulate` that bound the search.
+  package static func findAll(_ bugs: [String], arguments: [String]) throws -> Bool {
+    let rows = try bugs.map { try run($0, arguments: arguments) }
     StandardOutput.print(table(rows))
     return rows.allSatisfy { $0.finder != nil }
   }
 
-  /// Tries at most `seeds` seeds, for at most `seconds` seconds.
-  private static func run(_ bug: PlantedBug, first: UInt64, seeds: UInt64, seconds: Int, jobs: Int) throws
-    -> Row
-  {
+  private static func run(_ bug: String, arguments: [String]) throws -> Row {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
-    process.arguments = [
-      "simulate", "--planted", bug.rawValue, "--first", "\(first)", "--seeds", "\(seeds)",
-      "--time", "\(seconds)", "--jobs", "\(jobs)",
-    ]
+    process.arguments = ["simulate", "--planted", bug] + arguments
     process.environment = ProcessInfo.processInfo.environment.merging(["SWIFT_BACKTRACE": "enable=no"]) { $1 }
     let output = Pipe()
     process.standardOutput = output
@@ -65,7 +65,7 @@ package enum PlantedBugSearch {
 
   private static func line(_ row: Row) -> [String] {
     [
-      row.bug.rawValue, row.finder == nil ? "NOT FOUND" : "found", row.seeds,
+      row.bug, row.finder == nil ? "NOT FOUND" : "found", row.seeds,
       "\(Double(Int(row.seconds * 10)) / 10)", row.finder ?? "",
     ]
   }

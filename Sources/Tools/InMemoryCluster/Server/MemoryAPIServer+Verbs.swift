@@ -63,6 +63,11 @@ extension MemoryAPIServer {
     _ value: JSONValue, mediaType: String, _ scope: ObjectScope, user: UserInfo
   ) throws(APIStatus) -> JSONValue {
     guard let format = PatchBody.Format(rawValue: mediaType) else { throw .unsupportedMediaType(mediaType) }
+    if format == .merge, scope.served.name.resource == "leases", let old = store.object(scope),
+      let body = try? MergePatch.apply(value, to: old.json), let renewed = renewLease(body, scope)
+    {
+      return renewed
+    }
     let (registry, call) = (registry(scope.served), call(scope, user, isPatch: true))
     guard scope.subresource == "scale" else {
       let patch = PatchBody(format: format, value: value)

@@ -1,0 +1,37 @@
+/// What must hold in every run. The check of each says exactly when it is relaxed, and why.
+package enum Invariant: String, CaseIterable, Sendable {
+  /// No component is denied a request, and none keeps the cluster busy without letting time pass.
+  case liveness
+  case validRequests = "valid-requests"
+  case podCount = "pod-count"
+  case surge
+  case availability
+  case ordinals
+  case disruptionBudget = "disruption-budget"
+  case placement
+  case ownership
+  case namespaces
+  case jobCount = "job-count"
+  case volumes
+  case podCIDRs = "pod-cidrs"
+  case nodeEviction = "node-eviction"
+  // At rest.
+  case convergence
+  case endpoints
+  case rest
+}
+
+package struct Violation: Sendable, CustomStringConvertible {
+  package let invariant: Invariant
+  package let message: String
+  /// A part of the names of the objects concerned, by which the story is filtered. Empty for all objects.
+  let subject: String
+
+  init(_ invariant: Invariant, _ message: String, about subject: String = "") {
+    self.invariant = invariant
+    self.message = message
+    self.subject = subject
+  }
+
+  package var description: String { "\(invariant.rawValue): \(message)" }
+}

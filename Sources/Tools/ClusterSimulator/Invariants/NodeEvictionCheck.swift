@@ -1,0 +1,45 @@
+internal import InMemoryCluster
+internal import KubeTypes
+
+/// A node is declared silent only if it was silent while the control plane was up, and the node controller evicts
+/// pods only from such a node. So no eviction follows from an outage.
+///
+/// A deposed leader is not exempt: the time for which it was paused is no silence of the nodes.
+struct NodeEvictionCheck: WriteCheck {
+  /// A watch may keep a heartbeat from the controller for the rest of the Lease's duration.
+  private static let minimumSilence = Machines.leaseDuration - .seconds(7)
+
+  /// All in `World.activeTime`, by the node's name.
+  private var heartbeats: [String: Duration] = [:]
+  private var silenceEnds: [String: Duration] = [:]
+  private var declaredSilent: Set<String> = []
+
+  mutating func noteHeartbeat(of node: String, at time: Duration) {
+    if time - (heartbeats[node] ?? time) >= Self.minimumSilence { silenceEnds[node] = time }
+    heartbeats[node] = time
+  }
+
+  mutating func check(_ write: Write, in audit: Audit) {
+    guard write.author == .controller("node-controller") else { return }
+    if let (old, node) = write.change.views(Node.self), let node, Self.isUnknown(node), !Self.isUnknown(old) {
+      audit.world.reach(.nodeDeclaredSilent)
+      declaredSilent.insert(node.name)
+      let now = audit.world.activeTime
+      let silence = now - (heartbeats[node.name] ?? .zero)
+      let wasSilent = silenceEnds[node.name].map { now - $0 <= History.window } ?? false
+      guard silence < Self.minimumSilence, !wasSilent else { return }
+      audit.world.violate(
+        .nodeEviction,
+        "\(node.name) was declared silent after \(silence.text) in which the control plane was up",
+        about: node.name)
+    }
+    guard write.beginsDeletion, let pod = write.pod.old else { return }
+    audit.world.reach(.taintEviction)
+    guard !declaredSilent.contains(pod.node) else { return }
+    audit.world.violate(.nodeEviction, "pod \(pod.name) was evicted from \(pod.node), which was never silent")
+  }
+
+  private static func isUnknown(_ node: Node?) -> Bool {
+    node?.status.conditions.contains { $0.type == "Ready" && $0.status == .unknown } ?? false
+  }
+}

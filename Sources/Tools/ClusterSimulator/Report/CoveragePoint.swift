@@ -1,0 +1,18 @@
+/// States that many seeds together should reach. An invariant about something that never happens checks nothing.
+package enum CoveragePoint: String, CaseIterable, Sendable {
+  case conflict
+  case writeOfDeposedLeader = "write-of-deposed-leader"
+  case surge
+  case rollingScaleDown = "rolling-scale-down"
+  case ordinalReplaced = "ordinal-replaced"
+  case evictionWithinBudget = "eviction-within-budget"
+  case evictionRefused = "eviction-refused"
+  case preemption
+  case garbageCollected = "garbage-collected"
+  case namespaceRemoved = "namespace-removed"
+  case failedPodCounted = "failed-pod-counted"
+  case cronJobRan = "cron-job-ran"
+  case volumeBound = "volume-bound"
+  case nodeDeclaredSilent = "node-declared-silent"
+  case taintEviction = "taint-eviction"
+}

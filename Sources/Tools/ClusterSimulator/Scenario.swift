@@ -1,0 +1,36 @@
+internal import Bytes
+
+/// What one simulation does. The seed selects everything that is not set afterwards.
+///
+/// Each seed takes only some of the workloads and faults. That keeps a run short, and lets a rare combination happen
+/// often within it (Groce et al., "Swarm Testing", 2012).
+package struct Scenario: Sendable {
+  package let seed: UInt64
+  /// The length of the phase with faults and users.
+  package var seconds: Int
+  package var nodes: Int
+  package var workloads: Set<WorkloadKind>
+  package var faults: Set<ClusterFault>
+  package var maxFaults = Int.max
+
+  package init(seed: UInt64) {
+    self.seed = seed
+    var random = SplitMix64(seed: seed)
+    seconds = random.pick([30, 45, 60, 90])
+    nodes = random.number(in: 2...4)
+    workloads = Set(WorkloadKind.allCases.shuffled(using: &random).prefix(random.number(in: 2...4)))
+    faults = Set(ClusterFault.allCases.filter { _ in random.chance(0.6) })
+  }
+}
+
+extension SplitMix64 {
+  mutating func number(in range: ClosedRange<Int>) -> Int { range.lowerBound + below(range.count) }
+
+  mutating func pick<Element>(_ elements: [Element]) -> Element { elements[below(elements.count)] }
+
+  mutating func any<Element>(of elements: [Element]) -> Element? { elements.isEmpty ? nil : pick(elements) }
+
+  mutating func duration(seconds range: ClosedRange<Double>) -> Duration {
+    .milliseconds(Int((range.lowerBound + unit() * (range.upperBound - range.lowerBound)) * 1000))
+  }
+}

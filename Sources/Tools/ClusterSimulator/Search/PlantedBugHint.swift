@@ -1,0 +1,41 @@
+package import PlantedBugs
+
+/// Where the search for a planted bug begins. The search needs no hint, but a debug build would take minutes
+/// without one.
+package struct PlantedBugHint: Sendable {
+  /// Workloads that use the code with the bug, and faults that bring it out.
+  package var workloads: Set<WorkloadKind>
+  package var faults: Set<ClusterFault>
+  /// A seed that found the bug. If it no longer does, the search goes on from there.
+  package var seed: UInt64
+
+  private init(_ workloads: Set<WorkloadKind>, _ faults: Set<ClusterFault>, seed: UInt64 = 1) {
+    self.workloads = workloads
+    self.faults = faults
+    self.seed = seed
+  }
+
+  package init(for bug: PlantedControllerBug) {
+    self =
+      switch bug {
+      case .ignoresOwnWrites: Self([.deployment], [.staleWatch])
+      case .forgetsLostResponse: Self([.service], [.lostResponse, .staleWatch])
+      case .leadsWithStaleCache: Self([.service], [.handover, .staleWatch])
+      case .relistKeepsDeleted: Self([.service], [.brokenWatch])
+      case .dropsFailedKey: Self([.service], [.overload, .lostRequest])
+      case .deploymentExceedsSurge, .deploymentTrustsNewPods, .replicaSetRewritesStatus:
+        Self([.deployment], [])
+      case .statefulSetSkipsOrder: Self([.statefulSet], [])
+      case .daemonSetMissesUnboundPod: Self([.daemonSet], [.delay])
+      case .jobCountsTrackedPod: Self([.job], [.overload])
+      case .budgetCountsEvictedPods: Self([.drain], [])
+      case .collectorTrustsCache: Self([.deletion], [.staleWatch])
+      case .namespaceFinalizesEarly: Self([.namespace], [])
+      case .sliceIgnoresReadiness: Self([.service], [])
+      case .allocatorForgetsPendingCIDR: Self([.node], [.staleWatch])
+      case .binderIgnoresClaimRef: Self([.volume], [])
+      case .blamesNodesForOutage: Self([], [.outage])
+      case .schedulerForgetsAssumedPod, .schedulerLeaksDeletedPod: Self([.priority], [.delay])
+      }
+  }
+}

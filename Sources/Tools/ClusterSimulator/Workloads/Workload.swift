@@ -1,0 +1,45 @@
+/// A simulated user with some objects of their own.
+protocol Workload: AnyObject {
+  /// Creates the first objects.
+  func start()
+  /// Does one thing at random.
+  func act()
+  /// Undoes whatever would keep the cluster from coming to rest, such as a broken image or a cordon.
+  func repair()
+}
+
+extension Workload {
+  func repair() {}
+}
+
+package enum WorkloadKind: String, CaseIterable, Sendable {
+  case deployment
+  case statefulSet = "statefulset"
+  case daemonSet = "daemonset"
+  case job
+  case cronJob = "cronjob"
+  case service
+  case drain
+  case priority
+  case deletion
+  case namespace
+  case volume
+  case node
+
+  func make(in world: World) -> any Workload {
+    switch self {
+    case .deployment: DeploymentWorkload(world)
+    case .statefulSet: StatefulSetWorkload(world)
+    case .daemonSet: DaemonSetWorkload(world)
+    case .job: JobWorkload(world)
+    case .cronJob: CronJobWorkload(world)
+    case .service: ServiceWorkload(world)
+    case .drain: DrainWorkload(world)
+    case .priority: PriorityWorkload(world)
+    case .deletion: DeletionWorkload(world)
+    case .namespace: NamespaceWorkload(world)
+    case .volume: VolumeWorkload(world)
+    case .node: NodeWorkload(world)
+    }
+  }
+}
