@@ -1,3 +1,4 @@
+import ClusterControl
 import Configuration
 import KubeObject
 import Testing
