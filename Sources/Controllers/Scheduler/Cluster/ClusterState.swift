@@ -63,12 +63,13 @@ struct ClusterState: Sendable {
       nodes.pods[position.slot][position.index] = pod
       return
     }
+    // The terms are retained first, so that their counters outlive the pod's former self.
+    topology.retain(pod.terms)
     removePod(pod.key)
     let slot = nodes.reserveSlot(node)
     positions[pod.key] = Position(slot: slot, index: nodes.pods[slot].count)
     nodes.pods[slot].append(pod)
     priorities.adjust(pod.priority, by: 1)
-    topology.retain(pod.terms)
     count(pod, on: slot, sign: 1)
   }
 

@@ -7,11 +7,15 @@ import PlantedBugs
 extension Scheduler {
   mutating func setPod(_ key: ObjectKey, to pod: Pod?) {
     guard let pod, !pod.isTerminal else { return forgetPod(key) }
+    var known = cluster.pod(key)?.info ?? pending[key]?.request.info
     // After a relist the name may belong to another pod.
-    if let known = pending[key]?.uid ?? cluster.pod(key)?.info.uid, known != pod.uid { forgetPod(key) }
+    if let uid = known?.uid, uid != pod.uid {
+      forgetPod(key)
+      known = nil
+    }
     let spec = pod.spec
     if !spec.nodeName.isEmpty {
-      setBoundPod(reader.info(of: pod), on: spec.nodeName)
+      setBoundPod(reader.info(of: pod, known: known), on: spec.nodeName)
     } else if !pod.isDeleting, let profile = configuration.profile(named: spec.schedulerName) {
       setPendingPod(pod, profile: profile)
     } else {
@@ -43,7 +47,11 @@ extension Scheduler {
     let old = cluster.pod(info.key)
     cluster.place(info, on: node)
     guard let old else { return queue.wake(after: .podArrived) }
-    if old.node != node || !old.info.countsTheSame(as: info) { queue.wake(after: [.podLeft, .podArrived]) }
+    if old.node != node || old.info.footprint != info.footprint {
+      queue.wake(after: [.podLeft, .podArrived])
+    } else if old.info.labels != info.labels {
+      queue.wake(after: .selectors)
+    }
   }
 
   /// Leaves an assumed pod in the cluster state.
@@ -53,6 +61,8 @@ extension Scheduler {
     stopWaitingForVolumes(pod)
     queue.remove(key)
     pending[key] = nil
+    // A dictionary keeps the storage of its largest size.
+    if pending.isEmpty, pending.capacity > 1024 { pending = [:] }
   }
 
   private mutating func setPendingPod(_ object: Pod, profile: Int) {

@@ -8,8 +8,6 @@ struct SchedulingCycle: Sendable {
   var results: SignatureResults
   private let spread: PodTopologySpread
   private let affinity: InterPodAffinity
-  /// The other pods whose room this one must leave free, by node.
-  private var rivals: [NodeSlot: [PodInfo]] = [:]
 
   /// Whether the filters read the counts of affinity and spreading.
   var readsTopology: Bool { spread.hasRequirements || affinity.hasRequirements }
@@ -33,27 +31,26 @@ struct SchedulingCycle: Sendable {
     cluster.topology.trim()
     spread = PodTopologySpread(pod, profile: profile, in: &cluster)
     affinity = InterPodAffinity(pod.info, profile: profile, in: &cluster)
-    for (node, nominated) in cluster.nominations {
-      let ahead = nominated.filter { $0.priority >= pod.info.priority && $0.key != pod.info.key }
-      if !ahead.isEmpty, let slot = cluster.nodes.slot(ofNode: node) { rivals[slot] = ahead }
-    }
   }
 
   // MARK: Filtering
 
   /// Keeps the nodes that fit. A node with nominated pods must fit both with and without them.
   mutating func filter(_ candidates: inout Candidates, in cluster: inout ClusterState) {
-    if !rivals.isEmpty {
-      candidates.filter { slot in
-        guard let pods = rivals[slot] else { return [] }
-        for pod in pods { cluster.count(pod, on: slot, sign: 1, withTopology: readsTopology) }
-        defer { for pod in pods { cluster.count(pod, on: slot, sign: -1, withTopology: readsTopology) } }
-        var single = Candidates(slots: [slot])
-        runFilters(&single, in: cluster)
-        return single.rejected.first?.reason ?? []
-      }
-    }
     runFilters(&candidates, in: cluster)
+    guard !cluster.nominations.isEmpty else { return }
+    let (key, priority, withTopology) = (pod.info.key, pod.info.priority, readsTopology)
+    candidates.filter { slot in
+      let ahead = cluster.nominations[cluster.nodes.names[slot]]?.filter {
+        $0.priority >= priority && $0.key != key
+      }
+      guard let ahead, !ahead.isEmpty else { return [] }
+      for other in ahead { cluster.count(other, on: slot, sign: 1, withTopology: withTopology) }
+      defer { for other in ahead { cluster.count(other, on: slot, sign: -1, withTopology: withTopology) } }
+      var single = Candidates(slots: [slot])
+      runFilters(&single, in: cluster)
+      return single.rejected.first?.reason ?? []
+    }
   }
 
   mutating func rejection(by slot: NodeSlot, in cluster: inout ClusterState) -> Rejection {

@@ -5,6 +5,7 @@ import KubeTypes
 /// Converts API objects into the scheduler's compact values. The objects themselves are not kept.
 struct ObjectReader: Sendable {
   static let preemptionReason = "PreemptionByScheduler"
+  private static let unread = Interned(PodLabels(namespace: "", labels: Labels(), isTerminating: false))
 
   private var strings = Pool<String>()
   private var labels = Pool<Interned<PodLabels>>()
@@ -17,24 +18,35 @@ struct ObjectReader: Sendable {
 
   mutating func info(of node: Node) -> NodeInfo { NodeInfo(node, strings: &strings) }
 
-  mutating func info(of pod: Pod) -> PodInfo {
-    let (spec, status, isTerminating) = (pod.spec, pod.status, pod.isDeleting)
-    let namespace = strings.shared(pod.namespace)
-    let visible = PodLabels(namespace: namespace, labels: Labels(pod.labels), isTerminating: isTerminating)
+  /// - Parameter known: What was read from an earlier version of the same pod.
+  mutating func info(of pod: Pod, known: PodInfo? = nil) -> PodInfo {
+    let (metadata, status, isTerminating) = (pod.metadata, pod.status, pod.isDeleting)
+    // Most updates are of the status. A pod whose spec has never changed has not been resized.
+    var info = (metadata.generation == 1 ? known : nil) ?? infoFromSpec(of: pod)
+    let visible = PodLabels(
+      namespace: info.key.namespace, labels: Labels(metadata.labels), isTerminating: isTerminating)
+    if info.labels.value != visible { info.labels = labels.shared(Interned(visible)) }
+    info.startTime = status.startTime?.seconds ?? .max
+    info.isPreempted =
+      isTerminating
+      && status.conditions.contains {
+        $0.type == PodConditionType.disruptionTarget && $0.status == .true
+          && $0.reason == Self.preemptionReason
+      }
+    return info
+  }
+
+  private mutating func infoFromSpec(of pod: Pod) -> PodInfo {
+    let (spec, namespace) = (pod.spec, strings.shared(pod.namespace))
     let claims = spec.volumes.compactMap { volume in
       pod.claimName(of: volume).map { PodInfo.ClaimUse(name: $0, isEphemeral: volume.ephemeral != nil) }
     }
-    let isPreempted =
-      isTerminating
-      && status.conditions.contains {
-        $0.type == "DisruptionTarget" && $0.status == .true && $0.reason == Self.preemptionReason
-      }
     return PodInfo(
       key: ObjectKey(namespace: namespace, name: pod.name), uid: pod.uid,
-      priority: Int(Int32(clamping: spec.priority ?? 0)), labels: labels.shared(Interned(visible)),
+      priority: Int(Int32(clamping: spec.priority ?? 0)), labels: Self.unread,
       footprint: footprints.shared(Interned(PodFootprint(pod))),
       terms: AffinityTerm.all(of: spec.affinity, namespace: namespace).map { terms.shared(Interned($0)) },
-      claims: claims, startTime: status.startTime?.seconds ?? .max, isPreempted: isPreempted)
+      claims: claims, startTime: .max, isPreempted: false)
   }
 
   mutating func request(of pod: Pod, profile: Int) -> PodRequest {

@@ -114,11 +114,10 @@ struct ClusterChanges: OptionSet, Hashable, Sendable {
   let rawValue: UInt8
 
   static let node = ClusterChanges(rawValue: 1)
-  /// A placed or nominated pod went away, or changed what it takes or how it is labelled.
+  /// A placed or nominated pod went away, or changed what it takes.
   static let podLeft = ClusterChanges(rawValue: 2)
-  /// A pod was placed, or changed its labels.
   static let podArrived = ClusterChanges(rawValue: 4)
   static let storage = ClusterChanges(rawValue: 8)
-  /// The labels of a namespace or the selector of a Service or workload changed.
+  /// What selects or is selected changed: the labels of a pod or namespace, or a Service or workload.
   static let selectors = ClusterChanges(rawValue: 16)
 }

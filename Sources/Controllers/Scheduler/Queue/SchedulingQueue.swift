@@ -86,6 +86,7 @@ struct SchedulingQueue: Sendable {
     case .unschedulable(let changes): unschedulable.remove(key, at: changes)
     case nil: break
     }
+    if entries.isEmpty, entries.capacity > 1024 { entries = [:] }
   }
 
   mutating func wake(after changes: ClusterChanges) {

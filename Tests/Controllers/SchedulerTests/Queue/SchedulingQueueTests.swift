@@ -1,0 +1,49 @@
+import KubeObject
+import Testing
+
+@testable import Scheduler
+
+@Suite struct SchedulingQueueTests {
+  private func drain(_ queue: inout SchedulingQueue, at uptime: Duration) -> [String] {
+    var names: [String] = []
+    while let key = queue.pop(at: uptime) { names.append(key.name) }
+    return names
+  }
+
+  @Test func podsComeByPriorityAndThenByArrival() {
+    var queue = SchedulingQueue()
+    for (name, priority) in [("z", 0), ("gone", 9), ("high", 5), ("a", 0)] {
+      queue.add(ObjectKey(name: name), priority: priority)
+    }
+    queue.remove(ObjectKey(name: "gone"))
+
+    #expect(drain(&queue, at: .zero) == ["high", "z", "a"])
+    #expect(queue.deadline == nil)
+  }
+
+  @Test func aPodThatFailedWithAnErrorWaitsForItsWholeBackoff() {
+    var queue = SchedulingQueue()
+    queue.add(ObjectKey(name: "web"), priority: 0, notBefore: .seconds(2))
+
+    #expect(drain(&queue, at: .seconds(1)).isEmpty)
+    #expect(queue.deadline == .seconds(2))
+    #expect(drain(&queue, at: .seconds(2)) == ["web"])
+  }
+
+  @Test func wokenPodsComeAfterNewOnesAndAtALimitedRate() {
+    var queue = SchedulingQueue()
+    for index in 0..<500 {
+      queue.park(ObjectKey(name: "old-\(index)"), priority: 1, until: .podLeft, backoffEnd: .seconds(20))
+    }
+    queue.wake(after: .storage)
+    #expect(queue.deadline == nil)
+
+    queue.wake(after: [.podLeft, .podArrived])
+    queue.add(ObjectKey(name: "new"), priority: 0)
+    let early = drain(&queue, at: .seconds(10))
+
+    #expect(early.prefix(2) == ["new", "old-0"])
+    #expect(early.count == 102)
+    #expect(drain(&queue, at: .seconds(20)).count == 399)
+  }
+}
