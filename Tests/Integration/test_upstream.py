@@ -425,10 +425,34 @@ def ways_around_access(api):
         code("GET", f"/apis/resource.k8s.io/v1/resourceslices?fieldSelector=spec.nodeName={name}", headers=node)
 
 
+def limits_and_quotas(api):
+    core = "/api/v1/namespaces/limited"
+    api.create("/api/v1/namespaces", "limited")
+    api.create(f"{core}/serviceaccounts", "default")
+    api.create(f"{core}/limitranges", "range", spec={"limits": [
+        {"type": "Container", "min": {"cpu": "100m"}, "default": {"cpu": "500m"}, "maxLimitRequestRatio": {"cpu": 4}},
+        {"type": "Pod", "max": {"cpu": 2}}, {"type": "PersistentVolumeClaim", "max": {"storage": "4Gi"}}]})
+    hard = {"pods": 2, "requests.cpu": 1, "limits.memory": "1Gi", "requests.storage": "2Gi", "secrets": 1}
+    api.create(f"{core}/resourcequotas", "quota", spec={"hard": hard})
+    used = {name: 0 for name in hard if name != "secrets"}
+    api.done("PATCH", f"{core}/resourcequotas/quota/status", {"status": {"hard": hard, "used": used}})
+    eventually(lambda: api.send("POST", f"{core}/secrets?dryRun=All", named("a"))["code"] == 403)
+    api("POST", f"{core}/secrets", named("a"))
+    for number, (request, limit) in enumerate([
+            ({}, {}), ({}, {"memory": "512Mi"}), ({"cpu": "50m"}, {"cpu": "50m"}), ({"cpu": "100m"}, {"cpu": "450m"}),
+            ({}, {"cpu": 3}), ({}, {"cpu": 1, "memory": "1Gi"})]):
+        container = {"name": "c", "image": "i", "resources": {"requests": request, "limits": limit}}
+        api("POST", f"{core}/pods", named(f"p{number}", {"spec": {"containers": [container]}}))
+    for size in ["1Gi", "3Gi", "5Gi"]:
+        spec = {"accessModes": ["ReadWriteOnce"], "storageClassName": "", "resources": {"requests": {"storage": size}}}
+        api("POST", f"{core}/persistentvolumeclaims", named(size.lower(), {"spec": spec}))
+    api.note("the usage", api.read(f"{core}/resourcequotas/quota")["status"])
+
+
 SCENARIOS = [
     every_kind, mutated_fields, writes, patches, server_side_apply, subresources, faulty_subresources, finished_jobs,
     service_changes, respelt_quantities, resizes, deletions, lists_and_watches, reviews, access_and_admission,
-    ways_around_access]
+    ways_around_access, limits_and_quotas]
 
 
 MODES = ["RBAC", "Node", "AlwaysAllow"]

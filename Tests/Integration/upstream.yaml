@@ -131,9 +131,10 @@
 - {metadata: {name: least}, spec: *claim, status: {phase: Bound, capacity: {storage: 1Gi}}}
 - metadata: {name: full}
   spec: {<<: *claim, storageClassName: s, volumeMode: Block, dataSource: {kind: PersistentVolumeClaim, name: c}}
-/api/v1/~/limitranges:
+# In another namespace, where they limit none of the other objects.
+/api/v1/namespaces/full/limitranges:
 - {metadata: {name: full}, spec: {limits: [{type: Container, max: {cpu: 2}, min: {cpu: 1}}]}}
-/api/v1/~/resourcequotas:
+/api/v1/namespaces/full/resourcequotas:
 - {metadata: {name: full}, spec: {hard: {pods: 9}, scopes: [BestEffort]}, status: {hard: {pods: 9}, used: {pods: 1}}}
 /api/v1/~/events:
 - {metadata: {name: old}, involvedObject: &it {kind: Pod, name: p, namespace: test}, reason: R, type: Normal, count: 1}
