@@ -6,7 +6,7 @@ internal import PlantedBugs
 /// server is probed, and the second half counts only time in which it answered. A node whose whole grace period
 /// has passed is a suspect, and is silent only once a live read of its Lease has confirmed that.
 ///
-/// A heartbeat costs one dictionary update. The table is scanned at most once a `probeInterval`.
+/// A heartbeat costs one dictionary update. The table is scanned a few times a second at most.
 struct HeartbeatMonitor: Sendable {
   static let probeInterval = Duration.milliseconds(250)
   /// A longer time between two answers means that the control plane was away, or this process was paused.
@@ -143,6 +143,13 @@ struct HeartbeatMonitor: Sendable {
       return calm.map { $0 >= min(gracePeriod, Self.recoveryPeriod) } ?? true
         || counted >= Self.recoveryPeriod
     }
+  }
+
+  /// The time until the next probe. It is shorter than usual if a grace period ends before then.
+  func probeDelay(at uptime: Duration) -> Duration {
+    let delays = entries.values.lazy.map { $0.lastHeard + $0.gracePeriod - uptime }
+    let shortest = Self.probeInterval / 5
+    return min(max(delays.filter { $0 > .zero }.min() ?? Self.probeInterval, shortest), Self.probeInterval)
   }
 
   private mutating func suspects(

@@ -283,7 +283,7 @@ struct NodeLifecycleController: Reconciler {
     var wasAnswered = true
     if case .failure(let status) = response { wasAnswered = status.code == 404 }
     for name in monitor.probed(wasAnswered: wasAnswered, at: uptime) { plan.enqueue(ObjectKey(name: name)) }
-    plan.requeue(after: HeartbeatMonitor.probeInterval)
+    plan.requeue(after: monitor.probeDelay(at: uptime))
     return plan
   }
 

@@ -105,7 +105,10 @@ struct NodeIPAMController: Reconciler {
     _ key: ObjectKey, at step: Step, responses: [APIResponse], in context: ReconcileContext
   ) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
-    guard case .failure(let status) = responses.first else { return plan }
+    // After a conflict or a deletion, the change that the cache has yet to show serves as the fence.
+    guard case .failure(let status) = responses.first, status.code != 409, status.code != 404 else {
+      return plan
+    }
     // A node that cannot be written is safe from the former leader too, and must not hold up the others.
     if [400, 403, 422].contains(status.code), unfenced.remove(key.name) != nil, unfenced.isEmpty {
       for key in takeWaiting() { plan.enqueue(key) }

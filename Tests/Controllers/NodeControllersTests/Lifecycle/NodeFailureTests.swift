@@ -23,7 +23,7 @@ struct NodeFailureTests {
     try fleet.advance(3.8)
     #expect(fleet.readiness(of: "n1") == .ready)
 
-    try fleet.advance(0.5)
+    try fleet.advance(0.2)
     let conditions = try #require(fleet.cluster.get(Node.self, "n1")).status.conditions
     #expect(conditions.map(\.status) == [.unknown, .unknown, .unknown, .unknown])
     #expect(conditions.prefix(2).map(\.reason) == ["NodeStatusUnknown", "NodeStatusNeverUpdated"])
@@ -31,7 +31,7 @@ struct NodeFailureTests {
     #expect(fleet.cluster.list(Pod.self).map(\.isReady) == [true, false, true])
     #expect(fleet.cluster.takeEvents().map(\.reason) == ["NodeNotReady", "NodeNotReady"])
 
-    try fleet.advance(9.4)
+    try fleet.advance(9.7)
     #expect(fleet.evictedPods == [])
     try fleet.advance(0.6)
     #expect(fleet.evictedPods == ["p1"])
