@@ -22,7 +22,7 @@ PREFIXES = {resource: prefix for prefix, resources in RESOURCES.items() for reso
 
 # Names, times and ties. Generated suffixes and hashes have no vowels.
 CHANCE = re.compile(
-    r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z|\b10\.\d+\.\d+\.\d+|\bnode-\d+|zone-\w"
+    r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|\d{4}-\d\d-\d\dT[\d:.]+Z|\b(10|198)(\.\d+){3}|\bnode-\d+|zone-\w"
     r"|(?<=-)[bcdfghjklmnpqrstvwxz2456789]{5,10}\b|^[bcdfghjklmnpqrstvwxz2456789]{6,10}$|(?<=-)\d{8}\b"
 )
 # How often an object was written on the way depends on timing.
@@ -33,7 +33,8 @@ UNORDERED = {"endpoints", "addresses", "notReadyAddresses", "conditions"}
 
 def normal(value, key=None):
     if isinstance(value, dict):
-        return {name: normal(field, name) for name, field in value.items() if name not in UNSTEADY}
+        fields = {name: normal(field, name) for name, field in value.items() if name not in UNSTEADY}
+        return {name: field for name, field in fields.items() if (name, field) != ("annotations", {})}
     if isinstance(value, list):
         items = [normal(item) for item in value]
         return sorted(items, key=lambda item: json.dumps(item, sort_keys=True)) if key in UNORDERED else items

@@ -20,6 +20,8 @@ NAMES = [scenario.__name__ for scenario in CONCURRENT + SERIAL]
 SINCE_1_34 = [
     # KEP-3973 is on by default since 1.35.
     r"\.status\.terminatingReplicas: real nothing, tern 0",
+    # After a failed PreFilter, 1.34 reports an internal "not found" in place of the result of preemption.
+    r"real '0/3 nodes are available: persistentvolumeclaim \"none\" not found\. not found'",
 ]
 # Where kube-apiserver 1.34 stores something else than Tern's API server.
 OTHER_API_SERVER = []
@@ -70,11 +72,12 @@ def test_a_scenario_ends_as_with_upstreams_components(upstream, tern, name):
     assert not (found := unexpected(upstream[name], tern[name], SINCE_1_34)), "\n".join(found)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_scenario_ends_the_same_on_kube_apiserver(tern_on_upstream, tern, name):
     assert not (found := unexpected(tern_on_upstream[name], tern[name], OTHER_API_SERVER)), "\n".join(found)
 
 
-def test_each_component_stays_within_upstreams_role(tern, tern_on_upstream):
-    for results in (tern, tern_on_upstream):
-        assert re.findall(r".*is forbidden: User.*", results["logs"]) == []
+@pytest.mark.parametrize("run", ["tern", pytest.param("tern_on_upstream", marks=pytest.mark.slow)])
+def test_each_component_stays_within_upstreams_role(request, run):
+    assert re.findall(r".*is forbidden: User.*", request.getfixturevalue(run)["logs"]) == []

@@ -11,6 +11,8 @@ import Testing
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
+    "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",
+    "Controllers", "Node/Kubelet", "Node/SimulatedNodes",
   ]
 
   @Test("Code that decides uses no clock, randomness, file, socket or thread", arguments: pure)

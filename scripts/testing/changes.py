@@ -8,6 +8,7 @@ from pathlib import Path
 
 STORE = "Store/* Network/HTTP2 Base/* Tools/MasterProcess"
 COMMANDS = "Commands/* Tools/LocalCluster Tools/ClusterControl Tools/MasterProcess Store/Configuration"
+RUNTIME = "Kubernetes/ControllerRuntime Kubernetes/ComponentHost Kubernetes/KubeClient"
 SERVER = "APIServer/APIServer APIServer/Registry"
 # The modules, as Group/Module or Group/*, whose changes each file of Tests/Integration should see.
 # Importers are not followed here, because everything leads to `tern`. A file that is not listed runs for
@@ -16,6 +17,8 @@ SUBJECTS = {
     "test_accepted_differences.py": "",
     "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
     "test_command_line.py": f"{COMMANDS} Base/CCrash Base/Host Network/LoadBalancer",
+    "test_control_plane_failover.py": f"{RUNTIME} Controllers/NodeControllers Controllers/WorkloadControllers",
+    "test_core_controllers.py": f"{RUNTIME} Controllers/CoreControllers Controllers/NetworkControllers",
     "test_custom_resources.py": "APIServer/CustomResources APIServer/Catalog Kubernetes/Regex",
     "test_definitions.py": "APIServer/APIServer APIServer/CustomResources Controllers/*",
     "test_etcdctl.py": STORE,
@@ -30,12 +33,18 @@ SUBJECTS = {
     "test_lost_data.py": "Store/Member",
     "test_python_client.py": STORE,
     "test_python_kubernetes.py": "APIServer/KubeDiscovery APIServer/WatchCache",
+    "test_quotas.py": "APIServer/Admission Kubernetes/Quotas Controllers/PolicyControllers",
     "test_real_etcd.py": "APIServer/KubeStorage Store/EtcdClient Kubernetes/KubeObject",
     "test_replica_options.py": "APIServer/APIServer APIServer/ServiceAllocation Commands/KubeCommands",
     "test_replicas.py": "APIServer/KubeStorage APIServer/WatchCache Store/EtcdClient",
+    "test_scenarios.py": "Controllers/* Node/* Kubernetes/* Tools/ControllerSet",
+    "test_scheduler_decisions.py": "Controllers/Scheduler Kubernetes/KubeHelpers",
     "test_simulate.py": "Tools/Simulator Tools/SimulationRunner Tools/Checkers",
+    "test_simulate_cluster.py": "Controllers/* Node/* Kubernetes/* Tools/* Commands/SimulateCommands",
+    "test_takeover.py": "Controllers/WorkloadControllers Kubernetes/KubeHelpers Kubernetes/KubeTypes",
     "test_test_scripts.py": "",
     "test_unreadable.py": f"{SERVER} APIServer/KubeStorage",
+    "test_up_nodes.py": f"{COMMANDS} Node/*",
     "test_upstream.py": "APIServer/* Kubernetes/KubeObject Kubernetes/KubePatch Kubernetes/KubeSchema",
     "test_watch_ownership.py": "APIServer/WatchCache Kubernetes/ControllerRuntime",
 }

@@ -116,6 +116,14 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], faults, TERN=FAULTS_TERN),
         pytest_stage("failpoints", ["scripts/failpoints", *arguments], faults, TERN=FAULTS_TERN),
         pytest_stage("nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], faults, TERN=FAULTS_TERN),
+        # The switches of these bugs are in the debug build.
+        Stage(
+            "planted-controllers",
+            [["scripts/planted-controllers"]],
+            {"TERN": DEBUG_TERN},
+            is_background=True,
+            needs=["build"],
+        ),
         *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
     ]
 
@@ -124,6 +132,8 @@ def test_deep() -> list[Stage]:
     seed = setting("FIRST_SEED", random.randrange(1, 10**9) * 100_000)
     announce = ["echo", f"first seed {seed}; FIRST_SEED={seed} repeats this run"]
     simulate = [RELEASE_TERN, "simulate", "--first", seed, "--seeds", setting("SEEDS", 3000), "--complete"]
+    clusters = [RELEASE_TERN, "simulate", "--cluster", "--first", seed, "--time", "86400"]
+    clusters += ["--seeds", setting("CLUSTER_SEEDS", 300)]
     crash_images = [".build/release/crash-images", "--seed", seed]
     release = [
         ["scripts/build"],
@@ -146,6 +156,7 @@ def test_deep() -> list[Stage]:
             after=["resolve", "release"],
         ),
         Stage("simulate", [announce, simulate], is_background=True, needs=["release"]),
+        Stage("simulate-cluster", [announce, clusters], is_background=True, needs=["release"]),
         Stage("crash-images", [announce, crash_images], is_background=True, needs=["release"]),
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], "release", TERN=RELEASE_TERN
