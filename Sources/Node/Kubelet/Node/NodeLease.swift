@@ -70,6 +70,8 @@ struct NodeLease: Sendable {
       isMissing.toggle()
       return effects.readyTasks.append(.lease)
     }
+    // Two renewals have crossed, and one of them has succeeded.
+    if status.code == 409 { return }
     if !isFailing {
       effects.logs.append((.warning, "cannot renew the Lease, and keeps trying: \(status.message)"))
     }

@@ -108,7 +108,7 @@ final class WorkloadGroup: Sendable {
           newest.withLock { $0 = sample }
         }
         let hasResponded = newest.withLock { $0 != nil }
-        let pause = hasResponded && unready.isEmpty ? (ContinuousClock.now - began) * 10 : .zero
+        let pause = hasResponded ? (ContinuousClock.now - began) * (unready.isEmpty ? 10 : 3) : .zero
         try? await Task.sleep(for: min(max(pause, .milliseconds(forLiveView ? 500 : 200)), .seconds(30)))
       }
     }
