@@ -1,4 +1,4 @@
-"""What users do with workloads. Each scenario runs in its own namespace, and records the objects it ends in."""
+"""What users do with workloads. Each scenario runs in its own namespace, and records how it ends."""
 
 import json
 import os

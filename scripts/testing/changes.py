@@ -17,7 +17,7 @@ SUBJECTS = {
     "test_accepted_differences.py": "",
     "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
     "test_command_line.py": f"{COMMANDS} Base/CCrash Base/Host Network/LoadBalancer",
-    "test_control_plane_failover.py": f"{RUNTIME} Controllers/NodeControllers Controllers/WorkloadControllers",
+    "test_control_plane_failover.py": f"{RUNTIME} Controllers/* Node/*",
     "test_core_controllers.py": f"{RUNTIME} Controllers/CoreControllers Controllers/NetworkControllers",
     "test_custom_resources.py": "APIServer/CustomResources APIServer/Catalog Kubernetes/Regex",
     "test_definitions.py": "APIServer/APIServer APIServer/CustomResources Controllers/*",
