@@ -103,6 +103,10 @@ package struct ViewStorage: Sendable {
 
   // MARK: The accessors of generated views
 
+  // These are not inlined, and only the readers are specialized: there are thousands of callers, and a copy in
+  // each takes minutes to optimize.
+
+  @inline(never)
   private func field(_ number: Int, _ name: String) -> ViewStorage? {
     switch form {
     case .packed(let owner, let value):
@@ -115,16 +119,19 @@ package struct ViewStorage: Sendable {
     }
   }
 
+  @inline(never)
   func optional<Value: FieldValue>(_ number: Int, _ name: String) -> Value? {
     guard let field = field(number, name) else { return nil }
     return Value(field: field)
   }
 
+  @inline(never)
   func value<Value: ZeroableFieldValue>(_ number: Int, _ name: String) -> Value {
     guard let field = field(number, name), let value = Value(field: field) else { return .zeroField }
     return value
   }
 
+  @inline(never)
   mutating func set(_ name: String, _ value: JSONValue?) {
     var tree = json
     // Lets go of the tree, so that it is changed in place.
@@ -133,9 +140,11 @@ package struct ViewStorage: Sendable {
     form = .tree(tree)
   }
 
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   mutating func put(_ name: String, _ value: some FieldValue) { set(name, value.fieldJSON) }
 
   /// Go's `omitempty`.
+  @inline(never) @_semantics("optimize.sil.specialize.generic.never")
   mutating func putUnlessZero(_ name: String, _ value: some FieldValue) {
     let json = value.fieldJSON
     set(name, json.isZero ? nil : json)
