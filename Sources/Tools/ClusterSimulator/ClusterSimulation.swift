@@ -30,7 +30,10 @@ package final class ClusterSimulation {
     auditor = Auditor(world)
     nemesis = Nemesis(world, scenario)
     workloads = WorkloadKind.allCases.filter(scenario.workloads.contains).map { $0.make(in: world) }
-    world.cluster.onRequest = { [unowned auditor] in auditor.observe($0) }
+    world.cluster.onRequest = { [unowned auditor, unowned nemesis] record in
+      auditor.observe(record)
+      nemesis.observe(record)
+    }
   }
 
   private func run() -> SeedOutcome {

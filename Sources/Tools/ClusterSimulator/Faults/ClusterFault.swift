@@ -22,4 +22,7 @@ package enum ClusterFault: String, CaseIterable, Sendable {
   case nodeDeath = "node-death"
   /// No API server can be reached.
   case outage
+  /// Faults at random times rarely meet in the worst order, so this one arranges it: a watch falls behind, and then
+  /// the leader loses responses, or is stopped right after a write.
+  case ambush
 }

@@ -20,6 +20,8 @@ final class Nemesis {
   private var remaining: Int
   private var random: SplitMix64
   private var nextOutage = Duration.zero
+  /// The election whose leader is stopped after one of its next writes.
+  private var ambush: (election: Election, until: Duration)?
   /// The uptime at which the last fault is over.
   private var busyUntil = Duration.zero
 
@@ -77,6 +79,34 @@ final class Nemesis {
       return election.isBusy || random.chance(0.3) ? nil : disrupt(election, by: fault)
     case .nodeDeath: return killNode()
     case .outage: return stopControlPlane()
+    case .ambush: return layAmbush(for: election)
+    }
+  }
+
+  private func layAmbush(for election: Election) -> String {
+    let resource = random.chance(0.5) ? Pod.resource : random.pick(Self.watched)
+    let (delay, period) = (random.duration(seconds: 1...3), Duration.seconds(8))
+    let watch = "watch of \(resource.resource) is \(delay.text) behind for \(period.text)"
+    guard random.chance(0.6) else {
+      let leader = election.holder
+      leader.delayWatches(of: resource, by: delay, for: period)
+      leader.network.responseLoss = 0.3
+      after(period) { leader.network.responseLoss = 0 }
+      return "\(leader.name) loses responses, and its \(watch)"
+    }
+    election.standby.delayWatches(of: resource, by: delay, for: period)
+    ambush = (election, cluster.uptime + period)
+    return "\(election.standby.name)'s \(watch), and the leader is about to stop"
+  }
+
+  func observe(_ record: RequestRecord) {
+    guard let (election, until) = ambush, cluster.uptime < until, !record.changes.isEmpty,
+      record.sender.process == election.holder.name, random.chance(0.25)
+    else { return }
+    ambush = nil
+    cluster.schedule(after: .zero) { [unowned self] in
+      guard !election.isBusy, !world.isCalm, cluster.isControlPlaneUp else { return }
+      world.story.note("fault: \(disrupt(election, by: random.pick([.crash, .handover, .pause, .pause])))")
     }
   }
 

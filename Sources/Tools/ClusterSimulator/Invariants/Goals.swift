@@ -107,6 +107,8 @@ struct Goals {
     for volume in volumes {
       let claim = claims.first { $0.uid == volume.spec.claimRef?.uid }
       let phase = volume.spec.claimRef == nil ? "Available" : claim == nil ? "Released" : "Bound"
+      let isDue = phase == "Released" && volume.spec.persistentVolumeReclaimPolicy == "Delete"
+      require(!isDue, of: volume, "has outlived its claim")
       require(volume.status.phase == phase, of: volume, "is \(volume.status.phase), not \(phase)")
       require(claim?.spec.volumeName ?? volume.name == volume.name, of: volume, "is reserved and not used")
     }

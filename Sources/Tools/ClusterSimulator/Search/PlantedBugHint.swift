@@ -19,12 +19,12 @@ package struct PlantedBugHint: Sendable {
     self =
       switch bug {
       case .ignoresOwnWrites: Self([.deployment], [.staleWatch])
-      case .forgetsLostResponse: Self([.service], [.lostResponse, .staleWatch])
-      case .leadsWithStaleCache: Self([.service], [.handover, .staleWatch])
+      case .forgetsLostResponse: Self([.deployment], [.ambush])
+      case .leadsWithStaleCache: Self([.deployment], [.ambush])
       case .relistKeepsDeleted: Self([.service], [.brokenWatch])
       case .dropsFailedKey: Self([.service], [.overload, .lostRequest])
-      case .deploymentExceedsSurge, .deploymentTrustsNewPods, .replicaSetRewritesStatus:
-        Self([.deployment], [])
+      case .deploymentExceedsSurge, .deploymentTrustsNewPods: Self([.deployment], [])
+      case .replicaSetRewritesStatus: Self([.service], [])
       case .statefulSetSkipsOrder: Self([.statefulSet], [])
       case .daemonSetMissesUnboundPod: Self([.daemonSet], [.delay])
       case .jobCountsTrackedPod: Self([.job], [.overload])

@@ -16,20 +16,23 @@ final class StatefulSetWorkload: Workload {
   func start() {
     // The volumes are bound by the binder alone, or by the scheduler when the pod is placed.
     let mode = world.random.pick(["Immediate", "WaitForFirstConsumer"])
-    let policy = world.random.pick(["OrderedReady", "OrderedReady", "Parallel"])
-    world.user("create StatefulSet db with \(policy) and \(mode)") { cluster in
+    let isProvisioned = world.random.chance(0.5)
+    let provisioner = isProvisioned ? "tern.dev/simulated" : "kubernetes.io/no-provisioner"
+    let retention = isProvisioned ? world.random.pick(["Retain", "Delete"]) : "Retain"
+    let policies =
+      "podManagementPolicy: \(world.random.pick(["OrderedReady", "OrderedReady", "Parallel"])), "
+      + "persistentVolumeClaimRetentionPolicy: {whenScaled: \(retention)}"
+    world.user("create StatefulSet db with \(policies), on volumes of \(provisioner), \(mode)") { cluster in
       try cluster.apply(
         """
         {apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: db}, \
-        provisioner: kubernetes.io/no-provisioner, volumeBindingMode: \(mode)}
+        provisioner: \(provisioner), volumeBindingMode: \(mode)}
         """)
-      // Two leaders can reserve two volumes for one claim for a while.
-      for index in 0...Self.maxReplicas {
+      for index in 0...Self.maxReplicas where !isProvisioned {
         try cluster.apply(VolumeWorkload.volume("db-data-\(index)", className: "db"))
       }
       let claims = "[{metadata: {name: data}, spec: \(VolumeWorkload.claimSpec(className: "db"))}]"
-      let spec =
-        "replicas: 3, serviceName: db, podManagementPolicy: \(policy), volumeClaimTemplates: \(claims)"
+      let spec = "replicas: 3, serviceName: db, \(policies), volumeClaimTemplates: \(claims)"
       try cluster.apply(template.workload("StatefulSet", spec: spec))
     }
   }

@@ -25,7 +25,7 @@ final class Election {
 
   var isBusy: Bool { cluster.uptime <= busyUntil }
 
-  private var standby: HostedProcess { replicas[replicas[0] === holder ? 1 : 0] }
+  var standby: HostedProcess { replicas[replicas[0] === holder ? 1 : 0] }
 
   /// Whether a request comes from a replica whose successor has already taken over.
   func isDeposed(_ sender: RequestRecord.Sender) -> Bool {

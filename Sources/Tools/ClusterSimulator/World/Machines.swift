@@ -11,8 +11,12 @@ final class Machines {
   private(set) var processes: [HostedProcess] = []
   private var count = 0
   private unowned let cluster: InMemoryCluster
+  private let provisionsVolumes: Bool
 
-  init(_ cluster: InMemoryCluster) { self.cluster = cluster }
+  init(_ cluster: InMemoryCluster, provisionsVolumes: Bool) {
+    self.cluster = cluster
+    self.provisionsVolumes = provisionsVolumes
+  }
 
   var running: [HostedProcess] { processes.filter(\.isRunning) }
 
@@ -22,7 +26,7 @@ final class Machines {
     settings.firstIndex = count
     settings.cpu = Quantity(milli: Int64(Self.cpuMillis))
     settings.leaseDuration = Self.leaseDuration
-    settings.provisionsVolumes = false
+    settings.provisionsVolumes = provisionsVolumes
     settings.recordsNormalEvents = false
     let process = cluster.start("node-\(count)", as: .administrator) { SimulatedNodes(settings) }
     process.network = processes.first?.network ?? NetworkConditions()

@@ -1,0 +1,48 @@
+import Testing
+
+@testable import ClusterSimulator
+
+/// `Tests/Integration/test_simulate_cluster.py` runs whole seeds, and planted bugs test the invariants.
+@Suite struct SimulationTests {
+  private var small: ScenarioOverrides {
+    var overrides = ScenarioOverrides()
+    overrides.seconds = 10
+    overrides.nodes = 2
+    overrides.workloads = [.service]
+    overrides.faults = [.lostResponse, .staleWatch]
+    return overrides
+  }
+
+  @Test func `a run comes to rest, and another seed gives another run`() throws {
+    let outcomes = try [1, 2].map { try ClusterSimulation.run(small.scenario(seed: $0)) }
+
+    #expect(outcomes.compactMap(\.violation).isEmpty)
+    #expect(outcomes.allSatisfy { $0.writes > 0 && !$0.faults.isEmpty })
+    #expect(outcomes[0].fingerprint != outcomes[1].fingerprint)
+  }
+
+  @Test func `the seeds select every workload and every fault`() {
+    let scenarios = (1...50).map { Scenario(seed: $0) }
+
+    #expect(Set(scenarios.flatMap(\.workloads)) == Set(WorkloadKind.allCases))
+    #expect(Set(scenarios.flatMap(\.faults)) == Set(ClusterFault.allCases))
+  }
+
+  @Test func `a report says how to replay a failure with the same options`() {
+    var report = ClusterReport()
+    report.replayFlags = small.flags
+
+    report.add(
+      SeedOutcome(
+        seed: 7, simulatedSeconds: 1, requests: 1, writes: 1, faults: [:], reached: [], fingerprint: 0,
+        violation: Violation(.surge, "too many"), story: ["1.000s user: scale web to 2"]))
+
+    let flags = "--duration 10 --nodes 2 --workloads service --faults lost-response,stale-watch"
+    #expect(
+      report.text.split(separator: "\n").prefix(4) == [
+        "seed 7:", "  1.000s user: scale web to 2", "  surge: too many",
+        "  replay: tern simulate --cluster --seed 7 \(flags) --story",
+      ])
+    #expect(report.hasFailures)
+  }
+}
