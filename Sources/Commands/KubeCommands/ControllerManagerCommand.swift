@@ -38,10 +38,10 @@ struct ControllerManagerCommand: AsyncParsableCommand {
   var controllers = ["*"]
 
   @Option(
-    defaultAsFlag: true,
+    defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Send each controller's requests as its own service account. Off by default.", valueName: "true|false"))
-  var useServiceAccountCredentials: Bool?
+  var useServiceAccountCredentials: BooleanArgument?
 
   @Option(
     help: ArgumentHelp("Only MaxUnavailableStatefulSet=true|false is supported.", valueName: "gates"))
@@ -60,17 +60,17 @@ struct ControllerManagerCommand: AsyncParsableCommand {
   var mirroringMaxEndpointsPerSubset = 1000
 
   @Option(
-    defaultAsFlag: true,
+    defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Hand claims to the provisioner of their class. On by default.", valueName: "true|false"))
-  var enableDynamicProvisioning: Bool?
+  var enableDynamicProvisioning: BooleanArgument?
 
   @Option(
-    defaultAsFlag: true,
+    defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Never detach a volume that an unhealthy node has not unmounted. Off by default.",
       valueName: "true|false"))
-  var disableForceDetachOnTimeout: Bool?
+  var disableForceDetachOnTimeout: BooleanArgument?
 
   @Option(help: ArgumentHelp("Interval at which autoscalers read metrics.", valueName: "duration"))
   var horizontalPodAutoscalerSyncPeriod: DurationArgument = 15
@@ -96,6 +96,12 @@ struct ControllerManagerCommand: AsyncParsableCommand {
   @OptionGroup(title: "Leader election") var election: ElectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
 
+  func validate() throws {
+    try useServiceAccountCredentials?.validate("--use-service-account-credentials")
+    try enableDynamicProvisioning?.validate("--enable-dynamic-provisioning")
+    try disableForceDetachOnTimeout?.validate("--disable-force-detach-on-timeout")
+  }
+
   func run() async throws {
     let selection: ControllerSelection
     do { selection = try ControllerSelection(controllers) } catch {
@@ -110,7 +116,9 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     }
     let reconcilers = AllControllers.all(settings).filter { selection.includes($0.name) }
     for name in selection.unsupported { process.logger.warning("\(name) is not supported, and will not run") }
-    process.options.usesServiceAccounts = useServiceAccountCredentials ?? false
+    if useServiceAccountCredentials?.isTrue == true {
+      process.options.serviceAccounts = reconcilers.map(\.serviceAccount).filter { !$0.isEmpty }
+    }
     if let holder = process.options.election?.identity {
       process.options.election?.annotations[StandInManager.controllersAnnotation] = StandInManager.annotation(
         holder: holder, controllers: reconcilers.map(\.name))
@@ -128,8 +136,8 @@ struct ControllerManagerCommand: AsyncParsableCommand {
       maxEndpointsPerSlice, in: capacities, "--max-endpoints-per-slice")
     settings.network.mirroringMaxEndpointsPerSubset = try Self.checked(
       mirroringMaxEndpointsPerSubset, in: capacities, "--mirroring-max-endpoints-per-subset")
-    settings.storage.enableDynamicProvisioning = enableDynamicProvisioning ?? true
-    settings.storage.disableForceDetachOnTimeout = disableForceDetachOnTimeout ?? false
+    settings.storage.enableDynamicProvisioning = enableDynamicProvisioning?.isTrue ?? true
+    settings.storage.disableForceDetachOnTimeout = disableForceDetachOnTimeout?.isTrue ?? false
     settings.batch.terminatedPodThreshold = max(terminatedPodThreshold, 0)
     settings.batch.timeZones = TimeZoneDatabase.read()
     settings.core = try signing.settings()

@@ -73,7 +73,7 @@ extension ElectionOptions {
     }
     let defaults = try Self.parse([])
     var options = self
-    options.leaderElect = leaderElect ?? file.isEnabled
+    options.leaderElect = leaderElect ?? file.isEnabled.map(BooleanArgument.init(booleanLiteral:))
     if leaseDuration == defaults.leaseDuration, let duration = argument(file.leaseDuration) {
       options.leaseDuration = duration
     }

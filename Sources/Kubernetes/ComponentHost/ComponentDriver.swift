@@ -31,6 +31,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   /// The term in which the component believes that it leads.
   private var term: Int?
   private var isRunning = false
+  private var tokenRenewal: Task<Void, Never>?
   private var outageLoggedAt: Duration?
 
   init(
@@ -62,17 +63,26 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
     poll()
   }
 
-  /// Starts no more requests, and gives those in flight and the last events a moment to finish.
+  /// Gets the tokens ahead of their first use, so that a standby that takes over need not wait for them.
+  func prepareTokens(of serviceAccounts: [String]) {
+    guard clients.withoutCredentials != nil else { return }
+    tokenRenewal = executor.start { await self.sender.tokens.keepFresh(serviceAccounts) }
+  }
+
+  /// Delivers no more inputs and starts no more requests, and gives those in flight a moment to finish.
   func stop(waitingUpTo patience: Duration) async {
     isRunning = false
     timer.take()?.task.cancel()
+    _ = sender.dropPending()
+    await executor.wait(upTo: patience) { sender.inFlight == 0 }
+  }
+
+  /// Ends the watches and closes the connections, after a moment for the last events.
+  func close(waitingUpTo patience: Duration) async {
+    tokenRenewal.take()?.cancel()
     for reflector in reflectors.values { reflector.stop() }
     reflectors = [:]
-    _ = sender.dropPending()
-    let deadline = executor.uptime + patience
-    while sender.inFlight > 0 || !events.isIdle, executor.uptime < deadline {
-      try? await Task.sleep(for: .milliseconds(2))
-    }
+    await executor.wait(upTo: patience) { events.isIdle }
     events.dropPending()
     clients.close()
   }

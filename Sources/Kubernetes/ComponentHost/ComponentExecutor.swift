@@ -23,6 +23,12 @@ struct ComponentExecutor: Sendable {
     Task.detached(executorPreference: tasks, operation: body)
   }
 
+  /// Polls, which is good enough for a shutdown.
+  func wait(upTo patience: Duration, until condition: () -> Bool) async {
+    let deadline = uptime + patience
+    while !condition(), uptime < deadline { try? await Task.sleep(for: .milliseconds(2)) }
+  }
+
   /// Runs the body on the loop, for a caller on any thread.
   func run<Value: Sendable>(_ body: @escaping @Sendable () async -> Value) async -> Value {
     await start(body).value

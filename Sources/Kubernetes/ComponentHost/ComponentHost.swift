@@ -21,8 +21,8 @@ package struct ComponentHost: Sendable {
     package var rateLimit: (rate: Double, burst: Int)?
     /// A connection that is silent for this long is pinged. A server that hangs is left after about twice as long.
     package var pingAfter = Duration.seconds(2)
-    /// Whether requests are sent as the service accounts that they name.
-    package var usesServiceAccounts = false
+    /// The service accounts that requests name. If it is empty, all requests use the identity of the process.
+    package var serviceAccounts: [String] = []
     /// Nil if the component always leads.
     package var election: LeaderElection.Settings?
     package var serving: Serving?
@@ -94,7 +94,10 @@ package struct ComponentHost: Sendable {
       metrics: { await metricsPage(driver, metrics, leadership) })
     let server = try await serve(endpoints, on: control.loop)
 
-    await work.run { driver.start() }
+    await work.run {
+      driver.start()
+      driver.prepareTokens(of: options.serviceAccounts)
+    }
     if let election, let leadership {
       await control.run {
         election.afterInputs = { state in
@@ -110,18 +113,18 @@ package struct ComponentHost: Sendable {
 
     await work.run { await driver.stop(waitingUpTo: Self.drainTime) }
     if let election { await control.run { await Self.resign(election) } }
+    await work.run { await driver.close(waitingUpTo: Self.drainTime) }
     controlClients.close()
     await server?.drain(deadline: .now() + .milliseconds(100))
   }
 
   private static func resign(_ election: ComponentDriver<LeaderElection>) async {
     // A standby has nothing to release, and need not wait for a server to say so.
-    let deadline = election.executor.uptime + (election.component.term > 0 ? releaseTime : drainTime)
+    let patience = election.component.term > 0 ? releaseTime : drainTime
     election.modify { $0.resign() }
-    while !election.component.hasResigned, election.executor.uptime < deadline {
-      try? await Task.sleep(for: .milliseconds(2))
-    }
+    await election.executor.wait(upTo: patience) { election.component.hasResigned }
     await election.stop(waitingUpTo: .zero)
+    await election.close(waitingUpTo: .zero)
   }
 
   private func serve(_ endpoints: StatusEndpoints, on loop: any EventLoop) async throws -> WebServer? {

@@ -223,22 +223,26 @@ package struct APILoad: Sendable {
   private func startWatches(_ pool: [KubeClient], _ measurements: SharedMeasurements) async throws -> [Task<
     Void, Never
   >] {
-    let start = try await pool[0].list(.configMaps, in: "bench", ListOptions(limit: 1)).resourceVersion
-    var options = ListOptions()
-    options.resourceVersion = start
+    let path = Self.namespace + "/configmaps"
+    let start = try await pool[0].raw("GET", path, query: [("limit", "1")]).json().resourceVersion
     var tasks: [Task<Void, Never>] = []
     for index in 0..<watchers {
-      let opened = try await pool[index % pool.count].watch(.configMaps, in: "bench", options)
-      tasks.append(Task(executorPreference: executor) { await Self.note(opened, measurements) })
+      let watch = try await pool[index % pool.count].stream(
+        path, query: [("watch", "true"), ("resourceVersion", start)], accept: "application/json")
+      tasks.append(Task(executorPreference: executor) { await Self.note(watch, measurements) })
     }
     return tasks
   }
 
-  private static func note(_ opened: Watch, _ measurements: SharedMeasurements) async {
-    var watch = opened
-    while let event = try? await watch.next() {
-      guard let sent = event.object.at("data", "at")?.string.flatMap({ Int64($0) }) else { continue }
-      measurements.record(UInt64(max(microseconds - sent, 1)) * 1000)
+  private static func note(_ watch: ResponseStream, _ measurements: SharedMeasurements) async {
+    var frames = WatchFrames(isProtobuf: false)
+    while let bytes = try? await watch.next() {
+      frames.add(bytes)
+      while let frame = try? frames.next() {
+        let event = try? JSONTape(Array(frame), limits: .stored).root
+        guard let sent = event?["object"]?["data"]?["at"]?.string.flatMap({ Int64($0) }) else { continue }
+        measurements.record(UInt64(max(microseconds - sent, 1)) * 1000)
+      }
     }
   }
 

@@ -29,7 +29,6 @@ final class FakeCluster: Sendable {
     var log: [Event] = []
     /// Watches from before this are refused.
     var compacted = 0
-    var hasWatchList = true
     /// Raised: all watches under way break.
     var breaks = 0
     /// Given instead of what would be, one after another.
@@ -47,17 +46,12 @@ final class FakeCluster: Sendable {
     state.withLock { Self.put(&$0, resource, object) }
   }
 
-  func delete(_ resource: String, _ key: String, propagation: String = "") {
-    _ = state.withLock { Self.delete(&$0, resource, key, propagation: propagation) }
-  }
-
   func objects(_ resource: String) -> [String: JSONValue] { state.withLock { $0.objects[resource] ?? [:] } }
   func compact() { state.withLock { $0.compacted = $0.revision } }
   func breakWatches() { state.withLock { $0.breaks += 1 } }
   func answer(_ answers: Answer...) { state.withLock { $0.answers += answers } }
   func requests(_ part: String) -> [String] { state.withLock { $0.requests.filter { $0.contains(part) } } }
 
-  /// With a finalizer an object that is deleted stays, until an update takes the last one.
   static func put(_ state: inout State, _ resource: String, _ object: JSONValue) -> JSONValue {
     let key = "\(object.namespace)/\(object.name)"
     let old = state.objects[resource]?[key]
@@ -65,31 +59,10 @@ final class FakeCluster: Sendable {
     state.revision += 1
     object.set("metadata", "uid", to: .string(old?.uid ?? "uid-\(state.revision)"))
     object.set("metadata", "resourceVersion", to: .string(String(state.revision)))
-    if old == nil, resource == "namespaces" { object.set("spec", "finalizers", to: ["kubernetes"]) }
-    let isGone = object.at("metadata", "deletionTimestamp") != nil && !isHeld(object)
-    state.objects[resource, default: [:]][key] = isGone ? nil : object
-    let type = isGone ? "DELETED" : old == nil ? "ADDED" : "MODIFIED"
+    state.objects[resource, default: [:]][key] = object
+    let type = old == nil ? "ADDED" : "MODIFIED"
     state.log.append(Event(revision: state.revision, type: type, resource: resource, object: object))
     return object
-  }
-
-  private static func isHeld(_ object: JSONValue) -> Bool {
-    !(object.at("metadata", "finalizers")?.array ?? []).isEmpty
-      || !(object.at("spec", "finalizers")?.array ?? []).isEmpty
-  }
-
-  /// What DELETE does: `propagation` leaves a finalizer for the garbage collector.
-  static func delete(_ state: inout State, _ resource: String, _ key: String, propagation: String = "")
-    -> JSONValue?
-  {
-    guard var object = state.objects[resource]?[key] else { return nil }
-    if object.at("metadata", "deletionTimestamp") != nil { return object }
-    var finalizers = object.at("metadata", "finalizers")?.array ?? []
-    if propagation == "Foreground" { finalizers.append("foregroundDeletion") }
-    if propagation == "Orphan" { finalizers.append("orphan") }
-    object.set("metadata", "finalizers", to: .array(finalizers))
-    object.set("metadata", "deletionTimestamp", to: .string(Timestamp.now().text))
-    return put(&state, resource, object)
   }
 }
 

@@ -56,9 +56,6 @@ extension FakeCluster {
     if let ordered {
       return .full(status: ordered.status, headers: ordered.headers, body: ordered.body.encoded())
     }
-    if request.path == "/api" || request.path == "/apis" {
-      return Self.respond(200, Self.discovery(request.path))
-    }
     let target = Target(request)
     let body = (try? await request.body.collect(upTo: 1 << 20)).flatMap { try? JSONValue.parse($0) } ?? [:]
     switch request.method {
@@ -68,7 +65,6 @@ extension FakeCluster {
       let found = state.withLock { $0.objects[target.resource]?[target.key] }
       let missing = APIStatus.notFound(GroupResource(group: "", resource: target.resource), target.name)
       return found.map { Self.respond(200, $0) } ?? Self.respond(404, missing.json)
-    case "DELETE": return delete(target, body)
     default: return write(target, body, request.method)
     }
   }
@@ -87,24 +83,6 @@ extension FakeCluster {
       if method == "PATCH", let old { object = (try? MergePatch.apply(body, to: old)) ?? old }
       if !target.namespace.isEmpty { object.set("metadata", "namespace", to: .string(target.namespace)) }
       return Self.respond(isNew ? 201 : 200, Self.put(&state, target.resource, object))
-    }
-  }
-
-  private func delete(_ target: Target, _ options: JSONValue) -> WebResponse {
-    state.withLock { state in
-      let propagation = options["propagationPolicy"]?.string ?? ""
-      if target.name.isEmpty {
-        for (key, object) in state.objects[target.resource] ?? [:] where target.covers(object) {
-          _ = Self.delete(&state, target.resource, key, propagation: propagation)
-        }
-        return Self.respond(200, ["kind": "Status", "apiVersion": "v1", "status": "Success"])
-      }
-      let found = state.objects[target.resource]?[target.key]
-      if let uid = options.at("preconditions", "uid")?.string, let found, found.uid != uid {
-        return Self.status(409, "Conflict")
-      }
-      return Self.delete(&state, target.resource, target.key, propagation: propagation)
-        .map { Self.respond(200, $0) } ?? Self.status(404, "NotFound")
     }
   }
 
@@ -142,23 +120,14 @@ extension FakeCluster {
   // MARK: Watches
 
   private func watch(_ target: Target) -> WebResponse {
-    let wantsAll = target.query["sendInitialEvents"] == "true"
     let since = target.query["resourceVersion"].flatMap { Int($0) } ?? 0
-    let begin = state.withLock { state -> (lines: [JSONValue], seen: Int, breaks: Int)? in
-      if wantsAll {
-        guard state.hasWatchList else { return nil }
-        let there = (state.objects[target.resource] ?? [:]).values.filter(target.covers)
-        var lines: [JSONValue] = there.map { ["type": "ADDED", "object": $0] }
-        lines.append(Self.bookmark(state.revision, endsInitial: true))
-        return (lines, state.revision, state.breaks)
-      }
+    let begin = state.withLock { state -> (lines: [JSONValue], seen: Int, breaks: Int) in
       guard since >= state.compacted else {
         let status = APIStatus.expired("too old resource version: \(since)").json
         return ([["type": "ERROR", "object": status]], -1, state.breaks)
       }
       return ([], since, state.breaks)
     }
-    guard let begin else { return Self.status(422, "Invalid") }
     return .stream(status: 200, headers: ["content-type": "application/json"]) { writer in
       var seen = begin.seen
       if !begin.lines.isEmpty { try await writer.write(Self.lines(begin.lines)) }
@@ -179,12 +148,6 @@ extension FakeCluster {
     }
   }
 
-  private static func bookmark(_ revision: Int, endsInitial: Bool) -> JSONValue {
-    var object: JSONValue = ["kind": "ConfigMap", "metadata": ["resourceVersion": .string(String(revision))]]
-    if endsInitial { object.set("metadata", "annotations", "k8s.io/initial-events-end", to: "true") }
-    return ["type": "BOOKMARK", "object": object]
-  }
-
   private static func lines(_ values: [JSONValue]) -> [UInt8] { values.flatMap { $0.encoded() + [0x0A] } }
 
   private static func respond(_ status: Int, _ body: JSONValue) -> WebResponse {
@@ -193,35 +156,6 @@ extension FakeCluster {
 
   static func status(_ code: Int, _ reason: String) -> WebResponse {
     respond(code, APIStatus(code: code, reason: reason, message: reason).json)
-  }
-
-  /// What the controllers' tests use.
-  private static func discovery(_ path: String) -> JSONValue {
-    func resource(_ name: String, _ kind: String, _ isNamespaced: Bool = true) -> JSONValue {
-      [
-        "resource": .string(name), "responseKind": ["group": "", "version": "", "kind": .string(kind)],
-        "scope": isNamespaced ? "Namespaced" : "Cluster",
-        "verbs": ["create", "delete", "deletecollection", "get", "list", "patch", "update", "watch"],
-      ]
-    }
-    let core: JSONValue = [
-      "metadata": [:],
-      "versions": [
-        [
-          "version": "v1",
-          "resources": [
-            resource("configmaps", "ConfigMap"), resource("namespaces", "Namespace", false),
-            resource("pods", "Pod"),
-            resource("serviceaccounts", "ServiceAccount"),
-          ],
-        ]
-      ],
-    ]
-    let apps: JSONValue = [
-      "metadata": ["name": "apps"],
-      "versions": [["version": "v1", "resources": [resource("replicasets", "ReplicaSet")]]],
-    ]
-    return ["kind": "APIGroupDiscoveryList", "items": [path == "/api" ? core : apps]]
   }
 }
 

@@ -33,6 +33,14 @@ private final class DeadPort {
   deinit { close(descriptor) }
 }
 
+private let configMaps = "/api/v1/namespaces/default/configmaps"
+
+extension KubeClient {
+  fileprivate func create(_ object: JSONValue) async throws(APIStatus) -> JSONValue {
+    try await raw("POST", configMaps, body: object.encoded()).json()
+  }
+}
+
 @Suite(.timeLimit(.minutes(1)), .serialized) struct Calls {
   private func client(_ ports: Int...) throws -> KubeClient {
     let servers = ports.map { ServerAddress(host: "127.0.0.1", port: $0, isSecure: false) }
@@ -54,15 +62,15 @@ private final class DeadPort {
     let cluster = FakeCluster()
     let server = try await cluster.serve()
     let client = try client(server.port)
-    let made = try await client.create(.configMaps, configMap("a"))
+    let made = try await client.create(configMap("a"))
     #expect(made.resourceVersion == "101")
-    var status = await failure { try await client.create(.configMaps, configMap("a")) }
+    var status = await failure { try await client.create(configMap("a")) }
     #expect(status?.isAlreadyExists == true)
     var stale = made
     stale.set("metadata", "resourceVersion", to: "1")
-    status = await failure { try await client.update(.configMaps, stale) }
+    status = await failure { try await client.raw("PUT", configMaps + "/a", body: stale.encoded()) }
     #expect(status?.isConflict == true)
-    status = await failure { try await client.get(.configMaps, "b", in: "default") }
+    status = await failure { try await client.raw("GET", configMaps + "/b") }
     #expect(status?.isNotFound == true)
     client.close()
     await server.drain(deadline: .now() + .seconds(1))
@@ -78,10 +86,10 @@ private final class DeadPort {
     cluster.put("configmaps", configMap("a"))
     cluster.answer(
       .init(status: 429, headers: ["retry-after": "0"]), .init(status: 500, headers: ["retry-after": "0"]))
-    _ = try await client.create(.configMaps, configMap("b"))
+    _ = try await client.create(configMap("b"))
     #expect(cluster.requests("POST").count == 3)
     cluster.answer(.init(status: 503))
-    let status = await failure { try await client.create(.configMaps, configMap("c")) }
+    let status = await failure { try await client.create(configMap("c")) }
     #expect(status?.code == 503 && status?.reason == "ServiceUnavailable")
     #expect(cluster.requests("POST").count == 4)
     client.close()
@@ -98,13 +106,13 @@ private final class DeadPort {
     broken.answer(.init(status: 503, headers: ["retry-after": "5"]))
     let client = try client(dead.number, servers[0].port, servers[1].port)
     let started = ContinuousClock.now
-    _ = try await client.create(.configMaps, configMap("a"))
-    _ = try await client.create(.configMaps, configMap("b"))
+    _ = try await client.create(configMap("a"))
+    _ = try await client.create(configMap("b"))
     #expect(ContinuousClock.now - started < .seconds(2))
     #expect(good.objects("configmaps").count == 2 && broken.requests("").count == 1)
     client.close()
     for server in servers { await server.drain(deadline: .now() + .seconds(1)) }
-    let status = await failure { try await client.create(.configMaps, configMap("c")) }
+    let status = await failure { try await client.create(configMap("c")) }
     #expect(status?.isUnreachable == true && status?.isUnknownOutcome == false)
     withExtendedLifetime(dead) {}
   }
@@ -130,15 +138,15 @@ private final class DeadPort {
       more: [ServerAddress(host: "127.0.0.1", port: servers[1].port)],
       trust: .caBundle(.bytes(Array(authority.certificate.pem.utf8))), token: .text("secret"))
     let client = try KubeClient(config, group: clientGroup)
-    var watch = try await client.watch(.configMaps)
-    _ = try await client.create(.configMaps, configMap("first"))
-    #expect(try await watch.next()?.object.name == "first")
+    let watch = try await client.stream(configMaps, query: [("watch", "true")], accept: "application/json")
+    _ = try await client.create(configMap("first"))
+    #expect(try await watch.next()?.isEmpty == false)
     #expect(servers[0].connectionCount == 1, "the watch and the write share one")
     await withTaskGroup { group in
       for number in 0..<50 {
         group.addTask {
           do throws(APIStatus) {
-            _ = try await client.create(.configMaps, configMap("object-\(number)"))
+            _ = try await client.create(configMap("object-\(number)"))
           } catch {
             Issue.record("object-\(number): \(error.message)")
           }

@@ -8,11 +8,11 @@ import PKI
 /// Leader election, with upstream's flags.
 struct ElectionOptions: ParsableArguments {
   @Option(
-    defaultAsFlag: true,
+    defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Work only while holding a Lease, so that several instances can run. On by default.",
       valueName: "true|false"))
-  var leaderElect: Bool?
+  var leaderElect: BooleanArgument?
 
   @Option(
     name: .customLong("leader-elect-lease-duration"),
@@ -56,9 +56,11 @@ struct ElectionOptions: ParsableArguments {
   var instanceName: String?
 
   var isEnabled: Bool {
-    get { leaderElect ?? true }
-    set { leaderElect = newValue }
+    get { leaderElect?.isTrue ?? true }
+    set { leaderElect = BooleanArgument(booleanLiteral: newValue) }
   }
+
+  func validate() throws { try leaderElect?.validate("--leader-elect") }
 
   /// Returns nil if there is no election.
   func settings(defaultName: String) throws -> LeaderElection.Settings? {
@@ -88,11 +90,11 @@ struct ElectionOptions: ParsableArguments {
     return settings
   }
 
-  /// Upstream's form: the host name, an underscore and a UUID.
+  /// Upstream's form, a host name and a UUID, with the process ID between them.
   static func identity(of instanceName: String?) -> String {
     var bytes = [CChar](repeating: 0, count: 256)
     gethostname(&bytes, bytes.count - 1)
     let host = String(decoding: bytes.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    return "\(instanceName ?? host)_\(SecureRandom.uuid())"
+    return "\(instanceName ?? host)_\(getpid())_\(SecureRandom.uuid())"
   }
 }

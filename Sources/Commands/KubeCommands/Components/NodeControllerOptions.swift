@@ -6,10 +6,10 @@ import NodeControllers
 /// The flags of the node lifecycle and pod CIDR controllers.
 struct NodeControllerOptions: ParsableArguments {
   @Option(
-    defaultAsFlag: true,
+    defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Give each node a pod CIDR from --cluster-cidr. Off by default.", valueName: "true|false"))
-  var allocateNodeCidrs: Bool?
+  var allocateNodeCidrs: BooleanArgument?
 
   @Option(
     help: ArgumentHelp(
@@ -57,6 +57,8 @@ struct NodeControllerOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Share of failed nodes at which a zone is unhealthy.", valueName: "fraction"))
   var unhealthyZoneThreshold = 0.55
 
+  func validate() throws { try allocateNodeCidrs?.validate("--allocate-node-cidrs") }
+
   func settings() throws -> NodeControllerSet.Settings {
     var settings = NodeControllerSet.Settings()
     settings.nodeMonitorGracePeriod = nodeMonitorGracePeriod.duration
@@ -67,7 +69,7 @@ struct NodeControllerOptions: ParsableArguments {
     settings.largeClusterSizeThreshold = largeClusterSizeThreshold
     settings.unhealthyZoneThreshold = try Self.checked(
       unhealthyZoneThreshold, in: 0...1, "--unhealthy-zone-threshold")
-    if allocateNodeCidrs == true { try addRanges(to: &settings) }
+    if allocateNodeCidrs?.isTrue == true { try addRanges(to: &settings) }
     if let problem = settings.problem { throw ValidationError(problem) }
     return settings
   }

@@ -18,7 +18,8 @@ struct ComponentClients: Sendable {
     watches = try Self.client(options.config, options, loop, limit: nil)
     requests = try Self.client(options.config, options, loop, limit: options.rateLimit)
     withoutCredentials =
-      options.usesServiceAccounts ? try Self.client(anonymous, options, loop, limit: options.rateLimit) : nil
+      options.serviceAccounts.isEmpty
+      ? nil : try Self.client(anonymous, options, loop, limit: options.rateLimit)
     self.metrics = metrics
   }
 

@@ -2,6 +2,7 @@ internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import KubeTypes
 
 extension KubeClient {
   func perform(_ request: APIRequest, counting metrics: ClientMetrics) async -> APIResponse {
@@ -25,9 +26,11 @@ extension KubeClient {
       if request.onlyMetadata, case .deleteCollection = request.verb { return [:] }
       return try ObjectDecoder(request.onlyMetadata ? .metadata : .everything).object(response.body)
     }
-    var list = try response.json()
-    list["items"] = .array(ObjectList(list).items)
-    return list
+    var decoder = ObjectDecoder()
+    let page = try decoder.page(response.body)
+    var metadata: JSONValue = ["resourceVersion": .string(page.resourceVersion)]
+    if !page.continuation.isEmpty { metadata["continue"] = .string(page.continuation) }
+    return ["kind": "List", "metadata": metadata, "items": .array(page.objects.map(\.json))]
   }
 }
 
@@ -47,10 +50,11 @@ struct HTTPForm {
       request.resource, namespace: request.namespace, name: request.name, subresource: request.subresource)
     body = request.body
     switch request.verb {
-    case .get, .discovery: accept = KubeClient.accept(request.onlyMetadata)
+    case .get, .discovery: accept = ObjectDecoder.jsonType(onlyMetadata: request.onlyMetadata)
     case .list(let options):
       query = options.query
-      accept = KubeClient.accept(request.onlyMetadata || options.onlyMetadata, isList: true)
+      accept = ObjectDecoder.jsonType(
+        onlyMetadata: request.onlyMetadata || options.onlyMetadata, isList: true)
     case .create: method = "POST"
     case .update: method = "PUT"
     case .patch(let type, _): (method, contentType) = ("PATCH", type.rawValue)

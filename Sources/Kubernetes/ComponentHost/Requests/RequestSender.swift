@@ -18,7 +18,7 @@ final class RequestSender: @unchecked Sendable {
 
   private let clients: ComponentClients
   private let executor: ComponentExecutor
-  private let tokens: ServiceAccountTokens
+  let tokens: ServiceAccountTokens
   private var pending = Deque<Pending>()
   private(set) var inFlight = 0
   var onResponse: ((RequestID, APIResponse) -> Void)?

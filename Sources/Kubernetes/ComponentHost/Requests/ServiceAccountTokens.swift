@@ -37,6 +37,19 @@ final class ServiceAccountTokens: @unchecked Sendable {
     }
   }
 
+  /// Runs until the task is cancelled.
+  func keepFresh(_ accounts: [String]) async {
+    while !Task.isCancelled {
+      var pause = Duration.seconds(60)
+      for account in accounts where !Task.isCancelled {
+        guard case .failure = await token(of: account) else { continue }
+        pause = .seconds(2)
+        break
+      }
+      try? await Task.sleep(for: pause)
+    }
+  }
+
   /// The server rejected the token, for example because its account was deleted.
   func discard(_ token: String, of account: String) {
     if case .issued(token, _) = entries[account] { entries[account] = nil }

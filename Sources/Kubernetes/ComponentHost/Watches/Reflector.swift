@@ -47,7 +47,7 @@ final class Reflector: @unchecked Sendable {
 
   func synchronize() {
     state.requestBarrier()
-    if isWatching { start() }
+    if isWatching, state.needsNewStep { start() }
   }
 
   /// A task that was cancelled must not touch the state again: its successor may be running.
@@ -111,6 +111,7 @@ final class Reflector: @unchecked Sendable {
       guard !Task.isCancelled else { throw .cancelled }
       frames.add(bytes)
       try deliver(&frames, isProtobuf: isProtobuf)
+      if !Task.isCancelled, state.needsNewStep { return isWatching = false }
     }
     guard !Task.isCancelled else { throw .cancelled }
     isWatching = false
@@ -140,12 +141,11 @@ final class Reflector: @unchecked Sendable {
 
   /// Custom resources come as JSON, unless only their metadata is wanted.
   private func accept(isList: Bool) -> String {
-    let json = KubeClient.accept(subscription.onlyMetadata, isList: isList)
+    let json = ObjectDecoder.jsonType(onlyMetadata: subscription.onlyMetadata, isList: isList)
     guard subscription.onlyMetadata else {
       let isBuiltIn = Schema.shared.resource(subscription.resource) != nil
       return isBuiltIn ? "\(ObjectDecoder.protobufType),\(json)" : json
     }
-    let form = ";as=PartialObjectMetadata\(isList ? "List" : "");g=meta.k8s.io;v=v1"
-    return "\(ObjectDecoder.protobufType)\(form),\(json)"
+    return "\(ObjectDecoder.protobufType)\(ObjectDecoder.metadataForm(isList: isList)),\(json)"
   }
 }

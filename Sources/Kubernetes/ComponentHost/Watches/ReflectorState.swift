@@ -38,6 +38,10 @@ struct ReflectorState: Sendable {
   /// A step that is under way began too early to answer it.
   mutating func requestBarrier() { barriers += 1 }
 
+  /// Whether a watch must be restarted for a barrier. One that is catching up finishes that first, or a stream of
+  /// barriers would starve them all.
+  var needsNewStep: Bool { barriers > 0 && coveredBarriers == 0 }
+
   /// The time to wait before `nextStep`.
   mutating func pause(after failure: APIStatus?, at now: Duration) -> Duration {
     if now - stepStartedAt > .seconds(1), isConnected { failures = 0 }

@@ -13,8 +13,6 @@ package struct ListOptions: Sendable, Equatable {
   package var continuation = ""
   package var timeoutSeconds: Int?
   package var allowsBookmarks = false
-  /// WatchList: a watch begins with the objects that are there, and a bookmark tells of their end.
-  package var sendsInitialEvents = false
   /// Only `metadata` of each object, as PartialObjectMetadata.
   package var onlyMetadata = false
   /// A watch may leave out updates that change neither owners, finalizers nor deletion. Only Tern's do.
@@ -37,65 +35,6 @@ package struct ListOptions: Sendable, Equatable {
     if let timeoutSeconds { query.append(("timeoutSeconds", String(timeoutSeconds))) }
     if allowsBookmarks { query.append(("allowWatchBookmarks", "true")) }
     if onlyOwnership { query.append(("tern.dev/onlyOwnership", "true")) }
-    if sendsInitialEvents { query.append(("sendInitialEvents", "true")) }
-    return query
-  }
-}
-
-/// A list, or a page of one.
-package struct ObjectList: Sendable {
-  package var items: [JSONValue]
-  package var resourceVersion: String
-  /// Asks for the next page; empty: this is the last.
-  package var continuation: String
-  package var remaining: Int?
-
-  package init(items: [JSONValue], resourceVersion: String, continuation: String = "", remaining: Int? = nil)
-  {
-    self.items = items
-    self.resourceVersion = resourceVersion
-    self.continuation = continuation
-    self.remaining = remaining
-  }
-
-  /// The items of built-in kinds come without kind and apiVersion, those of watches with them: here all have
-  /// them.
-  package init(_ list: JSONValue) {
-    let metadata = list["metadata"]
-    resourceVersion = metadata?["resourceVersion"]?.string ?? ""
-    continuation = metadata?["continue"]?.string ?? ""
-    remaining = metadata?["remainingItemCount"]?.int
-    items = list["items"]?.array ?? []
-    guard list.kind.hasSuffix("List"), let first = items.first, first["kind"] == nil else { return }
-    let kind = JSONValue.string(String(list.kind.dropLast(4)))
-    let version = JSONValue.string(list.apiVersion)
-    for index in items.indices {
-      items[index]["kind"] = kind
-      items[index]["apiVersion"] = version
-    }
-  }
-}
-
-/// How a write is done.
-package struct WriteOptions: Sendable {
-  package var fieldManager = ""
-  package var isDryRun = false
-  /// Ignore, Warn or Strict; empty: the server's own.
-  package var fieldValidation = ""
-  /// Takes fields over from other managers: of apply alone.
-  package var isForced = false
-
-  package init(fieldManager: String = "", isDryRun: Bool = false) {
-    self.fieldManager = fieldManager
-    self.isDryRun = isDryRun
-  }
-
-  var query: [(name: String, value: String)] {
-    var query: [(name: String, value: String)] = []
-    if !fieldManager.isEmpty { query.append(("fieldManager", fieldManager)) }
-    if isDryRun { query.append(("dryRun", "All")) }
-    if !fieldValidation.isEmpty { query.append(("fieldValidation", fieldValidation)) }
-    if isForced { query.append(("force", "true")) }
     return query
   }
 }

@@ -64,13 +64,11 @@ package struct Discovery: Sendable {
 }
 
 extension KubeClient {
-  package func discover() async throws(APIStatus) -> Discovery { Discovery(try await discoveryDocuments()) }
-
   package func discoveryDocuments() async throws(APIStatus) -> [JSONValue] {
     let accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList"
     var documents: [JSONValue] = []
     for path in ["/api", "/apis"] {
-      let document = try await call("GET", path, [], accept: accept)
+      let document = try await raw("GET", path, accept: accept).json()
       guard document.kind == "APIGroupDiscoveryList" else {
         throw APIStatus(
           code: 406, reason: "NotAcceptable",

@@ -30,8 +30,6 @@ package struct KubeClient: Sendable {
   package var impersonation: KubeConfig.Impersonation?
   /// Sent in place of the configuration's token. A server prefers a client certificate, so have none.
   package var token: String?
-  /// Hears, in a sentence, of failures that are tried again: for a log.
-  package var report: @Sendable (String) -> Void = { _ in }
 
   package init(
     _ config: KubeConfig, group: any EventLoopGroup, options: Options = Options()
@@ -51,8 +49,6 @@ package struct KubeClient: Sendable {
 
   /// Closes the connections that are kept, and with them what is under way.
   package func close() { transport.close() }
-
-  // MARK: Any path
 
   /// `path` is percent-encoded. Throws the Status of any answer from 400 on.
   package func raw(
@@ -112,17 +108,6 @@ package struct KubeClient: Sendable {
 
   /// Lists of many objects are large.
   static let limits = JSONLimits(maxBytes: 1 << 30, maxDepth: JSONLimits.stored.maxDepth)
-
-  // MARK: JSON
-
-  func call(
-    _ method: String, _ path: String, _ query: [(name: String, value: String)], body: JSONValue? = nil,
-    contentType: String = "application/json", accept: String = "application/json"
-  ) async throws(APIStatus) -> JSONValue {
-    let response = try await raw(
-      method, path, query: query, body: body?.encoded() ?? [], contentType: contentType, accept: accept)
-    return try response.json()
-  }
 }
 
 package struct RawResponse: Sendable {

@@ -13,6 +13,14 @@ package struct ObjectDecoder: Sendable {
     case ownership
   }
 
+  package enum EventKind: String, Sendable {
+    case added = "ADDED"
+    case modified = "MODIFIED"
+    case deleted = "DELETED"
+    /// Nothing changed up to the object's resource version. It has no other contents.
+    case bookmark = "BOOKMARK"
+  }
+
   package struct Page: Sendable {
     package var objects: [PackedObject] = []
     package var resourceVersion = ""
@@ -30,6 +38,16 @@ package struct ObjectDecoder: Sendable {
   private var last: (kind: GroupVersionKind, type: TypeID)?
 
   package init(_ detail: Detail = .everything) { self.detail = detail }
+
+  /// The Accept header for JSON. A server that cannot send only metadata sends whole objects.
+  package static func jsonType(onlyMetadata: Bool, isList: Bool = false) -> String {
+    onlyMetadata ? "application/json\(metadataForm(isList: isList)),application/json" : "application/json"
+  }
+
+  /// The parameters of a media type that ask for PartialObjectMetadata.
+  package static func metadataForm(isList: Bool) -> String {
+    ";as=PartialObjectMetadata\(isList ? "List" : "");g=meta.k8s.io;v=v1"
+  }
 
   /// One object, or a Status.
   package func object(_ bytes: [UInt8]) throws(APIStatus) -> JSONValue {
@@ -59,7 +77,7 @@ package struct ObjectDecoder: Sendable {
   /// One frame of a watch. Throws the Status of an error event.
   package mutating func event(
     _ frame: ArraySlice<UInt8>, isProtobuf: Bool
-  ) throws(APIStatus) -> (kind: WatchEvent.Kind, object: PackedObject) {
+  ) throws(APIStatus) -> (kind: EventKind, object: PackedObject) {
     let (type, object): (String, PackedObject)
     if isProtobuf {
       (type, object) = try Self.decoding { () throws(CodecError) in try protobufEvent(frame) }
@@ -67,7 +85,7 @@ package struct ObjectDecoder: Sendable {
       let event = try Self.tape(Array(frame))
       (type, object) = (event["type"]?.string ?? "", PackedObject(event["object"].map(trimmed) ?? .null))
     }
-    guard let kind = WatchEvent.Kind(rawValue: type) else {
+    guard let kind = EventKind(rawValue: type) else {
       throw APIStatus(json: object.json) ?? Self.malformed("a watch event has the type \"\(type)\"")
     }
     return (kind, object)

@@ -1,0 +1,119 @@
+import ControllerRuntime
+import HTTP
+import KubeClient
+import KubeObject
+import KubeSchema
+import KubeTypes
+import Logging
+import NIOCore
+import NIOPosix
+import Testing
+
+@testable import ComponentHost
+
+/// Copies each ConfigMap of `default` to `copies`, and records an event about it.
+private struct Copier: Reconciler {
+  let name = "copier"
+
+  func register(_ watches: inout Watches) { watches.reconcile(ConfigMap.self) }
+
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    var plan = Plan()
+    guard key.namespace == "default", let original = context.cache.get(ConfigMap.self, key),
+      context.cache.get(ConfigMap.self, namespace: "copies", name: key.name) == nil
+    else { return plan }
+    plan.send(
+      .create(ConfigMap(configMap(key.name, "copies"))),
+      onSuccess: SuccessEvent(original, reason: "Copied", message: "Copied"))
+    return plan
+  }
+}
+
+@Suite(.timeLimit(.minutes(1))) struct ComponentHostTests {
+  private let cluster = FakeCluster()
+
+  private func start(_ identity: String, on servers: WebServer...) -> Task<Void, any Error> {
+    let addresses = servers.map { ServerAddress(host: "127.0.0.1", port: $0.port, isSecure: false) }
+    var options = ComponentHost.Options(
+      name: "test", config: KubeConfig(server: addresses[0], more: Array(addresses.dropFirst())))
+    var election = LeaderElection.Settings(
+      lease: ObjectKey(namespace: "kube-system", name: "test"), identity: identity)
+    // The Lease changes hands only by its release, however slow the machine is.
+    (election.leaseDurationSeconds, election.renewDeadline) = (120, .seconds(100))
+    options.election = election
+    let host = ComponentHost(options, logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+    return Task { try await host.run(ControllerManager(reconcilers: [Copier()], seed: 1)) }
+  }
+
+  private func copies(_ name: String) async -> Bool {
+    cluster.put("configmaps", configMap(name))
+    return await eventually { cluster.objects("configmaps")["copies/\(name)"] != nil }
+  }
+
+  private var holder: String? {
+    cluster.objects("leases")["kube-system/test"]?.string(at: "spec", "holderIdentity")
+  }
+
+  @Test func `a component carries on when its server goes away, and when its watch has expired`() async throws
+  {
+    let (first, second) = (try await cluster.serve(), try await cluster.serve())
+    let host = start("one", on: first, second)
+    #expect(await copies("a"))
+    #expect(await eventually { cluster.objects("events").values.contains { $0["reason"] == "Copied" } })
+
+    await first.drain(deadline: .now())
+    #expect(await copies("b"))
+    cluster.put("others", configMap("moves-the-revision"))
+    cluster.compact()
+    cluster.breakWatches()
+    #expect(await copies("c"))
+
+    host.cancel()
+    try await host.value
+    await second.drain(deadline: .now())
+  }
+
+  @Test func `a host that stops releases the Lease to a standby`() async throws {
+    let server = try await cluster.serve()
+    let leader = start("leader", on: server)
+    #expect(await copies("a"))
+    let standby = start("standby", on: server)
+
+    leader.cancel()
+    try await leader.value
+
+    #expect(await copies("b"))
+    #expect(holder == "standby")
+    standby.cancel()
+    try await standby.value
+    await server.drain(deadline: .now())
+  }
+
+  @Test func `health is open, and metrics need a token except on loopback`() async throws {
+    let address = ServerAddress(host: "127.0.0.1", port: 1, isSecure: false)
+    let clients = try ComponentClients(
+      .init(name: "test", config: KubeConfig(server: address)), on: clientGroup.next(),
+      metrics: ClientMetrics(server: address))
+    let endpoints = StatusEndpoints(
+      reviewer: clients, unreadyReasons: { ["pods are not synced"] }, metrics: { [] })
+    func status(_ path: String, from remote: String) async -> Int? {
+      let response = await endpoints.respond(to: WebRequest(method: "GET", path: path, remoteAddress: remote))
+      return if case .full(let status, _, _) = response { status } else { nil }
+    }
+
+    #expect(await status("/healthz", from: "192.0.2.1:5") == 200)
+    #expect(await status("/readyz", from: "192.0.2.1:5") == 500)
+    #expect(await status("/metrics", from: "192.0.2.1:5") == 401)
+    #expect(await status("/metrics", from: "[::1]:5") == 200)
+  }
+
+  @Test func `leadership expires without word from the election`() {
+    let leadership = Leadership()
+
+    #expect(leadership.update(term: 1, until: .seconds(2), at: .zero))
+    #expect(!leadership.update(term: 1, until: .seconds(3), at: .seconds(1)))
+
+    #expect(leadership.term(at: .seconds(2)) == 1)
+    #expect(leadership.term(at: .seconds(3)) == nil)
+  }
+}
