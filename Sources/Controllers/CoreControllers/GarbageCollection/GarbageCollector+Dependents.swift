@@ -81,7 +81,7 @@ extension GarbageCollector {
     -> OwnerLookup
   {
     if let owner = cachedOwner(reference, from: namespace, in: cache) {
-      return .known(OwnerState(owner.metadata))
+      return .known(OwnerState(owner))
     }
     if absentOwners.contains(reference, from: namespace)
       || PlantedControllerBug.collectorTrustsCache.isPlanted
@@ -107,7 +107,8 @@ extension GarbageCollector {
     switch verdict {
     case .keep: break
     case .disown(let uids):
-      let kept = references.filter { !uids.contains($0.uid) }
+      let lost = Set(uids)
+      let kept = references.filter { !lost.contains($0.uid) }
       requests = [patch(object, at: location, "ownerReferences", to: kept.map(\.json))]
     case .delete(let propagation, let unblocks):
       var options = DeleteOptions(propagation: propagation, uid: object.uid)

@@ -10,29 +10,33 @@ extension GarbageCollector {
 
   func release(_ location: ObjectLocation, _ owner: ObjectMeta, in cache: Cache) -> ReconcilePlan<Step> {
     let uid = owner.uid
-    guard owner.pendingPropagation == .foreground else {
-      return readOrphans(graph.dependents(of: uid)[...], of: location, uid: uid)
+    func references(of dependent: ObjectLocation) -> [OwnerReference] {
+      cached(dependent, in: cache)?.ownerReferences.filter { $0.uid == uid } ?? []
     }
-    // Each dependent was queued when the deletion began or when it appeared, and queues the owner when it goes.
-    let isBlocked = graph.hasDependent(of: uid) { dependent in
-      cached(dependent, in: cache)?.ownerReferences.contains {
-        $0.uid == uid && $0.blockOwnerDeletion == true
+    let isForeground = owner.pendingPropagation == .foreground
+    if isForeground {
+      // Each dependent was queued when the deletion began or when it appeared, and queues the owner when it goes.
+      let isBlocked = graph.hasDependent(of: uid) {
+        references(of: $0).contains { $0.blockOwnerDeletion == true }
       }
-        ?? false
+      guard !isBlocked else { return ReconcilePlan() }
+    } else {
+      let dependents = graph.dependents(of: uid).filter { !references(of: $0).isEmpty }
+      guard dependents.isEmpty else { return readOrphans(dependents[...], of: location, uid: uid) }
     }
-    guard !isBlocked else { return ReconcilePlan() }
-    return .awaiting(
-      location.metadataRequest,
-      then: .ownerRead(location, uid: uid, finalizer: PropagationFinalizer.foreground))
+    let finalizer = isForeground ? PropagationFinalizer.foreground : PropagationFinalizer.orphan
+    return .awaiting(location.metadataRequest, then: .ownerRead(location, uid: uid, finalizer: finalizer))
   }
 
   func readOrphans(_ dependents: ArraySlice<ObjectLocation>, of location: ObjectLocation, uid: String)
     -> ReconcilePlan<Step>
   {
     guard !dependents.isEmpty else {
-      return .awaiting(
-        location.metadataRequest, then: .ownerRead(location, uid: uid, finalizer: PropagationFinalizer.orphan)
-      )
+      // The owner stays until the cache shows these writes. By then it also shows the dependents of the same
+      // resources that it lacked, which would be deleted if the owner went first.
+      var plan = ReconcilePlan<Step>()
+      plan.requeue(after: .seconds(1))
+      return plan
     }
     let batch = Array(dependents.prefix(Self.orphanBatchSize))
     return .awaiting(

@@ -40,6 +40,8 @@ struct GarbageCollector: Reconciler {
   var absentOwners = AbsentOwners()
   /// How often each dependent of an owner that no watch reports has been checked.
   var polls: [ObjectLocation: Int] = [:]
+  /// By UID, the owners whose deletion waits for their dependents. A reference may have a wrong name or kind.
+  private var waitingOwners: [String: ObjectLocation] = [:]
   /// The uptime of the first discovery.
   private var discoveredAt: Duration?
   /// Until the watches are synced, an owner would seem to have no dependents.
@@ -65,6 +67,7 @@ struct GarbageCollector: Reconciler {
     let location = ObjectLocation(resource: change.resource, key: change.key)
     graph.update(location, from: old, to: new)
     guard let uid = (new ?? old)?.uid else { return [] }
+    waitingOwners[uid] = new?.pendingPropagation == nil ? nil : location
     if new == nil {
       polls[location] = nil
       // The objects of a watch that has ended are reported as deleted too, but may exist in another version.
@@ -83,10 +86,10 @@ struct GarbageCollector: Reconciler {
     }
     // This may have been the last dependent that an owner was waiting for.
     for reference in old?.ownerReferences ?? [] {
-      if let owner = cachedOwner(reference, from: change.key.namespace, in: cache),
-        owner.metadata.pendingPropagation == .foreground
+      guard let owner = waitingOwners[reference.uid] else { continue }
+      if !graph.hasDependent(of: reference.uid) || cached(owner, in: cache)?.pendingPropagation == .foreground
       {
-        affected.append(owner.location)
+        affected.append(owner)
       }
     }
     return affected
@@ -104,17 +107,15 @@ struct GarbageCollector: Reconciler {
   func needsAttention(_ object: ObjectMeta, in cache: Cache) -> Bool {
     guard object.deletionTimestamp == nil else { return object.pendingPropagation != nil }
     return object.ownerReferences.contains { reference in
-      cachedOwner(reference, from: object.namespace, in: cache).map { OwnerState($0.metadata) } != .present
+      cachedOwner(reference, from: object.namespace, in: cache).map(OwnerState.init) != .present
     }
   }
 
-  func cachedOwner(_ reference: OwnerReference, from namespace: String, in cache: Cache)
-    -> (location: ObjectLocation, metadata: ObjectMeta)?
-  {
+  func cachedOwner(_ reference: OwnerReference, from namespace: String, in cache: Cache) -> ObjectMeta? {
     guard case .location(let location) = resources.resolve(reference, from: namespace),
       let owner = cached(location, in: cache), exactly(owner.uid, reference.uid)
     else { return nil }
-    return (location, owner)
+    return owner
   }
 
   /// The cache may also hold resources of other controllers, whose changes the collector does not learn of.

@@ -92,6 +92,30 @@ import Testing
     #expect(cluster.get(Secret.self, "going") == nil)
   }
 
+  @Test func `a dependent that the cache does not show yet is orphaned too`() throws {
+    let going = try owner("going")
+    try dependent("early", of: going)
+    try cluster.settle()
+    manager?.delayWatches(of: ConfigMap.resource, by: .seconds(5), for: .seconds(5))
+    try dependent("late", of: going)
+
+    try cluster.delete(Secret.self, "going", propagation: .orphan)
+    try cluster.advance(by: .seconds(20))
+
+    #expect(names == ["early", "late"] && cluster.list(Secret.self).isEmpty)
+  }
+
+  @Test func `an owner is released when a blocking dependent goes that has its UID and a wrong name`() throws
+  {
+    try dependent("child", of: owner("going").with { $0.name = "another" }, isHeld: true)
+    try delete("going", .foreground)
+
+    try cluster.update(ConfigMap.self, "child") { $0.metadata.finalizers = [] }
+    try cluster.settle()
+
+    #expect(cluster.list(Secret.self).isEmpty)
+  }
+
   @Test func `a cycle of blocking owners is deleted`() throws {
     let second = try dependent("second", of: reference(to: dependent("first")))
     let third = try dependent("third", of: reference(to: second))
