@@ -11,7 +11,7 @@ struct CronJobController: Reconciler {
     /// The active Jobs that the cache lacks were read from the API server.
     case readActive(CronJob, cached: [Job])
     /// The last request created the Job of this run. Those before it deleted the Jobs that it replaces.
-    case create(CronJob, run: Timestamp, replacing: Int)
+    case create(CronJob, run: Timestamp, replacing: Int, expired: [Job])
   }
 
   let name = "cronjob-controller"
@@ -52,9 +52,11 @@ struct CronJobController: Reconciler {
         return plan
       }
       return decide(cronJob, referenced: cached + responses.compactMap { try? Job($0.get()) }, in: context)
-    case .create(var cronJob, let run, let replaced):
+    case .create(var cronJob, let run, let replaced, let expired):
       guard responses.count > replaced, case .success(let job) = responses[replaced] else {
         plan.retry(because: responses.compactMap(\.failure).last?.message ?? "the Job was not created")
+        // The old Jobs may be what fills a quota.
+        plan.send(all: expired.map { deletion(of: $0, by: cronJob) }, despiteFailures: true)
         return plan
       }
       if replaced > 0 { cronJob.status.active = [] }
@@ -79,7 +81,7 @@ struct CronJobController: Reconciler {
       return plan
     }
     if !cronJob.isDeleting, cronJob.spec.suspend != true {
-      schedule(cronJob, active: referenced, in: context, plan: &plan)
+      schedule(cronJob, active: referenced, expired: history.expired, in: context, plan: &plan)
     }
     if plan.step == nil {
       plan.send(all: history.expired.map { deletion(of: $0, by: cronJob) }, despiteFailures: true)
@@ -88,7 +90,8 @@ struct CronJobController: Reconciler {
   }
 
   private func schedule(
-    _ cronJob: CronJob, active: [Job], in context: ReconcileContext, plan: inout ReconcilePlan<Step>
+    _ cronJob: CronJob, active: [Job], expired: [Job], in context: ReconcileContext,
+    plan: inout ReconcilePlan<Step>
   ) {
     let timetable: CronJobTimetable
     do { timetable = try CronJobTimetable(cronJob, timeZones: timeZones, now: context.now) } catch {
@@ -111,7 +114,7 @@ struct CronJobController: Reconciler {
       onSuccess: SuccessEvent(cronJob, reason: "SuccessfulCreate", message: "Created job \(job.name)"),
       onFailure: FailureEvent(cronJob, reason: "FailedCreate", prefix: "Error creating job: "),
       ignoring: \.isAlreadyExists)
-    plan.resume(at: .create(cronJob, run: run, replacing: replaced.count))
+    plan.resume(at: .create(cronJob, run: run, replacing: replaced.count, expired: expired))
   }
 
   private func warn(about cronJob: CronJob, _ timetable: CronJobTimetable, in plan: inout ReconcilePlan<Step>)

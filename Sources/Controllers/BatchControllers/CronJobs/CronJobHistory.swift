@@ -16,8 +16,9 @@ struct CronJobHistory {
   /// `referenced` has the Jobs of `status.active` that still exist, which need not belong to the CronJob any more.
   init(_ cronJob: CronJob, jobs: [Job], referenced: [Job]) {
     status = cronJob.status
+    let existing = Dictionary(referenced.map { ($0.uid, $0) }) { first, _ in first }
     status.active = status.active.filter { reference in
-      let job = referenced.first { $0.uid == reference.uid }
+      let job = existing[reference.uid]
       if let condition = job?.status.finalCondition {
         let message = "Saw completed job: \(reference.name), condition: \(condition.type)"
         events.append(RecordedEvent(cronJob, .normal, reason: "SawCompletedJob", message: message))
@@ -27,7 +28,8 @@ struct CronJobHistory {
       }
       return job?.isFinished == false
     }
-    for job in jobs { take(job, of: cronJob) }
+    let active = Set(status.active.map(\.uid))
+    for job in jobs { take(job, of: cronJob, isListed: active.contains(job.uid)) }
     expired =
       Self.oldest(of: jobs, with: .complete, beyond: cronJob.spec.successfulJobsHistoryLimit)
       + Self.oldest(of: jobs, with: .failed, beyond: cronJob.spec.failedJobsHistoryLimit)
@@ -51,11 +53,11 @@ struct CronJobHistory {
     "\(cronJob.name)-\(time.seconds / 60)"
   }
 
-  private mutating func take(_ job: Job, of cronJob: CronJob) {
+  private mutating func take(_ job: Job, of cronJob: CronJob, isListed: Bool) {
     if job.status.condition(.complete) != nil, let time = job.status.completionTime {
       status.lastSuccessfulTime = max(time, status.lastSuccessfulTime ?? time)
     }
-    guard !status.active.contains(where: { $0.uid == job.uid }) else { return }
+    guard !isListed else { return }
     if let time = job.annotations[Self.scheduledTimeKey].flatMap({ Timestamp(rfc3339: $0) }),
       job.name == Self.jobName(of: cronJob, at: time),
       cronJob.status.lastScheduleTime.map({ $0 < time }) ?? true

@@ -62,6 +62,21 @@ struct CronJobTests {
     #expect(scenario.runs == [2, 3] && scenario.cronStatus.active.isEmpty)
   }
 
+  @Test("old Jobs are deleted although the next one is refused")
+  func refused() throws {
+    let scenario = try start(
+      "schedule: '* * * * *', concurrencyPolicy: Forbid, successfulJobsHistoryLimit: 0")
+    try scenario.cluster.advance(by: .seconds(130))
+    scenario.cluster.intercept = { request in
+      request.resource == Job.resource && request.verbName == "create" ? .badRequest("exceeded quota") : nil
+    }
+
+    try scenario.cluster.finish(scenario.active[0].name)
+    try scenario.cluster.advance(by: .seconds(5))
+
+    #expect(scenario.runs.isEmpty && scenario.reasons.contains("FailedCreate"))
+  }
+
   @Test(
     "after a suspension only the latest run starts, and only within its deadline",
     arguments: [("null", [200]), ("45", [200]), ("15", []), ("9223372036854775807", [200])]
