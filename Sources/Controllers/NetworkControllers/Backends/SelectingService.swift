@@ -47,10 +47,12 @@ struct SelectingService: Sendable {
   func ports(of pod: Pod) -> [BackendPort] {
     if let fixedPorts { return fixedPorts }
     let sidecars = pod.spec.initContainers.filter { $0.restartPolicy == "Always" }
-    let declared = (pod.spec.containers + sidecars).flatMap(\.ports)
+    let declared = Dictionary(
+      (pod.spec.containers + sidecars).flatMap(\.ports).map { ("\($0.name)/\($0.protocol)", $0) }
+    ) { first, _ in first }
     return servicePorts.compactMap { port, targetName in
       guard let targetName else { return port }
-      return declared.first { $0.name == targetName && $0.protocol == port.transport }.map {
+      return declared["\(targetName)/\(port.transport)"].map {
         BackendPort(
           name: port.name, number: $0.containerPort, transport: port.transport, appProtocol: port.appProtocol)
       }

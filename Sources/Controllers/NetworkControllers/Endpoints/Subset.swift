@@ -63,8 +63,16 @@ extension [Subset] {
     self = subsets.sorted { $0.ports.lexicographicallyPrecedes($1.ports) }
   }
 
-  /// The same addresses and ports in the canonical form.
+  /// Packing takes memory for each pair of an address and a port, and one object can describe hundreds of millions.
+  private static let pairLimit = 250_000
+
+  /// The same addresses and ports in the canonical form. Beyond `pairLimit` only the ports are sorted.
   var repacked: [Subset] {
+    guard reduce(0, { $0 + $1.count * $1.ports.count }) <= Self.pairLimit else {
+      return filter { $0.count > 0 }.map {
+        Subset(ports: $0.ports.sorted(), ready: $0.ready, notReady: $0.notReady)
+      }
+    }
     var backends: [Backend] = []
     for subset in self {
       backends += subset.ready.map { Backend(address: $0, isReady: true, ports: subset.ports) }

@@ -13,6 +13,7 @@ struct MirroredEndpoints {
   init(_ endpoints: Endpoints, limitPerSubset: Int) {
     for subset in endpoints.subsets.map(Subset.init).repacked {
       var room = limitPerSubset
+      var byType: [String: [SliceEndpoint]] = [:]
       for (position, address) in (subset.ready + subset.notReady).enumerated() {
         guard room > 0 else {
           excessCount += subset.count - position
@@ -23,10 +24,13 @@ struct MirroredEndpoints {
           continue
         }
         room -= 1
-        groups[SliceGroup(addressType: ip.family.rawValue, ports: subset.ports), default: []].append(
+        byType[ip.family.rawValue, default: []].append(
           SliceEndpoint(
             addresses: [ip.text], hostname: address.hostname.isEmpty ? nil : address.hostname,
             nodeName: address.nodeName, target: address.target, isReady: position < subset.ready.count))
+      }
+      for (addressType, mirrored) in byType {
+        groups[SliceGroup(addressType: addressType, ports: subset.ports), default: []] += mirrored
       }
     }
   }

@@ -9,5 +9,10 @@ extension LabelSelector {
     self.init(requirements: labels.map { LabelRequirement($0.key, .isIn, [$0.value]) })
   }
 
-  package func matches(_ labels: FieldMap<String>) -> Bool { matches { labels[$0] } }
+  package func matches(_ labels: FieldMap<String>) -> Bool {
+    guard requirements.count > 16 else { return matches { labels[$0] } }
+    // A packed map is searched from its start, which is quadratic for thousands of requirements and labels.
+    let indexed = labels.dictionary
+    return matches { indexed[$0] }
+  }
 }

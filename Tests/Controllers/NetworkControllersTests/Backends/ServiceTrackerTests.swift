@@ -28,6 +28,22 @@ import Testing
     #expect(trie.isEmpty)
   }
 
+  @Test func `a selector with thousands of labels needs every one of them`() throws {
+    let labels = FieldMap((0..<5000).map { (key: "label-\($0)", value: "x") })
+    let huge = try service().with { $0.spec.selector = labels }
+    let matching = pod(1).with { $0.metadata.labels = labels }
+    let lacking = matching.with { $0.metadata.labels["label-999"] = nil }
+    var trie = SelectorTrie()
+
+    trie.insert(huge)
+
+    #expect(trie.services(selecting: matching) == [huge.key] && trie.services(selecting: lacking).isEmpty)
+    let selector = LabelSelector(matching: labels)
+    #expect([matching, lacking].map { selector.matches(Pod($0.packed).labels) } == [true, false])
+    trie.remove(huge)
+    #expect(trie.isEmpty)
+  }
+
   @Test func `a change of a pod affects only the Services whose endpoints it changes`() throws {
     var tracker = ServiceTracker()
     for service in try [named("web", "{app: web}"), named("canary", "{canary: x}")] {

@@ -35,6 +35,18 @@ import Testing
       .map { "\($0.addresses[0]) \($0.conditions.ready == true) \($0.hostname ?? "-")" }.sorted()
   }
 
+  @Test func `thousands of addresses with thousands of ports are mirrored without pairing them`() {
+    let subset = EndpointSubset.with { subset in
+      subset.addresses = (0..<5000).map { number in .with { $0.ip = "10.0.\(number / 250).\(number % 250)" } }
+      subset.ports = (1...5000).map { number in .with { ($0.name, $0.port) = ("p\(number)", number) } }
+    }
+
+    let mirrored = MirroredEndpoints(Endpoints.with { $0.subsets = [subset] }, limitPerSubset: 1000)
+
+    #expect(mirrored.groups.values.map(\.count) == [1000] && mirrored.excessCount == 4000)
+    #expect(mirrored.groups.keys.allSatisfy { $0.ports.count == 5000 && $0.ports == $0.ports.sorted() })
+  }
+
   @Test func `addresses, labels and annotations are mirrored into a slice for each family`() throws {
     let cluster = try cluster()
 
