@@ -12,7 +12,8 @@ struct AutoscalerController: Reconciler {
   struct Target {
     let resource: GroupVersionResource
     let scale: Scale
-    var replicas: Int { scale.spec.replicas }
+    /// A custom resource can hold any number here.
+    var replicas: Int { Int(Int32(clamping: scale.spec.replicas)) }
   }
 
   enum Step {

@@ -12,6 +12,7 @@ struct RecentCharges {
   private var charges: [(time: Duration, name: String, amount: Quantity)] = []
 
   mutating func record(from old: FieldMap<Quantity>, to new: FieldMap<Quantity>, at time: Duration) {
+    let old = old.dictionary
     for (name, amount) in new {
       let increase = amount - (old[name] ?? Quantity(0))
       if increase.sign > 0 { charges.append((time, name, increase)) }

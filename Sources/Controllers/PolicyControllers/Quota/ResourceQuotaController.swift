@@ -62,10 +62,11 @@ struct ResourceQuotaController: Reconciler {
     let scope = QuotaScope(quota.spec)
     let sources = quota.spec.hard.keys.map { (name: $0, source: QuotaSource($0)) }
     let usage = usage(of: Set(sources.compactMap(\.source)), in: scope, for: key, context)
+    let before = quota.status.used.dictionary
     var used = FieldMap<Quantity>()
     for (name, source) in sources {
       // What cannot be counted keeps its last value.
-      used[name] = quota.status.used[name]
+      used[name] = before[name]
       guard let source else { continue }
       if case .count(let resource) = source {
         guard let watched = subscribed[resource], context.cache.isSynced(watched) else { continue }
@@ -77,7 +78,7 @@ struct ResourceQuotaController: Reconciler {
     }
     charges[key]?.forget(at: context.uptime)
     for (name, counted) in used {
-      guard let stored = quota.status.used[name], stored > counted else { continue }
+      guard let stored = before[name], stored > counted else { continue }
       guard let pending = charges[key]?.total(of: name) else { continue }
       used[name] = min(stored, counted + pending)
       plan.requeue(after: RecentCharges.lifetime / 3)

@@ -93,6 +93,16 @@ private struct Bench {
 
 @Suite("Autoscalers")
 struct AutoscalerTests {
+  @Test("a custom resource with the lowest integer as its replicas is scaled to the minimum")
+  func lowestReplicas() throws {
+    var bench = try Bench()
+    bench.replicas = .min
+
+    try bench.round()
+
+    #expect(bench.replicas == 1)
+  }
+
   @Test(
     "CPU utilization decides the replicas, and missing pods dampen the change",
     arguments: [
