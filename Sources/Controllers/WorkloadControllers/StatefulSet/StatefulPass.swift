@@ -48,6 +48,9 @@ struct StatefulPass {
   private var partition: Int { identity.ordinals.lowerBound + (strategy.rollingUpdate?.partition ?? 0) }
 
   mutating func run(honoringMaxUnavailable: Bool) {
+    // This does not wait for healthy pods, as upstream does. After a scale-down or a Delete policy was taken
+    // back, a claim with its former owner would still be deleted with it.
+    for (ordinal, pod) in replicas { writes.applyRetention(to: pod, ordinal) }
     guard fillOrdinals(), removeSurplus(), isRolling else { return }
     if honoringMaxUnavailable { replaceOutdatedPods() } else { replaceNextOutdatedPod() }
   }
@@ -97,7 +100,6 @@ struct StatefulPass {
         continue
       }
       if pod.status.phase == .pending, !pod.isDeleting { writes.createMissingClaims(of: pod, ordinal) }
-      writes.applyRetention(to: pod, ordinal)
       if isOrdered, !isHealthy(pod), !PlantedControllerBug.statefulSetSkipsOrder.isPlanted { return false }
       if !pod.isDeleting { writes.repair(pod, ordinal) }
     }

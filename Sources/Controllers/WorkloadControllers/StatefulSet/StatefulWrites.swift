@@ -2,7 +2,8 @@ internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
 
-/// The requests of one pass over a StatefulSet, with upstream's events. Claims are written before pods.
+/// The requests of one pass over a StatefulSet, with upstream's events. A pod's claims are written before
+/// the pod.
 struct StatefulWrites {
   /// The most pods that one pass creates, changes or deletes.
   static let burstLimit = 500
@@ -12,6 +13,9 @@ struct StatefulWrites {
   private let cache: Cache
   private var claimRequests: [PlannedRequest] = []
   private var podRequests: [PlannedRequest] = []
+  /// The pods that need new claims come last, so that a quota on claims does not hold up those that have them.
+  private var newClaims: [PlannedRequest] = []
+  private var podsWithNewClaims: [PlannedRequest] = []
   private var events: [RecordedEvent] = []
   /// The pods that this pass deletes.
   private(set) var deleted: [Pod] = []
@@ -22,8 +26,7 @@ struct StatefulWrites {
     self.cache = cache
   }
 
-  var count: Int { podRequests.count }
-  var isFull: Bool { count >= Self.burstLimit }
+  var isFull: Bool { podRequests.count + podsWithNewClaims.count >= Self.burstLimit }
   private var set: StatefulSet { identity.set }
 
   /// Creates the pod after its claims, unless one of them is on its way out. Its removal queues the set
@@ -36,30 +39,37 @@ struct StatefulWrites {
       events.append(RecordedEvent(set, .warning, reason: "FailedCreate", message: message))
       return
     }
-    createMissingClaims(of: pod, ordinal)
-    add(.create(pod), verb: "Create", pod)
+    let claims = claimCreations(for: pod, ordinal)
+    let creation = planned(.create(pod), verb: "Create", pod)
+    newClaims += claims
+    if claims.isEmpty { podRequests.append(creation) } else { podsWithNewClaims.append(creation) }
   }
 
   mutating func delete(_ pod: Pod) {
     guard !isFull else { return }
-    add(.delete(pod), verb: "Delete", pod)
+    podRequests.append(planned(.delete(pod), verb: "Delete", pod))
     deleted.append(pod)
   }
 
   /// Restores the pod's identity if it was changed or adopted without one.
   mutating func repair(_ pod: Pod, _ ordinal: Int) {
     guard !isFull, let repaired = identity.repaired(pod, ordinal) else { return }
-    add(.update(repaired), verb: "Update", pod)
+    podRequests.append(planned(.update(repaired), verb: "Update", pod))
   }
 
   mutating func createMissingClaims(of pod: Pod, _ ordinal: Int) {
+    claimRequests += claimCreations(for: pod, ordinal)
+  }
+
+  private func claimCreations(for pod: Pod, _ ordinal: Int) -> [PlannedRequest] {
+    var requests: [PlannedRequest] = []
     var names: Set<String> = []
     for template in identity.claimTemplates
     where names.insert(template.name).inserted && existingClaim(template, ordinal) == nil {
       var claim = identity.makeClaim(template, ordinal)
       if claim.controller == nil { claim.metadata.ownerReferences += retention.initialOwners }
       let place = "Pod \(pod.name) in StatefulSet \(set.name)"
-      claimRequests.append(
+      requests.append(
         PlannedRequest(
           .create(claim),
           onSuccess: SuccessEvent(
@@ -67,6 +77,7 @@ struct StatefulWrites {
           onFailure: FailureEvent(
             set, reason: "FailedCreate", prefix: "Create Claim \(claim.name) for \(place) failed error: ")))
     }
+    return requests
   }
 
   mutating func applyRetention(to pod: Pod, _ ordinal: Int) {
@@ -86,8 +97,7 @@ struct StatefulWrites {
   }
 
   func add<Step>(to plan: inout ReconcilePlan<Step>) {
-    plan.send(all: claimRequests)
-    plan.send(all: podRequests)
+    for stage in [claimRequests, podRequests, newClaims, podsWithNewClaims] { plan.send(all: stage) }
     for event in events { plan.event(event) }
   }
 
@@ -100,12 +110,11 @@ struct StatefulWrites {
     identity.claimTemplates.compactMap { existingClaim($0, ordinal) }
   }
 
-  private mutating func add(_ request: APIRequest, verb: String, _ pod: Pod) {
+  private func planned(_ request: APIRequest, verb: String, _ pod: Pod) -> PlannedRequest {
     let message = "\(verb) Pod \(pod.name) in StatefulSet \(set.name) successful"
-    podRequests.append(
-      PlannedRequest(
-        request, onSuccess: SuccessEvent(set, reason: "Successful\(verb)", message: message),
-        onFailure: FailureEvent(set, reason: "Failed\(verb)", prefix: failurePrefix(verb, pod))))
+    return PlannedRequest(
+      request, onSuccess: SuccessEvent(set, reason: "Successful\(verb)", message: message),
+      onFailure: FailureEvent(set, reason: "Failed\(verb)", prefix: failurePrefix(verb, pod)))
   }
 
   private func failurePrefix(_ verb: String, _ pod: Pod) -> String {

@@ -156,6 +156,30 @@ struct StatefulSetControllerTests {
     #expect(cluster.list(PersistentVolumeClaim.self).map { $0.controller?.name ?? "" } == owners)
   }
 
+  @Test func takingBackAScaleDownKeepsTheClaimsBehindAnUnhealthyPod() throws {
+    let cluster = try running(
+      "replicas: 3, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, \(claims)")
+    func owners() -> [String] { cluster.list(PersistentVolumeClaim.self).map { $0.controller?.name ?? "" } }
+    cluster.kubelet?.finishesDeletions = false
+    try cluster.change(StatefulSet.self, "spec: {replicas: 1}")
+    #expect(owners() == ["", "web-1", "web-2"])
+    try cluster.setReady("web-0", false)
+
+    try cluster.change(StatefulSet.self, "spec: {replicas: 3}")
+
+    #expect(owners() == ["", "", ""])
+  }
+
+  @Test func aRefusedClaimDoesNotHoldUpThePodsThatHaveTheirs() throws {
+    let cluster = try running("replicas: 0, podManagementPolicy: Parallel, \(claims)")
+    let refusal = APIStatus(code: 403, reason: "Forbidden", message: "exceeded quota")
+    cluster.intercept = { ["data-web-2", "data-web-3"].contains($0.key.name) ? refusal : nil }
+
+    try cluster.change(StatefulSet.self, "spec: {replicas: 4}")
+
+    #expect(cluster.pods.map(\.name) == ["web-0", "web-1"])
+  }
+
   @Test func aPodWaitsUntilTheClaimOfItsPredecessorIsGone() throws {
     let cluster = try running(
       "replicas: 1, persistentVolumeClaimRetentionPolicy: {whenScaled: Delete}, \(claims)")
