@@ -5,6 +5,8 @@ internal import KubeTypes
 
 /// Deletes the pods that do not, or no longer, tolerate the NoExecute taints of their node.
 ///
+/// Each toleration counts from the time at which its own taint arrived.
+///
 /// A timer that was running when leadership began goes on from the taint's `timeAdded`. That time may include an
 /// outage and is from another clock, so such a timer has at least `nodeMonitorGracePeriod` left, or the whole
 /// toleration if that is shorter. The same holds after the control plane was found to be away.
@@ -20,8 +22,9 @@ struct TaintEvictionController: Reconciler {
   }
 
   private struct Timer {
-    /// The uptime from which the toleration counts. It is negative if that was before the process started.
-    var start: Duration
+    /// The uptime from which each toleration counts, by `timerKey(of:)`. It is negative if that was before the
+    /// process started.
+    var starts: [String: Duration] = [:]
     /// Since when this process has been in charge without an interruption.
     var watchedSince: Duration
     var wakeUp: Duration?
@@ -69,7 +72,14 @@ struct TaintEvictionController: Reconciler {
     let isInherited = inherited.remove(key) != nil
     guard let pod = context.cache.get(Pod.self, key) else { return plan }
     let taints = Self.evictingTaints(context.cache.get(Node.self, name: pod.spec.nodeName))
-    guard let toleration = Self.toleration(of: taints, by: pod) else {
+    var timer = timers[key] ?? Timer(watchedSince: context.uptime)
+    let starts = taints.map { taint in
+      let elapsed = isInherited ? Self.timeUnder(taint, of: pod, at: context.now) : .zero
+      let name = Self.timerKey(of: taint)
+      return (name, timer.starts[name] ?? context.uptime - elapsed)
+    }
+    timer.starts = Dictionary(starts) { max($0, $1) }
+    guard let deadline = deadline(timer, of: pod, under: taints, at: context.uptime) else {
       if timers.removeValue(forKey: key) != nil && !pod.isDeleting {
         plan.event(pod, .normal, reason: "TaintManagerEviction", message: "Cancelling deletion of Pod \(key)")
       }
@@ -77,10 +87,7 @@ struct TaintEvictionController: Reconciler {
     }
     if pod.isDeleting && Self.isMarked(pod) { return plan }
 
-    let elapsed = isInherited ? Self.timeUnder(taints, of: pod, at: context.now) : .zero
-    var timer = timers[key] ?? Timer(start: context.uptime - elapsed, watchedSince: context.uptime)
     if let wakeUp = timer.wakeUp, context.uptime - wakeUp > Self.longestDelay { timer.isInterrupted = true }
-    let deadline = deadline(timer, toleration)
     if context.uptime < deadline {
       timer.wakeUp = deadline
       plan.requeue(after: deadline - context.uptime)
@@ -112,8 +119,8 @@ struct TaintEvictionController: Reconciler {
       timer.isInterrupted = false
       timer.watchedSince = context.uptime
     }
-    guard let toleration = Self.toleration(of: Self.evictingTaints(node), by: pod),
-      deadline(timer, toleration) <= context.uptime
+    guard let deadline = deadline(timer, of: pod, under: Self.evictingTaints(node), at: context.uptime),
+      deadline <= context.uptime
     else {
       plan.requeue(after: .seconds(1))
       return plan
@@ -121,8 +128,19 @@ struct TaintEvictionController: Reconciler {
     return Self.eviction(of: pod, at: context.now)
   }
 
-  private func deadline(_ timer: Timer, _ toleration: Duration) -> Duration {
-    max(timer.start + toleration, timer.watchedSince + min(toleration, settings.nodeMonitorGracePeriod))
+  /// Returns the uptime at which the first toleration ends, or nil if none does.
+  private func deadline(_ timer: Timer, of pod: Pod, under taints: [Taint], at uptime: Duration) -> Duration?
+  {
+    taints.compactMap { taint -> Duration? in
+      guard let toleration = Self.toleration(of: taint, by: pod) else { return nil }
+      let start = timer.starts[Self.timerKey(of: taint)] ?? uptime
+      return max(start + toleration, timer.watchedSince + min(toleration, settings.nodeMonitorGracePeriod))
+    }.min()
+  }
+
+  /// A node that goes back and forth between not ready and unreachable must not restart its timers.
+  private static func timerKey(of taint: Taint) -> String {
+    ConditionTaints.isEvicting(taint) ? ConditionTaints.notReady : taint.key
   }
 
   private static func eviction(of pod: Pod, at now: Timestamp) -> ReconcilePlan<Step> {
@@ -157,22 +175,16 @@ struct TaintEvictionController: Reconciler {
     node?.spec.taints.filter { $0.effect == .noExecute } ?? []
   }
 
-  /// Returns how long the pod may stay under these taints, or nil for ever. For each taint, the first
-  /// toleration that matches counts.
-  static func toleration(of taints: [Taint], by pod: Pod) -> Duration? {
-    let tolerations = pod.spec.tolerations
-    let seconds = taints.compactMap { taint -> Int? in
-      guard let toleration = tolerations.first(where: { $0.tolerates(taint) }) else { return 0 }
-      return toleration.tolerationSeconds
-    }
-    return seconds.min().map { .seconds(min(max($0, 0), Int(Int32.max))) }
+  /// Returns how long the pod may stay under the taint, or nil for ever. The first toleration that matches counts.
+  private static func toleration(of taint: Taint, by pod: Pod) -> Duration? {
+    guard let toleration = pod.spec.tolerations.first(where: { $0.tolerates(taint) }) else { return .zero }
+    return toleration.tolerationSeconds.map { .seconds(min(max($0, 0), Int(Int32.max))) }
   }
 
-  /// Returns how long the pod has been under all of these taints, as far as the objects tell.
-  private static func timeUnder(_ taints: [Taint], of pod: Pod, at now: Timestamp) -> Duration {
+  /// Returns how long the pod has been under the taint, as far as the objects tell.
+  private static func timeUnder(_ taint: Taint, of pod: Pod, at now: Timestamp) -> Duration {
     let arrival = pod.status.condition(PodConditionType.scheduled)?.lastTransitionTime
-    let times = taints.map(\.timeAdded) + [arrival ?? pod.metadata.creationTimestamp]
-    let latest = times.map { $0 ?? now }.max() ?? now
+    let latest = max(taint.timeAdded ?? now, arrival ?? pod.metadata.creationTimestamp ?? now)
     // The times are rounded down to seconds.
     return max(now.elapsed(since: latest) - .seconds(1), .zero)
   }

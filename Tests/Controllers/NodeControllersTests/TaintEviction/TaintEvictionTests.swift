@@ -28,6 +28,8 @@ struct TaintEvictionTests {
     try cluster(tolerations: "[{key: k, operator: Exists, effect: NoExecute, tolerationSeconds: \(seconds)}]")
   }
 
+  private static func taint(_ key: String) -> Taint { Taint.with { ($0.key, $0.effect) = (key, .noExecute) } }
+
   private func isEvicted(in cluster: InMemoryCluster, after seconds: Int) throws -> Bool {
     try cluster.advance(by: .seconds(seconds))
     return try #require(cluster.get(Pod.self, "p")).isDeleting
@@ -73,6 +75,27 @@ struct TaintEvictionTests {
     cluster.process("controller-manager")?.delayWatches(by: .seconds(30), for: .seconds(30))
     try cluster.update(Node.self, "n1") { $0.spec.taints = [] }
     #expect(try !isEvicted(in: cluster, after: 60))
+  }
+
+  @Test func aLaterTaintGetsItsWholeToleration() throws {
+    let cluster = try cluster(
+      tolerations: """
+        [{key: k, operator: Exists, effect: NoExecute, tolerationSeconds: 86400},
+            {key: later, operator: Exists, effect: NoExecute, tolerationSeconds: 300}]
+        """)
+    try cluster.advance(by: .seconds(1000))
+    try cluster.update(Node.self, "n1") { $0.spec.taints.append(Self.taint("later")) }
+    #expect(try !isEvicted(in: cluster, after: 299))
+    #expect(try isEvicted(in: cluster, after: 2))
+  }
+
+  @Test func aNodeThatGoesFromNotReadyToUnreachableKeepsItsTimer() throws {
+    let cluster = try cluster(tolerations: "[{operator: Exists, effect: NoExecute, tolerationSeconds: 100}]")
+    try cluster.update(Node.self, "n1") { $0.spec.taints = [Self.taint(ConditionTaints.notReady)] }
+    try cluster.advance(by: .seconds(60))
+    try cluster.update(Node.self, "n1") { $0.spec.taints = [Self.taint(ConditionTaints.unreachable)] }
+    #expect(try !isEvicted(in: cluster, after: 39))
+    #expect(try isEvicted(in: cluster, after: 2))
   }
 
   @Test func aChangedTolerationCountsFromTheSameStart() throws {
