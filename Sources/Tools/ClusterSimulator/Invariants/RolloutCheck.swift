@@ -12,8 +12,10 @@ struct RolloutCheck: WriteCheck {
       let (old, new) = write.change.views(ReplicaSet.self), let new, let owner = new.controller
     else { return }
     let (before, after) = (old?.spec.replicas ?? 0, new.spec.replicas ?? 0)
-    let specs = audit.history.recent(Deployment.self, owner.uid).map(\.spec)
-    guard before != after, !specs.isEmpty else { return }
+    let versions = audit.history.recent(Deployment.self, owner.uid)
+    // A Deployment that is being deleted loses its ReplicaSets one by one.
+    guard before != after, versions.last?.isDeleting == false else { return }
+    let specs = versions.map(\.spec)
     let sets = audit.cluster.list(ReplicaSet.self, in: new.namespace).filter {
       $0.controller?.uid == owner.uid
     }
@@ -42,22 +44,23 @@ struct RolloutCheck: WriteCheck {
     return Set(sizedFor + specs.map(\.replicas)).count > 1 || specs.contains { $0.paused }
   }
 
-  /// A pod that has just become unavailable still counts, up to the size of its ReplicaSet.
+  /// A pod that has just become unavailable still counts, up to the size of its ReplicaSet. Removing a replica that
+  /// is unavailable, in truth or by the status that the write is conditional on, is always allowed.
   private func checkAvailability(
     of sets: [ReplicaSet], scaledDownFrom old: ReplicaSet, _ name: String, _ specs: [DeploymentSpec],
     _ audit: Audit
   ) {
     guard let spec = specs.last, spec.strategy.type != "Recreate" else { return }
-    let lost = audit.history.recentPodWrites.filter { $0.pod.new?.isHealthy != true }.compactMap(\.pod.old)
-    func available(_ set: ReplicaSet) -> Int {
-      let pods = (audit.history.pods + lost).filter {
+    func available(_ set: ReplicaSet, among pods: [PodFacts]) -> Int {
+      let own = pods.filter {
         $0.owner == set.uid && $0.isAvailable(after: spec.minReadySeconds, at: audit.cluster.now)
       }
-      return min(set.spec.replicas ?? 0, Set(pods.map(\.uid)).count)
+      return min(set.spec.replicas ?? 0, Set(own.map(\.uid)).count)
     }
-    let left = sets.map(available).reduce(0, +)
-    let before = sets.map { available($0.uid == old.uid ? old : $0) }.reduce(0, +)
-    guard left < before else { return }
+    let size = sets.first { $0.uid == old.uid }?.spec.replicas ?? 0
+    guard size < min(available(old, among: audit.history.pods), old.status.availableReplicas) else { return }
+    let lost = audit.history.recentPodWrites.filter { $0.pod.new?.isHealthy != true }.compactMap(\.pod.old)
+    let left = sets.map { available($0, among: audit.history.pods + lost) }.reduce(0, +)
     audit.world.reach(.rollingScaleDown)
     let required = (spec.replicas ?? 1) - Self.bounds(of: spec).unavailable
     guard left < required else { return }
