@@ -129,13 +129,26 @@ let modules: [Target] = [
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
   library(
-    "ControllerRuntime", in: .kubernetes,
-    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "PKI", deque, heap]),
+    "ComponentHost", in: .kubernetes,
+    [
+      "Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "Metrics", "TLS", deque, logging, nio, nioPosix,
+    ]),
   library(
-    "KubeClient", in: .kubernetes, ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
+    "ControllerRuntime", in: .kubernetes,
+    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
+  library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
+  library(
+    "KubeClient", in: .kubernetes,
+    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
+  library(
+    "KubeHelpers", in: .kubernetes,
+    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
+  library("KubeTypes", in: .kubernetes, ["Bytes", "KubeObject", "KubeSchema"]),
+  library("Quotas", in: .kubernetes, ["KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
   library("Regex", in: .kubernetes),
 
   library(
@@ -148,7 +161,10 @@ let modules: [Target] = [
     ]),
   library(
     "Admission", in: .apiServer,
-    ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "ValidationCore"]),
+    [
+      "Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI",
+      "Quotas", "ValidationCore",
+    ]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   library(
@@ -177,11 +193,55 @@ let modules: [Target] = [
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
-  library("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  library(
+    "WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
 
   library(
+    "BatchControllers", in: .controllers,
+    [
+      "ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs",
+    ]),
+  library(
     "CoreControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", logging]),
+    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
+  library(
+    "NetworkControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
+  library(
+    "NodeControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
+  library(
+    "PolicyControllers", in: .controllers,
+    [
+      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs", "Quotas",
+    ]),
+  library(
+    "Scheduler", in: .controllers,
+    [
+      "Bytes", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "Metrics", "PlantedBugs", heap,
+    ]),
+  library(
+    "StorageControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs"]),
+  library(
+    "WorkloadControllers", in: .controllers,
+    [
+      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs",
+    ]),
+
+  library(
+    "Kubelet", in: .node,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  library(
+    "SimulatedNodes", in: .node,
+    [
+      "Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
+      "Metrics", deque, heap,
+    ]),
 
   library(
     "APILoadGenerator", in: .tools,
@@ -197,10 +257,29 @@ let modules: [Target] = [
     "ClusterControl", in: .tools,
     ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
   library(
+    "ClusterSimulator", in: .tools,
+    [
+      "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes",
+    ]),
+  library(
+    "ControllerSet", in: .tools,
+    [
+      "BatchControllers", "ControllerRuntime", "CoreControllers", "NetworkControllers", "NodeControllers",
+      "PolicyControllers", "StorageControllers", "WorkloadControllers",
+    ]),
+  library(
     "FailoverTest", in: .tools,
     [
       "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
       protobuf,
+    ]),
+  library(
+    "InMemoryCluster", in: .tools,
+    [
+      "Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery",
+      "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation",
+      deque, heap,
     ]),
   library(
     "LoadGenerator", in: .tools,
@@ -232,9 +311,17 @@ let modules: [Target] = [
   library(
     "KubeCommands", in: .commands,
     [
-      "APILoadGenerator", "APIServer", "ClusterControl", "CommandSupport", "Configuration", "CoreControllers",
-      "EtcdClient", "Host", "KubeAccess", "KubeClient", "LoadBalancer", "LocalCluster", arguments, logging,
-      nio, nioPosix,
+      "APILoadGenerator", "APIServer", "BatchControllers", "ClusterControl", "CommandSupport",
+      "ComponentHost", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron",
+      "EtcdClient", "Host", "KubeAccess", "KubeClient", "KubeObject", "LoadBalancer", "LocalCluster",
+      "NetworkControllers", "NodeControllers", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes",
+      "StorageControllers", "TLS", "WorkloadControllers", arguments, logging, nio, nioPosix,
+    ]),
+  library(
+    "SimulateCommands", in: .commands,
+    [
+      "ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands",
+      arguments,
     ]),
   library(
     "StoreCommands", in: .commands,
@@ -244,7 +331,11 @@ let modules: [Target] = [
       nio,
     ]),
   executable(
-    "tern", ["CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "StoreCommands", arguments]),
+    "tern",
+    [
+      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands",
+      arguments,
+    ]),
   executable("tern-store", ["CAllocator", "CBuildInfo", "CommandSupport", "StoreCommands", arguments]),
 ]
 
@@ -272,14 +363,23 @@ let moduleTests: [Target] = [
   tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
   tests(
+    "ComponentHost", in: .kubernetes,
+    [
+      "Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
+      "KubeTypes", "TLS", logging, nio, nioPosix,
+    ]),
+  tests(
     "ControllerRuntime", in: .kubernetes,
-    ["HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "TLS", nio, nioPosix]),
+    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
+  tests("Cron", in: .kubernetes, ["KubeObject"]),
   tests(
     "KubeClient", in: .kubernetes,
-    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "PKI", "TLS", nio, nioPosix]),
+    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
+  tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("KubeSchema", in: .kubernetes),
+  tests("KubeTypes", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("Regex", in: .kubernetes),
   tests(
     "APIServer", in: .apiServer,
@@ -308,16 +408,44 @@ let moduleTests: [Target] = [
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
+    "BatchControllers", in: .controllers,
+    ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
     "CoreControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+  tests(
+    "NetworkControllers", in: .controllers,
+    ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  tests(
+    "NodeControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "PolicyControllers", in: .controllers,
     [
-      "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "TLS", logging, nio,
-      nioPosix,
+      "ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
+      "KubeTypes",
     ]),
+  tests(
+    "Scheduler", in: .controllers,
+    ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes", "Metrics"]),
+  tests(
+    "StorageControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "WorkloadControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("Kubelet", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests(
+    "SimulatedNodes", in: .node,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
   tests("Checkers", in: .tools),
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
+  tests("ClusterSimulator", in: .tools),
+  tests("ControllerSet", in: .tools),
   tests("FailoverTest", in: .tools),
+  tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
   tests("LoadGenerator", in: .tools, [nio]),
-  tests("LocalCluster", in: .tools, ["ClusterControl"]),
+  tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject"]),
   tests("MasterProcess", in: .tools),
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),

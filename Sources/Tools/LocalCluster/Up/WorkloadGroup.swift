@@ -65,6 +65,8 @@ final class WorkloadGroup: Sendable {
       "--use-service-account-credentials=true", "--root-ca-file", credentials.caFile,
       "--service-account-private-key-file", credentials.accountKeyFile, "--allocate-node-cidrs=true",
       "--cluster-cidr", WorkloadLayout.podRange,
+      // At upstream's rate, the pods of a second dead node would wait up to 10 s longer than `eviction-delay`.
+      "--node-eviction-rate", "1",
     ]
     // The key of an external CA is kept elsewhere.
     guard access(credentials.caKeyFile, F_OK) == 0 else { return arguments }
