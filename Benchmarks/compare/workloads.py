@@ -106,18 +106,18 @@ def bench_pod(kind: str, index: int) -> dict[str, Any]:
     selector = {"labelSelector": {"matchLabels": group}}
     zones = {"topologyKey": "topology.kubernetes.io/zone", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule"}
     apart = [selector | {"topologyKey": "kubernetes.io/hostname"}]
-    spec = {
+    specs: dict[str, dict[str, Any]] = {
         "plain": {},
         "spread": {"topologySpreadConstraints": [selector | zones]},
         "anti-affinity": {
             "affinity": {"podAntiAffinity": {"requiredDuringSchedulingIgnoredDuringExecution": apart}}
         },
-    }[kind]
-    return dict(scenarios.pod(f"pod-{index}", labels=group, container=REQUESTS, **spec))
+    }
+    return dict(scenarios.pod(f"pod-{index}", labels=group, container=REQUESTS, **specs[kind]))
 
 
 def bind(plane: Any, system: str, kind: str, count: int) -> tuple[float, float]:
-    """Pods bound a second and the scheduler's CPU µs a pod, from its first binding to its last."""
+    """Pods bound a second, from the first binding to the last, and the scheduler's CPU µs a pod."""
     path = "/api/v1/namespaces/bench/pods"
 
     def any_pod(selector: str) -> bool:
@@ -129,7 +129,10 @@ def bind(plane: Any, system: str, kind: str, count: int) -> tuple[float, float]:
     until(lambda: any_pod("spec.nodeName!%3D"), "a pod is bound", period=0.02)
     started, cpu = time.monotonic(), cpu_seconds(scheduler)
     until(lambda: not any_pod("spec.nodeName%3D"), "all pods are bound", timeout=600, period=0.05)
-    seconds, cpu = time.monotonic() - started, cpu_seconds(scheduler) - cpu
+    seconds = time.monotonic() - started
+    # Tern's scheduler writes Events once it has nothing more urgent to do. They are part of a pod's cost.
+    wait_until_quiet([scheduler], cores=0.02)
+    cpu = cpu_seconds(scheduler) - cpu
     scheduler.kill()
     plane.processes.remove(scheduler)
     plane.api.done("DELETE", f"{path}?gracePeriodSeconds=0")
@@ -210,7 +213,7 @@ def measure_algorithm(report: Report, nodes: int, pods: int) -> None:
 
 
 def take_over(plane: Any, space: Any, name: str, number: int) -> float:
-    """The seconds from a signal to the active instance until a pod asked for after it is created and bound."""
+    """The seconds from a signal to the active instance until a new ReplicaSet has a bound pod."""
     process, label = plane.active(name), f"after{time.monotonic_ns()}"
     started = time.monotonic()
     process.signal(number)
@@ -237,6 +240,35 @@ def measure_failover(report: Report, rounds: int) -> None:
                 report.add(Row(f"{title}, longest s", max(times), target=target))
 
 
+def measure_node_failure(report: Report) -> None:
+    """With the Lease and the toleration of cluster.conf.example, and a kill just after a renewal."""
+    with control_plane.ControlPlane(nodes=2, masters=3) as plane:
+        victim = plane.start_nodes(1, "--first-index=3", "--lease-duration=4s")
+        plane.wait_for_nodes(3)
+        space = scenarios.Namespace(plane, "bench")
+        toleration = {"operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 10}
+        pods = scenarios.template("web", tolerations=[toleration])
+        space.create(scenarios.workload("Deployment", "web", pods, replicas=6))
+        space.kubectl("expose deployment/web --port=80")
+
+        def ready() -> int:
+            slices = space.items("endpointslices")
+            return sum(e["conditions"]["ready"] for s in slices for e in s.get("endpoints") or [])
+
+        until(lambda: ready() == 6, "all pods are in the Service")
+        path = "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/node-3"
+        lease = plane.api.read(path)
+        until(lambda: plane.api.read(path) != lease, "the node renews its Lease", period=0.005)
+        started = time.monotonic()
+        victim.kill()
+        until(lambda: ready() < 6, "the node's pods leave the Service", period=0.02)
+        report.add(
+            Row("a killed node's pods leave their Service, s", time.monotonic() - started, None, "≤ 5")
+        )
+        until(lambda: ready() == 6, "the node's pods are replaced", period=0.02)
+        report.add(Row("they are replaced, s", time.monotonic() - started, None, "≤ 20"))
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("parts", nargs="*", metavar="PART", help=f"of {', '.join(PARTS)} (default: all)")
@@ -258,6 +290,7 @@ def main() -> None:
         measure_scale(report, min(sizes), 2000 if given.quick else 30_000)
     if "failover" in parts:
         measure_failover(report, 1 if given.quick else 3)
+        measure_node_failure(report)
     print(f"three masters, one API server and simulated nodes on {os.cpu_count()} cores\n\n{report.table()}")
     file = ROOT / f"Benchmarks/results/workloads-{started:%Y%m%d-%H%M%S}.json"
     file.parent.mkdir(exist_ok=True)

@@ -1,4 +1,4 @@
-"""The process of `tern controller-manager`: its flags, its endpoints, and the API server's controllers beside it."""
+"""`tern controller-manager`: its flags, its endpoints, and the API server's controllers beside it."""
 
 import ssl
 import subprocess

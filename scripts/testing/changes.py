@@ -18,6 +18,7 @@ SUBJECTS = {
     "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
     "test_command_line.py": f"{COMMANDS} Base/CCrash Base/Host Network/LoadBalancer",
     "test_control_plane_failover.py": f"{RUNTIME} Controllers/* Node/*",
+    "test_controller_manager.py": f"{RUNTIME} Tools/ControllerSet Commands/KubeCommands",
     "test_core_controllers.py": f"{RUNTIME} Controllers/CoreControllers Controllers/NetworkControllers",
     "test_custom_resources.py": "APIServer/CustomResources APIServer/Catalog Kubernetes/Regex",
     "test_definitions.py": "APIServer/APIServer APIServer/CustomResources Controllers/*",
