@@ -69,6 +69,8 @@ extension Scheduler {
     let request = reader.request(of: object, profile: profile)
     let (key, version) = (request.info.key, object.resourceVersion)
     let old = pending[key]
+    // A store that was restored from a backup can take back a binding, or give a pod its gates again.
+    if old == nil, cluster.pod(key) != nil { forgetPod(key) }
     let hasChanged = old?.request != request
     if hasChanged { setNomination(of: key, to: "") }
 
@@ -86,7 +88,10 @@ extension Scheduler {
       needsAttempt = !isGated
       if !isGated { pod.state = .waiting }
     case .waiting:
-      if isGated { (pod.state, needsAttempt) = (.gated, false) }
+      if isGated {
+        (pod.state, needsAttempt) = (.gated, false)
+        queue.remove(key)
+      }
     case .bindingVolumes: break
     // The binding required the former version, so it can no longer take effect.
     case .binding: needsAttempt = true

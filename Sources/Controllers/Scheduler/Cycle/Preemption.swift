@@ -4,7 +4,8 @@ enum Preemption {
     case preempt(NodeSlot, victims: [PodInfo])
     /// The pod may not preempt now, and keeps its nomination.
     case notEligible(String)
-    case impossible(String)
+    /// Without its victims a node can fail a later filter than before, so other changes can help.
+    case impossible(String, remedies: ClusterChanges = [])
   }
 
   private struct Candidate {
@@ -68,7 +69,9 @@ enum Preemption {
       }
       if found >= wanted, best?.budgetViolations == 0 { break }
     }
-    guard let best else { return .impossible(diagnosis.summary(for: pod.footprint.value.requests)) }
+    guard let best else {
+      return .impossible(diagnosis.summary(for: pod.footprint.value.requests), remedies: diagnosis.remedies)
+    }
     return .preempt(best.slot, victims: best.victims)
   }
 

@@ -141,7 +141,7 @@ struct SchedulingAlgorithm: Sendable {
     case .preempt(let slot, let victims):
       (failure.nominatedNode, failure.victims) = (cluster.nodes.names[slot], victims)
     case .notEligible: failure.nominatedNode = nominatedNode
-    case .impossible: break
+    case .impossible(_, let remedies): failure.remedies.formUnion(remedies)
     }
     return failure
   }
@@ -149,7 +149,7 @@ struct SchedulingAlgorithm: Sendable {
   private static func postFilterMessage(_ outcome: Preemption.Outcome, profile: SchedulerProfile) -> String {
     switch outcome {
     case .preempt: ""
-    case .notEligible(let reason), .impossible(let reason):
+    case .notEligible(let reason), .impossible(let reason, _):
       // Kubernetes' DynamicResources plugin puts these words into every summary, so readers expect them.
       (profile.mentionsClaims ? " no new claims to deallocate," : "") + " preemption: \(reason)"
     }

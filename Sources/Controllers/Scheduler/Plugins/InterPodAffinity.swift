@@ -15,7 +15,12 @@ struct InterPodAffinity: Sendable {
     let required = pod.terms.map(\.value).filter { $0.role == .affinity }
     if !required.isEmpty {
       let subject = TopologyIndex.Subject.matching(required.map(\.selector), includesTerminating: true)
-      attractions = required.map { cluster.counter(of: subject, by: .label($0.topologyKey)) }
+      // Each counter costs as much as all of the terms. A key that no node has already rejects every node.
+      for key in Set(required.map(\.topologyKey)).sorted() {
+        let counter = cluster.counter(of: subject, by: .label(key))
+        attractions.append(counter)
+        if cluster.topology.counters[counter].domains.countedDomains == 0 { break }
+      }
       matchesOwnAffinity = cluster.topology.matches(subject, pod.labels.value)
     }
     for term in pod.terms where term.value.role == .antiAffinity {

@@ -127,4 +127,18 @@ import Testing
 
     #expect(terminating(in: cluster) == ["low"])
   }
+
+  @Test func aPodPreemptsOnceThePodThatItMustBeNearHasArrived() throws {
+    let cluster = try cluster(nodes: 1)
+    try cluster.addPod("low", cpu: "4", spec: "nodeName: n1, priorityClassName: low")
+    let term = "{labelSelector: {matchLabels: {app: db}}, topologyKey: kubernetes.io/hostname}"
+    let affinity = "affinity: {podAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [\(term)]}}"
+    _ = try cluster.schedule("urgent", cpu: "2", spec: "priorityClassName: high, \(affinity)")
+    #expect(terminating(in: cluster).isEmpty)
+
+    _ = try cluster.schedule(
+      "db", metadata: "labels: {app: db}", spec: "nodeName: n1, priorityClassName: high")
+
+    #expect(terminating(in: cluster) == ["low"])
+  }
 }
