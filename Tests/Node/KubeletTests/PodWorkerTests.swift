@@ -99,4 +99,25 @@ struct PodWorkerTests {
     complete()
     #expect(operations == ["runSandbox"] && phase == .running)
   }
+
+  @Test("given an ephemeral container that is listed before an older one, then each keeps its own instances")
+  func reorderedEphemeralContainers() throws {
+    func pod(_ names: [String]) throws -> Pod {
+      let list = names.map { "{name: \($0), image: a}" }.joined(separator: ", ")
+      let yaml = "{spec: {containers: [{name: main, image: a}], ephemeralContainers: [\(list)]}}"
+      return Pod(try YAML.parse(Array(yaml.utf8)))
+    }
+    var worker = PodWorker(try pod(["old"]))
+    var state = PodRuntimeState()
+    state.containers = [
+      ContainerInstance(id: "e0", name: "old", sandboxID: "s0", attempt: 0, image: "a", imageID: "")
+    ]
+    var actions = PodActions(podUID: "u", at: time)
+    worker.observe(state, &actions)
+
+    worker.update(try pod(["new", "old"]))
+
+    let instances = worker.containers.map { "\($0.container.name):\($0.current?.id ?? "")" }
+    #expect(instances == ["main:", "old:e0", "new:"])
+  }
 }

@@ -16,6 +16,8 @@ struct ShellInterpreter {
   }
 
   private static let deepestNesting = 16
+  /// Scripts in variables can start each other, and so multiply the work at each level.
+  private static let mostShells = 64
   /// About 30 years.
   private static let longestRun = Duration.seconds(1_000_000_000)
 
@@ -30,6 +32,7 @@ struct ShellInterpreter {
   private var status = 0
   private var exitsOnError = false
   private var depth = 0
+  private var shellCount = 0
 
   init(variable: @escaping (String) -> String?, fileExists: @escaping (String) -> Bool?) {
     self.variable = variable
@@ -80,7 +83,8 @@ struct ShellInterpreter {
 
   private mutating func shell(_ arguments: ArraySlice<String>) throws(Outcome) -> Int {
     let flags = arguments.prefix { $0.hasPrefix("-") }.joined()
-    guard depth < Self.deepestNesting, flags.contains("c"),
+    shellCount += 1
+    guard depth < Self.deepestNesting, shellCount <= Self.mostShells, flags.contains("c"),
       let script = arguments.first(where: { !$0.hasPrefix("-") }),
       let inner = ShellTokenizer.tokens(of: script)
     else { throw .unknown }

@@ -59,4 +59,16 @@ struct ShellInterpreterTests {
   func images(image: String, isPulled: Bool) {
     #expect((ImageName(image).pullError == nil) == isPulled)
   }
+
+  @Test("given scripts that each start the next one many times, then the interpreter gives up")
+  func multiplyingScripts() {
+    func script(_ name: String) -> String {
+      name.count == 12 ? "true" : String(repeating: "sh -c $\(name)X;", count: 50)
+    }
+    var interpreter = ShellInterpreter(variable: script, fileExists: { _ in nil })
+
+    let outcome = interpreter.run(["sh", "-c", script("X")])
+
+    #expect(outcome == .unknown)
+  }
 }
