@@ -12,10 +12,13 @@ struct JobController: Reconciler {
     case release([Pod])
     /// The response to the status decides whether these events are true.
     case report([RecordedEvent])
+    /// The pod cache has caught up with these counters, which another leader wrote.
+    case caughtUp(KnownCounts.Counters)
   }
 
   let name = "job-controller"
   private var backoffs: [ObjectKey: (uid: String, backoff: FailureBackoff)] = [:]
+  private var knownCounts: [ObjectKey: KnownCounts] = [:]
 
   func register(_ watches: inout Watches) {
     watches.reconcile(Job.self)
@@ -39,6 +42,7 @@ struct JobController: Reconciler {
     }
     guard let job, !job.isFinished, !job.isManagedElsewhere else {
       backoffs[key] = nil
+      knownCounts[key] = nil
       release(abandoned, in: &plan)
       return plan
     }
@@ -60,6 +64,9 @@ struct JobController: Reconciler {
       let owner = responses.first.flatMap { try? $0.get().uid }
       release(pods.filter { $0.controller?.uid != owner }, in: &plan)
       if plan.requests.isEmpty { plan.retry(because: "the cache does not show the Job yet") }
+    case .caughtUp(let counters):
+      knownCounts[key]?.verified = counters
+      return reconcile(key, in: context)
     case .report(let events):
       if responses.first?.failure == nil { for event in events { plan.event(event) } }
       if let failure = responses.lazy.compactMap(\.failure).first { plan.retry(because: failure.message) }
@@ -79,6 +86,12 @@ struct JobController: Reconciler {
       plan.log(.warning, "Job \(job.key) is skipped because its selector is invalid")
       return plan
     }
+    if knownCounts[job.key]?.jobUID != job.uid { knownCounts[job.key] = KnownCounts(jobUID: job.uid) }
+    guard knownCounts[job.key]?.cover(job.status) == true else {
+      plan.synchronize(Pod.resource)
+      plan.resume(at: .caughtUp(job.status.counters))
+      return plan
+    }
     let candidates = context.cache.claimCandidates(Pod.self, for: job)
     let claim = Claim(by: job, among: candidates, finalizers: [JobPod.trackingFinalizer]) {
       selector.matches($0.labels)
@@ -89,8 +102,9 @@ struct JobController: Reconciler {
     var backoff = backoffs[job.key].flatMap { $0.uid == job.uid ? $0.backoff : nil } ?? FailureBackoff()
     backoff.record(progress.pods, at: context.now)
     backoffs[job.key] = (job.uid, backoff)
-    return self.plan(
-      for: JobDecision(progress, backoff: backoff, now: context.now), of: job, now: context.now)
+    let decision = JobDecision(progress, backoff: backoff, now: context.now)
+    knownCounts[job.key]?.sent = decision.status
+    return self.plan(for: decision, of: job, now: context.now)
   }
 
   private func plan(for decision: JobDecision, of job: Job, now: Timestamp) -> ReconcilePlan<Step> {

@@ -27,6 +27,19 @@ struct JobTests {
     #expect(try job.isAtRest())
   }
 
+  @Test("a former leader whose pod watch is behind does not count a pod that its successor has counted")
+  func twoLeaders() throws {
+    let job = try BatchScenario(job: "completions: 3")
+    job.manager.delayWatches(of: Pod.resource, by: .seconds(2), for: .seconds(10))
+    try job.cluster.finish(job.active[0].name)
+    try job.cluster.advance(by: .seconds(1))
+
+    job.cluster.start([JobController()], name: "successor")
+    try job.cluster.advance(by: .seconds(15))
+
+    #expect(job.status.succeeded == 1)
+  }
+
   @Test("in a work queue the first success ends the creation of pods")
   func workQueue() throws {
     let job = try BatchScenario(job: "parallelism: 2")
