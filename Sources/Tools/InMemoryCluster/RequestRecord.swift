@@ -8,7 +8,8 @@ package struct RequestRecord: Sendable, CustomStringConvertible {
   package struct Sender: Sendable {
     /// The name of a hosted process, or empty for the cluster's own user.
     package var process = ""
-    package var life = 0
+    /// The `HostedProcess.term` in which the request was sent.
+    package var term = 0
     package var serviceAccount: String?
   }
 

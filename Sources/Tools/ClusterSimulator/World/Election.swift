@@ -10,7 +10,7 @@ final class Election {
   private(set) var holder: HostedProcess
   /// The uptime until which a disruption is under way. They do not overlap.
   private(set) var busyUntil = Duration.zero
-  private var holderLife: Int
+  private var holderTerm: Int
   private unowned let cluster: InMemoryCluster
   private let story: Story
 
@@ -19,18 +19,18 @@ final class Election {
     self.cluster = cluster
     self.story = story
     holder = replicas[0]
-    holderLife = holder.life
     holder.becomeLeader()
+    holderTerm = holder.term
   }
 
   var isBusy: Bool { cluster.uptime <= busyUntil }
 
   var standby: HostedProcess { replicas[replicas[0] === holder ? 1 : 0] }
 
-  /// Whether a request comes from a replica whose successor has already taken over.
+  /// Whether a request was sent in a term that is over, perhaps by the replica that leads again.
   func isDeposed(_ sender: RequestRecord.Sender) -> Bool {
     replicas.contains { $0.name == sender.process }
-      && (sender.process != holder.name || sender.life != holderLife)
+      && (sender.process != holder.name || sender.term != holderTerm)
   }
 
   /// Kills the leader. With `releasesLease`, as at SIGTERM, the standby need not wait for the Lease to expire.
@@ -68,8 +68,8 @@ final class Election {
 
   private func elect(_ replica: HostedProcess) {
     story.note("\(replica.name) becomes the leader")
-    (holder, holderLife) = (replica, replica.life)
     replica.becomeLeader()
+    (holder, holderTerm) = (replica, replica.term)
   }
 
   private func after(_ delay: Duration, _ action: @escaping (Election) -> Void) {

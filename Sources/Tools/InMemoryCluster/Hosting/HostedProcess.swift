@@ -21,6 +21,8 @@ package final class HostedProcess {
   package private(set) var isPaused = false
   /// How often the process has started. Responses to an earlier life are dropped.
   package private(set) var life = 0
+  /// How often the process has become the leader.
+  package private(set) var term = 0
 
   unowned let cluster: InMemoryCluster
   let identity: Identity
@@ -68,6 +70,7 @@ package final class HostedProcess {
   package func becomeLeader() {
     guard isRunning, !isLeader else { return }
     isLeader = true
+    term += 1
     receive(.becameLeader)
   }
 
@@ -197,9 +200,9 @@ package final class HostedProcess {
   }
 
   private func send(_ id: RequestID, _ request: APIRequest, as account: String?) {
-    let life = life
+    let (life, term) = (life, term)
     cluster.timeline.schedule(at: cluster.uptime + networkDelay()) { [unowned self] in
-      let (response, delay) = transmit(request, as: account, life: life)
+      let (response, delay) = transmit(request, as: account, term: term)
       cluster.timeline.schedule(at: cluster.uptime + delay) { [unowned self] in
         if self.life == life { receive(.response(id, response)) }
       }
@@ -207,7 +210,7 @@ package final class HostedProcess {
   }
 
   /// Returns what the client learns of a request, and after how long.
-  private func transmit(_ request: APIRequest, as account: String?, life: Int) -> (APIResponse, Duration) {
+  private func transmit(_ request: APIRequest, as account: String?, term: Int) -> (APIResponse, Duration) {
     var lost = APIStatus.timeout("no response from the API server")
     lost.isUnknownOutcome = request.isWrite
     if cluster.uptime < cluster.availableFrom {
@@ -218,7 +221,7 @@ package final class HostedProcess {
       return (.failure(.serviceUnavailable("the server is overloaded")), networkDelay())
     }
     let isLost = random.chance(network.responseLoss)
-    let sender = RequestRecord.Sender(process: name, life: life, serviceAccount: account)
+    let sender = RequestRecord.Sender(process: name, term: term, serviceAccount: account)
     let response = cluster.execute(request, from: sender, as: identity, isResponseLost: isLost)
     return isLost ? (.failure(lost), networkDelay()) : (response, networkDelay())
   }
