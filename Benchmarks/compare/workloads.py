@@ -180,28 +180,30 @@ def idle_writes(plane: Any) -> int:
 
 
 def measure_scale(report: Report, nodes: int, pods: int) -> None:
-    figures: dict[str, list[float]] = {}
-    for system in SYSTEMS:
-        with control_plane.ControlPlane(system, nodes=0, masters=3) as plane:
-            start_nodes(plane, nodes)
-            space = scenarios.Namespace(plane, "bench")
-            parts = [*plane.schedulers, *plane.controller_managers]
-            tenth = deploy(plane, space, range(pods // REPLICAS // 10))
-            whole = tenth + deploy(plane, space, range(pods // REPLICAS // 10, pods // REPLICAS))
-            wait_until_quiet([*plane.processes, *plane.kube.replicas])
-            figures[system] = [tenth, whole, whole / tenth, *map(resident_mebibytes, parts)]
-            figures[system] += [cpu_seconds(parts[1]), idle_writes(plane)]
-    names = {
-        f"{pods // 10:,} pods of Deployments available, s": "",
-        f"{pods:,} pods of Deployments available, s": "",
-        "ten times the pods, times as long": "about 10",
-        f"scheduler's memory with {pods:,} pods, MiB": "≤ 0.33",
-        f"controller manager's memory with {pods:,} pods, MiB": "≤ 0.33",
-        "controller manager's CPU for them, s": "",
-        "writes other than Leases in 15 s at rest": "0",
-    }
-    for (name, target), tern, upstream in zip(names.items(), *figures.values(), strict=True):
-        report.add(Row(name, tern, upstream, target))
+    """Tern's components make the pods. Upstream's then take over, and so are spared that work."""
+    with control_plane.ControlPlane(nodes=0, masters=3) as plane:
+        start_nodes(plane, nodes)
+        space = scenarios.Namespace(plane, "bench")
+        tenth = deploy(plane, space, range(pods // REPLICAS // 10))
+        report.add(Row(f"{pods // 10:,} pods of Deployments available, s", tenth))
+        whole = tenth + deploy(plane, space, range(pods // REPLICAS // 10, pods // REPLICAS))
+        report.add(Row(f"{pods:,} pods of Deployments available, s", whole))
+        report.add(Row("ten times the pods, times as long", whole / tenth, target="about 10"))
+        wait_until_quiet([*plane.processes, *plane.kube.replicas])
+        report.add(Row("writes other than Leases in 15 s at rest", idle_writes(plane), target="0"))
+
+        terns = [plane.schedulers[0], plane.controller_managers[0]]
+        memories = [resident_mebibytes(process) for process in terns]
+        for process in terns:
+            process.stop()
+        peers = [plane.start_scheduler("upstream"), plane.start_controller_manager("upstream")]
+        # They have synced once they have made and placed one more Deployment's pods.
+        deploy(plane, space, range(pods, pods + 1))
+        wait_until_quiet(peers, cores=0.3)
+        for name, memory, peer in zip(("scheduler", "controller manager"), memories, peers, strict=True):
+            report.add(
+                Row(f"{name}'s memory, {pods:,} pods, MiB", memory, resident_mebibytes(peer), "≤ 0.33")
+            )
 
 
 def measure_algorithm(report: Report, nodes: int, pods: int) -> None:
