@@ -1,3 +1,5 @@
+import Bytes
+
 /// Nodes on their way through the filters. Each filter runs over all that are left, in a tight loop.
 struct Candidates: Sendable {
   struct Rejected: Sendable {
@@ -32,9 +34,9 @@ struct Scores: Sendable {
   var totals: [Int]
 
   /// Returns one of the nodes with the highest score.
-  func best(using random: inout some RandomNumberGenerator) -> NodeSlot {
+  func best(using random: inout SplitMix64) -> NodeSlot {
     let highest = totals.max()
-    var remaining = Int.random(in: 0..<totals.count { $0 == highest }, using: &random)
+    var remaining = random.below(totals.count { $0 == highest })
     for position in totals.indices where totals[position] == highest {
       if remaining == 0 { return slots[position] }
       remaining -= 1

@@ -1,3 +1,5 @@
+import Bytes
+
 /// Finds the node on which a pod fits at the least cost to pods of lower priority.
 enum Preemption {
   enum Outcome: Sendable {
@@ -38,7 +40,7 @@ enum Preemption {
 
   static func run(
     _ cycle: inout SchedulingCycle, _ rejected: [Candidates.Rejected], nominatedNode: String,
-    in cluster: inout ClusterState, using random: inout some RandomNumberGenerator
+    in cluster: inout ClusterState, using random: inout SplitMix64
   ) -> Outcome {
     let pod = cycle.pod.info
     guard cycle.pod.constraints.value.mayPreempt else { return forbidden }
@@ -57,7 +59,7 @@ enum Preemption {
     }
     let wanted = max(
       slots.count * cycle.profile.minCandidatePercentage / 100, cycle.profile.minCandidateNodes)
-    let start = Int.random(in: slots.indices, using: &random)
+    let start = random.below(slots.count)
     var best: Candidate?
     var found = 0
     for offset in slots.indices {
