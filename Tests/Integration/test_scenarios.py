@@ -23,8 +23,14 @@ SINCE_1_34 = [
     # After a failed PreFilter, 1.34 reports an internal "not found" in place of the result of preemption.
     r"real '0/3 nodes are available: persistentvolumeclaim \"none\" not found\. not found'",
 ]
-# Where kube-apiserver 1.34 stores something else than Tern's API server.
-OTHER_API_SERVER = []
+# Where kube-apiserver 1.34 stores something other than Tern's API server does.
+OTHER_API_SERVER = [
+    SINCE_1_34[0],
+    # Go writes these as null, and Tern leaves them out.
+    r"\.(lastProbeTime|ports|endpoints): real None, tern nothing",
+    # Upstream's Job without labels shares its template's map, and so gets the labels generated for its pods.
+    r"\.jobs\[\d+\]\.metadata\.labels\.(batch\.kubernetes\.io/)?(controller-uid|job-name): .* tern nothing",
+]
 
 
 def play(components, api_server="tern"):
