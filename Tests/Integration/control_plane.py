@@ -178,9 +178,11 @@ class ControlPlane:
 
     @property
     def api(self):
-        server = self.kube.replicas[0]
-        if getattr(self.clients, "process", None) is not server.process:
+        server, now = self.kube.replicas[0], time.monotonic()
+        # The server closes a connection that has been idle for long.
+        if getattr(self.clients, "process", None) is not server.process or now > self.clients.used + 20:
             self.clients.api, self.clients.process = Client(server), server.process
+        self.clients.used = now
         return self.clients.api
 
     def items(self, path):
