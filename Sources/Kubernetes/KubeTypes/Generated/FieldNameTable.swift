@@ -39,6 +39,7 @@ let fieldNameTable = """
   attachmentMetadata
   audience
   audiences
+  authenticated
   automountServiceAccountToken
   availableReplicas
   averageUtilization
@@ -469,6 +470,7 @@ let fieldNameTable = """
   revision
   revisionHistoryLimit
   role
+  roleRef
   rollingUpdate
   rules
   runAsGroup
@@ -554,6 +556,7 @@ let fieldNameTable = """
   subPath
   subPathExpr
   subdomain
+  subjects
   subresource
   subsets
   succeeded

@@ -10,10 +10,10 @@ package struct IPAddressObject: ResourceView {
   package static let resource = GroupVersionResource(group: "networking.k8s.io", version: "v1", resource: "ipaddresses")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(252, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(302, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: IPAddressSpec { get { storage.value(526, "spec") } set { storage.put("spec", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(303, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: IPAddressSpec { get { storage.value(528, "spec") } set { storage.put("spec", newValue) } }
 }
 
 /// api.networking.v1.IPAddressSpec
@@ -21,7 +21,7 @@ package struct IPAddressSpec: View {
   package static var type: TypeID { TypeID(index: 757) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var parentRef: ParentReference? { get { storage.optional(362, "parentRef") } set { storage.set("parentRef", newValue?.fieldJSON) } }
+  package var parentRef: ParentReference? { get { storage.optional(363, "parentRef") } set { storage.set("parentRef", newValue?.fieldJSON) } }
 }
 
 /// api.networking.v1.ParentReference
@@ -29,10 +29,10 @@ package struct ParentReference: View {
   package static var type: TypeID { TypeID(index: 782) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var group: String { get { storage.value(198, "group") } set { storage.putUnlessZero("group", newValue) } }
-  package var resource: String { get { storage.value(449, "resource") } set { storage.put("resource", newValue) } }
-  package var namespace: String { get { storage.value(319, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
-  package var name: String { get { storage.value(316, "name") } set { storage.put("name", newValue) } }
+  package var group: String { get { storage.value(199, "group") } set { storage.putUnlessZero("group", newValue) } }
+  package var resource: String { get { storage.value(450, "resource") } set { storage.put("resource", newValue) } }
+  package var namespace: String { get { storage.value(320, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
+  package var name: String { get { storage.value(317, "name") } set { storage.put("name", newValue) } }
 }
 
 /// api.networking.v1.ServiceCIDR
@@ -42,11 +42,11 @@ package struct ServiceCIDR: ResourceView {
   package static let resource = GroupVersionResource(group: "networking.k8s.io", version: "v1", resource: "servicecidrs")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(252, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(302, "metadata") } set { storage.put("metadata", newValue) } }
-  package var spec: ServiceCIDRSpec { get { storage.value(526, "spec") } set { storage.put("spec", newValue) } }
-  package var status: ServiceCIDRStatus { get { storage.value(536, "status") } set { storage.put("status", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(303, "metadata") } set { storage.put("metadata", newValue) } }
+  package var spec: ServiceCIDRSpec { get { storage.value(528, "spec") } set { storage.put("spec", newValue) } }
+  package var status: ServiceCIDRStatus { get { storage.value(538, "status") } set { storage.put("status", newValue) } }
 }
 
 /// api.networking.v1.ServiceCIDRSpec
@@ -54,7 +54,7 @@ package struct ServiceCIDRSpec: View {
   package static var type: TypeID { TypeID(index: 786) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var cidrs: [String] { get { storage.value(59, "cidrs") } set { storage.putUnlessZero("cidrs", newValue) } }
+  package var cidrs: [String] { get { storage.value(60, "cidrs") } set { storage.putUnlessZero("cidrs", newValue) } }
 }
 
 /// api.networking.v1.ServiceCIDRStatus
@@ -62,5 +62,5 @@ package struct ServiceCIDRStatus: View {
   package static var type: TypeID { TypeID(index: 787) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var conditions: [Condition] { get { storage.value(78, "conditions") } set { storage.putUnlessZero("conditions", newValue) } }
+  package var conditions: [Condition] { get { storage.value(79, "conditions") } set { storage.putUnlessZero("conditions", newValue) } }
 }

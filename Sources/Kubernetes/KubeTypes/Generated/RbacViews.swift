@@ -8,7 +8,7 @@ package struct AggregationRule: View {
   package static var type: TypeID { TypeID(index: 836) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var clusterRoleSelectors: [LabelSelectorSpec] { get { storage.value(67, "clusterRoleSelectors") } set { storage.putUnlessZero("clusterRoleSelectors", newValue) } }
+  package var clusterRoleSelectors: [LabelSelectorSpec] { get { storage.value(68, "clusterRoleSelectors") } set { storage.putUnlessZero("clusterRoleSelectors", newValue) } }
 }
 
 /// api.rbac.v1.ClusterRole
@@ -18,11 +18,25 @@ package struct ClusterRole: ResourceView {
   package static let resource = GroupVersionResource(group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles")
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var kind: String { get { storage.value(252, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.putUnlessZero("kind", newValue) } }
   package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
-  package var metadata: ObjectMeta { get { storage.value(302, "metadata") } set { storage.put("metadata", newValue) } }
-  package var rules: [PolicyRule] { get { storage.value(468, "rules") } set { storage.putUnlessZero("rules", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(303, "metadata") } set { storage.put("metadata", newValue) } }
+  package var rules: [PolicyRule] { get { storage.value(470, "rules") } set { storage.putUnlessZero("rules", newValue) } }
   package var aggregationRule: AggregationRule? { get { storage.optional(11, "aggregationRule") } set { storage.set("aggregationRule", newValue?.fieldJSON) } }
+}
+
+/// api.rbac.v1.ClusterRoleBinding
+package struct ClusterRoleBinding: ResourceView {
+  package static var type: TypeID { TypeID(index: 838) }
+  package static let groupVersionKind = GroupVersionKind(group: "rbac.authorization.k8s.io", version: "v1", kind: "ClusterRoleBinding")
+  package static let resource = GroupVersionResource(group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterrolebindings")
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.putUnlessZero("kind", newValue) } }
+  package var apiVersion: String { get { storage.value(24, "apiVersion") } set { storage.putUnlessZero("apiVersion", newValue) } }
+  package var metadata: ObjectMeta { get { storage.value(303, "metadata") } set { storage.put("metadata", newValue) } }
+  package var subjects: [Subject] { get { storage.value(554, "subjects") } set { storage.putUnlessZero("subjects", newValue) } }
+  package var roleRef: RoleRef { get { storage.value(468, "roleRef") } set { storage.put("roleRef", newValue) } }
 }
 
 /// api.rbac.v1.PolicyRule
@@ -30,9 +44,30 @@ package struct PolicyRule: View {
   package static var type: TypeID { TypeID(index: 841) }
   package var storage: ViewStorage
   package init(storage: ViewStorage) { self.storage = storage }
-  package var verbs: [String] { get { storage.value(619, "verbs") } set { storage.put("verbs", newValue) } }
+  package var verbs: [String] { get { storage.value(622, "verbs") } set { storage.put("verbs", newValue) } }
   package var apiGroups: [String] { get { storage.value(23, "apiGroups") } set { storage.putUnlessZero("apiGroups", newValue) } }
-  package var resources: [String] { get { storage.value(460, "resources") } set { storage.putUnlessZero("resources", newValue) } }
-  package var resourceNames: [String] { get { storage.value(458, "resourceNames") } set { storage.putUnlessZero("resourceNames", newValue) } }
-  package var nonResourceURLs: [String] { get { storage.value(340, "nonResourceURLs") } set { storage.putUnlessZero("nonResourceURLs", newValue) } }
+  package var resources: [String] { get { storage.value(461, "resources") } set { storage.putUnlessZero("resources", newValue) } }
+  package var resourceNames: [String] { get { storage.value(459, "resourceNames") } set { storage.putUnlessZero("resourceNames", newValue) } }
+  package var nonResourceURLs: [String] { get { storage.value(341, "nonResourceURLs") } set { storage.putUnlessZero("nonResourceURLs", newValue) } }
+}
+
+/// api.rbac.v1.RoleRef
+package struct RoleRef: View {
+  package static var type: TypeID { TypeID(index: 846) }
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var apiGroup: String { get { storage.value(22, "apiGroup") } set { storage.put("apiGroup", newValue) } }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.put("kind", newValue) } }
+  package var name: String { get { storage.value(317, "name") } set { storage.put("name", newValue) } }
+}
+
+/// api.rbac.v1.Subject
+package struct Subject: View {
+  package static var type: TypeID { TypeID(index: 847) }
+  package var storage: ViewStorage
+  package init(storage: ViewStorage) { self.storage = storage }
+  package var kind: String { get { storage.value(253, "kind") } set { storage.put("kind", newValue) } }
+  package var apiGroup: String { get { storage.value(22, "apiGroup") } set { storage.putUnlessZero("apiGroup", newValue) } }
+  package var name: String { get { storage.value(317, "name") } set { storage.put("name", newValue) } }
+  package var namespace: String { get { storage.value(320, "namespace") } set { storage.putUnlessZero("namespace", newValue) } }
 }
