@@ -66,6 +66,9 @@ let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+let nioWebSocket: Target.Dependency = .product(name: "NIOWebSocket", package: "swift-nio")
+let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
+let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let protobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
 let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
@@ -80,6 +83,7 @@ let cModules: [Target] = [
   cLibrary("CAllocator", in: .base, links: [.linkedLibrary("jemalloc", .when(configuration: .release))]),
   cLibrary("CChecksum", in: .base),
   cLibrary("CCrash", in: .base),
+  cLibrary("CLinux", in: .base),
   cLibrary("CScheduling", in: .base),
   // `tern --version` names the commit. As a define of one C file, a new commit recompiles nothing else.
   .target(
@@ -97,10 +101,9 @@ let modules: [Target] = [
   library("Host", in: .base, ["CCrash", logging]),
   library("Metrics", in: .base),
   library("PlantedBugs", in: .base),
+  library("Programs", in: .base, [subprocess, system]),
 
-  library(
-    "HTTP", in: .network,
-    ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
+  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
   library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", deque, nio, nioHTTP1, nioPosix]),
   library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
@@ -110,40 +113,19 @@ let modules: [Target] = [
   library("Configuration", in: .store, ["Host", toml]),
   library("EtcdAPI", in: .store, [protobuf]),
   library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
-  library(
-    "EtcdServer", in: .store,
-    [
-      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile",
-      "Sockets", logging, nio, nioPosix, protobuf,
-    ]),
+  library("EtcdServer", in: .store, ["Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile", "Sockets", logging, nio, nioPosix, protobuf]),
   library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
-  library(
-    "Member", in: .store,
-    [
-      "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft",
-      "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix,
-    ]),
+  library("Member", in: .store, ["Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft", "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix]),
   library("Raft", in: .store, ["PlantedBugs", deque]),
   library("SnapshotFile", in: .store, ["COpenSSL"]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
-  library(
-    "ComponentHost", in: .kubernetes,
-    [
-      "Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
-      "Metrics", "TLS", deque, logging, nio, nioPosix,
-    ]),
-  library(
-    "ControllerRuntime", in: .kubernetes,
-    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
+  library("ComponentHost", in: .kubernetes, ["Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "TLS", deque, logging, nio, nioPosix]),
+  library("ControllerRuntime", in: .kubernetes, ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
   library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
-  library(
-    "KubeClient", in: .kubernetes,
-    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
-  library(
-    "KubeHelpers", in: .kubernetes,
-    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
+  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
+  library("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
@@ -151,191 +133,55 @@ let modules: [Target] = [
   library("Quotas", in: .kubernetes, ["KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
   library("Regex", in: .kubernetes),
 
-  library(
-    "APIServer", in: .apiServer,
-    [
-      "Admission", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient", "Forwarding", "HTTP",
-      "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
-      "Metrics", "PKI", "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore",
-      "WatchCache", logging, nio, nioPosix,
-    ]),
-  library(
-    "Admission", in: .apiServer,
-    [
-      "Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI",
-      "Quotas", "ValidationCore",
-    ]),
+  library("APIServer", in: .apiServer, ["Admission", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient", "Forwarding", "HTTP", "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI", "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache", logging, nio, nioPosix]),
+  library("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "Quotas", "ValidationCore"]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  library(
-    "CustomResources", in: .apiServer,
-    ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
+  library("CustomResources", in: .apiServer, ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
   library("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
   library("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
-  library(
-    "KubeDiscovery", in: .apiServer,
-    ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
+  library("KubeDiscovery", in: .apiServer, ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
   library("KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
   library("Printers", in: .apiServer, ["Conversions", "KubeObject", "KubeSchema", "ValidationCore"]),
-  library(
-    "Registry", in: .apiServer,
-    [
-      "Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch",
-      "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore",
-    ]),
-  library(
-    "ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
-  library(
-    "Strategies", in: .apiServer,
-    [
-      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore",
-      "WorkloadStrategies",
-    ]),
+  library("Registry", in: .apiServer, ["Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore"]),
+  library("ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
+  library("Strategies", in: .apiServer, ["Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore", "WorkloadStrategies"]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
-  library(
-    "WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  library("WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
 
-  library(
-    "BatchControllers", in: .controllers,
-    [
-      "ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "PlantedBugs",
-    ]),
-  library(
-    "CoreControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
-  library(
-    "NetworkControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
-  library(
-    "NodeControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
-  library(
-    "PolicyControllers", in: .controllers,
-    [
-      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "PlantedBugs", "Quotas",
-    ]),
-  library(
-    "Scheduler", in: .controllers,
-    [
-      "Bytes", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "Metrics", "PlantedBugs", heap,
-    ]),
-  library(
-    "StorageControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs"]),
-  library(
-    "WorkloadControllers", in: .controllers,
-    [
-      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "PlantedBugs",
-    ]),
+  library("BatchControllers", in: .controllers, ["ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
+  library("CoreControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
+  library("NetworkControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
+  library("NodeControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
+  library("PolicyControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs", "Quotas"]),
+  library("Scheduler", in: .controllers, ["Bytes", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", heap]),
+  library("StorageControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs"]),
+  library("WorkloadControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
 
-  library(
-    "Kubelet", in: .node,
-    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  library(
-    "SimulatedNodes", in: .node,
-    [
-      "Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
-      "Metrics", deque, heap,
-    ]),
+  library("Kubelet", in: .node, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  library("SimulatedNodes", in: .node, ["Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet", "Metrics", deque, heap]),
 
-  library(
-    "APILoadGenerator", in: .tools,
-    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
-  library(
-    "Backup", in: .tools,
-    [
-      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace",
-      "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
-    ]),
+  library("APILoadGenerator", in: .tools, ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
+  library("Backup", in: .tools, ["Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace", "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf]),
   library("Checkers", in: .tools),
-  library(
-    "ClusterControl", in: .tools,
-    ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
-  library(
-    "ClusterSimulator", in: .tools,
-    [
-      "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes",
-    ]),
-  library(
-    "ControllerSet", in: .tools,
-    [
-      "BatchControllers", "ControllerRuntime", "CoreControllers", "NetworkControllers", "NodeControllers",
-      "PolicyControllers", "StorageControllers", "WorkloadControllers",
-    ]),
-  library(
-    "FailoverTest", in: .tools,
-    [
-      "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
-      protobuf,
-    ]),
-  library(
-    "InMemoryCluster", in: .tools,
-    [
-      "Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery",
-      "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation",
-      deque, heap,
-    ]),
-  library(
-    "LoadGenerator", in: .tools,
-    ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
-  library(
-    "LocalCluster", in: .tools,
-    [
-      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject", "PKI",
-      "TLS", nio, nioPosix,
-    ]),
-  library(
-    "MasterProcess", in: .tools,
-    [
-      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace",
-      "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix,
-    ]),
+  library("ClusterControl", in: .tools, ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
+  library("ClusterSimulator", in: .tools, ["Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes"]),
+  library("ControllerSet", in: .tools, ["BatchControllers", "ControllerRuntime", "CoreControllers", "NetworkControllers", "NodeControllers", "PolicyControllers", "StorageControllers", "WorkloadControllers"]),
+  library("FailoverTest", in: .tools, ["ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix, protobuf]),
+  library("InMemoryCluster", in: .tools, ["Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation", deque, heap]),
+  library("LoadGenerator", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
+  library("LocalCluster", in: .tools, ["APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject", "PKI", "TLS", nio, nioPosix]),
+  library("MasterProcess", in: .tools, ["CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace", "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix]),
   library("Reporting", in: .tools),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
-  library(
-    "Simulator", in: .tools,
-    [
-      "Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft",
-      "WriteAheadLog", heap, logging, nio,
-    ]),
+  library("Simulator", in: .tools, ["Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft", "WriteAheadLog", heap, logging, nio]),
 
-  library(
-    "CommandSupport", in: .commands,
-    ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
-  library(
-    "KubeCommands", in: .commands,
-    [
-      "APILoadGenerator", "APIServer", "BatchControllers", "ClusterControl", "CommandSupport",
-      "ComponentHost", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron",
-      "EtcdClient", "Host", "KubeAccess", "KubeClient", "KubeObject", "LoadBalancer", "LocalCluster",
-      "NetworkControllers", "NodeControllers", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes",
-      "StorageControllers", "TLS", "WorkloadControllers", arguments, logging, nio, nioPosix,
-    ]),
-  library(
-    "SimulateCommands", in: .commands,
-    [
-      "ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands",
-      arguments,
-    ]),
-  library(
-    "StoreCommands", in: .commands,
-    [
-      "Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
-      "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging,
-      nio,
-    ]),
-  executable(
-    "tern",
-    [
-      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands",
-      arguments,
-    ]),
+  library("CommandSupport", in: .commands, ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
+  library("KubeCommands", in: .commands, ["APILoadGenerator", "APIServer", "BatchControllers", "ClusterControl", "CommandSupport", "ComponentHost", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient", "Host", "KubeAccess", "KubeClient", "KubeObject", "LoadBalancer", "LocalCluster", "NetworkControllers", "NodeControllers", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes", "StorageControllers", "TLS", "WorkloadControllers", arguments, logging, nio, nioPosix]),
+  library("SimulateCommands", in: .commands, ["ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands", arguments]),
+  library("StoreCommands", in: .commands, ["Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host", "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging, nio]),
+  executable("tern", ["CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands", arguments]),
   executable("tern-store", ["CAllocator", "CBuildInfo", "CommandSupport", "StoreCommands", arguments]),
 ]
 
@@ -351,93 +197,47 @@ let moduleTests: [Target] = [
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
-  tests(
-    "EtcdServer", in: .store,
-    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
+  tests("EtcdServer", in: .store, ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
   tests("Keyspace", in: .store, ["Bytes", "LMDB"]),
   tests("LMDB", in: .store),
-  tests(
-    "Member", in: .store,
-    ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
+  tests("Member", in: .store, ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
   tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
-  tests(
-    "ComponentHost", in: .kubernetes,
-    [
-      "Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
-      "KubeTypes", "TLS", logging, nio, nioPosix,
-    ]),
-  tests(
-    "ControllerRuntime", in: .kubernetes,
-    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
+  tests("ComponentHost", in: .kubernetes, ["Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "TLS", logging, nio, nioPosix]),
+  tests("ControllerRuntime", in: .kubernetes, ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
   tests("Cron", in: .kubernetes, ["KubeObject"]),
-  tests(
-    "KubeClient", in: .kubernetes,
-    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
+  tests("KubeClient", in: .kubernetes, ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
   tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("KubeSchema", in: .kubernetes),
   tests("KubeTypes", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("Regex", in: .kubernetes),
-  tests(
-    "APIServer", in: .apiServer,
-    ["Bytes", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "ValidationCore"]),
+  tests("APIServer", in: .apiServer, ["Bytes", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "ValidationCore"]),
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
-  tests(
-    "KubeAccess", in: .apiServer,
-    ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),
-  tests(
-    "KubeDiscovery", in: .apiServer,
-    ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
+  tests("KubeAccess", in: .apiServer, ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),
+  tests("KubeDiscovery", in: .apiServer, ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
   tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
   tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
-  tests(
-    "Registry", in: .apiServer,
-    ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
-  tests(
-    "ServiceAllocation", in: .apiServer,
-    ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
-  tests(
-    "Strategies", in: .apiServer,
-    ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  tests("Registry", in: .apiServer, ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
+  tests("ServiceAllocation", in: .apiServer, ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
+  tests("Strategies", in: .apiServer, ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  tests(
-    "BatchControllers", in: .controllers,
-    ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests(
-    "CoreControllers", in: .controllers,
-    ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
-  tests(
-    "NetworkControllers", in: .controllers,
-    ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  tests(
-    "NodeControllers", in: .controllers,
-    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests(
-    "PolicyControllers", in: .controllers,
-    [
-      "ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
-      "KubeTypes",
-    ]),
-  tests(
-    "Scheduler", in: .controllers,
-    ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes", "Metrics"]),
-  tests(
-    "StorageControllers", in: .controllers,
-    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests(
-    "WorkloadControllers", in: .controllers,
-    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("BatchControllers", in: .controllers, ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("CoreControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+  tests("NetworkControllers", in: .controllers, ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  tests("NodeControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("PolicyControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  tests("Scheduler", in: .controllers, ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes", "Metrics"]),
+  tests("StorageControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("WorkloadControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
   tests("Kubelet", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
-  tests(
-    "SimulatedNodes", in: .node,
-    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("SimulatedNodes", in: .node, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
   tests("Checkers", in: .tools),
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
   tests("ClusterSimulator", in: .tools),
@@ -502,6 +302,9 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.0"),
+    .package(url: "https://github.com/apple/swift-system", from: "1.5.0"),
+    // Its default trait brings Foundation.
+    .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.0", traits: []),
     .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
