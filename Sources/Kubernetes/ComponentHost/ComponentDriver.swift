@@ -17,7 +17,7 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   let executor: ComponentExecutor
   private(set) var component: Hosted
   /// Runs after each batch of inputs.
-  var afterInputs: ((Hosted) -> Void)?
+  var afterInputs: ((inout Hosted) -> Void)?
   private let clients: ComponentClients
   /// Nil if the component always leads.
   private let leadership: Leadership?
@@ -95,8 +95,15 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
     let time = executor.time
     followLeadership(at: time)
     for input in inputs { handle(input, at: time) }
-    afterInputs?(component)
+    afterInputs?(&component)
     scheduleTimer()
+  }
+
+  func deliver(_ input: (inout Hosted, ComponentTime) -> [ComponentOutput]) {
+    guard isRunning else { return }
+    let time = executor.time
+    carryOut(input(&component, time), at: time)
+    poll()
   }
 
   private func followLeadership(at time: ComponentTime) {
@@ -131,7 +138,11 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   // MARK: Outputs
 
   private func handle(_ input: ComponentInput, at time: ComponentTime) {
-    for output in component.handle(input, at: time) {
+    carryOut(component.handle(input, at: time), at: time)
+  }
+
+  private func carryOut(_ outputs: [ComponentOutput], at time: ComponentTime) {
+    for output in outputs {
       switch output {
       case .subscribe(let id, let subscription): subscribe(id, subscription)
       case .unsubscribe(let id): reflectors.removeValue(forKey: id)?.stop()

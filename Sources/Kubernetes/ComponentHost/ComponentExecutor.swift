@@ -23,6 +23,11 @@ struct ComponentExecutor: Sendable {
     Task.detached(executorPreference: tasks, operation: body)
   }
 
+  /// Runs the body and its child tasks on the loop, as part of the caller's task.
+  func prefer(_ body: @Sendable () async throws -> Void) async throws {
+    try await withTaskExecutorPreference(tasks, operation: body)
+  }
+
   /// Polls, which is good enough for a shutdown.
   func wait(upTo patience: Duration, until condition: () -> Bool) async {
     let deadline = uptime + patience

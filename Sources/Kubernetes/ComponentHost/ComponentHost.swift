@@ -60,10 +60,35 @@ package struct ComponentHost: Sendable {
 
   /// Runs until the task is cancelled, and then releases the Lease. Throws only if it cannot start.
   package func run<Hosted: Component>(_ component: Hosted) async throws {
+    try await run(component) { _, _ in { await Self.untilCancelled() } }
+  }
+
+  /// Also runs `process`, on the component's thread, to carry out the component's effects. The host stops when
+  /// that returns or throws, which it must do when it is cancelled.
+  package func run<Hosted: HostedComponent>(
+    _ component: Hosted, process: @escaping @Sendable (ComponentLink<Hosted>) async throws -> Void
+  ) async throws {
+    try await run(component) { driver, clients in
+      let (effects, continuation) = AsyncStream.makeStream(of: Hosted.Effect.self)
+      driver.afterInputs = { for effect in $0.takeEffects() { continuation.yield(effect) } }
+      let link = ComponentLink(driver, effects: effects, client: clients.requests)
+      return { try await driver.executor.prefer { try await process(link) } }
+    }
+  }
+
+  /// Prepares the driver before it starts, and returns what runs for as long as the host does.
+  private typealias Lifetime<Hosted: Component> = (ComponentDriver<Hosted>, ComponentClients) ->
+    @Sendable () async throws -> Void
+
+  private static func untilCancelled() async {
+    while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
+  }
+
+  private func run<Hosted: Component>(_ component: Hosted, lifetime: Lifetime<Hosted>) async throws {
     let threads = MultiThreadedEventLoopGroup(numberOfThreads: 2)
     let (work, control) = (ComponentExecutor(threads.next()), ComponentExecutor(threads.next()))
     do {
-      try await run(component, on: work, control: control)
+      try await run(component, on: work, control: control, lifetime: lifetime)
     } catch {
       try? await threads.shutdownGracefully()
       throw error
@@ -74,13 +99,14 @@ package struct ComponentHost: Sendable {
   }
 
   private func run<Hosted: Component>(
-    _ component: Hosted, on work: ComponentExecutor, control: ComponentExecutor
+    _ component: Hosted, on work: ComponentExecutor, control: ComponentExecutor, lifetime: Lifetime<Hosted>
   ) async throws {
     let metrics = ClientMetrics(server: options.config.servers[0])
     let leadership = options.election.map { _ in Leadership() }
+    let clients = try ComponentClients(options, on: work.loop, metrics: metrics)
     let driver = ComponentDriver(
-      component, clients: try ComponentClients(options, on: work.loop, metrics: metrics), executor: work,
-      leadership: leadership, logger: logger)
+      component, clients: clients, executor: work, leadership: leadership, logger: logger)
+    let body = lifetime(driver, clients)
     let timeout = (options.election?.renewDeadline ?? .seconds(20)) / 2
     let controlClients = try ComponentClients(
       election: options, timeout: timeout, on: control.loop, metrics: metrics)
@@ -109,13 +135,15 @@ package struct ComponentHost: Sendable {
         election.start()
       }
     }
-    while !Task.isCancelled { try? await Task.sleep(for: .seconds(3600)) }
+    var failure: (any Error)?
+    do { try await body() } catch { failure = error is CancellationError ? nil : error }
 
     await work.run { await driver.stop(waitingUpTo: Self.drainTime) }
     if let election { await control.run { await Self.resign(election) } }
     await work.run { await driver.close(waitingUpTo: Self.drainTime) }
     controlClients.close()
     await server?.drain(deadline: .now() + .milliseconds(100))
+    if let failure { throw failure }
   }
 
   private static func resign(_ election: ComponentDriver<LeaderElection>) async {

@@ -40,10 +40,21 @@ struct ComponentProcess {
   }
 
   func run(_ component: some Component) async throws {
+    try await run { try await $0.run(component) }
+  }
+
+  /// `process` carries out the component's effects.
+  func run<Hosted: HostedComponent>(
+    _ component: Hosted, process: @escaping @Sendable (ComponentLink<Hosted>) async throws -> Void
+  ) async throws {
+    try await run { try await $0.run(component, process: process) }
+  }
+
+  private func run(on hosting: @escaping @Sendable (ComponentHost) async throws -> Void) async throws {
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
     let host = ComponentHost(options, logger: logger)
     logger.info("connecting to \(options.config.servers.map(\.description).joined(separator: ", "))")
-    try await daemon.run(logger: logger) { try await host.run(component) }
+    try await daemon.run(logger: logger) { try await hosting(host) }
   }
 }

@@ -1,10 +1,15 @@
-internal import ControllerRuntime
-internal import KubeClient
+package import ControllerRuntime
+package import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 
 extension KubeClient {
+  /// Sends a request for code that is not a component.
+  package func perform(_ request: APIRequest) async -> APIResponse {
+    await perform(request, counting: ClientMetrics(server: servers[0]))
+  }
+
   func perform(_ request: APIRequest, counting metrics: ClientMetrics) async -> APIResponse {
     do throws(APIStatus) {
       let call = HTTPForm(request)

@@ -1,0 +1,32 @@
+package import ControllerRuntime
+package import KubeClient
+package import NIOCore
+
+/// Connects a running `HostedComponent` with the I/O of its process. It can be used from any thread.
+package struct ComponentLink<Hosted: HostedComponent>: Sendable {
+  /// In the order in which they were decided, for one consumer. It ends when that is cancelled.
+  package let effects: AsyncStream<Hosted.Effect>
+  /// The component's connection to the API servers, for requests of the process.
+  package let client: KubeClient
+  private let driver: ComponentDriver<Hosted>
+
+  init(_ driver: ComponentDriver<Hosted>, effects: AsyncStream<Hosted.Effect>, client: KubeClient) {
+    self.driver = driver
+    self.effects = effects
+    self.client = client
+  }
+
+  /// The component's thread.
+  package var loop: any EventLoop { driver.executor.loop }
+
+  /// Gives the component an input of its own kind. Inputs arrive in the order in which they were sent.
+  package func send(_ input: @escaping @Sendable (inout Hosted, ComponentTime) -> [ComponentOutput]) {
+    loop.execute { driver.deliver(input) }
+  }
+
+  package func read<Value: Sendable>(
+    _ value: @escaping @Sendable (Hosted, ComponentTime) -> Value
+  ) async -> Value {
+    await driver.executor.run { value(driver.component, driver.executor.time) }
+  }
+}
