@@ -17,6 +17,14 @@ package struct Kubelet: Sendable {
     package var leasePhase = 0.0
     /// Without this, only warnings become Events.
     package var recordsNormalEvents = true
+    /// The runtime only pretends to run containers. It reports neither its status nor its pods, has no volumes to
+    /// set up, cannot resize, and supports everything else.
+    package var isSimulated = false
+    package var evictionThresholds = EvictionThreshold.defaults
+    /// For how long a pressure condition outlasts the shortage.
+    package var pressureTransitionPeriod = Duration.seconds(300)
+    /// Names, or prefixes that end in `*`, of the sysctls that pods may set beside the safe ones.
+    package var allowedUnsafeSysctls: [String] = []
 
     package init() {}
   }
@@ -24,10 +32,18 @@ package struct Kubelet: Sendable {
   package enum Input: Sendable {
     /// The Node, or nil if the API has none. Nothing is registered before the first of these.
     case node(Node?)
-    /// All pods that are bound to the node.
+    /// All pods that are bound to the node. A kubelet without an API server is given an empty list once.
     case pods([Pod])
     case podChanged(Pod)
     case podRemoved(uid: String)
+    /// All manifests of the static pod directory, with the API's defaults. Without one, an empty list once.
+    case staticPods([Pod])
+    /// All pods of which the runtime or the disk has anything. No call is made before the first of these.
+    case runtimePods([RuntimePod])
+    case runtimeStatus(RuntimeStatus)
+    /// Evictions are decided on each of these.
+    case usage(ResourceUsage)
+    case images([RuntimeImage])
     case runtimeResult(RuntimeResult)
     /// The runtime's state of a pod has changed without a call, as when a container has exited.
     case runtimeChanged(podUID: String, PodRuntimeState)
@@ -73,6 +89,8 @@ package struct Kubelet: Sendable {
   package var isRegistered: Bool { registration.node != nil }
   package var podCIDRs: [CIDR] { registration.podCIDRs }
   package var podCount: Int { entries.count }
+  /// The pods of the API and the static ones, with the status that they have here.
+  package var pods: [Pod] { entries.sorted { $0.key < $1.key }.map(\.value.worker.pod) }
 
   package mutating func handle(_ input: Input, at time: ComponentTime, _ effects: inout KubeletEffects) {
     switch input {
@@ -88,6 +106,8 @@ package struct Kubelet: Sendable {
       observe(pod, at: time, &effects)
     case .podRemoved(let uid):
       step(uid, at: time, &effects) { entry, _ in entry.worker.remove() }
+    case .staticPods, .runtimePods, .runtimeStatus, .usage, .images:
+      break
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { $0.worker.receive(result, &$1) }
     case .runtimeChanged(let uid, let state):
@@ -196,7 +216,9 @@ package struct Kubelet: Sendable {
     var actions = PodActions(podUID: uid, at: time)
     change(&entry, &actions)
     entry.worker.step(podCIDRs: podCIDRs, mayStart: entry.volumes.isComplete, &actions)
-    effects.calls += actions.calls
+    effects.calls += actions.calls.map {
+      RuntimeCall(pod: entry.worker.pod, container: $0.container, operation: $0.operation)
+    }
     for event in actions.events where event.type == .warning || settings.recordsNormalEvents {
       var recorded = RecordedEvent(
         entry.worker.pod, event.type, reason: event.reason, message: event.message, source: "kubelet")

@@ -20,6 +20,8 @@ package struct KubeletEffects: Sendable {
   /// The host delivers `.timer` at these uptimes. Timers are never cancelled.
   package var timers: [(task: KubeletTask, uptime: Duration)] = []
   package var events: [RecordedEvent] = []
+  /// The disk is short of space, so all images that no container uses are to be removed.
+  package var reclaimImages = false
   package var logs: [(level: LogLevel, message: String)] = []
 
   package init() {}

@@ -41,6 +41,7 @@ extension SimulatedNodes {
         ($0.kubeletVersion, $0.containerRuntimeVersion) = ("v1.36.0+tern", "simulated://1")
       }
       var settings = Kubelet.Settings()
+      settings.isSimulated = true
       settings.leaseDuration = leaseDuration
       settings.leasePhase = Double(number - firstIndex) / Double(count)
       settings.recordsNormalEvents = recordsNormalEvents

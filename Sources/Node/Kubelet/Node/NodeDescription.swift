@@ -15,14 +15,47 @@ package struct NodeDescription: Sendable {
 
   package var name: String
   package var address: IPAddress
+  /// The address of the other family, on a dual-stack node.
+  package var secondaryAddress: IPAddress?
+  /// Of the kubelet's HTTPS API. 0 if it has none.
+  package var port = 0
+  /// A cloud controller manager initializes the Node and owns its addresses.
+  package var usesExternalCloudProvider = false
+  /// The operator has chosen the addresses, so the cloud provider is told to keep them.
+  package var hasProvidedAddress = false
+  /// They are set only when the Node is created.
+  package var taints: [Taint] = []
+  /// The features of the host (KEP-5328), such as `ExtendWebSocketsToKubelet`. The core adds its own.
+  package var declaredFeatures: [String] = []
   /// In addition to the host name, the operating system and the architecture.
   package var labels: FieldMap<String> = [:]
+  /// `pods` is the greatest number of pods.
   package var capacity: FieldMap<Quantity> = [:]
+  /// What pods may use of a resource, where that is less than its capacity.
+  package var allocatable: FieldMap<Quantity> = [:]
   package var info = NodeSystemInfo()
 
   package init(name: String, address: IPAddress) {
     self.name = name
     self.address = address
+  }
+
+  package var addresses: [IPAddress] { [address] + (secondaryAddress.map { [$0] } ?? []) }
+
+  /// Sets `allocatable` for every resource: its capacity, less what is reserved and what eviction keeps free.
+  package mutating func setAllocatable(reserved: FieldMap<Quantity> = [:], thresholds: [EvictionThreshold]) {
+    let signals: [String: EvictionThreshold.Signal] = ["memory": .memory, "ephemeral-storage": .nodeBytes]
+    allocatable = capacity
+    for (resource, total) in capacity {
+      var rest = total - (reserved[resource] ?? Quantity(0))
+      if let threshold = thresholds.first(where: { $0.signal == signals[resource] }) {
+        rest = rest - Quantity(Int64(threshold.value(capacity: Int(total.value))))
+      }
+      for (name, pages) in capacity where resource == "memory" && name.hasPrefix("hugepages-") {
+        rest = rest - pages
+      }
+      allocatable[resource] = rest.sign < 0 ? Quantity(0) : rest
+    }
   }
 
   var allLabels: FieldMap<String> {

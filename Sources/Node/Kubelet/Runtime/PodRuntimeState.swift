@@ -30,12 +30,28 @@ package struct ContainerInstance: Equatable, Sendable {
   package struct Exit: Equatable, Sendable {
     package var code: Int
     package var reason: String
+    /// The runtime's own message, followed by the container's termination message.
+    package var message: String
     package var finishedAt: Timestamp
 
-    package init(code: Int, reason: String? = nil, finishedAt: Timestamp) {
+    package init(code: Int, reason: String? = nil, message: String = "", finishedAt: Timestamp) {
       self.code = code
       self.reason = reason ?? (code == 0 ? "Completed" : "Error")
+      self.message = message
       self.finishedAt = finishedAt
+    }
+  }
+
+  /// Whom the first process runs as.
+  package struct User: Equatable, Sendable {
+    package var uid: Int
+    package var gid: Int
+    package var supplementalGroups: [Int]
+
+    package init(uid: Int, gid: Int, supplementalGroups: [Int]) {
+      self.uid = uid
+      self.gid = gid
+      self.supplementalGroups = supplementalGroups
     }
   }
 
@@ -49,6 +65,8 @@ package struct ContainerInstance: Equatable, Sendable {
   package var imageID: String
   package var startedAt: Timestamp?
   package var exit: Exit?
+  /// Nil if the runtime does not tell.
+  package var user: User?
   /// A runtime that simulates containers can declare one unready, whatever its probes say.
   package var isServing = true
 

@@ -52,7 +52,7 @@ struct SimulatedRuntime: Sendable {
 
   mutating func perform(_ call: RuntimeCall, at time: ComponentTime, _ effects: inout Effects) {
     var found = pods.removeValue(forKey: call.podUID)
-    if case .runSandbox(let pod, _, _) = call.operation { found = found ?? SimulatedPod(pod) }
+    if case .runSandbox = call.operation { found = found ?? SimulatedPod(call.pod) }
     guard var pod = found else {
       return effects.inputs.append(.runtimeResult(RuntimeResult(call, state: PodRuntimeState())))
     }
@@ -84,12 +84,12 @@ struct SimulatedRuntime: Sendable {
     -> String?
   {
     switch call.operation {
-    case .inspect:
+    case .inspect, .setUpVolumes, .tearDownVolumes, .findImage, .resize:
       break
-    case .runSandbox(let spec, let attempt, let podCIDRs):
+    case .runSandbox(let attempt, _, let podCIDRs):
       return runSandbox(
         of: &pod, attempt: attempt,
-        ranges: spec.spec.hostNetwork ? [] : podCIDRs.isEmpty ? [ownRange] : podCIDRs)
+        ranges: call.pod.spec.hostNetwork ? [] : podCIDRs.isEmpty ? [ownRange] : podCIDRs)
     case .stopSandbox, .removeSandboxes:
       for index in pod.state.containers.indices where pod.state.containers[index].isRunning {
         pod.state.containers[index].exit = ContainerInstance.Exit(
@@ -102,7 +102,7 @@ struct SimulatedRuntime: Sendable {
       if case .removeSandboxes = call.operation { pod.state = PodRuntimeState() }
     case .pullImage(let container):
       return ImageName(container.image).pullError
-    case .createContainer(let container, let sandboxID, let attempt):
+    case .createContainer(let container, let sandboxID, let attempt, _):
       pod.state.containers.append(
         pod.instance(of: container.name, image: container.spec.image, sandboxID: sandboxID, attempt: attempt))
     case .startContainer(let id):
