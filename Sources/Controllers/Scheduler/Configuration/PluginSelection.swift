@@ -1,6 +1,8 @@
+import ComponentConfig
+
 /// The plugins that a profile enables at each extension point, with their weights.
 struct PluginSelection {
-  private typealias Failure = SchedulerConfigurationError
+  private typealias Failure = ConfigurationFieldError
 
   /// Keeps the sum of weighted scores far from overflowing.
   private static let largestWeight = 1_000_000
@@ -8,7 +10,7 @@ struct PluginSelection {
   private var enabled: [ExtensionPoint: [Plugin: Int]] = [:]
 
   /// `multiPoint` changes the defaults for all extension points, and each point's own lists change the result.
-  init(_ field: ConfigurationField) throws(SchedulerConfigurationError) {
+  init(_ field: ConfigurationField) throws(ConfigurationFieldError) {
     try field.allow(ExtensionPoint.allCases.map(\.rawValue))
     var common: [Plugin: Int] = [:]
     for plugin in Plugin.allCases { common[plugin] = plugin.defaultWeight }
@@ -27,7 +29,7 @@ struct PluginSelection {
 
   func weight(of plugin: Plugin) -> Int { enabled[.score]?[plugin] ?? 0 }
 
-  static func plugin(named field: ConfigurationField) throws(SchedulerConfigurationError) -> Plugin {
+  static func plugin(named field: ConfigurationField) throws(ConfigurationFieldError) -> Plugin {
     let name = try field.required(field.string())
     guard let plugin = Plugin.allCases.first(where: { $0.name == name }) else {
       let known = Plugin.allCases.map(\.name).sorted().joined(separator: ", ")

@@ -1,3 +1,4 @@
+package import ComponentConfig
 import KubeObject
 
 /// A `KubeSchedulerConfiguration` of `kubescheduler.config.k8s.io/v1`.
@@ -28,12 +29,12 @@ package struct SchedulerConfiguration: Sendable {
   package init() {}
 
   /// Reads the YAML or JSON of a configuration file.
-  package init(parsing bytes: [UInt8]) throws(SchedulerConfigurationError) {
+  package init(parsing bytes: [UInt8]) throws(ConfigurationFieldError) {
     let root: ConfigurationField
     do {
       root = ConfigurationField(value: try YAML.parse(bytes))
     } catch {
-      throw SchedulerConfigurationError(description: error.message)
+      throw ConfigurationFieldError(description: error.message)
     }
     // The last four tune what kube-scheduler has and this scheduler does not. They are accepted and have no effect.
     try root.allow([
@@ -57,7 +58,7 @@ package struct SchedulerConfiguration: Sendable {
     profiles.firstIndex { $0.name == (name.isEmpty ? "default-scheduler" : name) }
   }
 
-  private mutating func readLeaderElection(_ field: ConfigurationField) throws(SchedulerConfigurationError) {
+  private mutating func readLeaderElection(_ field: ConfigurationField) throws(ConfigurationFieldError) {
     try field.allow([
       "leaderElect", "leaseDuration", "renewDeadline", "retryPeriod", "resourceLock", "resourceName",
       "resourceNamespace",
@@ -69,15 +70,14 @@ package struct SchedulerConfiguration: Sendable {
       resourceName: field["resourceName"].string(), resourceNamespace: field["resourceNamespace"].string())
   }
 
-  private mutating func readClientConnection(_ field: ConfigurationField) throws(SchedulerConfigurationError)
-  {
+  private mutating func readClientConnection(_ field: ConfigurationField) throws(ConfigurationFieldError) {
     try field.allow(["kubeconfig", "qps", "burst", "contentType", "acceptContentTypes"])
     clientConnection = try ClientConnection(
       kubeconfig: field["kubeconfig"].string().flatMap { $0.isEmpty ? nil : $0 }, qps: field["qps"].number(),
       burst: field["burst"].integer(in: 0...Int(Int32.max)))
   }
 
-  private mutating func readBackoff(_ root: ConfigurationField) throws(SchedulerConfigurationError) {
+  private mutating func readBackoff(_ root: ConfigurationField) throws(ConfigurationFieldError) {
     initialBackoff = .seconds(try root["podInitialBackoffSeconds"].integer(in: 1...86400) ?? 1)
     maxBackoff = .seconds(try root["podMaxBackoffSeconds"].integer(in: 1...86400) ?? 10)
     guard maxBackoff >= initialBackoff else {
@@ -86,7 +86,7 @@ package struct SchedulerConfiguration: Sendable {
   }
 
   private mutating func readProfiles(_ list: ConfigurationField, percentage: Int)
-    throws(SchedulerConfigurationError)
+    throws(ConfigurationFieldError)
   {
     let fields = try list.elements()
     profiles = []

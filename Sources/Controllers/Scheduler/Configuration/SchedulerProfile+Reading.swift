@@ -1,12 +1,13 @@
+import ComponentConfig
 import KubeHelpers
 import KubeObject
 import KubeTypes
 
 extension SchedulerProfile {
-  private typealias Failure = SchedulerConfigurationError
+  private typealias Failure = ConfigurationFieldError
 
   /// - Parameter percentage: The `percentageOfNodesToScore` for profiles that have none.
-  init(_ field: ConfigurationField, percentage: Int) throws(SchedulerConfigurationError) {
+  init(_ field: ConfigurationField, percentage: Int) throws(ConfigurationFieldError) {
     self.init()
     try field.allow(["schedulerName", "percentageOfNodesToScore", "plugins", "pluginConfig"])
     name = try field["schedulerName"].string() ?? name

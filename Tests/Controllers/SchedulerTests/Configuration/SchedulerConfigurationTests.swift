@@ -1,3 +1,4 @@
+import ComponentConfig
 import InMemoryCluster
 import Testing
 
@@ -86,7 +87,7 @@ import Testing
     ),
   ])
   func mistakesAreNamed(yaml: String, message: String) {
-    let error = #expect(throws: SchedulerConfigurationError.self) { try configuration(yaml) }
+    let error = #expect(throws: ConfigurationFieldError.self) { try configuration(yaml) }
 
     #expect(error?.description.contains(message) == true)
   }

@@ -1,3 +1,4 @@
+import ComponentConfig
 import ControllerRuntime
 import InMemoryCluster
 import KubeHelpers
@@ -8,7 +9,7 @@ import Scheduler
 
 let configurationHeader = "apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n"
 
-func configuration(_ yaml: String) throws(SchedulerConfigurationError) -> SchedulerConfiguration {
+func configuration(_ yaml: String) throws(ConfigurationFieldError) -> SchedulerConfiguration {
   try SchedulerConfiguration(parsing: Array((configurationHeader + yaml).utf8))
 }
 
