@@ -71,7 +71,9 @@ package struct ComponentHost: Sendable {
     try await run(component) { driver, clients in
       let (effects, continuation) = AsyncStream.makeStream(of: Hosted.Effect.self)
       driver.afterInputs = { for effect in $0.takeEffects() { continuation.yield(effect) } }
-      let link = ComponentLink(driver, effects: effects, client: clients.requests)
+      let link = ComponentLink(driver, effects: effects, client: clients.requests) {
+        await metricsPage(driver, clients.metrics, nil)
+      }
       return { try await driver.executor.prefer { try await process(link) } }
     }
   }

@@ -8,12 +8,18 @@ package struct ComponentLink<Hosted: HostedComponent>: Sendable {
   package let effects: AsyncStream<Hosted.Effect>
   /// The component's connection to the API servers, for requests of the process.
   package let client: KubeClient
+  /// Returns the page for `/metrics`, for a process that serves it itself.
+  package let metrics: @Sendable () async -> [UInt8]
   private let driver: ComponentDriver<Hosted>
 
-  init(_ driver: ComponentDriver<Hosted>, effects: AsyncStream<Hosted.Effect>, client: KubeClient) {
+  init(
+    _ driver: ComponentDriver<Hosted>, effects: AsyncStream<Hosted.Effect>, client: KubeClient,
+    metrics: @escaping @Sendable () async -> [UInt8]
+  ) {
     self.driver = driver
     self.effects = effects
     self.client = client
+    self.metrics = metrics
   }
 
   /// The component's thread.
