@@ -33,9 +33,37 @@ struct WebSocketFramesTests {
     }
   }
 
-  @Test("given a frame without a mask or a long ping, when it is read, then it is refused")
+  @Test(
+    "given a message in fragments around a ping, when it comes in pieces of any size, then it is unmasked")
+  func messages() throws {
+    func frame(_ first: UInt8, _ text: String) -> [UInt8] {
+      let mask: [UInt8] = [1, 2, 4, 8]
+      let payload: [UInt8] = text.utf8.enumerated().map { $1 ^ mask[$0 % 4] }
+      return [first, 0x80 | UInt8(payload.count)] + mask + payload
+    }
+    let frames = [
+      frame(0x02, "a message that is long"), frame(0x89, "?"), frame(0x80, " enough"), frame(0x82, ""),
+      frame(0x81, "next"), frame(0x88, ""), frame(0x81, "too late"),
+    ]
+    let all = Array(frames.joined())
+    for size in 1...all.count {
+      var reader = WebSocketReader()
+      var text = ""
+      for start in stride(from: 0, to: all.count, by: size) {
+        _ = try reader.read(Array(all[start...].prefix(size))) {
+          text += String(decoding: $0.bytes, as: UTF8.self) + ($0.endsMessage ? "|" : "")
+        }
+      }
+      #expect(text == "a message that is long enough||next|")
+    }
+  }
+
+  @Test("given a frame that RFC 6455 forbids, when it is read, then it is refused")
   func refusals() {
-    let frames: [[UInt8]] = [[0x81, 0x00], [0x89, 0xFE]]
+    let frames: [[UInt8]] = [
+      [0x81, 0x00], [0x89, 0xFE], [0x09, 0x80], [0xC1, 0x80], [0x83, 0x80], [0x80, 0x80, 0, 0, 0, 0],
+      [0x01, 0x80, 0, 0, 0, 0, 0x81, 0x80, 0, 0, 0, 0],
+    ]
     for frame in frames {
       var reader = WebSocketReader()
       let found = try? reader.read(frame)

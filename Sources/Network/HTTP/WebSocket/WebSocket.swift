@@ -1,8 +1,7 @@
 internal import Bytes
 internal import COpenSSL
 
-/// A client's wish for a WebSocket (RFC 6455), for answers that only go one way: of what the client sends, pings
-/// and the closing are heeded and the rest is dropped.
+/// A client's request for a WebSocket (RFC 6455).
 package struct WebSocket: Sendable {
   package enum Message: Sendable {
     case text([UInt8])
@@ -25,26 +24,35 @@ package struct WebSocket: Sendable {
     }
   }
 
-  /// A streamed answer as messages: `first`, then those that `messages` makes of each write. Other answers, as
-  /// refusals, stay what they are.
-  package func carry(
-    _ response: WebResponse, protocol chosen: String?, first: Message? = nil,
-    _ messages: @escaping @Sendable ([UInt8]) -> [Message]
+  /// Completes the handshake and runs `session`. The close frame says whether it has thrown.
+  package func accept(
+    protocol chosen: String?, _ session: @escaping @Sendable (WebSocketConnection) async throws -> Void
   ) -> WebResponse {
-    guard case .stream(200, _, let produce) = response else { return response }
     var headers: WebHeaders = [
       "upgrade": "websocket", "connection": "Upgrade", "sec-websocket-accept": proof,
     ]
     headers["sec-websocket-protocol"] = chosen
     return .tunnel(status: 101, headers: headers) { tunnel in
-      if let first { try? await tunnel.write(WebSocketFrame.of(first)) }
-      let isWell = await withTaskGroup(of: Bool.self) { group in
-        group.addTask { (try? await produce(MessageWriter(tunnel: tunnel, messages: messages))) != nil }
-        group.addTask { (try? await Self.listen(tunnel)) != nil }
-        defer { group.cancelAll() }
-        return await group.next() ?? false
-      }
+      let isWell = (try? await session(WebSocketConnection(tunnel: tunnel))) != nil
       try await tunnel.write(WebSocketFrame.closing(isWell: isWell))
+    }
+  }
+
+  /// Sends a streamed response as messages: `first`, then those that `messages` makes of each write. The client's
+  /// messages are dropped. Other responses, such as errors, stay what they are.
+  package func carry(
+    _ response: WebResponse, protocol chosen: String?, first: Message? = nil,
+    _ messages: @escaping @Sendable ([UInt8]) -> [Message]
+  ) -> WebResponse {
+    guard case .stream(200, _, let produce) = response else { return response }
+    return accept(protocol: chosen) { connection in
+      if let first { try? await connection.send([first]) }
+      try await withThrowingTaskGroup(of: Void.self) { group in
+        group.addTask { try await produce(MessageWriter(connection: connection, messages: messages)) }
+        group.addTask { try await connection.receive { _ in } }
+        defer { group.cancelAll() }
+        try await group.next()
+      }
     }
   }
 
@@ -56,23 +64,10 @@ package struct WebSocket: Sendable {
     return Base64.encode(digest)
   }
 
-  /// Until the client closes. Throws when it breaks the protocol.
-  private static func listen(_ tunnel: WebTunnel) async throws {
-    var reader = WebSocketReader()
-    while let bytes = try await tunnel.read() {
-      for control in try reader.read(bytes) {
-        guard case .ping(let payload) = control else { return }
-        try await tunnel.write(WebSocketFrame.pong(payload))
-      }
-    }
-  }
-
   private struct MessageWriter: WebWriter {
-    let tunnel: WebTunnel
+    let connection: WebSocketConnection
     let messages: @Sendable ([UInt8]) -> [Message]
 
-    func write(_ bytes: [UInt8]) async throws {
-      try await tunnel.write(messages(bytes).flatMap(WebSocketFrame.of))
-    }
+    func write(_ bytes: [UInt8]) async throws { try await connection.send(messages(bytes)) }
   }
 }
