@@ -3,6 +3,7 @@ package import KubeObject
 internal import KubeSchema
 package import NIOCore
 package import PKI
+internal import RemoteCommand
 internal import Synchronization
 package import TLS
 
@@ -61,7 +62,8 @@ package final class Forwarder: Sendable {
     return WebClient(group: group, options: made)
   }
 
-  private func client(_ backend: Backend) -> WebClient {
+  /// Returns the client that has the right credentials for a backend.
+  package func client(_ backend: Backend) -> WebClient {
     switch backend.trust {
     case .kubelet: kubelets.withLock { $0.verified }
     case .unverifiedKubelet: kubelets.withLock { $0.unverified }
@@ -127,10 +129,12 @@ package final class Forwarder: Sendable {
   private func stream(
     _ kind: KubeletStream, _ request: WebRequest, _ pod: JSONValue, _ query: [QueryItem], _ node: NodeReader
   ) async throws(APIStatus) -> WebResponse {
-    let target = try kind.target(pod, RequestQuery(items: query))
-    let backend = try Backend.kubelet(of: try await node(try KubeletStream.nodeName(of: pod)), options)
+    let query = RequestQuery(items: query)
+    let target = try kind.target(pod, query)
+    let node = try await node(try KubeletStream.nodeName(of: pod))
+    let backend = try Backend.kubelet(of: node, options)
     guard Self.isUpgrade(request) else { throw .badRequest("Upgrade request required") }
-    return try await tunnel(request, to: backend, target)
+    return try await tunnel(request, to: backend, target, kind.translation(of: request, query, for: node))
   }
 
   // MARK: What runs in the cluster
@@ -169,9 +173,13 @@ package final class Forwarder: Sendable {
       throw .serviceUnavailable("error trying to reach service: \(DialFailure.text(error, backend))")
     }
     var responseHeaders = ForwardedHeaders.ofResponse(response.headers)
+    let rewrite: (String) -> String = {
+      ProxyPath.rewritten($0, prefix: prefix, backend: backend.address, asked: request.authority)
+    }
     if let location = responseHeaders["location"] {
-      responseHeaders["location"] = ProxyPath.rewritten(
-        location, prefix: prefix, backend: backend.address, asked: request.authority)
+      responseHeaders["location"] = rewrite(location)
+    } else if request.method != "HEAD", ProxiedPage.isRewritable(response) {
+      return try await ProxiedPage.response(response, headers: responseHeaders, rewrite: rewrite)
     }
     return Self.streamed(response, status: response.status, headers: responseHeaders)
   }
@@ -183,23 +191,23 @@ package final class Forwarder: Sendable {
       && request.headers.has("connection", token: "upgrade")
   }
 
-  /// Both ends agree on what they speak: WebSocket or SPDY/3.1 with the protocols of their streams. Here it
-  /// is bytes.
+  /// Without a `translation`, both ends agree on a protocol and only bytes pass through here.
   private func tunnel(
-    _ request: WebRequest, to backend: Backend, _ target: String
+    _ request: WebRequest, to backend: Backend, _ target: String, _ translation: StreamTranslation? = nil
   ) async throws(APIStatus) -> WebResponse {
+    var outbound = WebClientRequest(
+      method: request.method, host: backend.host, port: backend.port, secure: backend.secure, path: target,
+      headers: ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true))
+    translation?.rewrite(&outbound)
     let upgrade: (response: WebClientResponse, tunnel: WebTunnel?)
     do {
-      upgrade = try await client(backend).tunnel(
-        WebClientRequest(
-          method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
-          path: target,
-          headers: ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true)))
+      upgrade = try await client(backend).tunnel(outbound)
     } catch {
       throw .unspecified("error dialing backend: \(DialFailure.text(error, backend))")
     }
     let response = upgrade.response
     if let other = upgrade.tunnel {
+      if let translation { return await translation.response(server: other, headers: response.headers) }
       return .tunnel(status: 101, headers: response.headers) { await $0.join(other) }
     }
     guard response.status >= 400 else {

@@ -4,12 +4,17 @@ package import TLS
 
 /// How an API server reaches the kubelets of its nodes.
 package struct ForwardingOptions: Sendable {
+  /// Every type there is. Upstream begins with the host name, which on most networks does not resolve.
+  package static let defaultAddressTypes = [
+    "InternalIP", "Hostname", "InternalDNS", "ExternalDNS", "ExternalIP",
+  ]
+
   /// --kubelet-certificate-authority; nil: any certificate is taken, as upstream does.
   package var kubeletCAs: [Certificate]?
   /// --kubelet-client-certificate: whom a kubelet sees.
   package var kubeletIdentity: TLSIdentity?
   /// --kubelet-preferred-address-types: the first that a node has is used.
-  package var addressTypes = ["Hostname", "InternalDNS", "InternalIP", "ExternalDNS", "ExternalIP"]
+  package var addressTypes = Self.defaultAddressTypes
   /// Of nodes that don't tell theirs.
   package var kubeletPort = 10250
   package var connectTimeout: TimeAmount = .seconds(30)

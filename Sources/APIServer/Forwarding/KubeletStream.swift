@@ -1,4 +1,6 @@
+internal import HTTP
 internal import KubeObject
+internal import RemoteCommand
 
 /// The conversations with a container or pod that a kubelet offers to those who upgrade their connection.
 enum KubeletStream {
@@ -29,6 +31,19 @@ enum KubeletStream {
       if !ports.isEmpty { items.append(("port", ports.joined(separator: ","))) }
     }
     return items.isEmpty ? place : place + "?" + RequestQuery.encode(items)
+  }
+
+  /// Returns nil if the request can be relayed as it is: its protocol is one that runtimes speak, or the node
+  /// translates it itself.
+  func translation(of request: WebRequest, _ query: RequestQuery, for node: JSONValue) -> StreamTranslation? {
+    guard !node.strings(at: "status", "declaredFeatures").contains(StreamTranslation.nodeFeature) else {
+      return nil
+    }
+    if self == .portForward { return StreamTranslation(portForward: request) }
+    let options = StreamOptions(
+      stdin: query.flag("stdin"), stdout: query.flag("stdout"), stderr: query.flag("stderr"),
+      tty: query.flag("tty"))
+    return StreamTranslation(command: request, options: options)
   }
 
   static func nodeName(of pod: JSONValue) throws(APIStatus) -> String {

@@ -20,9 +20,9 @@ struct BackendTests {
   func kubelet() throws {
     var options = ForwardingOptions()
     let byName = Backend(secure: true, host: "node-one", port: 10250, trust: .kubelet)
-    #expect(try Backend.kubelet(of: node, options) == byName)
-    options.addressTypes = ["InternalIP"]
     #expect(try Backend.kubelet(of: node, options).host == "10.0.0.4")
+    options.addressTypes = ["Hostname", "InternalIP"]
+    #expect(try Backend.kubelet(of: node, options) == byName)
     options.addressTypes = ["ExternalIP"]
     #expect(
       message { try Backend.kubelet(of: node, options) }

@@ -96,6 +96,36 @@ struct ForwarderTests {
     await world.stop()
   }
 
+  @Test(
+    "given a WebSocket v5 client, when its node doesn't declare that it translates, then the kubelet gets SPDY",
+    arguments: [false, true])
+  func translation(isDeclared: Bool) async throws {
+    let world = try await World(nodeFeatures: isDeclared ? ["ExtendWebSocketsToKubelet"] : [])
+    let (response, tunnel) = try await world.client.tunnel(
+      world.request(
+        "/pods/web/exec?container=app&command=ls&stdout=true",
+        headers: [
+          "connection": "Upgrade", "upgrade": "websocket", "sec-websocket-key": "dGhlIHNhbXBsZSBub25jZQ==",
+          "sec-websocket-protocol": "v5.channel.k8s.io",
+        ]))
+    #expect(response.headers["upgrade"] == "websocket")
+    #expect(response.headers["sec-websocket-protocol"] == "v5.channel.k8s.io")
+    #expect(world.kubelet.headers.withLock { $0["upgrade"] } == (isDeclared ? "websocket" : "SPDY/3.1"))
+    await tunnel?.close()
+    await world.stop()
+  }
+
+  @Test(
+    "given an HTML page behind a proxy, when it is asked for, then its links lead through the proxy",
+    arguments: ["page", "packed"])
+  func links(path: String) async throws {
+    let world = try await World()
+    let page = try await world.client.send(world.request("/pods/web/proxy/\(path)"))
+    #expect(page.headers["content-encoding"] == nil)
+    #expect(text(try await page.body.collect(upTo: 100)) == #"<a href="/pods/web/proxy/next">test</a>"#)
+    await world.stop()
+  }
+
   @Test("given a client that doesn't upgrade, when it asks for a stream, then it is told to")
   func execWithoutUpgrade() async throws {
     let world = try await World()

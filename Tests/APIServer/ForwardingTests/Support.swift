@@ -65,10 +65,17 @@ final class Kubelet: Sendable {
       let answered: WebHeaders = [
         "connection": "Upgrade", "upgrade": request.headers["upgrade"] ?? "",
         "sec-websocket-protocol": request.headers["sec-websocket-protocol"] ?? "",
+        "x-stream-protocol-version": request.headers["x-stream-protocol-version"] ?? "",
       ]
       return .tunnel(status: 101, headers: answered) { tunnel in
         while let bytes = try await tunnel.read() { try await tunnel.write(bytes) }
       }
+    case "/page", "/packed":
+      let page = Array(#"<a href="/next">test</a>"#.utf8)
+      var headers: WebHeaders = ["content-type": "text/html; charset=utf-8"]
+      if request.path == "/page" { return .full(status: 200, headers: headers, body: page) }
+      headers["content-encoding"] = "gzip"
+      return .full(status: 200, headers: headers, body: Gzip.compress(page) ?? [])
     case "/moved":
       return .full(status: 302, headers: ["location": "/here", "access-control-allow-origin": "*"], body: [])
     default:
@@ -86,7 +93,7 @@ struct World {
   let port: Int
   let forwarder: Forwarder
 
-  init(kubeletIsAlive: Bool = true) async throws {
+  init(kubeletIsAlive: Bool = true, nodeFeatures: [String] = []) async throws {
     let trust = try Trust()
     let kubelet = kubelet
     let node = try await WebServer.start(
@@ -102,7 +109,7 @@ struct World {
     let forwarder = try Forwarder(options, group: group)
     let api = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: nil) { request in
       do throws(APIStatus) {
-        return try await Self.forward(request, forwarder, nodePort: nodePort)
+        return try await Self.forward(request, forwarder, nodePort: nodePort, nodeFeatures: nodeFeatures)
       } catch {
         return .full(status: error.code, headers: [:], body: Array("\(error.reason): \(error.message)".utf8))
       }
@@ -115,7 +122,7 @@ struct World {
 
   /// Pods are called web here, and `/…/proxy` leads to the kubelet.
   private static func forward(
-    _ request: WebRequest, _ forwarder: Forwarder, nodePort: Int
+    _ request: WebRequest, _ forwarder: Forwarder, nodePort: Int, nodeFeatures: [String]
   ) async throws(APIStatus) -> WebResponse {
     let query = (request.query ?? "").split(separator: "&").map { item in
       let parts = item.split(separator: "=", omittingEmptySubsequences: false).map(String.init)
@@ -126,6 +133,7 @@ struct World {
         "metadata": ["name": .string(name)],
         "status": [
           "addresses": [["type": "InternalIP", "address": "127.0.0.1"]],
+          "declaredFeatures": .strings(nodeFeatures),
           "daemonEndpoints": ["kubeletEndpoint": ["Port": .number(JSONNumber(nodePort))]],
         ],
       ]
