@@ -1,0 +1,54 @@
+internal import KubeObject
+internal import NIOCore
+internal import Synchronization
+
+/// Decides by SubjectAccessReview whether a user may use a subresource of this Node.
+final class Authorizer: Sendable {
+  /// Upstream's defaults for how long a decision is kept.
+  private static let lifetime = (allowed: TimeAmount.minutes(5), denied: TimeAmount.seconds(30))
+
+  private let nodeName: String
+  private let reviews: Reviews
+  private let decisions = Mutex(ReviewCache<Bool>())
+
+  init(nodeName: String, reviews: Reviews) {
+    self.nodeName = nodeName
+    self.reviews = reviews
+  }
+
+  /// Throws 403 unless the user has the verb on one of the subresources.
+  func authorize(_ user: User, to verb: String, _ subresources: [String]) async throws(RequestFailure) {
+    var failure: RequestFailure?
+    for subresource in subresources {
+      do {
+        if try await allows(user, verb, subresource) { return }
+      } catch {
+        failure = error
+      }
+    }
+    let list = subresources.joined(separator: " ")
+    throw failure
+      ?? RequestFailure(
+        403, "Forbidden (user=\(user.name), verb=\(verb), resource=nodes, subresource(s)=[\(list)])")
+  }
+
+  private func allows(_ user: User, _ verb: String, _ subresource: String) async throws(RequestFailure)
+    -> Bool
+  {
+    let attributes: JSONValue = [
+      "verb": .string(verb), "version": "v1", "resource": "nodes", "subresource": .string(subresource),
+      "name": .string(nodeName),
+    ]
+    var spec: JSONValue = [
+      "resourceAttributes": attributes, "user": .string(user.name), "groups": .strings(user.groups),
+    ]
+    if !user.uid.isEmpty { spec["uid"] = .string(user.uid) }
+    spec["extra"] = user.extra
+    let key = spec.encoded()
+    if let known = decisions.withLock({ $0.value(for: key, now: .now()) }) { return known }
+    let isAllowed = try await reviews.allows(spec)
+    let expiry = NIODeadline.now() + (isAllowed ? Self.lifetime.allowed : Self.lifetime.denied)
+    decisions.withLock { $0.insert(isAllowed, for: key, until: expiry) }
+    return isAllowed
+  }
+}

@@ -1,0 +1,78 @@
+internal import HTTP
+
+/// What a request's path names. Authorization and dispatch both use it, so they cannot disagree about a path.
+enum Route: Equatable {
+  /// A pod, and a container unless the route is about the whole pod.
+  struct Target: Equatable {
+    var namespace: String
+    var pod: String
+    /// Empty if the client accepts any pod of that name.
+    var uid = ""
+    var container = ""
+  }
+
+  case logs(Target)
+  case exec(Target)
+  case attach(Target)
+  case portForward(Target)
+  case pods, health, configuration, metrics, resourceMetrics, summary
+  /// `root` is the path's first segment.
+  case unknown(root: String)
+
+  init(path: String) {
+    let segments = path.utf8.split(separator: UInt8(ascii: "/"), maxSplits: 8).map {
+      QueryItems.decoded($0, plusIsSpace: false)
+    }
+    let (root, rest) = (segments.first ?? "", Array(segments.dropFirst()))
+    switch (root, rest.count) {
+    case ("containerLogs", 3):
+      self = .logs(Target(namespace: rest[0], pod: rest[1], container: rest[2]))
+    case ("exec", 3...4), ("attach", 3...4):
+      let target = Target(
+        namespace: rest[0], pod: rest[1], uid: rest.count == 4 ? rest[2] : "", container: rest[rest.count - 1]
+      )
+      self = root == "exec" ? .exec(target) : .attach(target)
+    case ("portForward", 2...3):
+      self = .portForward(Target(namespace: rest[0], pod: rest[1], uid: rest.count == 3 ? rest[2] : ""))
+    case ("pods", 0): self = .pods
+    case ("healthz", 0): self = .health
+    case ("configz", 0): self = .configuration
+    case ("metrics", 0): self = .metrics
+    case ("metrics", _) where rest == ["resource"]: self = .resourceMetrics
+    case ("stats", _) where rest == ["summary"]: self = .summary
+    default: self = .unknown(root: root)
+    }
+  }
+
+  /// Whether it opens a stream into a pod.
+  var isStream: Bool {
+    switch self {
+    case .exec, .attach, .portForward: true
+    default: false
+    }
+  }
+
+  /// The subresources of the Node, any one of which grants access (KEP-2862).
+  var subresources: [String] {
+    switch self {
+    case .pods: ["pods", "proxy"]
+    case .health: ["healthz", "proxy"]
+    case .configuration: ["configz", "proxy"]
+    // A monitoring system that scrapes a page we lack should get 404, not 403.
+    case .metrics, .resourceMetrics, .unknown(root: "metrics"): ["metrics"]
+    case .summary, .unknown(root: "stats"): ["stats"]
+    case .logs, .exec, .attach, .portForward, .unknown: ["proxy"]
+    }
+  }
+
+  /// The verbs that a request needs, all of them. Throws 405 for a method that the route doesn't have.
+  func verbs(method: String) throws(RequestFailure) -> [String] {
+    switch method {
+    // A WebSocket always begins with GET. Permission to read must not be enough to run commands.
+    case "GET": return isStream ? ["get", "create"] : ["get"]
+    case "HEAD" where !isStream: return ["get"]
+    case "POST" where isStream || self == .summary: return ["create"]
+    default: throw RequestFailure(405, "405: Method Not Allowed")
+    }
+  }
+}

@@ -1,0 +1,58 @@
+import KubeObject
+import Kubelet
+import Testing
+
+@testable import KubeletServer
+
+struct StatsTests {
+  private var usage: ResourceUsage {
+    let time = Timestamp(seconds: 60, nanoseconds: 5_000_000)
+    var container = ResourceUsage.Container(name: "app")
+    container.startTime = Timestamp(seconds: 10)
+    container.cpu = .init(time: time, usageNanoseconds: 1_500_000_000, nanocores: 7)
+    container.logs = .init(bytes: 10, inodes: 1)
+    var pod = ResourceUsage.Pod(uid: "u1", namespace: "default", name: "web")
+    pod.memory = .init(time: time, workingSetBytes: 4096, availableBytes: -1)
+    pod.containers = [container]
+    pod.volumes = ["cache": .init(bytes: 5, inodes: 2)]
+    var usage = ResourceUsage(time: time)
+    usage.cpu = .init(time: time, usageNanoseconds: 2_000_000_000)
+    usage.memory = .init(time: time, workingSetBytes: 8192)
+    usage.pods = [pod]
+    return usage
+  }
+
+  @Test("given a measurement, when it is summarized, then it has upstream's fields and nothing unmeasured")
+  func summary() throws {
+    let expected = """
+      node:
+        nodeName: n1
+        cpu: {time: &t "1970-01-01T00:01:00Z", usageCoreNanoSeconds: 2000000000}
+        memory: {time: *t, workingSetBytes: 8192}
+      pods:
+      - podRef: {name: web, namespace: default, uid: u1}
+        memory: {time: *t, availableBytes: 0, workingSetBytes: 4096}
+        containers:
+        - name: app
+          startTime: "1970-01-01T00:00:10Z"
+          cpu: {time: *t, usageNanoCores: 7, usageCoreNanoSeconds: 1500000000}
+          logs: {time: *t, usedBytes: 10, inodesUsed: 1}
+        volume: [{time: *t, name: cache, usedBytes: 5, inodesUsed: 2}]
+        ephemeral-storage: {time: *t, usedBytes: 15, inodesUsed: 3}
+      """
+    #expect(StatsSummary(usage: usage, nodeName: "n1").json == (try YAML.parse(Array(expected.utf8))))
+  }
+
+  @Test("given a measurement, when metrics-server scrapes it, then each sample has its time")
+  func metrics() {
+    let samples = text(ResourceMetrics.page(of: usage)).split(separator: "\n").filter { !$0.hasPrefix("#") }
+    #expect(
+      samples == [
+        #"container_cpu_usage_seconds_total{container="app",namespace="default",pod="web"} 1.5 60005"#,
+        "node_cpu_usage_seconds_total 2.0 60005", "node_memory_working_set_bytes 8192 60005",
+        #"pod_memory_working_set_bytes{namespace="default",pod="web"} 4096 60005"#,
+        #"container_start_time_seconds{container="app",namespace="default",pod="web"} 10.0"#,
+        "resource_scrape_error 0",
+      ])
+  }
+}
