@@ -1,0 +1,116 @@
+internal import Bytes
+internal import KubeObject
+package import KubeTypes
+
+/// The logins in a pod's image pull secrets, and the images that each is for.
+package struct RegistryKeyring {
+  private struct Entry {
+    var location: Location
+    var credential: RegistryCredential
+  }
+
+  /// `HOST[:PORT][/PATH]`.
+  private struct Location {
+    var text: String
+    var labels: [Substring]
+    var port: Substring
+    var path: Substring
+
+    init(_ text: String) {
+      self.text = text
+      var host = text.prefix { $0 != "/" }
+      path = text[host.endIndex...]
+      port = ""
+      if let colon = host.lastIndex(of: ":"), host.last != "]" {
+        port = host[colon...]
+        host = host[..<colon]
+      }
+      labels = host.split(separator: ".", omittingEmptySubsequences: false)
+    }
+
+    func covers(_ image: Location) -> Bool {
+      port == image.port && image.path.hasPrefix(path)
+        && labels.elementsEqual(image.labels) { matches(Array($1.utf8), pattern: Array($0.utf8)) }
+    }
+  }
+
+  private var entries: [Entry] = []
+
+  package init() {}
+
+  /// Secrets of other types, and entries that are malformed, are ignored.
+  package mutating func add(_ secret: Secret) {
+    switch secret.type {
+    case "kubernetes.io/dockerconfigjson": add(Self.parse(secret.data[".dockerconfigjson"])?["auths"])
+    case "kubernetes.io/dockercfg": add(Self.parse(secret.data[".dockercfg"]))
+    default: break
+    }
+  }
+
+  /// The logins to try for an image, the most specific first.
+  package func credentials(for image: String) -> [RegistryCredential] {
+    let repository = Self.repository(of: image)
+    var found = entries.filter { $0.location.covers(repository) }
+    if found.isEmpty, repository.labels == ["docker", "io"], repository.port.isEmpty {
+      found = entries.filter { $0.location.text == "index.docker.io" }
+    }
+    return found.sorted { $0.location.text > $1.location.text }.map(\.credential)
+  }
+
+  private static func parse(_ data: Base64Data?) -> JSONValue? {
+    data.flatMap { try? JSONValue.parse($0.bytes) }
+  }
+
+  private mutating func add(_ logins: JSONValue?) {
+    for (address, login) in logins?.object?.sorted() ?? [] {
+      var credential = RegistryCredential(
+        username: login["username"]?.string ?? "", password: login["password"]?.string ?? "")
+      if let auth = login["auth"]?.string, !auth.isEmpty {
+        // Some tools leave out the padding.
+        var encoded = auth.utf8.filter { $0 > 0x20 }
+        while !encoded.count.isMultiple(of: 4) { encoded.append(UInt8(ascii: "=")) }
+        guard let pair = Base64.decode(encoded), let colon = pair.firstIndex(of: UInt8(ascii: ":")) else {
+          continue
+        }
+        credential.username = String(decoding: pair[..<colon], as: UTF8.self)
+        credential.password = String(decoding: pair[(colon + 1)...], as: UTF8.self)
+      }
+      entries.append(Entry(location: Self.location(ofAddress: address), credential: credential))
+    }
+  }
+
+  /// Docker writes addresses such as `https://index.docker.io/v1/`.
+  private static func location(ofAddress address: String) -> Location {
+    let scheme = ["https://", "http://"].first(where: address.hasPrefix) ?? ""
+    let rest = address.dropFirst(scheme.count)
+    let host = rest.prefix { $0 != "/" }
+    var path = rest[host.endIndex...]
+    if path.hasPrefix("/v1/") || path.hasPrefix("/v2/") { path = path.dropFirst(3) }
+    return Location(String(host) + (path == "/" ? "" : path))
+  }
+
+  /// The image's full name, without tag and digest.
+  private static func repository(of image: String) -> Location {
+    var parts = image.prefix { $0 != "@" }.split(separator: "/")
+    if let last = parts.popLast() { parts.append(last.prefix { $0 != ":" }) }
+    let hasHost = parts.count > 1 && (parts[0] == "localhost" || parts[0].contains { $0 == "." || $0 == ":" })
+    if !hasHost { parts.insert("docker.io", at: 0) }
+    if parts[0] == "index.docker.io" { parts[0] = "docker.io" }
+    if parts[0] == "docker.io", parts.count == 2 { parts.insert("library", at: 1) }
+    return Location(parts.joined(separator: "/"))
+  }
+
+  /// Matches one label of a host name against a pattern in which `*` stands for any text.
+  private static func matches(_ text: [UInt8], pattern: [UInt8]) -> Bool {
+    guard text.count <= 255 else { return false }
+    let pieces = pattern.split(separator: UInt8(ascii: "*"), omittingEmptySubsequences: false)
+    guard pieces.count > 1 else { return text == pattern }
+    guard text.starts(with: pieces[0]) else { return false }
+    var rest = text.dropFirst(pieces[0].count)
+    for piece in pieces.dropFirst().dropLast() where !piece.isEmpty {
+      guard let start = rest.indices.first(where: { rest[$0...].starts(with: piece) }) else { return false }
+      rest = rest[(start + piece.count)...]
+    }
+    return rest.reversed().starts(with: pieces[pieces.count - 1].reversed())
+  }
+}

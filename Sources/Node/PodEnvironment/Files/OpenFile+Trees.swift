@@ -1,0 +1,82 @@
+internal import Glibc
+
+extension OpenFile {
+  /// Bounds the descriptors and the stack that one walk takes.
+  static let maxDepth = 128
+
+  /// Visits everything below this directory on the same file system, each directory after its contents. Entries
+  /// that vanish are skipped, and so is what lies deeper than `maxDepth`.
+  func walk(depth: Int = 0, _ visit: (OpenFile, Name, stat) throws(PodEnvironmentError) -> Void)
+    throws(PodEnvironmentError)
+  {
+    let device = try status().st_dev
+    try forEachEntry { name throws(PodEnvironmentError) in
+      guard let status = status(of: name) else { return }
+      if status.type == S_IFDIR {
+        guard status.st_dev == device else { return }
+        if depth < Self.maxDepth, let directory = try? open(name) {
+          try directory.walk(depth: depth + 1, visit)
+        }
+      }
+      try visit(self, name, status)
+    }
+  }
+
+  /// The space and the inodes that this directory and its contents take.
+  func usage() throws(PodEnvironmentError) -> (bytes: Int64, inodes: Int64) {
+    var (bytes, inodes) = (Double(try status().st_blocks) * 512, 1.0)
+    try walk { _, _, status in
+      // Each hard link stands for its share of the file, so no set of inodes is needed.
+      let share = status.type == S_IFDIR ? 1 : 1 / Double(max(status.st_nlink, 1))
+      bytes += Double(status.st_blocks) * 512 * share
+      inodes += share
+    }
+    return (Int64(exactly: bytes.rounded()) ?? .max, Int64(inodes.rounded()))
+  }
+
+  /// Removes an entry and all below it. A mount is detached, and nothing on it is touched.
+  func removeTree(_ name: String, mounter: any Mounter) throws(PodEnvironmentError) {
+    guard try !removeIfEmpty(name, mounter: mounter) else { return }
+    let top = try open(name)
+    // Each pass leaves what it moved to the top for the next one.
+    var moved = 0
+    while true {
+      let before = moved
+      try top.removeContents(depth: 0, top: top, moved: &moved, mounter: mounter)
+      if try removeIfEmpty(name, mounter: mounter) { return }
+      guard moved > before else { throw .system("remove", top.path, code: ENOTEMPTY) }
+    }
+  }
+
+  private func removeContents(depth: Int, top: OpenFile, moved: inout Int, mounter: any Mounter)
+    throws(PodEnvironmentError)
+  {
+    try forEachEntry { name throws(PodEnvironmentError) in
+      guard try !removeIfEmpty(name, mounter: mounter) else { return }
+      guard depth >= Self.maxDepth else {
+        try open(name).removeContents(depth: depth + 1, top: top, moved: &moved, mounter: mounter)
+        _ = try removeIfEmpty(name, mounter: mounter)
+        return
+      }
+      moved += 1
+      guard renameat(descriptor, name, top.descriptor, ".deep-\(UInt64.random(in: 0 ... .max))") == 0 else {
+        throw .system("remove", top.path)
+      }
+    }
+  }
+
+  /// Returns false for a directory that has contents, which is then known not to be a mount point: the kernel
+  /// reports EBUSY before ENOTEMPTY. Unlike a comparison of devices, that also finds bind mounts.
+  private func removeIfEmpty(_ name: Name, mounter: any Mounter) throws(PodEnvironmentError) -> Bool {
+    while true {
+      if unlinkat(descriptor, name, 0) == 0 { return true }
+      if errno == EISDIR, unlinkat(descriptor, name, AT_REMOVEDIR) == 0 { return true }
+      let code = errno
+      if code == ENOENT { return true }
+      if code == ENOTEMPTY || code == EEXIST { return false }
+      guard code == EBUSY, try mounter.unmount(name, in: self) else {
+        throw .system("remove", path(of: name), code: code)
+      }
+    }
+  }
+}

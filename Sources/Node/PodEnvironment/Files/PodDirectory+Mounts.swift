@@ -1,0 +1,60 @@
+internal import Glibc
+
+extension PodDirectory {
+  /// Returns a container's mounts, with their sources and mount points in place.
+  func prepare(_ plans: [MountPlan], container: String, adding others: [ContainerMount])
+    throws(PodEnvironmentError) -> [ContainerMount]
+  {
+    var mounts: [ContainerMount] = []
+    for (index, plan) in plans.enumerated() {
+      var mount = plan.mount
+      if let subPath = plan.subPath {
+        let folder = "volume-subpaths/\(plan.volumeName)/\(try container.checkedAsFileName())"
+        do { mount.hostPath = try bind(subPath, of: plan.volume, in: folder, as: "\(index)") } catch {
+          throw error.prefixed(
+            "failed to prepare subPath for volumeMount \"\(plan.volumeName)\" of container \"\(container)\"")
+        }
+      }
+      mounts.append(mount)
+    }
+    mounts += others
+    for plan in plans where plan.volume.isProjected && plan.subPath == nil {
+      try makeMountPoints(in: plan.mount, for: mounts)
+    }
+    return mounts
+  }
+
+  /// The runtime gets a bind mount of the pinned file in place of its path, which a pod could redirect before the
+  /// runtime uses it.
+  private func bind(_ subPath: RelativePath, of volume: ReadyVolume, in folder: String, as name: String)
+    throws(PodEnvironmentError) -> String
+  {
+    let root = try OpenFile(path: volume.path, flags: OpenFile.pinOnly)
+    let source = try root.resolve(subPath, ifMissing: .createDirectory(mode: try root.status().permissions))
+    let directory = try makeDirectory(folder)
+    // An earlier attempt may have mounted another file.
+    try directory.removeTree(name, mounter: mounter)
+    if try source.status().type == S_IFDIR {
+      try directory.makeDirectory(name, mode: 0o750)
+    } else {
+      _ = try directory.open(name, flags: O_WRONLY | O_CREAT)
+    }
+    try mounter.bind(source, at: directory.path(of: name))
+    return directory.path(of: name)
+  }
+
+  /// The runtime can't create a mount point inside a read-only mount.
+  private func makeMountPoints(in outer: ContainerMount, for mounts: [ContainerMount])
+    throws(PodEnvironmentError)
+  {
+    let prefix = outer.containerPath.pathComponents
+    for inner in mounts {
+      let components = inner.containerPath.pathComponents
+      guard components.count > prefix.count, components.starts(with: prefix) else { continue }
+      let relative = try RelativePath(components.dropFirst(prefix.count).joined(separator: "/"))
+      let isDirectory = stat(path: inner.hostPath).map { $0.type == S_IFDIR } ?? true
+      _ = try OpenFile(path: outer.hostPath)
+        .resolve(relative, ifMissing: isDirectory ? .createDirectory(mode: 0o755) : .createFile)
+    }
+  }
+}

@@ -1,0 +1,113 @@
+internal import Glibc
+
+/// A volume that containers can mount.
+struct ReadyVolume: Equatable, Sendable {
+  var path: String
+  var isReadOnly = false
+  /// Its files are written by `AtomicWriter`.
+  var isProjected = false
+}
+
+extension PodDirectory {
+  private static let emptyDirs = "volumes/kubernetes.io~empty-dir"
+
+  /// Returns the volume if an earlier run of the kubelet has completed it, and it has survived.
+  func existingVolume(_ plan: VolumePlan) -> ReadyVolume? {
+    guard let file = try? OpenFile(path: "\(path)/ready/\(plan.name)", flags: O_RDONLY),
+      let record = try? file.read(upTo: 4100), record.last == UInt8(ascii: "\n"), record.count > 4
+    else { return nil }
+    var volume = ReadyVolume(
+      path: String(decoding: record.dropFirst(3).dropLast(), as: UTF8.self),
+      isReadOnly: record.starts(with: "ro ".utf8))
+    guard stat(path: volume.path) != nil else { return nil }
+    switch plan.source {
+    case .hostPath: return nil
+    case .claim: return volume
+    case .emptyDir(let medium):
+      return medium == .disk || mounter.isMemoryMounted(at: volume.path) ? volume : nil
+    case .projected:
+      volume.isProjected = true
+      return stat(path: volume.path + "/..data") == nil ? nil : volume
+    }
+  }
+
+  /// Creates the volume, or completes it.
+  func createVolume(_ name: String, _ content: VolumeContent) throws(PodEnvironmentError) -> ReadyVolume {
+    let records = try makeDirectory("ready")
+    unlinkat(records.descriptor, name, 0)
+    let volume: ReadyVolume
+    switch content {
+    case .emptyDir(let medium, let ownership):
+      let directory = try makeVolumeDirectory(name, in: Self.emptyDirs, medium)
+      try ownership?.apply(to: directory)
+      volume = ReadyVolume(path: directory.path)
+    case .projected(let kind, let medium, let payload):
+      let directory = try makeVolumeDirectory(name, in: "volumes/kubernetes.io~\(kind.rawValue)", medium)
+      if let group = payload.group {
+        try directory.set(mode: try directory.status().permissions | S_ISGID, group: group)
+      }
+      try AtomicWriter(volume: directory, mounter: mounter).write(payload)
+      volume = ReadyVolume(path: directory.path, isReadOnly: true, isProjected: true)
+    case .nodePath(let source):
+      try Self.prepare(source)
+      volume = ReadyVolume(path: source.path, isReadOnly: source.isReadOnly)
+    }
+    let record = "\(volume.isReadOnly ? "ro" : "rw") \(volume.path)\n"
+    try records.open(name, flags: O_WRONLY | O_CREAT).write(Array(record.utf8))
+    return volume
+  }
+
+  func update(_ volume: ReadyVolume, with payload: Payload) throws(PodEnvironmentError) {
+    try AtomicWriter(volume: try OpenFile(path: volume.path), mounter: mounter).write(payload)
+  }
+
+  func emptyDirUsage() -> [VolumeUsage] {
+    guard let parent = try? OpenFile(path: "\(path)/\(Self.emptyDirs)"), let names = try? parent.names()
+    else {
+      return []
+    }
+    return names.compactMap { name in
+      guard let directory = try? parent.open(name), let usage = try? directory.usage() else { return nil }
+      return VolumeUsage(
+        name: name, usedBytes: usage.bytes, usedInodes: usage.inodes,
+        isInMemory: mounter.isMemoryMounted(at: directory.path))
+    }
+  }
+
+  private func makeVolumeDirectory(_ name: String, in folder: String, _ medium: VolumePlan.Medium)
+    throws(PodEnvironmentError) -> OpenFile
+  {
+    let parent = try makeDirectory(folder)
+    let directory = try parent.makeDirectory(name, mode: 0o777)
+    guard case .memory(let bytes) = medium, !mounter.isMemoryMounted(at: directory.path) else {
+      return directory
+    }
+    try mounter.mountMemory(at: directory.path, bytes: bytes)
+    return try parent.open(name)
+  }
+
+  private static func prepare(_ source: NodePath) throws(PodEnvironmentError) {
+    let path = source.path
+    if stat(path: path) == nil {
+      if source.type == .directoryOrCreate { try OpenFile.makeDirectories(path, mode: 0o755) }
+      if source.type == .fileOrCreate { try OpenFile(path: path, flags: O_WRONLY | O_CREAT).set(mode: 0o644) }
+    }
+    let expected: (type: mode_t, name: String)
+    switch source.type {
+    case .unchecked: return
+    case .directory, .directoryOrCreate, .local: expected = (S_IFDIR, "directory")
+    case .file, .fileOrCreate: expected = (S_IFREG, "file")
+    case .socket: expected = (S_IFSOCK, "socket file")
+    case .characterDevice: expected = (S_IFCHR, "character device")
+    case .blockDevice: expected = (S_IFBLK, "block device")
+    }
+    switch (source.type, stat(path: path)?.type) {
+    case (_, expected.type): try source.ownership?.apply(to: try OpenFile(path: path))
+    case (.local, nil): throw PodEnvironmentError("path \"\(path)\" does not exist")
+    case (.local, _):
+      throw PodEnvironmentError(
+        "\(path) is not a directory. Mount a block device on the node, and give the mount point as the path")
+    default: throw PodEnvironmentError("hostPath type check failed: \(path) is not a \(expected.name)")
+    }
+  }
+}

@@ -1,0 +1,46 @@
+/// What the runtime needs, beyond the pod's spec, to create a container.
+package struct ContainerInputs: Sendable, Equatable {
+  package var environment: [EnvironmentVariable] = []
+  /// The container's command and arguments, with `$(NAME)` expanded.
+  package var command: [String] = []
+  package var args: [String] = []
+  /// Includes /etc/hosts and the termination log.
+  package var mounts: [ContainerMount] = []
+  /// The termination log's path on the node, if the container has one.
+  package var terminationLogPath: String?
+
+  package init() {}
+}
+
+package struct EnvironmentVariable: Sendable, Equatable {
+  package var name: String
+  package var value: String
+
+  package init(name: String, value: String) {
+    self.name = name
+    self.value = value
+  }
+}
+
+package struct ContainerMount: Sendable, Equatable {
+  package enum Propagation: Sendable {
+    case none, hostToContainer, bidirectional
+  }
+
+  /// Whether mounts below a read-only mount are read-only too (KEP-3857). Only the runtime knows if it can do that.
+  package enum RecursiveReadOnly: Sendable {
+    case disabled, ifPossible, enabled
+  }
+
+  package var hostPath: String
+  package var containerPath: String
+  package var isReadOnly = false
+  package var recursiveReadOnly = RecursiveReadOnly.disabled
+  package var propagation = Propagation.none
+
+  package init(hostPath: String, containerPath: String, isReadOnly: Bool = false) {
+    self.hostPath = hostPath
+    self.containerPath = containerPath
+    self.isReadOnly = isReadOnly
+  }
+}

@@ -1,0 +1,82 @@
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import Logging
+
+extension PodEnvironment {
+  private var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+
+  func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(PodEnvironmentError)
+    -> Object
+  {
+    try await request("cannot read \(Object.groupVersionKind.kind) \(key)") {
+      [source] () async throws(APIStatus) in
+      try await source.get(type, key)
+    }
+  }
+
+  /// The kubelet may hear of a pod before the node authorizer does, or before the server that it asks. So a refusal is
+  /// retried within milliseconds.
+  private func request<Value: Sendable>(
+    _ context: String, _ send: @Sendable () async throws(APIStatus) -> Value
+  )
+    async throws(PodEnvironmentError) -> Value
+  {
+    let deadline = uptime + patience
+    var pause = Duration.milliseconds(5)
+    while true {
+      do { return try await send() } catch {
+        guard error.code == 403 || error.isNotFound, uptime + pause < deadline, !Task.isCancelled else {
+          throw PodEnvironmentError("\(context): \(error.message)")
+        }
+      }
+      try? await Task.sleep(for: pause)
+      pause *= 2
+    }
+  }
+
+  // MARK: Service account tokens
+
+  /// Requests the tokens that are missing or due.
+  func issueTokens(_ keys: [TokenKey], _ pod: Pod) async throws(PodEnvironmentError) {
+    let name = pod.spec.serviceAccountName
+    let account = ObjectKey(namespace: pod.namespace, name: name.isEmpty ? "default" : name)
+    for key in keys where pods[pod.uid]?.tokens[key].map({ $0.renewAt <= uptime }) ?? true {
+      let response = try await request("failed to fetch token") { [source] () async throws(APIStatus) in
+        try await source.createToken(key.request(for: pod), for: account)
+      }
+      pods[pod.uid]?.tokens[key] = IssuedToken(response.status, for: key, now: .now(), uptime: uptime)
+      queueRefresh(pod.uid)
+    }
+  }
+
+  func restartTokenRenewal(_ uid: String) {
+    guard let tracked = pods[uid] else { return }
+    tracked.tokenRenewal?.cancel()
+    let keys = tracked.projections.sorted { $0.key < $1.key }.flatMap(\.value.tokenKeys)
+    pods[uid]?.tokenRenewal = keys.isEmpty ? nil : Task { await renewTokens(keys, uid) }
+  }
+
+  /// The old token stays in its volume until there is a new one.
+  private func renewTokens(_ keys: [TokenKey], _ uid: String) async {
+    var failures = 0
+    while !Task.isCancelled, let pod = pods[uid]?.pod {
+      var pause: Duration
+      do {
+        try await issueTokens(keys, pod)
+        failures = 0
+        pause = (keys.compactMap { pods[uid]?.tokens[$0]?.renewAt }.min() ?? uptime) - uptime
+      } catch {
+        if failures == 0, !Task.isCancelled {
+          logger.warning(
+            "cannot renew a token; will retry", metadata: ["pod": "\(pod.key)", "error": "\(error)"])
+        }
+        pause = patience * (1 << min(failures, 3)) * Double.random(in: 0.5...1)
+        failures += 1
+      }
+      try? await Task.sleep(for: pause)
+    }
+  }
+}

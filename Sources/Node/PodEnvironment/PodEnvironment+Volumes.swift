@@ -1,0 +1,140 @@
+internal import KubeObject
+package import KubeTypes
+internal import Logging
+
+extension PodEnvironment {
+  /// Creates the volumes that are missing, and updates the others. A volume that exists, even from an earlier run of
+  /// the kubelet, needs no API server: it keeps its files until its sources can be read.
+  package func setUpVolumes(of pod: Pod) async throws(PodEnvironmentError) {
+    await takeTurn(pod.uid)
+    defer { endTurn(pod.uid) }
+    try await addVolumes(of: pod)
+    try await updateProjectedVolumes(pod.uid)
+  }
+
+  /// Removes the volumes that the kubelet made. The data of hostPath and persistent volumes stays.
+  package func tearDownVolumes(podUID: String) async throws(PodEnvironmentError) {
+    let directory = try directory(of: podUID)
+    await takeTurn(podUID)
+    defer { endTurn(podUID) }
+    forget(podUID)
+    try await performFileWork(directory.removeVolumes)
+  }
+
+  /// Measures the pod's emptyDir volumes.
+  package func volumeUsage(podUID: String) async -> [VolumeUsage] {
+    guard let directory = try? directory(of: podUID) else { return [] }
+    return (try? await performFileWork { directory.emptyDirUsage() }) ?? []
+  }
+
+  // MARK: Creating
+
+  /// The caller has the pod's turn.
+  func addVolumes(of pod: Pod) async throws(PodEnvironmentError) {
+    let uid = pod.uid
+    let directory = try directory(of: uid)
+    let all = try VolumePlan.all(of: pod, allocatable: settings.allocatable)
+    track(pod)
+    pods[uid]?.pod = pod
+    let plans = all.filter { pods[uid]?.volumes[$0.name] == nil }
+    guard !plans.isEmpty else { return }
+    defer { restartTokenRenewal(uid) }
+    let existing = try await performFileWork { plans.map(directory.existingVolume) }
+    for case (let plan, let volume?) in zip(plans, existing) { record(volume, plan, uid) }
+    for case (let plan, nil) in zip(plans, existing) {
+      do throws(PodEnvironmentError) {
+        let content = try await content(of: plan, pod)
+        let volume = try await performFileWork { () throws(PodEnvironmentError) in
+          try directory.createVolume(plan.name, content)
+        }
+        record(volume, plan, uid)
+        if case .projected(_, _, let payload) = content { pods[uid]?.written[plan.name] = payload.hashValue }
+      } catch {
+        throw error.inVolume(plan.name)
+      }
+    }
+  }
+
+  private func record(_ volume: ReadyVolume, _ plan: VolumePlan, _ uid: String) {
+    pods[uid]?.volumes[plan.name] = volume
+    pods[uid]?.projections[plan.name] = plan.projection
+  }
+
+  private func content(of plan: VolumePlan, _ pod: Pod) async throws(PodEnvironmentError) -> VolumeContent {
+    switch plan.source {
+    case .emptyDir(let medium): return .emptyDir(medium, pod.fsGroup.map { GroupOwnership(group: $0) })
+    case .hostPath(let path): return .nodePath(path)
+    case .claim(let claimed): return .nodePath(try await path(of: claimed, pod))
+    case .projected(let projection, let medium):
+      try await issueTokens(projection.tokenKeys, pod)
+      let payload = try await waitingForWatches { () throws(PodEnvironmentError) in
+        try projection.payload(from: inputs(of: pod))
+      }
+      return .projected(projection.kind, medium, payload)
+    }
+  }
+
+  private func path(of claimed: ClaimedVolume, _ pod: Pod) async throws(PodEnvironmentError) -> NodePath {
+    let claim = try await get(PersistentVolumeClaim.self, claimed.key)
+    let volume = try await get(
+      PersistentVolume.self, ObjectKey(name: try claimed.volumeName(in: claim, for: pod)))
+    var node: Node?
+    if volume.spec.nodeAffinity != nil { node = try await get(Node.self, ObjectKey(name: settings.nodeName)) }
+    return try claimed.path(of: volume, claim: claim, node: node, for: pod)
+  }
+
+  private func inputs(of pod: Pod) -> Projection.Inputs {
+    Projection.Inputs(
+      downwardAPI: DownwardAPI(pod: pod, nodeIPs: settings.nodeIPs, allocatable: settings.allocatable),
+      objects: cache, tokens: pods[pod.uid]?.tokens ?? [:])
+  }
+
+  // MARK: Updating
+
+  /// Changes that come while a refresh waits are covered by it.
+  func queueRefresh(_ uid: String) {
+    guard pods[uid]?.isRefreshQueued == false else { return }
+    pods[uid]?.isRefreshQueued = true
+    Task { await refresh(uid) }
+  }
+
+  private func refresh(_ uid: String) async {
+    await takeTurn(uid)
+    pods[uid]?.isRefreshQueued = false
+    do {
+      defer { endTurn(uid) }
+      try await updateProjectedVolumes(uid)
+    } catch {
+      logger.warning("cannot update a volume; will retry", metadata: ["pod": "\(uid)", "error": "\(error)"])
+      guard pods[uid]?.isRefreshQueued == false else { return }
+      pods[uid]?.isRefreshQueued = true
+      try? await Task.sleep(for: patience)
+      pods[uid]?.isRefreshQueued = false
+      queueRefresh(uid)
+    }
+  }
+
+  /// A volume whose sources are incomplete keeps its files. The caller has the pod's turn.
+  private func updateProjectedVolumes(_ uid: String) async throws(PodEnvironmentError) {
+    guard let tracked = pods[uid] else { return }
+    let directory = try directory(of: uid)
+    var failure: PodEnvironmentError?
+    for (name, projection) in tracked.projections.sorted(by: { $0.key < $1.key }) {
+      guard let volume = tracked.volumes[name],
+        let payload = try? projection.payload(from: inputs(of: tracked.pod))
+      else { continue }
+      let hash = payload.hashValue
+      guard hash != tracked.written[name] else { continue }
+      do throws(PodEnvironmentError) {
+        pods[uid]?.written[name] = nil
+        try await performFileWork { () throws(PodEnvironmentError) in
+          try directory.update(volume, with: payload)
+        }
+        pods[uid]?.written[name] = hash
+      } catch {
+        failure = error.inVolume(name)
+      }
+    }
+    if let failure { throw failure }
+  }
+}

@@ -1,0 +1,46 @@
+internal import ControllerRuntime
+internal import KubeObject
+internal import KubeTypes
+
+extension Subscription {
+  /// Selects one object.
+  init<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) {
+    var selector = "metadata.name="
+    for character in key.name { selector += "\\,=".contains(character) ? "\\\(character)" : "\(character)" }
+    self.init(Object.resource, namespace: key.namespace, fieldSelector: selector)
+  }
+}
+
+extension Pod {
+  /// All that the pod's volumes, variables and image pulls read. There may be duplicates.
+  var subscriptions: [Subscription] {
+    var configMaps: [String?] = []
+    var secrets: [String?] = spec.imagePullSecrets.map(\.name)
+    for source in usedVolumes.compactMap(Projection.init).flatMap(\.sources) {
+      configMaps.append(source.configMap?.name)
+      secrets.append(source.secret?.name)
+    }
+    for container in containersOfAllKinds {
+      for source in container.envFrom {
+        configMaps.append(source.configMapRef?.name)
+        secrets.append(source.secretRef?.name)
+      }
+      for source in container.env.compactMap(\.valueFrom) {
+        configMaps.append(source.configMapKeyRef?.name)
+        secrets.append(source.secretKeyRef?.name)
+      }
+    }
+    func keys(_ names: [String?]) -> [ObjectKey] {
+      names.compactMap { $0 }.filter { !$0.isEmpty }.map { ObjectKey(namespace: namespace, name: $0) }
+    }
+    return keys(configMaps).map { Subscription(ConfigMap.self, $0) }
+      + keys(secrets).map { Subscription(Secret.self, $0) } + serviceSubscriptions
+  }
+
+  /// The API server's Service, and those of the pod's namespace unless the pod declines them.
+  var serviceSubscriptions: [Subscription] {
+    let apiServer = Subscription(Service.self, ObjectKey(namespace: "default", name: "kubernetes"))
+    guard spec.enableServiceLinks != false else { return [apiServer] }
+    return [apiServer, Subscription(Service.resource, namespace: namespace)]
+  }
+}

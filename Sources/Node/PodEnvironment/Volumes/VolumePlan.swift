@@ -1,0 +1,73 @@
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+
+/// What one of a pod's volumes is made of, as far as the pod's spec says.
+struct VolumePlan: Equatable, Sendable {
+  enum Source: Equatable, Sendable {
+    case emptyDir(Medium)
+    case hostPath(NodePath)
+    /// Also configMap, secret and downwardAPI volumes, which are projections with one source.
+    case projected(Projection, Medium)
+    case claim(ClaimedVolume)
+  }
+
+  enum Medium: Equatable, Sendable {
+    case disk
+    case memory(bytes: Int64?)
+  }
+
+  /// A valid file name.
+  let name: String
+  let source: Source
+
+  var projection: Projection? { if case .projected(let projection, _) = source { projection } else { nil } }
+
+  /// Plans the volumes that a container uses. As in upstream, the others are not set up.
+  static func all(of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) -> [VolumePlan] {
+    var plans: [VolumePlan] = []
+    for volume in pod.usedVolumes {
+      do { plans.append(try VolumePlan(volume, of: pod, allocatable: allocatable)) } catch {
+        throw error.inVolume(volume.name)
+      }
+    }
+    return plans
+  }
+
+  private init(_ volume: Volume, of pod: Pod, allocatable: FieldMap<Quantity>) throws(PodEnvironmentError) {
+    name = try volume.name.checkedAsFileName()
+    func memory(_ limit: Quantity?) -> Medium {
+      let limits = [limit, pod.memoryLimit, allocatable["memory"]].compactMap { $0?.value }
+      return .memory(bytes: limits.filter { $0 > 0 }.min())
+    }
+    if let projection = Projection(volume) {
+      source = .projected(projection, projection.kind == .configMap ? .disk : memory(nil))
+    } else if let hostPath = volume.hostPath {
+      source = .hostPath(try NodePath(hostPath))
+    } else if let claim = pod.claimName(of: volume) {
+      source = .claim(
+        ClaimedVolume(
+          key: ObjectKey(namespace: pod.namespace, name: claim),
+          isReadOnly: volume.persistentVolumeClaim?.readOnly ?? false, isEphemeral: volume.ephemeral != nil))
+    } else if let type = volume.json.object?.keys.sorted().first(where: { $0 != "name" && $0 != "emptyDir" })
+    {
+      throw PodEnvironmentError(
+        "volumes of type \(type) are not supported on this node. Use emptyDir, hostPath, configMap, secret, "
+          + "downwardAPI, projected, or a claim of a local or hostPath volume")
+    } else {
+      switch volume.emptyDir?.medium ?? "" {
+      case "": source = .emptyDir(.disk)
+      case "Memory": source = .emptyDir(memory(volume.emptyDir?.sizeLimit))
+      case let medium:
+        throw PodEnvironmentError("the medium \(goQuoted(medium)) is not supported. Use Memory, or none")
+      }
+    }
+  }
+}
+
+/// All that is needed to create a volume without the API server.
+enum VolumeContent: Sendable {
+  case emptyDir(VolumePlan.Medium, GroupOwnership?)
+  case projected(Projection.Kind, VolumePlan.Medium, Payload)
+  case nodePath(NodePath)
+}
