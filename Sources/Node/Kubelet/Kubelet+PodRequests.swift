@@ -6,8 +6,8 @@ internal import KubeSchema
 internal import KubeTypes
 
 extension Kubelet.Entry {
-  mutating func takeRequest(on node: NodeDescription, isRegistered: Bool, now: Timestamp) -> APIRequest? {
-    guard gate.take(), let (kind, next) = nextRequest(on: node, isRegistered: isRegistered, now: now) else {
+  mutating func takeRequest(on node: NodeDescription, canAdmit: Bool, now: Timestamp) -> APIRequest? {
+    guard gate.take(), let (kind, next) = nextRequest(on: node, canAdmit: canAdmit, now: now) else {
       return nil
     }
     request = kind
@@ -15,27 +15,30 @@ extension Kubelet.Entry {
     return next
   }
 
-  private func nextRequest(on node: NodeDescription, isRegistered: Bool, now: Timestamp) -> (
-    Request, APIRequest
-  )? {
+  /// The pod's status, or nil if this kubelet has nothing to say about it.
+  func status(on node: NodeDescription, now: Timestamp) -> PodStatus? {
+    guard let runtime = worker.runtime, !awaitsAdmission else { return nil }
+    // The record of a pod that finished before this kubelet saw it is complete, and the runtime may have lost it.
+    if worker.pod.isTerminal, runtime.containers.isEmpty { return nil }
+    return PodStatusReport(worker, now: now).status(hostIPs: node.addresses)
+  }
+
+  private func nextRequest(on node: NodeDescription, canAdmit: Bool, now: Timestamp) -> (Request, APIRequest)?
+  {
     let pod = worker.pod
     guard !worker.isRemoved else { return nil }
+    if isStatic { return references.nextRequest.map { (.reference, $0) } }
     if awaitsAdmission {
-      return isRegistered
+      return canAdmit
         ? (.nodeForAdmission, .get(Node.resource, ObjectKey(namespace: "", name: node.name))) : nil
     }
     guard worker.runtime != nil else { return nil }
-    let lookup = worker.hasEnded ? nil : volumes.nextRequest
-    if let lookup, volumeProblem == nil { return (.volume, lookup) }
-    // The record of a pod that finished before this kubelet saw it is complete, and the runtime may have lost it.
-    let isOnRecord = pod.isTerminal && worker.runtime?.containers.isEmpty == true
-    if !isOnRecord {
-      let status = PodStatusReport(worker, now: now).status(hostIP: node.address.text)
-      if status != pod.status {
-        return (.status(sentVersion: pod.resourceVersion), .updateStatus(pod.with { $0.status = status }))
-      }
+    let lookup = worker.hasEnded ? nil : references.nextRequest
+    if let lookup, references.problem == nil { return (.reference, lookup) }
+    if let status = status(on: node, now: now), status != pod.status {
+      return (.status(sentVersion: pod.resourceVersion), .updateStatus(pod.with { $0.status = status }))
     }
-    if let lookup { return (.volume, lookup) }
+    if let lookup { return (.reference, lookup) }
     // The terminal status comes first: the Job controller counts a pod by it.
     guard pod.isDeleting, pod.isTerminal, worker.isTornDown, !isDeleted,
       pod.metadata.deletionGracePeriodSeconds != 0
@@ -53,10 +56,12 @@ extension Kubelet {
     let outcome: RequestGate.Outcome
     switch request {
     case .nodeForAdmission:
-      if case .success(let node) = response { decideAdmission(of: pod, on: Node(node), at: time, &effects) }
+      if case .success(let node) = response {
+        decideAdmission(of: uid, on: Node(node), isCurrent: true, at: time, &effects)
+      }
       outcome = (try? response.get()) == nil ? .failed : .progressed
-    case .volume:
-      outcome = receiveVolume(response, forPod: uid, at: time, &effects)
+    case .reference:
+      outcome = receiveReference(response, forPod: uid, at: time, &effects)
     case .status(let sentVersion):
       outcome = RequestGate.Outcome(response, sentVersion: sentVersion)
     case .deletion:
@@ -74,31 +79,22 @@ extension Kubelet {
     entries[uid]?.gate.finish(outcome, at: time.uptime, &effects)
   }
 
-  private mutating func decideAdmission(
-    of pod: Pod, on node: Node, at time: ComponentTime, _ effects: inout KubeletEffects
-  ) {
-    guard entries[pod.uid]?.awaitsAdmission == true else { return }
-    let obstacle = admission.obstacle(to: pod, on: node, registration.description)
-    if obstacle == nil { admission.reserve(pod) }
-    step(pod.uid, at: time, &effects) { entry, actions in
-      if let obstacle { entry.worker.reject(obstacle, &actions) } else { entry.worker.admit(at: time) }
-    }
-  }
-
-  private mutating func receiveVolume(
+  private mutating func receiveReference(
     _ response: APIResponse, forPod uid: String, at time: ComponentTime, _ effects: inout KubeletEffects
   ) -> RequestGate.Outcome {
-    var problem: String?
-    var isComplete = false
     step(uid, at: time, &effects) { entry, actions in
-      problem = entry.volumes.receive(response)
-      if let problem, problem != entry.volumeProblem {
-        actions.event(.warning, "FailedMount", "Unable to attach or mount volumes: \(problem)")
+      let former = entry.references.problem
+      entry.references.receive(response)
+      if let problem = entry.references.problem, problem != former {
+        actions.event(.warning, problem.reason, problem.message)
       }
-      entry.volumeProblem = problem
-      isComplete = entry.volumes.isComplete
+      if !actions.isSimulated, let volume = entry.references.unsupportedVolume {
+        let failure = PodSupport.unsupported(
+          "the type of PersistentVolume \(volume), only local and hostPath")
+        entry.worker.fail(failure, within: entry.worker.pod.gracePeriod, &actions)
+      }
     }
-    if isComplete { registration.gate.markDirty(&effects) }
-    return problem == nil ? .progressed : .failed
+    if entries[uid]?.references.hasVolumes == true { registration.markDirty(&effects) }
+    return entries[uid]?.references.problem == nil ? .progressed : .failed
   }
 }

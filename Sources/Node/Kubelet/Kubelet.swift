@@ -8,8 +8,9 @@ package import KubeTypes
 /// The decisions of one node's kubelet, without I/O. Its host watches the node and its pods, carries out
 /// `RuntimeCall`s, sends requests and keeps timers.
 ///
-/// Invariants: each pod in the API has one worker, which outlives it until the runtime has nothing of it. The
-/// pods that `admission` counts are those that were admitted and have neither ended nor left the API.
+/// Invariants: each static pod, and each pod in the API but mirror pods, has one worker, which outlives it until the
+/// runtime has nothing of it. The pods that `admission` counts are those that were admitted and have neither
+/// ended nor been removed or preempted.
 package struct Kubelet: Sendable {
   package struct Settings: Sendable {
     package var leaseDuration = Duration.seconds(40)
@@ -56,32 +57,51 @@ package struct Kubelet: Sendable {
     enum Request: Sendable {
       /// A pod is rejected only by a Node that was read afresh, since the watch may lag behind the scheduler's.
       case nodeForAdmission
-      case volume
+      case reference
       case status(sentVersion: String)
       case deletion
     }
 
     var worker: PodWorker
-    var volumes: VolumeLookup
+    var references: PodReferences
     var gate: RequestGate
     var request: Request?
-    /// Why the pod has to wait for its volumes, as last reported.
-    var volumeProblem: String?
+    var isStatic = false
+    var isOrphan = false
+    /// The pods that have to make way before this one starts.
+    var predecessors: [String] = []
     var isDeleted = false
     var wakeTime: Duration?
 
-    var awaitsAdmission: Bool { worker.startTime == nil && worker.ending == nil }
+    init(_ pod: Pod, isSimulated: Bool) {
+      worker = PodWorker(pod, isSimulated: isSimulated)
+      references = PodReferences(pod, isSimulated: isSimulated)
+      gate = RequestGate(.pod(uid: pod.uid))
+    }
+
+    var awaitsAdmission: Bool { worker.startTime == nil && worker.ending == nil && !worker.isRemoved }
   }
 
-  private let settings: Settings
+  let settings: Settings
   var registration: NodeRegistration
   private var lease: NodeLease
   var admission = PodAdmission()
+  var pressure = NodePressure()
+  var eviction = EvictionProgress()
   var entries: [String: Entry] = [:]
+  /// Nil until the manifests have been read.
+  var staticPods: [Pod]?
+  var mirrors: [ObjectKey: MirrorSlot] = [:]
+  /// What the runtime has of pods without a worker. Nil until it has been listed.
+  var orphans: [RuntimePod]?
+  private(set) var hasListedPods = false
+  /// Something has happened that other pods may have waited for.
+  var needsReview = false
+  private var now = Timestamp(seconds: 0)
 
   package init(_ description: NodeDescription, settings: Settings) {
     self.settings = settings
-    registration = NodeRegistration(description)
+    registration = NodeRegistration(description, isSimulated: settings.isSimulated)
     lease = NodeLease(duration: settings.leaseDuration, phase: settings.leasePhase)
   }
 
@@ -89,43 +109,45 @@ package struct Kubelet: Sendable {
   package var isRegistered: Bool { registration.node != nil }
   package var podCIDRs: [CIDR] { registration.podCIDRs }
   package var podCount: Int { entries.count }
+
   /// The pods of the API and the static ones, with the status that they have here.
-  package var pods: [Pod] { entries.sorted { $0.key < $1.key }.map(\.value.worker.pod) }
+  package var pods: [Pod] {
+    entries.sorted { $0.key < $1.key }.map(\.value).filter { !$0.worker.isRemoved }.map { entry in
+      guard let status = entry.status(on: registration.description, now: now) else { return entry.worker.pod }
+      return entry.worker.pod.with { $0.status = status }
+    }
+  }
 
   package mutating func handle(_ input: Input, at time: ComponentTime, _ effects: inout KubeletEffects) {
+    now = time.now
     switch input {
-    case .node(let node):
-      observe(node, at: time, &effects)
-    case .pods(let pods):
-      let listed = Set(pods.map(\.uid))
-      for uid in entries.keys.sorted() where !listed.contains(uid) {
-        handle(.podRemoved(uid: uid), at: time, &effects)
-      }
-      for pod in Self.inAdmissionOrder(pods) { observe(pod, at: time, &effects) }
-    case .podChanged(let pod):
-      observe(pod, at: time, &effects)
+    case .node(let node): observe(node, at: time, &effects)
+    case .pods(let pods): observe(all: pods, at: time, &effects)
+    case .podChanged(let pod): observe(pod, at: time, &effects)
     case .podRemoved(let uid):
+      removeMirrors(where: { $0 == uid }, &effects)
       step(uid, at: time, &effects) { entry, _ in entry.worker.remove() }
-    case .staticPods, .runtimePods, .runtimeStatus, .usage, .images:
-      break
+    case .staticPods(let manifests): observe(manifests: manifests, at: time, &effects)
+    case .runtimePods(let pods): observe(pods, at: time, &effects)
+    case .runtimeStatus(let status): observe(status, at: time, &effects)
+    case .usage(let usage): observe(usage, at: time, &effects)
+    case .images(let images): observe(images, at: time, &effects)
     case .runtimeResult(let result):
       step(result.call.podUID, at: time, &effects) { $0.worker.receive(result, &$1) }
     case .runtimeChanged(let uid, let state):
       step(uid, at: time, &effects) { $0.worker.observe(state, &$1) }
-    case .response(.lease, let response):
-      lease.receive(response, at: time.uptime, &effects)
-    case .response(.node, let response):
-      registration.receive(response, at: time.uptime, &effects)
-    case .response(.pod(let uid), let response):
-      receive(response, forPod: uid, at: time, &effects)
-    case .timer(.lease):
-      lease.wake(at: time.uptime, &effects)
-    case .timer(.node):
-      registration.gate.wake(at: time.uptime, &effects)
+    case .response(.lease, let response): lease.receive(response, at: time.uptime, &effects)
+    case .response(.node, let response): registration.receive(response, at: time.uptime, &effects)
+    case .response(.pod(let uid), let response): receive(response, forPod: uid, at: time, &effects)
+    case .response(.mirrorPod(let key), let response): receive(response, forMirror: key, at: time, &effects)
+    case .timer(.lease): lease.wake(at: time.uptime, &effects)
+    case .timer(.node): registration.wake(at: time.uptime, &effects)
     case .timer(.pod(let uid)):
       entries[uid]?.gate.wake(at: time.uptime, &effects)
       step(uid, at: time, &effects) { _, _ in }
+    case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     }
+    while exchange(&needsReview, with: false), !settings.isSimulated { review(at: time, &effects) }
   }
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.
@@ -135,10 +157,12 @@ package struct Kubelet: Sendable {
     case .lease:
       if let node = registration.node { request = lease.takeRequest(for: node, now: time.now) }
     case .node:
-      request = registration.takeRequest(volumesInUse: volumesInUse, now: time.now)
+      request = registration.takeRequest(volumesInUse: volumesInUse, at: time)
     case .pod(let uid):
-      let (description, isRegistered) = (registration.description, isRegistered)
-      request = entries[uid]?.takeRequest(on: description, isRegistered: isRegistered, now: time.now)
+      let (description, canAdmit) = (registration.description, isRegistered && canAdmit)
+      request = entries[uid]?.takeRequest(on: description, canAdmit: canAdmit, now: time.now)
+    case .mirrorPod(let key):
+      request = takeMirrorRequest(for: key)
     }
     // Of what it writes, the kubelet learns from its watches.
     if request?.isWrite == true { request?.onlyMetadata = true }
@@ -153,33 +177,53 @@ package struct Kubelet: Sendable {
     guard let node else { return lease.stop() }
     guard node.uid != formerUID else { return }
     lease.start(isNew: registration.hasCreatedNode, at: time.uptime, &effects)
-    for pod in Self.inAdmissionOrder(entries.values.filter(\.awaitsAdmission).map(\.worker.pod)) {
-      observe(pod, at: time, &effects)
+    touchMirrors(&effects)
+    if settings.isSimulated { admitWaitingPods(at: time, &effects) } else { needsReview = true }
+  }
+
+  private mutating func observe(all pods: [Pod], at time: ComponentTime, _ effects: inout KubeletEffects) {
+    let listed = Set(pods.map(\.uid))
+    for uid in entries.keys.sorted() where !listed.contains(uid) && entries[uid]?.isStatic == false {
+      step(uid, at: time, &effects) { entry, _ in entry.worker.remove() }
     }
+    removeMirrors(where: { !listed.contains($0) }, &effects)
+    for pod in Self.inAdmissionOrder(pods) { observe(pod, at: time, &effects) }
+    (hasListedPods, needsReview) = (true, true)
+    touchMirrors(&effects)
   }
 
   private mutating func observe(_ pod: Pod, at time: ComponentTime, _ effects: inout KubeletEffects) {
+    if !settings.isSimulated, pod.mirroredUID != nil { return observe(mirror: pod, at: time, &effects) }
     let uid = pod.uid
     let former = entries[uid]?.worker.pod
     // A list can bring back a pod that the watch has reported as gone, but its worker cannot go back.
     if entries[uid]?.worker.isRemoved == true { return }
     if former == nil {
-      entries[uid] = Entry(
-        worker: PodWorker(pod), volumes: VolumeLookup(pod), gate: RequestGate(.pod(uid: uid)))
+      entries[uid] = Entry(pod, isSimulated: settings.isSimulated)
+    } else {
+      entries[uid]?.worker.update(pod)
     }
     entries[uid]?.gate.objectChanged(&effects)
-    var isAdmitted = entries[uid]?.worker.startTime != nil
-    var isAdmittedNow = false
-    if entries[uid]?.awaitsAdmission == true, !pod.isDeleting, !pod.isTerminal, let node = registration.node {
-      isAdmittedNow = admission.obstacle(to: pod, on: node, registration.description) == nil
-      isAdmitted = isAdmittedNow
+    let isChanged = pod.metadata.generation != former?.metadata.generation
+    if isChanged, entries[uid]?.worker.startTime != nil, entries[uid]?.worker.ending == nil,
+      let allocated = entries[uid]?.worker.pod
+    {
+      admission.reserve(allocated)
     }
-    if isAdmittedNow || (isAdmitted && pod.metadata.generation != former?.metadata.generation) {
-      admission.reserve(pod)
+    step(uid, at: time, &effects) { _, _ in }
+    if let node = registration.node {
+      decideAdmission(of: uid, on: node, isCurrent: false, at: time, &effects)
     }
-    step(uid, at: time, &effects) { entry, _ in
-      if former != nil { entry.worker.update(pod) }
-      if isAdmittedNow { entry.worker.admit(at: time) }
+    // A resize is decided after the whole list, when all pods are counted.
+    if entries[uid]?.worker.resize.wanted != nil, isChanged { needsReview = true }
+  }
+
+  mutating func admitWaitingPods(at time: ComponentTime, _ effects: inout KubeletEffects) {
+    guard let node = registration.node else { return }
+    let waiting = entries.values.filter { $0.awaitsAdmission && !$0.isStatic }.map(\.worker.pod)
+    for pod in Self.inAdmissionOrder(waiting) {
+      entries[pod.uid]?.gate.markDirty(&effects)
+      decideAdmission(of: pod.uid, on: node, isCurrent: false, at: time, &effects)
     }
   }
 
@@ -198,47 +242,9 @@ package struct Kubelet: Sendable {
   private var volumesInUse: [String] {
     var names: Set<String> = []
     for entry in entries.values where !entry.worker.hasEnded {
-      names.formUnion(entry.volumes.attachable)
-      if !entry.volumes.isComplete { names.formUnion(registration.node?.status.volumesInUse ?? []) }
+      names.formUnion(entry.references.attachable)
+      if !entry.references.hasVolumes { names.formUnion(registration.node?.status.volumesInUse ?? []) }
     }
     return names.sorted()
-  }
-
-  // MARK: - Stepping
-
-  /// Applies a change to a pod's entry, lets its worker take the next step, and passes on what follows.
-  mutating func step(
-    _ uid: String, at time: ComponentTime, _ effects: inout KubeletEffects,
-    _ change: (inout Entry, inout PodActions) -> Void
-  ) {
-    guard var entry = entries.removeValue(forKey: uid) else { return }
-    let hadEnded = entry.worker.hasEnded
-    var actions = PodActions(podUID: uid, at: time)
-    change(&entry, &actions)
-    entry.worker.step(podCIDRs: podCIDRs, mayStart: entry.volumes.isComplete, &actions)
-    effects.calls += actions.calls.map {
-      RuntimeCall(pod: entry.worker.pod, container: $0.container, operation: $0.operation)
-    }
-    for event in actions.events where event.type == .warning || settings.recordsNormalEvents {
-      var recorded = RecordedEvent(
-        entry.worker.pod, event.type, reason: event.reason, message: event.message, source: "kubelet")
-      (recorded.host, recorded.subject.fieldPath) = (name, event.fieldPath)
-      effects.events.append(recorded)
-    }
-    let hasEnded = entry.worker.hasEnded
-    // The scheduler gives away the room of a pod as soon as the API shows it as finished or gone.
-    if hasEnded || entry.worker.isRemoved || entry.worker.pod.isTerminal { admission.release(uid) }
-    if hasEnded, !hadEnded, !entry.volumes.attachable.isEmpty || !entry.volumes.isComplete {
-      registration.gate.markDirty(&effects)
-    }
-    guard !entry.worker.isGone else { return }
-    if actions.changesStatus { entry.gate.markDirty(&effects) }
-    if let pending = entry.wakeTime, pending <= time.uptime { entry.wakeTime = nil }
-    let wakeTime = actions.wakeTime.map { min($0, time.uptime + KubeletEffects.timerHorizon) }
-    if let wakeTime, entry.wakeTime.map({ wakeTime < $0 }) ?? true {
-      entry.wakeTime = wakeTime
-      effects.timers.append((.pod(uid: uid), wakeTime))
-    }
-    entries[uid] = entry
   }
 }

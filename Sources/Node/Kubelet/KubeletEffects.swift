@@ -1,4 +1,5 @@
 package import ControllerRuntime
+package import KubeObject
 
 /// A part of the kubelet that has requests and timers of its own.
 package enum KubeletTask: Hashable, Sendable {
@@ -6,6 +7,7 @@ package enum KubeletTask: Hashable, Sendable {
   case lease
   case node
   case pod(uid: String)
+  case mirrorPod(ObjectKey)
 }
 
 /// What the kubelet wants its host to do. The host empties it.

@@ -38,7 +38,7 @@ extension SimulatedNodes {
       ]
       node.info = .with {
         ($0.architecture, $0.osImage, $0.kernelVersion) = ("amd64", "Simulated", "simulated")
-        ($0.kubeletVersion, $0.containerRuntimeVersion) = ("v1.36.0+tern", "simulated://1")
+        ($0.kubeletVersion, $0.containerRuntimeVersion) = (NodeDescription.kubeletVersion, "simulated://1")
       }
       var settings = Kubelet.Settings()
       settings.isSimulated = true

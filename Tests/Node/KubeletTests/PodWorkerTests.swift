@@ -15,7 +15,7 @@ struct PodWorkerTests {
 
   init() throws {
     let yaml = "{metadata: {name: web, uid: u}, spec: {containers: [{name: main, image: a}]}}"
-    worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))))
+    worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))), isSimulated: true)
     worker.admit(at: time)
     step()
     complete()
@@ -25,12 +25,12 @@ struct PodWorkerTests {
   }
 
   private var operations: [String] { pending.map { String("\($0.operation)".prefix { $0 != "(" }) } }
-  private var phase: PodPhase { PodStatusReport(worker, now: time.now).status(hostIP: "").phase }
+  private var phase: PodPhase { PodStatusReport(worker, now: time.now).status(hostIPs: []).phase }
 
   private mutating func step(_ change: (inout PodWorker, inout PodActions) -> Void = { _, _ in }) {
-    var actions = PodActions(podUID: "u", at: time)
+    var actions = PodActions(worker.pod, isSimulated: true, at: time)
     change(&worker, &actions)
-    worker.step(podCIDRs: [], mayStart: true, &actions)
+    worker.step(PodWorker.StartConditions(), &actions)
     pending += actions.calls
   }
 
@@ -83,6 +83,7 @@ struct PodWorkerTests {
 
     time.uptime += .seconds(10)
     step()
+    complete()
     #expect(operations == ["createContainer"])
   }
 
@@ -107,12 +108,12 @@ struct PodWorkerTests {
       let yaml = "{spec: {containers: [{name: main, image: a}], ephemeralContainers: [\(list)]}}"
       return Pod(try YAML.parse(Array(yaml.utf8)))
     }
-    var worker = PodWorker(try pod(["old"]))
+    var worker = PodWorker(try pod(["old"]), isSimulated: true)
     var state = PodRuntimeState()
     state.containers = [
       ContainerInstance(id: "e0", name: "old", sandboxID: "s0", attempt: 0, image: "a", imageID: "")
     ]
-    var actions = PodActions(podUID: "u", at: time)
+    var actions = PodActions(worker.pod, isSimulated: true, at: time)
     worker.observe(state, &actions)
 
     worker.update(try pod(["new", "old"]))

@@ -3,15 +3,8 @@ package import KubeTypes
 
 /// What a kubelet says about its machine.
 package struct NodeDescription: Sendable {
+  package static let kubeletVersion = "v1.36.0+tern"
   static let operatingSystem = "linux"
-
-  private static let conditions: [(type: String, status: ConditionStatus, reason: String, message: String)] =
-    [
-      ("MemoryPressure", .false, "KubeletHasSufficientMemory", "kubelet has sufficient memory available"),
-      ("DiskPressure", .false, "KubeletHasNoDiskPressure", "kubelet has no disk pressure"),
-      ("PIDPressure", .false, "KubeletHasSufficientPID", "kubelet has sufficient PID available"),
-      ("Ready", .true, "KubeletReady", "kubelet is posting ready status"),
-    ]
 
   package var name: String
   package var address: IPAddress
@@ -25,7 +18,7 @@ package struct NodeDescription: Sendable {
   package var hasProvidedAddress = false
   /// They are set only when the Node is created.
   package var taints: [Taint] = []
-  /// The features of the host (KEP-5328), such as `ExtendWebSocketsToKubelet`. The core adds its own.
+  /// The features of the host (KEP-5328), beside those that every real node declares.
   package var declaredFeatures: [String] = []
   /// In addition to the host name, the operating system and the architecture.
   package var labels: FieldMap<String> = [:]
@@ -67,13 +60,27 @@ package struct NodeDescription: Sendable {
     return all
   }
 
-  /// The object that registers the node.
-  func node(now: Timestamp) -> Node {
+  var annotations: FieldMap<String> {
+    var all: FieldMap<String> = ["volumes.kubernetes.io/controller-managed-attach-detach": "true"]
+    if usesExternalCloudProvider, hasProvidedAddress {
+      all["alpha.kubernetes.io/provided-node-ip"] = addresses.map(\.text).joined(separator: ",")
+    }
+    return all
+  }
+
+  /// The object that registers the node, without its status.
+  var node: Node {
     var node = Node()
     node.metadata.name = name
     node.metadata.labels = allLabels
-    node.metadata.annotations = ["volumes.kubernetes.io/controller-managed-attach-detach": "true"]
-    node.status = status(of: node, volumesInUse: [], now: now)
+    node.metadata.annotations = annotations
+    var taints = taints
+    if usesExternalCloudProvider {
+      let key = "node.cloudprovider.kubernetes.io/uninitialized"
+      taints.removeAll { $0.key == key }
+      taints.append(.with { ($0.key, $0.value, $0.effect) = (key, "true", .noSchedule) })
+    }
+    if !taints.isEmpty { node.spec.taints = taints }
     return node
   }
 
@@ -84,30 +91,30 @@ package struct NodeDescription: Sendable {
     return all
   }
 
-  /// The node's status with the kubelet's part brought up to date. A condition that still holds keeps its
-  /// times: the Lease is the heartbeat.
-  func status(of node: Node, volumesInUse: [String], now: Timestamp) -> NodeStatus {
+  func allocatable(of node: Node) -> FieldMap<Quantity> {
+    var all = capacity(of: node)
+    all.merge(allocatable)
+    return all
+  }
+
+  /// The node's status, with this description in it.
+  func status(of node: Node) -> NodeStatus {
     var status = node.status
     status.capacity = capacity(of: node)
-    status.allocatable = status.capacity
-    status.addresses = [("InternalIP", address.text), ("Hostname", name)].map { type, text in
-      NodeAddress.with { ($0.type, $0.address) = (type, text) }
-    }
-    status.nodeInfo = info.with { $0.operatingSystem = Self.operatingSystem }
-    status.volumesInUse = volumesInUse
-    var conditions = status.conditions
-    for own in Self.conditions {
-      let index = conditions.firstIndex { $0.type == own.type }
-      let old = index.map { conditions[$0] }
-      if old?.status == own.status, old?.reason == own.reason { continue }
-      let new = NodeCondition.with {
-        ($0.type, $0.status, $0.reason, $0.message) = (own.type, own.status, own.reason, own.message)
-        $0.lastHeartbeatTime = now
-        $0.lastTransitionTime = old?.status == own.status ? old?.lastTransitionTime : now
+    status.allocatable = allocatable(of: node)
+    if !usesExternalCloudProvider || status.addresses.isEmpty {
+      status.addresses = (addresses.map { ("InternalIP", $0.text) } + [("Hostname", name)]).map {
+        type, text in
+        NodeAddress.with { ($0.type, $0.address) = (type, text) }
       }
-      if let index { conditions[index] = new } else { conditions.append(new) }
     }
-    status.conditions = conditions
+    if port != 0 { status.daemonEndpoints.kubeletEndpoint.Port = port }
+    status.nodeInfo = info.with {
+      $0.operatingSystem = Self.operatingSystem
+      if $0.containerRuntimeVersion.isEmpty {
+        $0.containerRuntimeVersion = status.nodeInfo.containerRuntimeVersion
+      }
+    }
     return status
   }
 }

@@ -13,19 +13,39 @@ struct NodeRegistration: Sendable {
   private(set) var node: Node?
   private(set) var podCIDRs: [CIDR] = []
   private(set) var hasCreatedNode = false
-  var gate = RequestGate(.node)
+  var health: NodeHealth
+  /// Nothing is written before the API has said whether it has the Node.
+  private var hasObservedNode = false
+  private var gate = RequestGate(.node)
   private var wasRegistered = false
-  /// Labels are set once after a start. From then on they are the operator's.
+  /// Labels and annotations are set once after a start. From then on they are the operator's.
   private var hasSetLabels = false
   private var sentVersion = ""
 
-  init(_ description: NodeDescription) { self.description = description }
+  init(_ description: NodeDescription, isSimulated: Bool) {
+    self.description = description
+    health = NodeHealth(isSimulated: isSimulated)
+  }
+
+  /// The Node as it is registered.
+  func newNode(at time: ComponentTime) -> Node {
+    description.node.with { $0.status = status(of: $0, volumesInUse: [], at: time) }
+  }
+
+  mutating func markDirty(_ effects: inout KubeletEffects) {
+    if hasObservedNode { gate.markDirty(&effects) }
+  }
+
+  mutating func wake(at uptime: Duration, _ effects: inout KubeletEffects) {
+    gate.wake(at: uptime, &effects)
+    if health.outageStart != nil { markDirty(&effects) }
+  }
 
   mutating func observe(_ new: Node?, _ effects: inout KubeletEffects) {
     if new == nil, node != nil {
       effects.logs.append((.warning, "the Node has been deleted; restart this process to register it again"))
     }
-    node = new
+    (node, hasObservedNode) = (new, true)
     if let spec = new?.spec {
       wasRegistered = true
       podCIDRs = (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }
@@ -33,26 +53,39 @@ struct NodeRegistration: Sendable {
     gate.objectChanged(&effects)
   }
 
-  mutating func takeRequest(volumesInUse: [String], now: Timestamp) -> APIRequest? {
-    guard gate.take(), let request = nextRequest(volumesInUse: volumesInUse, now: now) else { return nil }
+  mutating func takeRequest(volumesInUse: [String], at time: ComponentTime) -> APIRequest? {
+    guard gate.take(), let request = nextRequest(volumesInUse: volumesInUse, at: time) else { return nil }
     sentVersion = node?.resourceVersion ?? ""
     gate.send()
     return request
   }
 
-  private mutating func nextRequest(volumesInUse: [String], now: Timestamp) -> APIRequest? {
+  private mutating func nextRequest(volumesInUse: [String], at time: ComponentTime) -> APIRequest? {
     guard let node else {
       guard !wasRegistered else { return nil }
       hasCreatedNode = true
-      return .create(description.node(now: now))
+      return .create(newNode(at: time))
     }
     if !hasSetLabels {
-      let labels = description.allLabels
-      hasSetLabels = labels.allSatisfy { node.labels[$0.key] == $0.value }
-      if !hasSetLabels { return .patch(node, .merge, ["metadata": ["labels": labels.fieldJSON]]) }
+      let (labels, annotations) = (description.allLabels, description.annotations)
+      hasSetLabels =
+        labels.allSatisfy { node.labels[$0.key] == $0.value }
+        && annotations.allSatisfy { node.annotations[$0.key] == $0.value }
+      if !hasSetLabels {
+        return .patch(
+          node, .merge, ["metadata": ["labels": labels.fieldJSON, "annotations": annotations.fieldJSON]])
+      }
     }
-    let status = description.status(of: node, volumesInUse: volumesInUse, now: now)
+    guard health.isSimulated || health.runtime != nil else { return nil }
+    let status = status(of: node, volumesInUse: volumesInUse, at: time)
     return status == node.status ? nil : .updateStatus(node.with { $0.status = status })
+  }
+
+  private func status(of node: Node, volumesInUse: [String], at time: ComponentTime) -> NodeStatus {
+    var status = description.status(of: node)
+    status.volumesInUse = volumesInUse
+    health.update(&status, hostFeatures: description.declaredFeatures, now: time.now, uptime: time.uptime)
+    return status
   }
 
   mutating func receive(_ response: APIResponse, at uptime: Duration, _ effects: inout KubeletEffects) {

@@ -10,7 +10,8 @@ package struct RuntimeCall: Sendable {
     /// Makes the pod's volumes ready, or brings them up to date. It is idempotent, and may be in flight together
     /// with other calls of a pod that runs. Its error is the message of a `FailedMount` event.
     case setUpVolumes
-    /// Creates the pod's cgroup and a sandbox. An empty handler is the runtime's default.
+    /// Creates the pod's cgroup and a sandbox. An empty handler is the runtime's default. Older
+    /// sandboxes without containers are removed.
     case runSandbox(attempt: Int, handler: String, podCIDRs: [CIDR])
     /// Kills what still runs in this sandbox and in older ones, and releases their addresses.
     case stopSandbox(id: String)

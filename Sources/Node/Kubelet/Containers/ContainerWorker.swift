@@ -12,12 +12,6 @@ struct ContainerWorker: Sendable {
     var message = ""
   }
 
-  private struct PullFailure: Sendable {
-    var image: String
-    var count: Int
-    var time: Duration
-  }
-
   /// What is known of the current instance only.
   private struct Run: Sendable {
     var startup = ProbeState()
@@ -31,33 +25,39 @@ struct ContainerWorker: Sendable {
     var toldKillTime: Duration?
     /// It was stopped in order to be replaced, so its exit code does not count.
     var isReplaced = false
+    /// It was stopped because its spec has changed, so no back-off follows.
+    var isOutdated = false
+    /// The resources that are in force. Nil on a simulated node.
+    var resources: ResourceRequirements?
   }
 
   /// An instance that ran for this long starts the back-off anew.
   private static let stableRunTime = Duration.seconds(600)
 
-  var container: PodContainer
-  private(set) var current: ContainerInstance?
-  private(set) var previous: ContainerInstance?
+  private(set) var container: PodContainer
   /// Why no new instance runs yet, if there is a particular reason.
   private(set) var waiting: Waiting?
-  /// An instance that is older than `previous`.
-  private var obsoleteID: String?
+  private var history = InstanceHistory()
   private var run = Run()
-  /// Probes are not counted.
+  /// Probes and calls for the image are not counted.
   private var callsInFlight = 0
   private var retryTime = Duration.zero
-  private var pulledImage: String?
-  private var pullFailure: PullFailure?
+  private var failedCreations = 0
+  /// The pull policy applies to each instance, so this ends with a creation.
+  private var fetch: ImageFetch?
+  /// The resources of the instance that was created last.
+  private var createdResources: ResourceRequirements?
   private var recentRestarts = 0
 
   init(_ container: PodContainer) { self.container = container }
 
   // MARK: - State
 
+  var current: ContainerInstance? { history.current }
+  var previous: ContainerInstance? { history.previous }
   var isRunning: Bool { current?.isRunning ?? false }
 
-  /// Nothing runs, and nothing is about to. A pull starts nothing by itself, but is waited for all the same.
+  /// Nothing runs, and nothing is about to. A pull starts nothing by itself, and is not waited for.
   var isStopped: Bool { !isRunning && callsInFlight == 0 }
 
   var hasStarted: Bool {
@@ -81,42 +81,85 @@ struct ContainerWorker: Sendable {
     return !run.isReplaced && !container.restarts(afterExitCode: exit.code)
   }
 
-  // MARK: - Inputs
+  /// As upstream, the containers after one with a postStart hook start only when that has returned.
+  var holdsUpLaterContainers: Bool {
+    guard previous == nil, waiting == nil, current?.exit == nil, !hasStarted else { return false }
+    return (!isRunning || run.awaitsPostStart) && container.spec.lifecycle?.postStart != nil
+  }
 
-  /// `pod` has the verdicts of probes from before a restart of the kubelet, which must not make a pod unready.
-  mutating func observe(_ instances: [ContainerInstance], pod: Pod) {
-    if let newest = instances.last, newest.id != current?.id {
-      run = Run()
-      waiting = nil
-      if newest.isRunning {
-        let status = pod.status
-        let known = (status.initContainerStatuses + status.containerStatuses).first {
-          $0.containerID == newest.id
-        }
-        if known?.started == true { run.startup.verdict = true }
-        if known?.ready == true { run.readiness.verdict = true }
+  /// Those of the running instance, or else those that the next one gets.
+  var resourcesInForce: ResourceRequirements { (isRunning ? run.resources : nil) ?? container.spec.resources }
+
+  /// The names of the resources of which the running instance has other amounts than are allocated.
+  var resizedResources: [String] {
+    guard isRunning, let actual = run.resources else { return [] }
+    let wanted = container.spec.resources
+    return ["cpu", "memory"].filter {
+      actual.requests[$0] != wanted.requests[$0] || actual.limits[$0] != wanted.limits[$0]
+    }
+  }
+
+  var needsRestartToResize: Bool {
+    resizedResources.contains { name in
+      container.spec.resizePolicy.contains {
+        $0.resourceName == name && $0.restartPolicy == "RestartContainer"
       }
     }
-    current = instances.last
-    previous = instances.dropLast().last
-    obsoleteID = instances.dropLast(2).first?.id
+  }
+
+  // MARK: - Inputs
+
+  mutating func update(_ new: PodContainer) {
+    if new.spec.image != container.spec.image { (fetch, retryTime) = (nil, .zero) }
+    container = new
+  }
+
+  mutating func imagesChanged() { fetch?.lookAgain() }
+
+  mutating func noteResize(of id: String, to resources: ResourceRequirements) {
+    if id == current?.id { run.resources = resources }
+  }
+
+  mutating func observe(_ instances: [ContainerInstance], _ actions: inout PodActions) {
+    let formerID = current?.id
+    history.observe(instances, now: actions.time.now)
+    guard current?.id != formerID else { return }
+    run = Run(resources: actions.isSimulated ? nil : createdResources ?? container.spec.resources)
+    waiting = nil
+  }
+
+  /// Goes on from what an earlier kubelet has reported: probes that start again must not make a pod unready,
+  /// and the runtime may have lost instances.
+  mutating func resume(
+    from status: ContainerStatus, _ instances: [ContainerInstance], _ actions: inout PodActions
+  ) {
+    if current == nil, callsInFlight == 0, !actions.isSimulated {
+      history.restore(from: status, now: actions.time.now)
+    }
+    history.observe(instances, now: actions.time.now)
+    if !actions.isSimulated { run.resources = run.resources ?? container.spec.resources }
+    guard isRunning, status.containerID == current?.id else { return }
+    if status.started == true { run.startup.verdict = run.startup.verdict ?? true }
+    if status.ready { run.readiness.verdict = run.readiness.verdict ?? true }
+    if !actions.isSimulated, let resources = status.resources { run.resources = resources }
   }
 
   mutating func receive(_ result: RuntimeResult, _ actions: inout PodActions) {
-    if case .probe(let id, let kind, let probe) = result.call.operation {
-      if id == current?.id { record(result.error, of: kind, probe, &actions) }
-      return
-    }
-    callsInFlight -= 1
-    assert(callsInFlight >= 0, "a result without a call")
-    if let error = result.error { return fail(result.call.operation, error, &actions) }
     switch result.call.operation {
-    case .pullImage(let spec):
-      pulledImage = spec.image
-      pullFailure = nil
+    case .probe(let id, let kind, let probe):
+      if id == current?.id { record(result, of: kind, probe, &actions) }
+      return
+    case .findImage(let spec), .pullImage(let spec):
+      if spec.image == fetch?.image { fetch?.receive(result, container, &actions) }
+      return
+    default:
+      callsInFlight -= 1
+      assert(callsInFlight >= 0, "a result without a call")
+    }
+    if let error = result.error { return fail(result, error, &actions) }
+    switch result.call.operation {
     case .createContainer:
-      // The pull policy applies to each instance.
-      pulledImage = nil
+      (fetch, failedCreations) = (nil, 0)
       actions.event(.normal, "Created", "Container created", about: container)
     case .startContainer(let id):
       actions.event(.normal, "Started", "Container started", about: container)
@@ -131,37 +174,50 @@ struct ContainerWorker: Sendable {
     }
   }
 
-  private mutating func fail(_ operation: RuntimeCall.Operation, _ error: String, _ actions: inout PodActions)
-  {
-    switch operation {
-    case .pullImage(let spec):
-      let earlier = pullFailure?.image == spec.image ? pullFailure?.count ?? 0 : 0
-      pullFailure = PullFailure(image: spec.image, count: earlier + 1, time: actions.time.uptime)
-      wait(Waiting(reason: "ErrImagePull", message: error), &actions)
-      actions.event(.warning, "Failed", "Failed to pull image \"\(spec.image)\": \(error)", about: container)
-    case .createContainer, .startContainer:
-      let reason =
-        if case .createContainer = operation { "CreateContainerError" } else { "RunContainerError" }
-      wait(Waiting(reason: reason, message: error), &actions)
+  private mutating func fail(_ result: RuntimeResult, _ error: String, _ actions: inout PodActions) {
+    var pause = Duration.seconds(1)
+    switch result.call.operation {
+    case .createContainer:
+      wait(Waiting(reason: result.errorReason?.rawValue ?? "CreateContainerError", message: error), &actions)
       actions.event(.warning, "Failed", "Error: \(error)", about: container)
-      retryTime = actions.time.uptime + .seconds(10)
+      // The image may have been collected in the meantime.
+      if result.errorReason != .createContainerConfigError { fetch = nil }
+      pause = .seconds(min(1 << min(failedCreations, 4), 10))
+      failedCreations += 1
+    case .startContainer:
+      wait(Waiting(reason: "RunContainerError", message: error), &actions)
+      actions.event(.warning, "Failed", "Error: \(error)", about: container)
+      pause = .seconds(2)
     case .runHook(_, let kind, _, _):
       if kind == .postStart { (run.awaitsPostStart, run.hasFailedPostStart) = (false, true) }
-      actions.event(.warning, "Failed\(kind.rawValue)Hook", "\(kind.rawValue)Hook failed", about: container)
-    default:
+      // The error can hold the hook's output, which is not for all who may read Events.
+      return actions.event(
+        .warning, "Failed\(kind.rawValue)Hook", "\(kind.rawValue)Hook failed", about: container)
+    case .stopContainer:
       run.toldKillTime = nil
-      retryTime = actions.time.uptime + .seconds(1)
+      actions.event(.warning, "FailedKillPod", "Failed to stop the container: \(error)", about: container)
+    default:
+      break
     }
+    retryTime = actions.time.uptime + pause
   }
 
   private mutating func record(
-    _ error: String?, of kind: ProbeKind, _ probe: Probe, _ actions: inout PodActions
+    _ result: RuntimeResult, of kind: ProbeKind, _ probe: Probe, _ actions: inout PodActions
   ) {
-    if run[keyPath: Self.state(of: kind)].record(success: error == nil, of: probe) {
+    let state = Self.state(of: kind)
+    let isInconclusive = result.errorReason == .probeError
+    if isInconclusive {
+      run[keyPath: state].discard()
+    } else if run[keyPath: state].record(success: result.error == nil, of: probe) {
       actions.changesStatus = true
     }
-    if let error {
-      actions.event(.warning, "Unhealthy", "\(kind.rawValue) probe failed: \(error)", about: container)
+    guard isRunning else { return }
+    if let error = result.error, !run[keyPath: state].isEarly {
+      let message = "\(kind.rawValue) probe \(isInconclusive ? "errored" : "failed"): \(error)"
+      actions.event(.warning, "Unhealthy", message, about: container)
+    } else if result.error == nil, let warning = result.output, !warning.isEmpty {
+      actions.event(.warning, "ProbeWarning", "\(kind.rawValue) probe warning: \(warning)", about: container)
     }
   }
 
@@ -169,28 +225,31 @@ struct ContainerWorker: Sendable {
 
   /// Takes the next step towards a running instance in this sandbox. A finished container stays so, unless
   /// it is an init container that has yet to run in this sandbox.
-  mutating func keepRunning(in sandbox: Sandbox, pod: Pod, _ actions: inout PodActions) {
-    if isRunning { return supervise(pod, &actions) }
+  mutating func keepRunning(in sandbox: Sandbox, pod: Pod, mayCreate: Bool, _ actions: inout PodActions) {
+    if isRunning { supervise(pod, &actions) }
     guard callsInFlight == 0, actions.hasReached(retryTime) else { return }
-    if let obsoleteID { return call(.removeContainer(id: obsoleteID), &actions) }
     let isInSandbox = current?.sandboxID == sandbox.id
-    if let current, current.exit == nil, isInSandbox {
+    if let current, !isRunning, current.exit == nil, isInSandbox {
       return call(.startContainer(id: current.id), &actions)
     }
-    if hasFinished, isInSandbox || !container.isInit { return }
-    guard hasServedBackoff(pod, &actions), hasImage(&actions) else { return }
-    if current != nil { recentRestarts += 1 }
-    call(
-      .createContainer(
-        container, sandboxID: sandbox.id, attempt: current.map { $0.attempt + 1 } ?? 0, imageID: ""),
-      &actions)
+    if let id = history.obsoleteID, run.killTime == nil || !isRunning {
+      return call(.removeContainer(id: id), &actions)
+    }
+    if isRunning || (hasFinished && (isInSandbox || !container.isInit)) { return }
+    guard mayCreate, hasServedBackoff(pod, &actions), let imageID = imageID(&actions) else { return }
+    if current != nil, failedCreations == 0 { recentRestarts += 1 }
+    if !actions.isSimulated { createdResources = container.spec.resources }
+    let attempt = current.map { $0.attempt + 1 } ?? 0
+    call(.createContainer(container, sandboxID: sandbox.id, attempt: attempt, imageID: imageID), &actions)
   }
 
   private mutating func hasServedBackoff(_ pod: Pod, _ actions: inout PodActions) -> Bool {
-    guard let current, let exit = current.exit else { return true }
+    guard let current, let exit = current.exit, failedCreations == 0 else { return true }
     let finished = actions.time.uptime(at: exit.finishedAt)
     let runTime = finished - actions.time.uptime(at: current.startedAt ?? exit.finishedAt)
-    if runTime >= Self.stableRunTime || current.image != container.spec.image { recentRestarts = 0 }
+    if runTime >= Self.stableRunTime || run.isOutdated || current.image != container.spec.image {
+      recentRestarts = 0
+    }
     let delay = Duration.backoff(afterFailures: recentRestarts)
     if delay == .zero || actions.hasReached(finished + delay) { return true }
     let seconds = delay.components.seconds
@@ -204,23 +263,12 @@ struct ContainerWorker: Sendable {
     return false
   }
 
-  private mutating func hasImage(_ actions: inout PodActions) -> Bool {
-    let image = container.spec.image
-    if pulledImage == image { return true }
-    if let failure = pullFailure, failure.image == image,
-      !actions.hasReached(failure.time + .backoff(afterFailures: failure.count))
-    {
-      // The error stays visible for a moment before the back-off replaces it.
-      let message = "Back-off pulling image \"\(image)\""
-      if actions.hasReached(failure.time + .seconds(2)),
-        wait(Waiting(reason: "ImagePullBackOff", message: message), &actions)
-      {
-        actions.event(.normal, "BackOff", message, about: container)
-      }
-      return false
-    }
-    call(.pullImage(container.spec), &actions)
-    return false
+  /// Nil until the image is there.
+  private mutating func imageID(_ actions: inout PodActions) -> String? {
+    if fetch == nil { fetch = ImageFetch(image: container.spec.image) }
+    fetch?.step(container, &actions)
+    if fetch?.imageID == nil, let reason = fetch?.waiting { wait(reason, &actions) }
+    return fetch?.imageID
   }
 
   /// Probes a running instance, and stops it if it has failed or is out of date.
@@ -231,7 +279,10 @@ struct ContainerWorker: Sendable {
     let why: String
     if current?.image != spec.image {
       why = "Container \(container.name) definition changed, will be restarted"
-      run.isReplaced = true
+      (run.isReplaced, run.isOutdated) = (true, true)
+    } else if needsRestartToResize {
+      why = "Container \(container.name) resize requires restart"
+      (run.isReplaced, run.isOutdated) = (true, true)
     } else if run.hasFailedPostStart {
       why = "FailedPostStartHook"
     } else if run.startup.verdict == false || run.liveness.verdict == false {
@@ -253,7 +304,7 @@ struct ContainerWorker: Sendable {
 
   private mutating func probe(_ kind: ProbeKind, _ probe: Probe?, _ actions: inout PodActions) {
     guard let probe, let current, let start = current.startedAt,
-      run[keyPath: Self.state(of: kind)].begin(probe, containerStart: start, &actions)
+      run[keyPath: Self.state(of: kind)].begin(probe, kind, containerStart: start, &actions)
     else { return }
     actions.call(.probe(id: current.id, kind, probe), container: container.name)
   }

@@ -10,6 +10,20 @@ struct PodAdmission: Sendable {
   private var ports: [String: [HostPort]] = [:]
   private var totals: [String: Int128] = [:]
 
+  struct Shortage: Sendable {
+    var resource: String
+    var requested: Int64
+    var used: Int128
+    var capacity: Int64
+
+    var failure: PodWorker.Failure {
+      PodWorker.Failure(
+        reason: "OutOf" + resource,
+        message: "Node didn't have enough resource: \(resource), requested: \(requested), "
+          + "used: \(used), capacity: \(capacity)")
+    }
+  }
+
   private struct Amount: Sendable {
     var resource: String
     var value: Int64
@@ -25,14 +39,17 @@ struct PodAdmission: Sendable {
     if !hostPorts.isEmpty { ports[pod.uid] = hostPorts }
   }
 
-  mutating func release(_ uid: String) {
-    guard let amounts = requests.removeValue(forKey: uid) else { return }
+  /// Returns whether the pod held anything.
+  @discardableResult
+  mutating func release(_ uid: String) -> Bool {
+    guard let amounts = requests.removeValue(forKey: uid) else { return false }
     for amount in amounts { totals[amount.resource, default: 0] -= Int128(amount.value) }
     ports[uid] = nil
+    return true
   }
 
-  /// Why the pod cannot run on the node, or nil if it can.
-  func obstacle(to pod: Pod, on node: Node, _ description: NodeDescription) -> PodWorker.Failure? {
+  /// Why the pod cannot run on the node however much room that has, or nil if it can.
+  func mismatch(of pod: Pod, with node: Node) -> PodWorker.Failure? {
     func predicate(_ name: String, _ problem: String) -> PodWorker.Failure {
       PodWorker.Failure(reason: name, message: "Predicate \(name) failed: \(problem)")
     }
@@ -41,7 +58,6 @@ struct PodAdmission: Sendable {
       return PodWorker.Failure(
         reason: "PodOSNotSupported", message: "Failed to admit pod as the OS field doesn't match node OS")
     }
-    if let shortage = shortage(for: pod, capacity: description.capacity(of: node)) { return shortage }
     guard NodeMatcher(requiredBy: spec).matches(node) else {
       return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector")
     }
@@ -55,19 +71,41 @@ struct PodAdmission: Sendable {
     return nil
   }
 
-  private func shortage(for pod: Pod, capacity: FieldMap<Quantity>) -> PodWorker.Failure? {
+  /// What the node lacks for the pod, beside what the pod holds already.
+  func shortage(for pod: Pod, allocatable: FieldMap<Quantity>) -> Shortage? {
     for amount in Self.amounts(of: pod) {
-      let stated = capacity[amount.resource].map { Self.value($0, of: amount.resource) }
+      let stated = allocatable[amount.resource].map { Self.value($0, of: amount.resource) }
       // An extended resource that the node does not know may be one of the whole cluster.
       if stated == nil, amount.resource.contains("/") { continue }
-      let used = totals[amount.resource] ?? 0
-      guard used + Int128(amount.value) > Int128(stated ?? 0) else { continue }
-      return PodWorker.Failure(
-        reason: "OutOf" + amount.resource,
-        message: "Node didn't have enough resource: \(amount.resource), requested: \(amount.value), "
-          + "used: \(used), capacity: \(stated ?? 0)")
+      let held = held(by: pod.uid, of: amount.resource)
+      let used = (totals[amount.resource] ?? 0) - Int128(held)
+      guard amount.value > held, used + Int128(amount.value) > Int128(stated ?? 0) else { continue }
+      return Shortage(resource: amount.resource, requested: amount.value, used: used, capacity: stated ?? 0)
     }
     return nil
+  }
+
+  /// The UIDs of the pods whose end makes room for a critical one, or none if that cannot be done. Pods of a
+  /// higher quality of service are spared as far as possible, and so are larger ones.
+  func victims(for pod: Pod, among candidates: [Pod], allocatable: FieldMap<Quantity>) -> [String] {
+    guard let resource = shortage(for: pod, allocatable: allocatable)?.resource else { return [] }
+    func suffices(_ victims: [String]) -> Bool {
+      var rest = self
+      for uid in victims { rest.release(uid) }
+      return rest.shortage(for: pod, allocatable: allocatable) == nil
+    }
+    let classes: [QualityOfService] = [.guaranteed, .burstable, .bestEffort]
+    let ranks = candidates.map {
+      (classes.firstIndex(of: $0.qualityOfService) ?? 0, -held(by: $0.uid, of: resource), $0.uid)
+    }
+    var victims = ranks.sorted(by: <).map(\.2)
+    guard suffices(victims) else { return [] }
+    for uid in victims where suffices(victims.filter { $0 != uid }) { victims.removeAll { $0 == uid } }
+    return victims
+  }
+
+  private func held(by uid: String, of resource: String) -> Int64 {
+    requests[uid]?.first { $0.resource == resource }?.value ?? 0
   }
 
   private static func amounts(of pod: Pod) -> [Amount] {

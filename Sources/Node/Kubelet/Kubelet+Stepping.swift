@@ -1,0 +1,99 @@
+internal import ControllerRuntime
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+
+extension Kubelet {
+  /// Applies a change to a pod's entry, lets its worker take the next step, and passes on what follows.
+  mutating func step(
+    _ uid: String, at time: ComponentTime, _ effects: inout KubeletEffects,
+    _ change: (inout Entry, inout PodActions) -> Void
+  ) {
+    guard var entry = entries.removeValue(forKey: uid) else { return }
+    let hadEnded = entry.worker.hasEnded
+    var actions = PodActions(entry.worker.pod, isSimulated: settings.isSimulated, at: time)
+    change(&entry, &actions)
+    entry.predecessors.removeAll { uid in
+      entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
+    }
+    if settings.isSimulated || orphans != nil { entry.worker.step(startConditions(of: entry), &actions) }
+    effects.calls += actions.calls
+    if !entry.isOrphan { record(actions.events, about: entry.worker.pod, &effects) }
+    let hasEnded = entry.worker.hasEnded
+    // The scheduler gives away the room of a pod as soon as the API shows it as finished or gone.
+    if hasEnded || entry.worker.isRemoved || entry.worker.pod.isTerminal, admission.release(uid) {
+      needsReview = true
+    }
+    if hasEnded, !hadEnded {
+      needsReview = true
+      if !entry.references.attachable.isEmpty || !entry.references.hasVolumes {
+        registration.markDirty(&effects)
+      }
+    }
+    guard !entry.worker.isGone else {
+      needsReview = true
+      return
+    }
+    if actions.changesStatus { noteStatusChange(&entry, at: time, &effects) }
+    if let pending = entry.wakeTime, pending <= time.uptime { entry.wakeTime = nil }
+    let wakeTime = actions.wakeTime.map { min($0, time.uptime + KubeletEffects.timerHorizon) }
+    if let wakeTime, entry.wakeTime.map({ wakeTime < $0 }) ?? true {
+      entry.wakeTime = wakeTime
+      effects.timers.append((.pod(uid: uid), wakeTime))
+    }
+    entries[uid] = entry
+  }
+
+  mutating func stepAll(
+    at time: ComponentTime, _ effects: inout KubeletEffects, _ change: (inout Entry, inout PodActions) -> Void
+  ) {
+    for uid in entries.keys.sorted() { step(uid, at: time, &effects, change) }
+  }
+
+  /// Goes on with whatever has waited for another pod, or for the first lists.
+  mutating func review(at time: ComponentTime, _ effects: inout KubeletEffects) {
+    guard canAdmit else { return }
+    removeOrphans(at: time, &effects)
+    addStaticPods(at: time, &effects)
+    for pod in staticPods ?? [] where entries[pod.uid]?.awaitsAdmission == true {
+      let node = registration.node ?? registration.newNode(at: time)
+      decideAdmission(of: pod.uid, on: node, isCurrent: true, at: time, &effects)
+    }
+    let resizes = entries.values.compactMap(\.worker.resize.wanted)
+    for pod in resizes.sorted(by: { ($1.spec.priority ?? 0, $0.uid) < ($0.spec.priority ?? 0, $1.uid) }) {
+      decideResize(of: pod.uid, at: time, &effects)
+    }
+    admitWaitingPods(at: time, &effects)
+    for uid in entries.filter({ !$0.value.predecessors.isEmpty }).keys.sorted() {
+      step(uid, at: time, &effects) { _, _ in }
+    }
+  }
+
+  private func startConditions(of entry: Entry) -> PodWorker.StartConditions {
+    let runtime = registration.health.runtime
+    return PodWorker.StartConditions(
+      mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil,
+      networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
+      runtimeHandler: entry.references.runtimeHandler)
+  }
+
+  private func record(_ events: [PodActions.Event], about pod: Pod, _ effects: inout KubeletEffects) {
+    for event in events where event.type == .warning || settings.recordsNormalEvents {
+      var recorded = RecordedEvent(
+        pod, event.type, reason: event.reason, message: event.message, source: "kubelet")
+      (recorded.host, recorded.subject.fieldPath) = (name, event.fieldPath)
+      effects.events.append(recorded)
+    }
+  }
+
+  /// A static pod has no object in the API that would keep its status, so its worker does.
+  private mutating func noteStatusChange(
+    _ entry: inout Entry, at time: ComponentTime, _ effects: inout KubeletEffects
+  ) {
+    guard entry.isStatic else { return entry.gate.markDirty(&effects) }
+    guard entry.worker.runtime != nil, !entry.awaitsAdmission else { return }
+    entry.worker.keep(
+      PodStatusReport(entry.worker, now: time.now).status(hostIPs: registration.description.addresses))
+    mirrors[entry.worker.pod.key]?.gate.markDirty(&effects)
+  }
+}
