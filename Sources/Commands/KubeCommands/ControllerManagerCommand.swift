@@ -60,6 +60,16 @@ struct ControllerManagerCommand: AsyncParsableCommand {
   var mirroringMaxEndpointsPerSubset = 1000
 
   @Option(
+    name: .customLong("cluster-dns"),
+    help: ArgumentHelp(
+      "Keep the Service kube-system/kube-dns at this address, for the nodes that run `tern dns`.",
+      valueName: "address"))
+  var clusterDNS: String?
+
+  @Flag(help: "Approve kubelets' requests for serving certificates that name only their own addresses.")
+  var approveKubeletServingCertificates = false
+
+  @Option(
     defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Hand claims to the provisioner of their class. On by default.", valueName: "true|false"))
@@ -136,6 +146,12 @@ struct ControllerManagerCommand: AsyncParsableCommand {
       maxEndpointsPerSlice, in: capacities, "--max-endpoints-per-slice")
     settings.network.mirroringMaxEndpointsPerSubset = try Self.checked(
       mirroringMaxEndpointsPerSubset, in: capacities, "--mirroring-max-endpoints-per-subset")
+    settings.network.clusterDNS = try clusterDNS.map { text in
+      guard let address = IPAddress(text) else {
+        throw ValidationError("--cluster-dns: expected an IP address of the service range, not '\(text)'")
+      }
+      return address
+    }
     settings.storage.enableDynamicProvisioning = enableDynamicProvisioning?.isTrue ?? true
     settings.storage.disableForceDetachOnTimeout = disableForceDetachOnTimeout?.isTrue ?? false
     settings.batch.terminatedPodThreshold = max(terminatedPodThreshold, 0)

@@ -8,6 +8,10 @@ package enum KubeCommand {
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
   package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self
   package static let node: any ParsableCommand.Type = NodeCommand.self
+  package static let proxy: any ParsableCommand.Type = ProxyCommand.self
+  package static let nodeNetwork: any ParsableCommand.Type = NodeNetworkCommand.self
+  package static let dns: any ParsableCommand.Type = DNSCommand.self
+  package static let cloudControllerManager: any ParsableCommand.Type = CloudControllerManagerCommand.self
   package static let balance: any ParsableCommand.Type = BalanceCommand.self
   package static let benchAPI: any ParsableCommand.Type = BenchAPICommand.self
   package static let benchScheduler: any ParsableCommand.Type = BenchSchedulerCommand.self

@@ -20,6 +20,8 @@ struct Tern: RootCommand {
     subcommands: [
       StoreCommand.master, KubeCommand.up, StoreCommand.down, KubeCommand.status, StoreCommand.failover,
       KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
+      KubeCommand.proxy,
+      KubeCommand.nodeNetwork, KubeCommand.dns, KubeCommand.cloudControllerManager,
       KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,
       KubeCommand.benchScheduler,
       StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,

@@ -1,4 +1,5 @@
 package import ControllerRuntime
+package import KubeObject
 
 /// What upstream's flags set for the network controllers.
 package struct NetworkControllerSettings: Sendable {
@@ -9,6 +10,8 @@ package struct NetworkControllerSettings: Sendable {
   package var maxEndpointsPerSlice = 100
   /// `--mirroring-max-endpoints-per-subset`.
   package var mirroringMaxEndpointsPerSubset = 1000
+  /// `--cluster-dns`. Without it, nothing keeps the Service kube-system/kube-dns.
+  package var clusterDNS: IPAddress?
 
   package init() {}
 }
@@ -28,6 +31,6 @@ package enum NetworkControllerSet {
       EndpointSliceController(maxEndpointsPerSlice: limited(settings.maxEndpointsPerSlice)),
       EndpointSliceMirroringController(
         maxEndpointsPerSubset: limited(settings.mirroringMaxEndpointsPerSubset)),
-    ] + builtIn
+    ] + builtIn + (settings.clusterDNS.map { [ClusterDNSController(address: $0)] } ?? [])
   }
 }

@@ -21,9 +21,10 @@ package enum AllControllers {
     package init() {}
   }
 
-  /// Includes the controllers that run only with a key, a certificate or a pod network.
-  package static let names = Set(all().map(\.name) + CoreControllerSet.names + ["node-ipam-controller"])
-    .sorted()
+  /// Includes the controllers that run only with a key, a certificate, a pod network or another flag.
+  package static let names = Set(all().map(\.name) + CoreControllerSet.names + optionalNames).sorted()
+
+  private static let optionalNames = ["cluster-dns-controller", "node-ipam-controller"]
 
   /// Those that run with these settings. Controllers start in this order.
   package static func all(_ settings: Settings = Settings()) -> [any Reconciler] {

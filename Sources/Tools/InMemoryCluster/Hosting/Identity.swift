@@ -4,6 +4,7 @@ internal import KubeAccess
 package enum Identity: Sendable {
   case administrator
   case controllerManager
+  case cloudControllerManager
   case scheduler
   case node(String)
 
@@ -17,6 +18,7 @@ package enum Identity: Sendable {
       switch self {
       case .administrator: ("admin", [KnownGroup.masters])
       case .controllerManager: ("system:kube-controller-manager", [])
+      case .cloudControllerManager: ("system:cloud-controller-manager", [])
       case .scheduler: ("system:kube-scheduler", [])
       case .node(let name): ("system:node:\(name)", [KnownGroup.nodes])
       }

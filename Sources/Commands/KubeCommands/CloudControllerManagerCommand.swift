@@ -1,0 +1,39 @@
+import ArgumentParser
+import CloudController
+import CommandSupport
+import ControllerRuntime
+
+struct CloudControllerManagerCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "cloud-controller-manager",
+    abstract: "Run the node, route and load balancer controllers for plain Linux hosts.",
+    discussion: """
+      It records its decisions in the API, and `tern node-network` carries them out on each node. Any number of \
+      instances can run. The one that holds the Lease kube-system/cloud-controller-manager works. The default \
+      port is 10258.
+
+      \(DurationArgument.help)
+      """)
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated addresses for Services of type LoadBalancer, each a CIDR, FIRST-LAST or one address. "
+        + "Without them, Services are left alone.", valueName: "ranges"))
+  var loadBalancerPool: [String] = []
+
+  @OptionGroup(title: "Connection") var connection: ConnectionOptions
+  @OptionGroup(title: "Leader election") var election: ElectionOptions
+  @OptionGroup(title: "Health, metrics and log") var serving: ServingOptions
+
+  func run() async throws {
+    let pool: AddressPool
+    do { pool = try AddressPool(loadBalancerPool.joined(separator: ",")) } catch {
+      throw ValidationError("--load-balancer-pool: \(error)")
+    }
+    let process = try ComponentProcess(
+      name: "cloud-controller-manager", connection: connection, election: election, serving: serving,
+      defaultPort: 10258)
+    let reconcilers = CloudControllerSet.all(LinuxHostProvider(pool: pool))
+    try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
+  }
+}

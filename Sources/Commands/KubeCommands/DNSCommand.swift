@@ -1,0 +1,100 @@
+import ArgumentParser
+import ClusterDNS
+import CommandSupport
+import Configuration
+import Host
+import KubeObject
+import Logging
+
+struct DNSCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "dns",
+    abstract: "Answer DNS queries for Services and pods, and forward the others.",
+    discussion: """
+      It runs on each node. Pods reach it through the Service kube-system/kube-dns, which `tern controller-manager \
+      --cluster-dns` keeps for the nodes that have the label tern.dev/dns-port. It forwards only for the \
+      addresses of the cluster's pods and nodes, and keeps answering while no API server is reachable.
+      """)
+
+  @OptionGroup var node: NodeNetworkOptions
+
+  @Option(
+    help: ArgumentHelp("IP address to listen on. Defaults to the Node's InternalIP.", valueName: "address"))
+  var bindAddress: String?
+
+  @Option(help: ArgumentHelp("Port for UDP and TCP.", valueName: "port"))
+  var port = 1053
+
+  @Option(help: ArgumentHelp("Domain of the cluster's names.", valueName: "domain"))
+  var clusterDomain = "cluster.local"
+
+  @Option(
+    help: ArgumentHelp("File whose name servers get the other queries, or \"\" for none.", valueName: "file"),
+    completion: .file())
+  var resolvConf = "/etc/resolv.conf"
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated servers to use in place of --resolv-conf's.", valueName: "address[:port]"))
+  var upstream: [String] = []
+
+  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
+  var logFormat = LogConfiguration.Format.text
+
+  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
+  var logLevel = LogConfiguration.Level.info
+
+  @OptionGroup(title: "Connection") var connection: ConnectionOptions
+
+  func run() async throws {
+    guard let domain = DomainName(clusterDomain) else {
+      throw ValidationError(
+        "--cluster-domain: expected a domain such as cluster.local, not '\(clusterDomain)'")
+    }
+    guard (1...65535).contains(port) else {
+      throw ValidationError("--port must be between 1 and 65535, not \(port)")
+    }
+    var settings = NameServer.Settings(nodeName: try node.nodeName(), domain: domain)
+    settings.clusterRanges = try node.clusterRanges()
+    settings.bindAddress = try bindAddress.map { text in
+      guard let address = IPAddress(text) else {
+        throw ValidationError("--bind-address: expected an IP address without a port, not '\(text)'")
+      }
+      return address
+    }
+    let upstreams = try upstreams()
+    settings.hasUpstreams = !upstreams.isEmpty
+    // --bind-address is the DNS server's here, so there are no health endpoints.
+    var serving = try ServingOptions.parse([])
+    (serving.logFormat, serving.logLevel) = (logFormat, logLevel)
+    let process = try ComponentProcess(
+      name: "dns", connection: connection, election: nil, serving: serving, defaultPort: 0)
+    let (logger, port) = (process.logger, port)
+    if upstreams.isEmpty {
+      logger.info("there is no upstream server, so only the cluster's names exist")
+    } else {
+      logger.info("forwarding other names to \(upstreams.map(\.description).joined(separator: ", "))")
+    }
+    try await process.run(NameServer(settings)) {
+      try await DNSServer($0, port: port, upstreams: upstreams, logger: logger).run()
+    }
+  }
+
+  private func upstreams() throws -> [UpstreamServer] {
+    let given = try upstream.flatMap { $0.split(separator: ",") }.map { text in
+      guard let server = UpstreamServer(text) else {
+        throw ValidationError(
+          "--upstream: expected an address such as 192.0.2.53 or [2001:db8::53]:53, not '\(text)'")
+      }
+      return server
+    }
+    guard given.isEmpty, !resolvConf.isEmpty else { return given }
+    do {
+      // A machine without the file still needs the cluster's names.
+      let bytes = try SmallFile.readIfPresent(resolvConf, limit: 1 << 20) ?? []
+      return UpstreamServer.all(inResolvConf: String(decoding: bytes, as: UTF8.self))
+    } catch {
+      throw CommandFailure("--resolv-conf: \(error)")
+    }
+  }
+}

@@ -1,0 +1,57 @@
+internal import Bytes
+internal import ControllerRuntime
+internal import HostNetworking
+internal import KubeObject
+internal import KubeTypes
+
+/// Chooses the node that answers for a Service's addresses.
+enum HolderChoice {
+  private static let excludedLabel = "node.kubernetes.io/exclude-from-external-load-balancers"
+  private static let serviceLabel = "kubernetes.io/service-name"
+
+  /// By the name of a family, the nodes that can hold an address of it.
+  static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }
+
+  static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
+    service(of: $0).map { [$0.description] } ?? []
+  }
+
+  static func service(of slice: EndpointSlice) -> ObjectKey? {
+    slice.labels[serviceLabel].map { ObjectKey(namespace: slice.namespace, name: $0) }
+  }
+
+  static func families(of node: Node) -> [String] {
+    guard node.isReady, !node.isDeleting, node.annotations[NodeNetworkKey.configuredRanges] != nil,
+      node.labels[excludedLabel] == nil
+    else { return [] }
+    return [IPAddress.Family.v4, .v6].filter { node.nextHop(for: $0) != nil }.map(\.rawValue)
+  }
+
+  /// The present holder stays for as long as it can, because a move breaks connections.
+  static func holder(of service: Service, families: [IPAddress.Family], in cache: Cache) -> String? {
+    guard let family = families.first else { return nil }
+    var candidates = cache.keys(eligibleNodes, family.rawValue).map(\.name)
+    for other in families.dropFirst() {
+      let names = Set(cache.keys(eligibleNodes, other.rawValue).map(\.name))
+      candidates = candidates.filter(names.contains)
+    }
+    if service.spec.externalTrafficPolicy == "Local" {
+      candidates = withEndpoints(candidates, of: service, in: cache)
+    }
+    if let present = service.addressHolder, candidates.contains(present) { return present }
+    // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
+    return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name
+  }
+
+  /// Like the proxy, it falls back on endpoints that still serve while they terminate.
+  private static func withEndpoints(_ nodes: [String], of service: Service, in cache: Cache) -> [String] {
+    let endpoints = cache.list(slicesByService, service.key.description).flatMap(\.endpoints)
+    let ready = Set(endpoints.filter { $0.conditions.ready ?? true }.compactMap(\.nodeName))
+    if nodes.contains(where: ready.contains) { return nodes.filter(ready.contains) }
+    let draining = endpoints.filter { $0.conditions.terminating == true && $0.conditions.serving == true }
+    return nodes.filter(Set(draining.compactMap(\.nodeName)).contains)
+  }
+
+  /// The same in every process, unlike `Hasher`.
+  static func hash(_ text: String) -> UInt64 { text.utf8.reduce(1) { SplitMix64.mixed($0 &+ UInt64($1)) } }
+}

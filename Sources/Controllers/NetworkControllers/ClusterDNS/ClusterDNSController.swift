@@ -1,0 +1,130 @@
+internal import ControllerRuntime
+internal import HostNetworking
+internal import KubeObject
+internal import KubeTypes
+
+/// Keeps the Service kube-system/kube-dns, whose endpoints are the ready nodes that run `tern dns`.
+///
+/// Once the Service has a selector, pods such as CoreDNS's serve it, and the controller removes its slices.
+struct ClusterDNSController: Reconciler {
+  private static let key = ObjectKey(namespace: "kube-system", name: "kube-dns")
+  private static let manager = "cluster-dns.tern.dev"
+  /// The names in CoreDNS's manifest, so that it can be applied over this Service.
+  private static let ports = [(name: "dns", transport: "UDP"), (name: "dns-tcp", transport: "TCP")]
+  private static let endpointsPerSlice = 1000
+
+  private struct Server: Equatable {
+    var node: String
+    var address: IPAddress
+    var port: Int
+  }
+
+  let name = "cluster-dns-controller"
+  let address: IPAddress
+
+  func register(_ watches: inout Watches) {
+    watches.start(Self.key)
+    watches.watch(Service.self) { old, new, _ in (new ?? old)?.key == Self.key ? [Self.key] : [] }
+    watches.watch(EndpointSlice.self) { old, new, _ in
+      [old, new].contains { $0.map(Self.isOurs) == true } ? [Self.key] : []
+    }
+    watches.watch(Node.self) { old, new, _ in old.flatMap(server) == new.flatMap(server) ? [] : [Self.key] }
+  }
+
+  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    var plan = Plan()
+    guard let service = context.cache.get(Service.self, Self.key) else {
+      plan.send(.create(newService))
+      return plan
+    }
+    let isServedByNodes = service.spec.selector.isEmpty && !service.isDeleting
+    let wanted = isServedByNodes ? slices(of: service, nodes: context.cache.list(Node.self)) : []
+    let present = context.cache.list(EndpointSlice.self, in: Self.key.namespace).filter(Self.isOurs)
+    for slice in wanted {
+      guard let old = present.first(where: { $0.name == slice.name }) else {
+        plan.send(.create(slice))
+        continue
+      }
+      let new = old.with {
+        $0.metadata.labels.merge(slice.labels)
+        $0.metadata.ownerReferences = slice.metadata.ownerReferences
+        $0.ports = slice.ports
+        $0.endpoints = slice.endpoints
+      }
+      if new != old { plan.send(.update(new)) }
+    }
+    plan.send(all: present.filter { old in !wanted.contains { $0.name == old.name } }.map { .delete($0) })
+    return plan
+  }
+
+  private static func isOurs(_ slice: EndpointSlice) -> Bool {
+    slice.namespace == key.namespace && slice.labels[NetworkLabel.sliceManagedBy] == manager
+  }
+
+  private func server(on node: Node) -> Server? {
+    guard let port = node.labels[NodeNetworkKey.dnsPort].flatMap({ Int($0) }), (1...65535).contains(port),
+      node.isReady,
+      let address = node.ipAddresses(ofType: "InternalIP").first(where: { $0.family == address.family })
+    else { return nil }
+    return Server(node: node.name, address: address, port: port)
+  }
+
+  private var newService: Service {
+    var service = Service()
+    service.metadata.namespace = Self.key.namespace
+    service.metadata.name = Self.key.name
+    service.metadata.labels = [
+      "k8s-app": "kube-dns", "kubernetes.io/cluster-service": "true", "kubernetes.io/name": "DNS",
+    ]
+    service.spec.clusterIP = address.text
+    service.spec.ipFamilies = [address.family.rawValue]
+    service.spec.trafficDistribution = "PreferSameNode"
+    service.spec.ports = Self.ports.map { name, transport in
+      ServicePort.with { ($0.name, $0.protocol, $0.port) = (name, transport, 53) }
+    }
+    return service
+  }
+
+  private func slices(of service: Service, nodes: [Node]) -> [EndpointSlice] {
+    Dictionary(grouping: nodes.compactMap(server), by: \.port).sorted { $0.key < $1.key }.flatMap {
+      port, servers in
+      stride(from: 0, to: servers.count, by: Self.endpointsPerSlice).map { start in
+        var slice = emptySlice(of: service, port: port, number: start / Self.endpointsPerSlice)
+        slice.endpoints = servers[start...].prefix(Self.endpointsPerSlice).map(Self.endpoint)
+        return slice
+      }
+    }
+  }
+
+  private func emptySlice(of service: Service, port: Int, number: Int) -> EndpointSlice {
+    var slice = EndpointSlice()
+    slice.metadata.namespace = service.namespace
+    slice.metadata.name = "\(service.name)-\(address.family.rawValue.lowercased())-\(port)-\(number)"
+    slice.metadata.labels = [
+      NetworkLabel.serviceName: service.name, NetworkLabel.sliceManagedBy: Self.manager,
+    ]
+    slice.metadata.ownerReferences = [
+      OwnerReference.with {
+        ($0.apiVersion, $0.kind, $0.name, $0.uid) = ("v1", "Service", service.name, service.uid)
+        $0.controller = true
+      }
+    ]
+    slice.addressType = address.family.rawValue
+    slice.ports = Self.ports.map { name, transport in
+      EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = (name, transport, port) }
+    }
+    return slice
+  }
+
+  /// The hint keeps a pod's queries on its own node, where they survive the loss of any other.
+  private static func endpoint(_ server: Server) -> Endpoint {
+    var endpoint = Endpoint()
+    endpoint.addresses = [server.address.text]
+    endpoint.conditions.ready = true
+    endpoint.conditions.serving = true
+    endpoint.conditions.terminating = false
+    endpoint.nodeName = server.node
+    endpoint.hints = EndpointHints.with { $0.forNodes = [ForNode.with { $0.name = server.node }] }
+    return endpoint
+  }
+}

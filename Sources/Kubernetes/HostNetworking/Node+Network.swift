@@ -1,0 +1,50 @@
+package import KubeObject
+package import KubeTypes
+
+/// The annotations and labels of a Node by which the control plane and the node's own processes agree on its network.
+package enum NodeNetworkKey {
+  /// Written by `tern node-network`: the pod ranges that it has set up. Only nodes that run it have the annotation.
+  package static let configuredRanges = "tern.dev/configured-pod-cidrs"
+  /// Written by the cloud controller manager: the node's addresses to which its pod ranges are routed.
+  package static let nextHops = "tern.dev/route-via"
+  /// A label with the port on which the node runs `tern dns`.
+  package static let dnsPort = "tern.dev/dns-port"
+}
+
+extension Node {
+  package var isReady: Bool { status.conditions.contains { $0.type == "Ready" && $0.status == .true } }
+
+  package var podRanges: [CIDR] {
+    let spec = spec
+    return (spec.podCIDRs.isEmpty ? [spec.podCIDR] : spec.podCIDRs).compactMap { CIDR($0) }
+  }
+
+  /// The internal addresses, and then the external ones. Those that other machines cannot reach are left out.
+  package var ipAddresses: [IPAddress] {
+    ipAddresses(ofType: "InternalIP") + ipAddresses(ofType: "ExternalIP")
+  }
+
+  package func ipAddresses(ofType type: String) -> [IPAddress] {
+    status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }.filter(\.isRoutable)
+  }
+
+  /// The recorded next hop while it is one of the node's addresses, and otherwise its first address. The pod
+  /// network therefore also works without a cloud controller manager.
+  package func nextHop(for family: IPAddress.Family) -> IPAddress? {
+    let addresses = ipAddresses.filter { $0.family == family }
+    let recorded = (annotations[NodeNetworkKey.nextHops] ?? "").split(separator: ",", maxSplits: 2)
+    return recorded.compactMap { IPAddress($0) }.first(where: addresses.contains) ?? addresses.first
+  }
+}
+
+extension IPAddress {
+  /// Whether this can be the address of one machine for others.
+  package var isRoutable: Bool {
+    !(isUnspecified || isLoopback || isLinkLocal || isMulticast || isBroadcast) && unmapped == self
+  }
+}
+
+extension [CIDR] {
+  /// The form of `NodeNetworkKey.configuredRanges`.
+  package var commaSeparated: String { map(\.text).joined(separator: ",") }
+}

@@ -1,0 +1,66 @@
+/// A query for an upstream server, and the way back to the client's.
+///
+/// The query is made anew, so nothing of the client's reaches the upstream server but the question and its flags.
+struct ForwardedQuery: Sendable {
+  let transport: Transport
+  private let original: DNSMessage
+  private let question: DNSMessage.Question
+  /// The ExternalName records that led out of the cluster.
+  private let aliases: [Record]
+
+  init(_ original: DNSMessage, over transport: Transport, for name: DomainName, after aliases: [Record]) {
+    self.original = original
+    self.transport = transport
+    self.aliases = aliases
+    question = DNSMessage.Question(name: name, type: original.questions[0].type)
+  }
+
+  private var limit: Int { original.responseLimit(over: transport) }
+
+  func query(id: UInt16) -> [UInt8] {
+    var query = DNSMessage(id: id, questions: [question], edns: original.edns)
+    query.flags = original.flags.intersection([.recursionDesired, .checkingDisabled, .authenticData])
+    query.edns?.payloadSize = UInt16(original.responseLimit(over: .udp))
+    return query.encoded()
+  }
+
+  /// Returns nil unless the bytes are a response to `query(id:)`.
+  func response(from bytes: [UInt8], id: UInt16) -> (bytes: [UInt8], isFailure: Bool)? {
+    guard let header = DNSMessage(headerOf: bytes), header.id == id, header.flags.contains(.response) else {
+      return nil
+    }
+    guard let upstream = try? DNSMessage(decoding: bytes) else {
+      // Some servers cut a datagram in the middle of a record.
+      return header.flags.contains(.truncated) && transport == .udp ? (truncation, false) : nil
+    }
+    let isFailure = upstream.code != .noError && upstream.code != .nameError
+    guard upstream.questions == [question] else {
+      return upstream.questions.isEmpty && isFailure ? (failure, true) : nil
+    }
+    guard aliases.isEmpty else { return isFailure ? (failure, true) : (joined(with: upstream), false) }
+    guard bytes.count <= limit else { return (truncation, false) }
+    return ([UInt8(original.id >> 8), UInt8(original.id & 0xff)] + bytes.dropFirst(2), isFailure)
+  }
+
+  /// The response if no upstream server has one.
+  var failure: [UInt8] {
+    var response = original.response(.serverFailure)
+    response.answers = aliases
+    return response.encoded(limit: limit)
+  }
+
+  private var truncation: [UInt8] {
+    var response = original.response(.noError)
+    response.flags.insert(.truncated)
+    return response.encoded(limit: limit)
+  }
+
+  /// Stub resolvers do not follow a CNAME, so they need its target's records in the same response.
+  private func joined(with upstream: DNSMessage) -> [UInt8] {
+    var response = original.response(upstream.code)
+    response.flags.formUnion(upstream.flags.intersection(.truncated).union(.authoritative))
+    response.answers = aliases + upstream.answers
+    response.authorities = upstream.authorities.filter { $0.type == .soa }
+    return response.encoded(limit: limit)
+  }
+}

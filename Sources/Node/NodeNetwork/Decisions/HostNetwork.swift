@@ -1,0 +1,75 @@
+internal import KubeObject
+
+/// The links, addresses and pod routes that the kernel has.
+struct HostNetwork: Equatable, Sendable {
+  struct Link: Equatable, Sendable {
+    var name: String
+    var index: Int32
+    var mtu: Int
+    /// Nil unless the link is Ethernet.
+    var hardwareAddress: [UInt8]?
+    /// The addresses that are not ours, with the lengths of their networks.
+    var networks: [CIDR] = []
+    var heldAddresses: [IPAddress] = []
+  }
+
+  /// Marks our routes. No routing daemon has this number in rtnetlink.h.
+  static let routeProtocol: UInt8 = 116
+  /// Marks our addresses. On a route it lets any ordinary route to the same range stay, and take precedence.
+  static let metric = 1116
+
+  var links: [Link] = []
+  var routes: [PodRoute] = []
+
+  /// The link on whose network the address is, or else the link of the node's own address.
+  func link(for address: IPAddress, nodeAddresses: [IPAddress]) -> Link? {
+    let attached = links.filter { $0.networks.contains { $0.contains(address) } }
+    return attached.first { $0.hardwareAddress != nil } ?? link(withOneOf: nodeAddresses)
+  }
+
+  func link(withOneOf addresses: [IPAddress]) -> Link? {
+    for address in addresses {
+      if let link = links.first(where: { $0.networks.contains { $0.address == address } }) { return link }
+    }
+    return nil
+  }
+}
+
+extension HostNetwork {
+  /// Reads the output of `ip -json address show` and of `ip -json route show table all protocol 116`.
+  init(addresses: JSONValue, routes: JSONValue) {
+    links = (addresses.array ?? []).compactMap(Link.init)
+    self.routes = (routes.array ?? []).compactMap { route in
+      guard route["table"] == nil, route["metric"]?.int == Self.metric,
+        let nextHop = IPAddress(route.string(at: "gateway"))
+      else { return nil }
+      // A route to one address is shown without a length.
+      let text = route.string(at: "dst")
+      let destination = CIDR(text) ?? IPAddress(text).flatMap { CIDR(address: $0, prefix: $0.family.bits) }
+      return destination.map { PodRoute(destination: $0, nextHop: nextHop) }
+    }
+  }
+}
+
+extension HostNetwork.Link {
+  fileprivate init?(_ json: JSONValue) {
+    guard let name = json["ifname"]?.string, let index = json["ifindex"]?.int.flatMap(Int32.init(exactly:)),
+      // These would have a meaning in a batch of `ip`.
+      !name.contains(where: { "#\"'\\".contains($0) })
+    else { return nil }
+    let octets = json.string(at: "address").split(separator: ":").compactMap { UInt8($0, radix: 16) }
+    let isEthernet = json.string(at: "link_type") == "ether" && octets.count == 6
+    self.init(
+      name: name, index: index, mtu: json["mtu"]?.int ?? 1500, hardwareAddress: isEthernet ? octets : nil)
+    for entry in json.array(at: "addr_info") {
+      guard let address = IPAddress(entry.string(at: "local")),
+        let network = CIDR(address: address, prefix: entry["prefixlen"]?.int ?? -1)
+      else { continue }
+      if entry["metric"]?.int == HostNetwork.metric, network.prefix == address.family.bits {
+        heldAddresses.append(address)
+      } else {
+        networks.append(network)
+      }
+    }
+  }
+}

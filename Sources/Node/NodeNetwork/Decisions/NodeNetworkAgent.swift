@@ -1,0 +1,206 @@
+package import ControllerRuntime
+internal import HostNetworking
+internal import KubeClient
+package import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+
+/// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
+///
+/// At most one pass is in progress. There is none before Nodes and Services are synced, so a start without a control
+/// plane removes nothing.
+package struct NodeNetworkAgent: HostedComponent {
+  /// One comparison of the host with the API, with the changes that follow from it.
+  package struct Pass: Sendable {
+    package var network: DesiredNetwork
+    /// The addresses to tell the neighbors about.
+    package var announced: [IPAddress]
+    /// Also check what the kernel sends no notice about: the nftables table.
+    package var isResync: Bool
+  }
+
+  package struct Outcome: Sendable {
+    /// Pods can start. A missing route to one other node does not change that.
+    package var isPodNetworkReady: Bool
+    package var problems: [String]
+
+    package init(isPodNetworkReady: Bool, problems: [String] = []) {
+      self.isPodNetworkReady = isPodNetworkReady
+      self.problems = problems
+    }
+  }
+
+  private static let nodes = SubscriptionID(0)
+  private static let services = SubscriptionID(1)
+  private static let resyncPeriod = Duration.seconds(60)
+  /// Changes that come faster are carried out together.
+  private static let minimumInterval = Duration.milliseconds(50)
+  /// An announcement can be lost, so a new address gets three, a second apart (RFC 4861, section 7.2.6).
+  private static let announcementCount = 3
+
+  private let nodeName: String
+  private let clusterRanges: [CIDR]
+  private var view = ClusterView()
+  private var own: ClusterView.Member?
+  private var unsynced: Set = [nodes, services]
+  private var effects: [Pass] = []
+  private var inProgress: DesiredNetwork?
+  private var dueAt: Duration?
+  private var notBefore = Duration.zero
+  private var resyncAt = Duration.zero
+  private var backoff = Duration.zero
+  private var announcementsLeft: [IPAddress: Int] = [:]
+  private var rangeProblems: [String] = []
+  private var hostProblems: [String] = []
+  /// The pod ranges of the last pass after which pods could start.
+  private var configuredRanges: [CIDR]?
+  private var isReporting = false
+  private var reportAt: Duration?
+
+  /// Without `clusterRanges`, the pod network is the ranges of all nodes.
+  package init(nodeName: String, clusterRanges: [CIDR] = []) {
+    self.nodeName = nodeName
+    self.clusterRanges = clusterRanges.map(\.canonical)
+  }
+
+  package var deadline: Duration? {
+    guard unsynced.isEmpty, inProgress == nil else { return nil }
+    return min(passAt, reportAt ?? passAt)
+  }
+
+  private var passAt: Duration { max(min(dueAt ?? resyncAt, resyncAt), notBefore) }
+
+  package var unreadyReasons: [String] {
+    configuredRanges?.isEmpty == false ? [] : ["the pod network of node \(nodeName) is not set up"]
+  }
+
+  package mutating func takeEffects() -> [Pass] { exchange(&effects, with: []) }
+
+  package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    switch input {
+    case .started:
+      return [
+        .subscribe(Self.nodes, Subscription(Node.resource)),
+        .subscribe(Self.services, Subscription(Service.resource, fieldSelector: "spec.type=LoadBalancer")),
+      ]
+    case .watch(let id, let update):
+      if case .replace = update { unsynced.remove(id) }
+      if id == Self.nodes ? updateNodes(update) : updateServices(update) { schedule(at: time.uptime) }
+      own = view.nodes[nodeName] ?? own
+      return []
+    case .response(_, let response):
+      isReporting = false
+      guard case .failure(let status) = response else { return [] }
+      reportAt = time.uptime + .seconds(1)
+      return [
+        .log(status.code == 403 ? .warning : .debug, "cannot annotate node \(nodeName): \(status.message)")
+      ]
+    case .timer:
+      guard let deadline, deadline <= time.uptime else { return [] }
+      return passAt <= time.uptime ? startPass(at: time.uptime) : report()
+    case .becameLeader, .lostLeadership:
+      return []
+    }
+  }
+
+  /// A route or an address of the host has changed.
+  package mutating func hostChanged(at time: ComponentTime) -> [ComponentOutput] {
+    schedule(at: time.uptime + .milliseconds(100))
+    return []
+  }
+
+  package mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
+    guard let network = inProgress.take() else { preconditionFailure("no pass is in progress") }
+    notBefore = time.uptime + Self.minimumInterval
+    if outcome.problems.isEmpty {
+      backoff = .zero
+    } else {
+      backoff = min(max(backoff * 2, .milliseconds(250)), Self.resyncPeriod)
+      schedule(at: time.uptime + backoff)
+    }
+    if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }
+    var outputs = Self.log(outcome.problems, replacing: &hostProblems)
+    if outcome.isPodNetworkReady, configuredRanges != network.podRanges {
+      configuredRanges = network.podRanges
+      let message =
+        network.podRanges.isEmpty
+        ? "waiting for node \(nodeName) to get a pod CIDR; the controller manager needs --allocate-node-cidrs"
+        : "the pod network \(network.podRanges.commaSeparated) is set up"
+      outputs.append(.log(.info, message))
+    }
+    return outputs + report()
+  }
+
+  private mutating func schedule(at uptime: Duration) { dueAt = min(dueAt ?? uptime, uptime) }
+
+  private mutating func startPass(at uptime: Duration) -> [ComponentOutput] {
+    let (network, problems) = view.desiredNetwork(of: nodeName, own: own, clusterRanges: clusterRanges)
+    var outputs = Self.log(problems, replacing: &rangeProblems)
+    let isResync = resyncAt <= uptime
+    if isResync { resyncAt = uptime + Self.resyncPeriod }
+    var before = exchange(&announcementsLeft, with: [:])
+    var announced: [IPAddress] = []
+    for address in network.heldAddresses.map(\.address) {
+      let left = before.removeValue(forKey: address)
+      if left == nil { outputs.append(.log(.info, "holding the LoadBalancer address \(address.text)")) }
+      if left != 0 || isResync { announced.append(address) }
+      announcementsLeft[address] = max((left ?? Self.announcementCount) - 1, 0)
+    }
+    outputs += before.keys.sorted().map { .log(.info, "releasing the LoadBalancer address \($0.text)") }
+    dueAt = nil
+    inProgress = network
+    effects.append(Pass(network: network, announced: announced, isResync: isResync))
+    return outputs
+  }
+
+  private mutating func report() -> [ComponentOutput] {
+    reportAt = nil
+    guard !isReporting, let node = view.nodes[nodeName], let ranges = configuredRanges?.commaSeparated,
+      node.configuredRanges != ranges
+    else { return [] }
+    isReporting = true
+    // Looks again later, in case the ranges change while the request is in flight.
+    reportAt = notBefore + .seconds(1)
+    let patch: JSONValue = ["metadata": ["annotations": [NodeNetworkKey.configuredRanges: .string(ranges)]]]
+    return [
+      .send(RequestID(0), .patch(Node.resource, ObjectKey(name: nodeName), uid: node.uid, .merge, patch))
+    ]
+  }
+
+  /// A problem that lasts is logged once.
+  private static func log(_ problems: [String], replacing known: inout [String]) -> [ComponentOutput] {
+    let old = Set(exchange(&known, with: problems))
+    return problems.filter { !old.contains($0) }.map { .log(.warning, $0) }
+  }
+
+  // MARK: Watches
+
+  private mutating func updateNodes(_ update: WatchUpdate) -> Bool {
+    Self.apply(update, to: &view.nodes) { (Node($0).name, ClusterView.Member(Node($0))) }
+  }
+
+  private mutating func updateServices(_ update: WatchUpdate) -> Bool {
+    Self.apply(update, to: &view.services) { [nodeName] in
+      (Service($0).key, ClusterView.addresses(of: Service($0), heldBy: nodeName))
+    }
+  }
+
+  /// Returns whether the table has changed.
+  private static func apply<Key, Value: Equatable>(
+    _ update: WatchUpdate, to table: inout [Key: Value], entry: (PackedObject) -> (Key, Value?)
+  ) -> Bool {
+    switch update {
+    case .replace(let objects, _):
+      let old = exchange(&table, with: [:])
+      for (key, value) in objects.map(entry) { table[key] = value }
+      return table != old
+    case .put(let object):
+      let (key, value) = entry(object)
+      return exchange(&table[key], with: value) != value
+    case .remove(let object):
+      return table.removeValue(forKey: entry(object).0) != nil
+    case .bookmark, .synchronized, .disconnected, .connected:
+      return false
+    }
+  }
+}

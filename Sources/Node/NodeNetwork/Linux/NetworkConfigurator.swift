@@ -1,0 +1,125 @@
+package import ComponentHost
+internal import Glibc
+internal import Host
+internal import KubeObject
+internal import NIOCore
+internal import Programs
+
+/// Carries out the passes of a `NodeNetworkAgent` on this host.
+package struct NetworkConfigurator: Sendable {
+  private static let ip = Program("ip")
+  private static let nft = Program("nft")
+
+  private let cniDirectory: String
+  private var loadedRuleset: String?
+
+  package init(cniDirectory: String) { self.cniDirectory = cniDirectory }
+
+  private var cniPath: String { "\(cniDirectory)/\(CNIConfiguration.fileName)" }
+
+  /// Runs until it is cancelled, and leaves everything in place.
+  package func run(_ link: ComponentLink<NodeNetworkAgent>) async throws {
+    try await withThrowingDiscardingTaskGroup { group in
+      group.addTask { try await KernelNotices.watch(on: link.loop) { link.send { $0.hostChanged(at: $1) } } }
+      group.addTask { await carryOutPasses(of: link) }
+    }
+  }
+
+  private func carryOutPasses(of link: ComponentLink<NodeNetworkAgent>) async {
+    var configurator = self
+    for await pass in link.effects {
+      let outcome = await configurator.carryOut(pass)
+      if Task.isCancelled { return }
+      link.send { $0.finished(outcome, at: $1) }
+    }
+  }
+
+  /// Removes the routes, the addresses, the table and the CNI configuration. The bridge belongs to the pods.
+  package func removeAll() async throws {
+    try await Self.run(NetworkPlan(DesiredNetwork(), on: try await Self.readHost()).commands)
+    if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset.removal.utf8)) }
+    guard unlink(cniPath) == 0 || errno == ENOENT else { throw SystemFailure("remove \(cniPath)") }
+  }
+
+  /// A step that fails does not hold up the others.
+  private mutating func carryOut(_ pass: NodeNetworkAgent.Pass) async -> NodeNetworkAgent.Outcome {
+    let plan: NetworkPlan
+    do {
+      plan = NetworkPlan(pass.network, on: try await Self.readHost(), announcing: pass.announced)
+    } catch {
+      return .init(isPodNetworkReady: false, problems: ["cannot read the host's network: \(error)"])
+    }
+    var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
+    do { try await load(plan.ruleset, verifying: pass.isResync) } catch {
+      outcome.problems.append("pods cannot reach addresses outside the cluster: \(error)")
+    }
+    do { try await Self.run(plan.commands) } catch { outcome.problems.append("\(error)") }
+    for announcement in plan.announcements {
+      do { try announcement.send() } catch { outcome.problems.append("\(error)") }
+    }
+    for family in plan.forwardedFamilies {
+      do { try Self.enableForwarding(family) } catch { outcome.problems.append("\(error)") }
+    }
+    // Last, because the node becomes ready as soon as the runtime finds the file.
+    if let bytes = plan.cniConfiguration {
+      let (directory, path) = (cniDirectory, cniPath)
+      do { try await Task.detached { try Self.write(bytes, to: path, in: directory) }.value } catch {
+        outcome.isPodNetworkReady = false
+        outcome.problems.append("\(error)")
+      }
+    }
+    return outcome
+  }
+
+  private static func readHost() async throws -> HostNetwork {
+    let addresses = try await ip.run(["-json", "address", "show", "scope", "global"])
+    let routes = try await ip.run(
+      ["-json", "route", "show", "table", "all", "protocol", "\(HostNetwork.routeProtocol)"])
+    return HostNetwork(
+      addresses: try JSONValue.parse(Array(addresses.utf8)), routes: try JSONValue.parse(Array(routes.utf8)))
+  }
+
+  private static func run(_ commands: [String]) async throws {
+    guard !commands.isEmpty else { return }
+    do {
+      try await ip.run(
+        ["-force", "-batch", "-"], input: Array((commands.joined(separator: "\n") + "\n").utf8))
+    } catch {
+      // `ip` names a command only by its line.
+      let failed = error.description.split(separator: "Command failed -:").dropFirst().prefix(3)
+        .compactMap { Int($0.prefix(while: \.isNumber)) }.filter { (1...commands.count).contains($0) }
+      let lines = failed.map { "; line \($0) is `\(commands[$0 - 1])`" }.joined()
+      throw CommandFailure("\(error)\(lines). All nodes must be on one link")
+    }
+  }
+
+  private mutating func load(_ ruleset: String?, verifying: Bool) async throws {
+    guard let ruleset else { return }
+    if verifying, loadedRuleset != nil, (try? await Self.nft.run(["list table \(Ruleset.table)"])) == nil {
+      loadedRuleset = nil
+    }
+    guard ruleset != loadedRuleset else { return }
+    loadedRuleset = nil
+    try await Self.nft.run(["-f", "-"], input: Array(ruleset.utf8))
+    loadedRuleset = ruleset
+  }
+
+  /// The bridge plugin does this too, but a node forwards Service traffic before it has a pod. The setting belongs
+  /// to the network namespace.
+  private static func enableForwarding(_ family: IPAddress.Family) throws {
+    let path = family == .v4 ? "/proc/sys/net/ipv4/ip_forward" : "/proc/sys/net/ipv6/conf/all/forwarding"
+    guard try SmallFile.read(path).first == UInt8(ascii: "0") else { return }
+    let descriptor = open(path, O_WRONLY | O_CLOEXEC)
+    guard descriptor >= 0 else { throw SystemFailure("open \(path)") }
+    defer { close(descriptor) }
+    guard Glibc.write(descriptor, "1", 1) == 1 else { throw SystemFailure("write \(path)") }
+  }
+
+  private static func write(_ bytes: [UInt8], to path: String, in directory: String) throws {
+    guard (try? SmallFile.read(path)) != bytes else { return }
+    do { try Directories.create(directory) } catch {
+      throw SystemFailure("create --cni-conf-dir \(directory)")
+    }
+    try SmallFile.replace(path, with: bytes)
+  }
+}
