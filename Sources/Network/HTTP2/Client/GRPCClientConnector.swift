@@ -26,20 +26,43 @@ package enum GRPCClientConnector {
     limits: ClientLimits = ClientLimits()
   ) -> EventLoopFuture<GRPCClientConnection> {
     let address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
-    return ClientBootstrap(group: eventLoop)
-      .connectTimeout(timeout)
+    let connecting = bootstrap(authority: address, on: eventLoop, timeout: timeout, limits: limits)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .connect(host: host, port: port)
+    return connection(of: connecting, to: address)
+  }
+
+  /// Connects to a Unix socket. The authority is `localhost`, as other gRPC clients have it.
+  package static func connect(
+    unixSocket path: String, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
+    limits: ClientLimits = ClientLimits()
+  ) -> EventLoopFuture<GRPCClientConnection> {
+    let connecting = bootstrap(authority: "localhost", on: eventLoop, timeout: timeout, limits: limits)
+      .connect(unixDomainSocketPath: path)
+    return connection(of: connecting, to: path)
+  }
+
+  private static func bootstrap(
+    authority: String, on eventLoop: any EventLoop, timeout: TimeAmount, limits: ClientLimits
+  ) -> ClientBootstrap {
+    ClientBootstrap(group: eventLoop)
+      .connectTimeout(timeout)
       .channelOption(
         .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 2048, initial: 8192, maximum: 262_144)
       )
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           let connection = GRPCClientConnection(
-            eventLoop: channel.eventLoop, authority: address, limits: limits)
+            eventLoop: channel.eventLoop, authority: authority, limits: limits)
           try channel.pipeline.syncOperations.addHandler(connection)
         }
       }
-      .connect(host: host, port: port)
+  }
+
+  private static func connection(
+    of channel: EventLoopFuture<any Channel>, to address: String
+  ) -> EventLoopFuture<GRPCClientConnection> {
+    channel
       .flatMapThrowing { channel in
         try channel.pipeline.syncOperations.handler(type: GRPCClientConnection.self)
       }

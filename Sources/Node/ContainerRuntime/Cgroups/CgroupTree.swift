@@ -1,0 +1,138 @@
+internal import KubeObject
+internal import Kubelet
+
+/// The cgroup file system, v1 or v2. A cgroup is named by its path from the root. All methods block.
+struct CgroupTree: Sendable {
+  private static let controllers = ["cpu", "cpuacct", "memory", "pids", "hugetlb"]
+
+  let mountPoint: String
+  let isV2: Bool
+  /// Those of the controllers that we use which this machine has.
+  private let available: [String]
+
+  init(mountPoint: String) {
+    self.mountPoint = mountPoint
+    let listed = Files.text("\(mountPoint)/cgroup.controllers")?.split(separator: " ")
+    isV2 = listed != nil
+    available = Self.controllers.filter { listed?.contains($0[...]) ?? Files.exists("\(mountPoint)/\($0)") }
+  }
+
+  func has(_ controller: String) -> Bool { available.contains(controller) }
+
+  var hasSwapAccounting: Bool {
+    guard isV2 else { return Files.exists(file("memory.memsw.limit_in_bytes", of: "")) }
+    // The root has no such file.
+    return Files.entries(of: mountPoint).contains { Files.exists($0.path + "/memory.swap.max") }
+  }
+
+  // MARK: Changing
+
+  /// With v1 the runtime creates the cgroup in the hierarchies of the other controllers.
+  func create(_ cgroup: String) throws(RuntimeFailure) {
+    guard isV2 else {
+      for controller in available { try Files.createDirectories(directory(cgroup, controller)) }
+      return
+    }
+    var parent = ""
+    for name in cgroup.split(separator: "/") {
+      let control = file("cgroup.subtree_control", of: parent)
+      let enabled = Files.text(control)?.split(separator: " ") ?? []
+      let missing = available.filter { !enabled.contains($0[...]) }
+      if !missing.isEmpty { try Files.write(missing.map { "+" + $0 }.joined(separator: " "), to: control) }
+      parent += "/" + name
+      try Files.createDirectories(mountPoint + parent)
+    }
+  }
+
+  /// With `onlyRaising`, a limit of CPU or memory that is higher now stays.
+  func apply(_ limits: CgroupLimits, to cgroup: String, onlyRaising: Bool = false) throws(RuntimeFailure) {
+    func set(_ name: String, _ text: String) throws(RuntimeFailure) {
+      try Files.write(text, to: file(name, of: cgroup))
+    }
+    func setLimit(_ name: String, _ limit: Int?, suffix: String = "") throws(RuntimeFailure) {
+      let current = Files.text(file(name, of: cgroup)).flatMap { Int($0.prefix { $0 != " " }) }.flatMap {
+        $0 < 0 ? nil : $0
+      }
+      guard current != limit, !onlyRaising || (limit ?? .max) > (current ?? .max) else { return }
+      try set(name, (limit.map { String($0) } ?? (isV2 ? "max" : "-1")) + suffix)
+    }
+    if has("cpu") {
+      try set(weightFile, String(isV2 ? limits.cpuWeight : limits.cpuShares))
+      try setLimit(
+        isV2 ? "cpu.max" : "cpu.cfs_quota_us", limits.cpuQuota, suffix: isV2 ? " \(CgroupLimits.period)" : "")
+    }
+    if has("memory") { try setLimit(isV2 ? "memory.max" : "memory.limit_in_bytes", limits.memoryBytes) }
+    if has("pids"), let processes = limits.processes { try set("pids.max", String(processes)) }
+    for pages in limits.hugePages {
+      try set("hugetlb.\(pages.name).\(isV2 ? "max" : "limit_in_bytes")", String(pages.limitBytes))
+    }
+  }
+
+  /// Gives the cgroup as much weight as its children have together.
+  func sumWeights(of cgroup: String) throws(RuntimeFailure) {
+    guard has("cpu"), Files.exists(directory(cgroup, "cpu")) else { return }
+    let children = Files.entries(of: directory(cgroup, "cpu")).filter(\.isDirectory)
+    let sum = children.compactMap { Files.number("\($0.path)/\(weightFile)") }.reduce(0, +)
+    let range = isV2 ? 1...10_000 : CgroupLimits.shareRange
+    try Files.write(
+      String(min(max(sum, range.lowerBound), range.upperBound)), to: file(weightFile, of: cgroup))
+  }
+
+  /// Fails while the cgroup has a process.
+  func remove(_ cgroup: String) throws(RuntimeFailure) {
+    func remove(directory: String) throws(RuntimeFailure) {
+      for child in Files.entries(of: directory) where child.isDirectory { try remove(directory: child.path) }
+      try Files.removeDirectory(directory)
+    }
+    let hierarchies = isV2 ? [mountPoint] : Files.entries(of: mountPoint).filter(\.isDirectory).map(\.path)
+    for hierarchy in hierarchies where Files.exists(hierarchy + cgroup) {
+      try remove(directory: hierarchy + cgroup)
+    }
+  }
+
+  // MARK: Reading
+
+  func exists(_ cgroup: String) -> Bool { Files.exists(directory(cgroup, "cpu")) }
+
+  func cpuNanoseconds(of cgroup: String) -> Int? {
+    guard isV2 else { return Files.number(file("cpuacct.usage", of: cgroup)) }
+    return Files.table(file("cpu.stat", of: cgroup))["usage_usec"].map { $0 * 1000 }
+  }
+
+  func memory(of cgroup: String, at time: Timestamp) -> ResourceUsage.Memory? {
+    let statistics = Files.table(file("memory.stat", of: cgroup))
+    func value(_ name: String) -> Int? { statistics[isV2 ? name : "total_" + name] }
+    let rss = value(isV2 ? "anon" : "rss")
+    // The root of v2 has only the statistics.
+    let usage =
+      Files.number(file(isV2 ? "memory.current" : "memory.usage_in_bytes", of: cgroup))
+      ?? rss.map { $0 + (value("file") ?? 0) }
+    guard let usage else { return nil }
+    var memory = ResourceUsage.Memory(
+      time: time, workingSetBytes: max(0, usage - (value("inactive_file") ?? 0)))
+    memory.usageBytes = usage
+    memory.rssBytes = rss
+    memory.pageFaults = value("pgfault")
+    memory.majorPageFaults = value("pgmajfault")
+    // v1 shows the lack of a limit as a number near the largest.
+    if let limit = Files.number(file(isV2 ? "memory.max" : "memory.limit_in_bytes", of: cgroup)),
+      limit < 1 << 62
+    {
+      memory.availableBytes = max(0, limit - memory.workingSetBytes)
+    }
+    return memory
+  }
+
+  func processCount(of cgroup: String) -> Int? { Files.number(file("pids.current", of: cgroup)) }
+
+  private var weightFile: String { isV2 ? "cpu.weight" : "cpu.shares" }
+
+  private func directory(_ cgroup: String, _ controller: some StringProtocol) -> String {
+    isV2 ? mountPoint + cgroup : "\(mountPoint)/\(controller)\(cgroup)"
+  }
+
+  /// A file's name begins with that of its controller.
+  private func file(_ name: String, of cgroup: String) -> String {
+    "\(directory(cgroup, name.prefix { $0 != "." }))/\(name)"
+  }
+}

@@ -1,0 +1,106 @@
+internal import CRI
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+internal import SwiftProtobuf
+
+extension PodTranslation {
+  var cgroup: String { PodCgroups.path(root: settings.cgroupRoot, pod.qualityOfService, podUID: pod.uid) }
+
+  /// A pod has a limit of its own, or the sum of its containers' limits if each of them has one.
+  var cgroupLimits: CgroupLimits {
+    let spec = pod.spec
+    var limits = pod.limits()
+    for name in ["cpu", "memory"] where (spec.resources?.limits[name]?.sign ?? 0) <= 0 {
+      let isBounded = (spec.containers + spec.initContainers).allSatisfy {
+        ($0.resources.limits[name]?.sign ?? 0) > 0
+      }
+      if !isBounded { limits[name] = nil }
+    }
+    let isBestEffort = pod.qualityOfService == .bestEffort
+    var result = cgroupLimits(cpuRequest: isBestEffort ? nil : pod.requests()["cpu"], limits: limits)
+    result.processes = settings.podPIDsLimit.flatMap { $0 > 0 ? $0 : nil }
+    return result
+  }
+
+  /// Runtimes that start a virtual machine take its size from this.
+  var sandboxResources: CRIResources {
+    let limits = pod.limits(.excludingOverhead)
+    return resources(cgroupLimits(cpuRequest: pod.requests(.excludingOverhead)["cpu"], limits: limits))
+  }
+
+  var overheadResources: CRIResources {
+    let overhead = pod.spec.overhead.dictionary
+    return overhead.isEmpty
+      ? CRIResources() : resources(cgroupLimits(cpuRequest: overhead["cpu"], limits: overhead))
+  }
+
+  func resources(of container: Container) -> CRIResources {
+    let own = container.resources
+    // A container without a limit has the pod's (KEP-2837).
+    let limits = (pod.spec.resources?.limits.dictionary ?? [:])
+      .merging(own.limits.dictionary) { shared, own in own.isZero ? shared : own }
+    let cgroup = cgroupLimits(cpuRequest: own.requests["cpu"] ?? limits["cpu"], limits: limits)
+    var result = resources(cgroup)
+    result.oomScoreAdj = Int64(oomScoreAdjustment(of: container))
+    result.hugepageLimits = cgroup.hugePages.map { page in
+      .with {
+        $0.pageSize = page.name
+        $0.limit = UInt64(page.limitBytes)
+      }
+    }
+    if node.isCgroupV2 {
+      // A container that has lost one of its processes is of no use.
+      result.unified["memory.oom.group"] = "1"
+      if node.hasSwapAccounting { result.unified["memory.swap.max"] = "0" }
+    } else if node.hasSwapAccounting {
+      result.memorySwapLimitInBytes = result.memoryLimitInBytes
+    }
+    return result
+  }
+
+  private func cgroupLimits(cpuRequest: Quantity?, limits: [String: Quantity]) -> CgroupLimits {
+    var result = CgroupLimits(cpuRequest: cpuRequest, memoryLimit: limits["memory"])
+    if settings.cpuCFSQuota { result.cpuQuota = limits["cpu"].flatMap(CgroupLimits.quota) }
+    result.hugePages = node.hugePageSizes.map { size in
+      let limit = limits.first {
+        $0.key.hasPrefix("hugepages-") && Quantity(String($0.key.dropFirst(10)))?.value == Int64(size)
+      }
+      return CgroupLimits.HugePages(size: size, limitBytes: max(0, Int(limit?.value.value ?? 0)))
+    }
+    return result
+  }
+
+  private func resources(_ limits: CgroupLimits) -> CRIResources {
+    var result = CRIResources()
+    result.cpuShares = Int64(limits.cpuShares)
+    result.cpuPeriod = settings.cpuCFSQuota ? Int64(CgroupLimits.period) : 0
+    result.cpuQuota = Int64(limits.cpuQuota ?? 0)
+    result.memoryLimitInBytes = Int64(limits.memoryBytes ?? 0)
+    return result
+  }
+
+  /// The kernel kills best-effort containers first, then those that have requested the least memory.
+  private func oomScoreAdjustment(of container: Container) -> Int {
+    let spec = pod.spec
+    let quality = pod.qualityOfService
+    if quality == .guaranteed || spec.priorityClassName == "system-node-critical" { return -997 }
+    if quality == .bestEffort { return 1000 }
+    func request(_ container: Container) -> Int128 {
+      Int128(container.resources.requests["memory"]?.value ?? 0)
+    }
+    var bytes = request(container)
+    // A sidecar outlives the containers that it serves.
+    if container.restartPolicy == .always, spec.initContainers.contains(where: { $0.name == container.name })
+    {
+      bytes = max(bytes, spec.containers.map(request).min() ?? 0)
+    }
+    if let shared = spec.resources?.requests["memory"] {
+      let claimed = pod.requests([.excludingPodLevel, .excludingOverhead])["memory"]?.value ?? 0
+      bytes +=
+        (Int128(shared.value) - Int128(claimed))
+        / Int128(max(1, spec.containers.count + spec.initContainers.count))
+    }
+    return Int(min(max(1000 - 1000 * bytes / Int128(max(1, node.memoryBytes)), 3), 999))
+  }
+}

@@ -1,0 +1,146 @@
+internal import CRI
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+internal import PodEnvironment
+internal import SwiftProtobuf
+
+/// Translates a pod into the configurations of CRI. It does no I/O.
+struct PodTranslation: Sendable {
+  /// What a container's configuration needs beyond the pod.
+  struct ContainerContext: Sendable {
+    var attempt = 0
+    var image = CRIImage()
+    var inputs = ContainerInputs()
+    /// The running container whose processes an ephemeral container is to see.
+    var targetID: String?
+    var supportsRecursiveReadOnlyMounts = false
+  }
+
+  let pod: Pod
+  let settings: ContainerRuntime.Settings
+  let node: MachineFeatures
+
+  var logDirectory: String { LogFiles(settings).directory(of: pod) }
+
+  func sandbox(attempt: Int, inputs: SandboxInputs) throws(RuntimeFailure) -> CRISandboxConfig {
+    var config = CRISandboxConfig()
+    config.metadata.name = pod.name
+    config.metadata.namespace = pod.namespace
+    config.metadata.uid = pod.uid
+    config.metadata.attempt = UInt32(clamping: attempt)
+    config.hostname = pod.spec.hostNetwork ? "" : inputs.hostname
+    config.logDirectory = logDirectory
+    config.dnsConfig.servers = inputs.dnsServers
+    config.dnsConfig.searches = inputs.dnsSearches
+    config.dnsConfig.options = inputs.dnsOptions
+    config.portMappings = portMappings
+    config.labels = pod.labels.dictionary.merging(identity) { _, own in own }
+    config.annotations = pod.annotations.dictionary
+    config.linux.cgroupParent = cgroup
+    config.linux.securityContext = try sandboxSecurityContext()
+    for sysctl in pod.spec.securityContext?.sysctls ?? [] {
+      config.linux.sysctls[Self.dotted(sysctl: sysctl.name)] = sysctl.value
+    }
+    config.linux.resources = sandboxResources
+    config.linux.overhead = overheadResources
+    return config
+  }
+
+  func container(_ container: Container, _ context: ContainerContext) throws(RuntimeFailure)
+    -> CRIContainerConfig
+  {
+    var config = CRIContainerConfig()
+    config.metadata.name = container.name
+    config.metadata.attempt = UInt32(clamping: context.attempt)
+    config.image.image = context.image.id
+    config.image.userSpecifiedImage = container.image
+    config.command = context.inputs.command
+    config.args = context.inputs.args
+    config.workingDir = container.workingDir
+    config.envs = context.inputs.environment.map { variable in
+      .with {
+        $0.key = variable.name
+        $0.value = variable.value
+      }
+    }
+    for mount in context.inputs.mounts { config.mounts.append(try self.mount(mount, context)) }
+    config.labels = identity
+    config.labels[RuntimeLabels.containerName] = container.name
+    config.annotations = annotations(of: container, attempt: context.attempt)
+    config.logPath = "\(container.name)/\(context.attempt).log"
+    config.stdin = container.stdin
+    config.stdinOnce = container.stdinOnce
+    config.tty = container.tty
+    config.linux.resources = resources(of: container)
+    config.linux.securityContext = try securityContext(of: container, context)
+    return config
+  }
+
+  private var identity: [String: String] {
+    [
+      RuntimeLabels.podName: pod.name, RuntimeLabels.podNamespace: pod.namespace,
+      RuntimeLabels.podUID: pod.uid,
+    ]
+  }
+
+  private func annotations(of container: Container, attempt: Int) -> [String: String] {
+    var annotations = [
+      RuntimeLabels.restartCount: String(attempt),
+      RuntimeLabels.terminationMessagePath: container.terminationMessagePath,
+      RuntimeLabels.terminationMessagePolicy: container.terminationMessagePolicy,
+      RuntimeLabels.image: container.image,
+    ]
+    annotations[RuntimeLabels.terminationGracePeriod] = pod.spec.terminationGracePeriodSeconds.map {
+      String($0)
+    }
+    annotations[RuntimeLabels.preStopHandler] = container.lifecycle?.preStop?.description
+    if !container.ports.isEmpty {
+      annotations[RuntimeLabels.ports] = "[" + container.ports.map(\.description).joined(separator: ",") + "]"
+    }
+    return annotations
+  }
+
+  private var portMappings: [CRISandboxConfig.PortMapping] {
+    guard !pod.spec.hostNetwork else { return [] }
+    let lasting = PodContainer.all(of: pod).filter { $0.role == .regular || $0.role == .sidecar }
+    return lasting.flatMap(\.spec.ports).filter { $0.hostPort > 0 }.map { port in
+      var mapping = CRISandboxConfig.PortMapping()
+      mapping.transport = port.protocol == "UDP" ? .udp : port.protocol == "SCTP" ? .sctp : .tcp
+      mapping.containerPort = Int32(clamping: port.containerPort)
+      mapping.hostPort = Int32(clamping: port.hostPort)
+      mapping.hostIp = port.hostIP
+      return mapping
+    }
+  }
+
+  private func mount(_ source: ContainerMount, _ context: ContainerContext) throws(RuntimeFailure) -> CRIMount
+  {
+    var mount = CRIMount()
+    mount.hostPath = source.hostPath
+    mount.containerPath = source.containerPath
+    mount.readonly = source.isReadOnly
+    mount.selinuxRelabel =
+      node.hasSELinux && source.hostPath.hasPrefix("\(settings.rootDirectory)/pods/")
+      && !source.hostPath.contains("/volume-subpaths/")
+    mount.propagation =
+      switch source.propagation {
+      case .none: .private
+      case .hostToContainer: .hostToContainer
+      case .bidirectional: .bidirectional
+      }
+    guard source.recursiveReadOnly != .enabled || context.supportsRecursiveReadOnlyMounts else {
+      throw RuntimeFailure(
+        "the mount at \(source.containerPath) must be recursively read-only, which the container runtime does not "
+          + "support; use recursiveReadOnly: IfPossible", reason: .createContainerConfigError)
+    }
+    mount.recursiveReadOnly = source.recursiveReadOnly != .disabled && context.supportsRecursiveReadOnlyMounts
+    return mount
+  }
+
+  /// If a name's first separator is a slash, slashes and dots have changed their roles (sysctl.d(5)).
+  private static func dotted(sysctl name: String) -> String {
+    guard name.first(where: { $0 == "." || $0 == "/" }) == "/" else { return name }
+    return String(name.map { $0 == "/" ? "." : $0 == "." ? "/" : $0 })
+  }
+}

@@ -1,0 +1,183 @@
+internal import CRI
+internal import HTTP2
+internal import KubeObject
+internal import Kubelet
+internal import Logging
+internal import PodEnvironment
+
+extension ContainerRuntime {
+  /// A restart of the runtime that is quicker than this leaves the node ready, as its pods run on.
+  private static let toleratedOutage = Duration.seconds(30)
+  private static let relistInterval = Duration.seconds(10)
+  private static let relistIntervalWithoutEvents = Duration.seconds(1)
+
+  /// Connects, follows the runtime until it goes away, and begins again.
+  func monitor() async {
+    var outageStart: ContinuousClock.Instant?
+    var delay = Duration.zero
+    while (try? await Task.sleep(for: delay)) != nil {
+      do {
+        try await connect()
+        outageStart = nil
+        let connected = ContinuousClock.now
+        // A runtime that fails right after each connection is not asked at full speed.
+        defer { if ContinuousClock.now - connected > .seconds(5) { delay = .zero } }
+        try await follow()
+      } catch {
+        guard !Task.isCancelled else { return }
+        let problem = "container runtime is down: \(RuntimeFailure(error))"
+        if outageStart == nil {
+          logger.warning("\(problem); trying again", metadata: ["socket": "\(settings.socketPath)"])
+        }
+        let start = outageStart ?? .now
+        outageStart = start
+        if status == nil || ContinuousClock.now - start >= Self.toleratedOutage {
+          var down = status ?? RuntimeStatus(name: runtime.name, version: runtime.version)
+          down.runtimeProblem = problem
+          publish(down)
+        }
+        delay = min(delay + .milliseconds(20), .seconds(1))
+      }
+    }
+  }
+
+  private func connect() async throws {
+    let version = try await client.version()
+    let response = try await client.status(verbose: true)
+    runtime = RuntimeDescription(version, response, try? await client.runtimeConfig())
+    do {
+      try await Files.work { [cgroups, settings] in try cgroups.prepare(allocatable: settings.allocatable) }
+    } catch {
+      logger.error("cannot set up the cgroups of pods", metadata: ["error": "\(error)"])
+    }
+    for uid in try await changedPods() { try await refresh(uid) }
+    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
+    publish(runtime.status(response))
+    let pods = Set(onDisk).union(records.keys).sorted().map { uid in
+      RuntimePod(
+        uid: uid, namespace: records[uid]?.namespace ?? "", name: records[uid]?.name ?? "",
+        state: takeState(of: uid))
+    }
+    deliver(.runtimePods(pods))
+    logger.info("connected to \(runtime.name) \(runtime.version)", metadata: ["pods": "\(pods.count)"])
+  }
+
+  /// Ends only by throwing.
+  private func follow() async throws {
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      group.addTask { try await self.followExits() }
+      group.addTask { try await self.relist(every: Self.relistInterval) }
+      group.addTask { try await self.followStatus() }
+      group.addTask { [interval = settings.housekeepingInterval] in
+        await repeating(every: interval) { await self.rotateLogs() }
+      }
+      group.addTask {
+        await repeating(every: .seconds(60)) {
+          await self.images.collect(all: false, sandboxImage: self.runtime.sandboxImage)
+        }
+      }
+      defer { group.cancelAll() }
+      while try await group.next() != nil {}
+    }
+    throw CancellationError()
+  }
+
+  // MARK: The runtime's status
+
+  /// While something is not ready, as when a new node waits for its network configuration, it is asked for often.
+  private func followStatus() async throws {
+    var delay = Duration.zero
+    while true {
+      let isReady = status?.runtimeProblem == nil && status?.networkProblem == nil
+      delay = isReady ? .seconds(10) : min(delay + .milliseconds(20), .seconds(1))
+      try await Task.sleep(for: delay)
+      publish(runtime.status(try await client.status()))
+    }
+  }
+
+  private func publish(_ new: RuntimeStatus) {
+    guard new != status else { return }
+    if let problem = new.runtimeProblem, problem == runtime.incompatibility { logger.error("\(problem)") }
+    status = new
+    deliver(.runtimeStatus(new))
+  }
+
+  // MARK: Changes of pods
+
+  private func followExits() async throws {
+    let end = await client.watchExits { id in Task { await self.awaitExit(of: id) } }
+    guard end.code != .unavailable, end.code != .cancelled, end.code != .ok else { throw end }
+    logger.info("the runtime has no event stream; listing its containers each second")
+    try await relist(every: Self.relistIntervalWithoutEvents)
+  }
+
+  /// containerd announces an exit before it has cleaned up, and CRI shows it only then.
+  private func awaitExit(of id: String) async {
+    guard let (podUID, record) = records.first(where: { $0.value.summary[id] != nil }) else { return }
+    let isContainer = record.container(id) != nil
+    for round in 1...60 {
+      let isOver =
+        isContainer
+        ? await (try? client.containerStatus(id))?.state ?? .exited == .exited
+        : await (try? client.sandboxStatus(id))?.state != .ready
+      if isOver { break }
+      try? await Task.sleep(for: .milliseconds(5 + 2 * round))
+    }
+    // If this fails or comes too early, the next relist makes up for it.
+    try? await report(podUID)
+  }
+
+  private func relist(every interval: Duration) async throws {
+    while true {
+      for uid in try await changedPods() {
+        do {
+          try await report(uid)
+        } catch let error as GRPCStatus where error.code != .unavailable {
+          logger.warning(
+            "cannot read a pod's state", metadata: ["uid": "\(uid)", "error": "\(error.message)"])
+        }
+      }
+      try await Task.sleep(for: interval)
+    }
+  }
+
+  /// The pods whose sandboxes or containers differ from their records.
+  private func changedPods() async throws -> [String] {
+    var summaries: [String: [String: Int]] = [:]
+    for sandbox in try await client.listSandboxes() {
+      summaries[sandbox.metadata.uid, default: [:]][sandbox.id] = sandbox.state.rawValue
+    }
+    for container in try await client.listContainers() {
+      guard let uid = container.labels[RuntimeLabels.podUID] else { continue }
+      summaries[uid, default: [:]][container.id] = container.state.rawValue
+    }
+    return Set(summaries.keys).union(records.keys).filter { summaries[$0] != records[$0]?.summary }.sorted()
+  }
+
+  // MARK: Logs
+
+  private func rotateLogs() async {
+    for container in records.values.flatMap(\.containers)
+    where container.state == .running && !container.logPath.isEmpty {
+      do {
+        try await rotateLog(of: container)
+      } catch {
+        guard !Task.isCancelled else { return }
+        logger.warning("cannot rotate \(container.logPath)", metadata: ["error": "\(RuntimeFailure(error))"])
+      }
+    }
+  }
+
+  private func rotateLog(of container: ContainerRecord) async throws {
+    let rotation = try await Files.work { [logs] in try logs.rotate(container.logPath, at: .current) }
+    guard rotation != .notNeeded else { return }
+    do {
+      try await client.reopenLog(of: container.id)
+    } catch {
+      if case .moved(let target) = rotation {
+        try await Files.work { [logs] in logs.undoRotation(container.logPath, movedTo: target) }
+      }
+      throw error
+    }
+  }
+}

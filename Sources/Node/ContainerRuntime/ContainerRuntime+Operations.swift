@@ -1,0 +1,253 @@
+internal import CRI
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+internal import Logging
+internal import PodEnvironment
+
+extension ContainerRuntime {
+  /// The result lacks the pod's state.
+  func perform(_ call: RuntimeCall) async -> RuntimeResult {
+    var result = RuntimeResult(call, state: PodRuntimeState())
+    var failure: RuntimeFailure?
+    do {
+      try await perform(call, &result)
+    } catch {
+      failure = RuntimeFailure(error)
+    }
+    if call.operation.changesState {
+      do {
+        try await refresh(call.podUID)
+      } catch {
+        failure = failure ?? RuntimeFailure(error)
+      }
+    } else if failure != nil, call.operation.needsRunningContainer {
+      // The cause may be an exit that has not been seen yet.
+      try? await refresh(call.podUID)
+    }
+    result.error = failure?.description
+    result.errorReason = failure?.reason
+    return result
+  }
+
+  private func perform(_ call: RuntimeCall, _ result: inout RuntimeResult) async throws {
+    let pod = call.pod
+    guard !pod.uid.isEmpty,
+      [pod.uid, pod.name, pod.namespace, call.container].allSatisfy(Files.isPathComponent)
+    else {
+      throw RuntimeFailure("the pod's UID or one of its names cannot be part of a path", reason: .unsupported)
+    }
+    switch call.operation {
+    case .inspect: break
+    case .setUpVolumes: try await environment.setUpVolumes(of: pod)
+    case .runSandbox(let attempt, let handler, _):
+      try await runSandbox(of: pod, attempt: attempt, handler: handler)
+    case .stopSandbox(let id): try await stopSandboxes(upTo: id, podUID: pod.uid)
+    case .tearDownVolumes:
+      interruptCalls(of: pod.uid)
+      try await environment.tearDownVolumes(podUID: pod.uid)
+      // A pod that has ended no longer adds to the weight of its class. `removeSandboxes` reports a failure.
+      try? await Files.work { [cgroups] in try cgroups.remove(podUID: pod.uid) }
+    case .removeSandboxes: try await removeEverything(podUID: pod.uid)
+    case .findImage(let container): result.image = try await images.find(container.image)
+    case .pullImage(let container):
+      result.image = try await images.pull(
+        container.image, credentials: await environment.pullCredentials(of: pod, image: container.image),
+        sandbox: translation(of: pod).sandbox(attempt: 0, inputs: SandboxInputs()))
+    case .createContainer(let container, let sandboxID, let attempt, let imageID):
+      try await create(container, of: pod, sandboxID: sandboxID, attempt: attempt, imageID: imageID)
+    case .startContainer(let id): try await client.startContainer(ContainerRecord.bareID(id))
+    case .stopContainer(let id, let timeout):
+      try await client.stopContainer(ContainerRecord.bareID(id), graceSeconds: timeout.secondsRoundedUp)
+    case .removeContainer(let id): try await removeContainer(ContainerRecord.bareID(id), podUID: pod.uid)
+    case .resize(let containers): try await resize(pod, containers)
+    case .probe(let id, _, let probe): result.output = try await prober(for: call, id: id).probe(probe)
+    case .runHook(let id, _, let hook, let timeout):
+      try await prober(for: call, id: id).run(hook: hook, timeout: timeout)
+    }
+  }
+
+  private func translation(of pod: Pod) -> PodTranslation {
+    PodTranslation(pod: pod, settings: settings, node: node)
+  }
+
+  /// The one of the node's primary family comes first.
+  private func addresses(of pod: Pod) -> [IPAddress] {
+    guard !pod.spec.hostNetwork else { return settings.nodeIPs }
+    let all = records[pod.uid]?.addresses ?? []
+    let family = settings.nodeIPs.first?.family
+    return all.filter { $0.family == family } + all.filter { $0.family != family }
+  }
+
+  private func prober(for call: RuntimeCall, id: String) -> Prober {
+    Prober(
+      client: client, eventLoop: eventLoop, userAgent: settings.userAgent,
+      container: PodContainer.all(of: call.pod).first { $0.name == call.container }?.spec ?? Container(),
+      containerID: ContainerRecord.bareID(id), podIP: addresses(of: call.pod).first)
+  }
+
+  // MARK: Sandboxes
+
+  private func runSandbox(of pod: Pod, attempt: Int, handler: String) async throws {
+    if let problem = runtime.incompatibility { throw RuntimeFailure(problem) }
+    let translation = translation(of: pod)
+    let inputs = try await environment.sandboxInputs(of: pod)
+    for warning in inputs.warnings {
+      logger.warning(
+        "\(warning.message)",
+        metadata: ["pod": "\(pod.namespace)/\(pod.name)", "reason": "\(warning.reason)"])
+    }
+    let config = try translation.sandbox(attempt: attempt, inputs: inputs)
+    try await Files.work { [cgroups] in
+      try cgroups.update(config.linux.cgroupParent, to: translation.cgroupLimits)
+      try Files.createDirectories(config.logDirectory)
+    }
+    // Each attempt that fails in the network's setup can leave a sandbox.
+    try await removeUnusedSandboxes(podUID: pod.uid)
+    _ = try await client.runSandbox(config, handler: handler)
+  }
+
+  private func stopSandboxes(upTo id: String, podUID: String) async throws {
+    interruptCalls(of: podUID)
+    let known = records[podUID]?.sandboxes.map(\.id) ?? []
+    for sandbox in known.prefix(known.firstIndex(of: id) ?? 0) + [id] {
+      try await client.stopSandbox(sandbox)
+    }
+  }
+
+  private func removeUnusedSandboxes(podUID: String) async throws {
+    for id in records[podUID]?.unusedSandboxes ?? [] {
+      try await client.stopSandbox(id)
+      try await client.removeSandbox(id)
+    }
+  }
+
+  private func removeEverything(podUID: String) async throws {
+    interruptCalls(of: podUID)
+    try await refresh(podUID)
+    let record = records[podUID] ?? PodRecord()
+    for sandbox in record.sandboxes {
+      // Not every runtime releases the addresses of a sandbox that is removed without having been stopped.
+      let isStopped =
+        sandbox.id == record.sandboxes.last?.id && sandbox.state != .ready && record.addresses.isEmpty
+      if !isStopped { try await client.stopSandbox(sandbox.id) }
+      try await client.removeSandbox(sandbox.id)
+    }
+    for container in record.containers
+    where !record.sandboxes.contains(where: { $0.id == container.instance.sandboxID }) {
+      try await client.removeContainer(container.id)
+    }
+    try await environment.remove(podUID: podUID)
+    try await Files.work { [cgroups, logs] in
+      try cgroups.remove(podUID: podUID)
+      try logs.remove(podUID: podUID)
+    }
+  }
+
+  // MARK: Containers
+
+  private func create(
+    _ container: PodContainer, of pod: Pod, sandboxID: String, attempt: Int, imageID: String
+  ) async throws {
+    guard let sandbox = records[pod.uid]?.sandboxes.first(where: { $0.id == sandboxID }) else {
+      throw RuntimeFailure("the pod's sandbox \(sandboxID) is gone")
+    }
+    let translation = translation(of: pod)
+    var context = PodTranslation.ContainerContext(
+      attempt: attempt, image: try await images.image(id: imageID))
+    context.supportsRecursiveReadOnlyMounts =
+      status?.handlers.first { $0.name == sandbox.runtimeHandler }?.supportsRecursiveReadOnlyMounts ?? false
+    let config: CRIContainerConfig
+    let sandboxConfig: CRISandboxConfig
+    do {
+      context.targetID = try target(of: container, in: pod)
+      context.inputs = try await environment.containerInputs(
+        of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod))
+      config = try translation.container(container.spec, context)
+      sandboxConfig = try translation.sandbox(
+        attempt: Int(sandbox.metadata.attempt), inputs: try await environment.sandboxInputs(of: pod))
+    } catch {
+      throw RuntimeFailure(error, reason: .createContainerConfigError)
+    }
+    try await Files.work { try Files.createDirectories("\(sandboxConfig.logDirectory)/\(container.name)") }
+    _ = try await client.createContainer(config, inSandbox: sandboxID, sandboxConfig)
+  }
+
+  /// The container whose process namespace an ephemeral container joins (KEP-277).
+  private func target(of container: PodContainer, in pod: Pod) throws(RuntimeFailure) -> String? {
+    guard container.role == .ephemeral,
+      let name = pod.spec.ephemeralContainers.first(where: { $0.name == container.name })?
+        .targetContainerName,
+      !name.isEmpty
+    else { return nil }
+    guard
+      let target = records[pod.uid]?.containers.last(where: {
+        $0.instance.name == name && $0.state == .running
+      })
+    else {
+      throw RuntimeFailure("the target container \(name) is not running")
+    }
+    return target.id
+  }
+
+  private func removeContainer(_ id: String, podUID: String) async throws {
+    let log = records[podUID]?.container(id)?.logPath
+    try await client.removeContainer(id)
+    if let log { try await Files.work { [logs] in logs.remove(log: log) } }
+    guard records[podUID]?.sandboxes.count ?? 0 > 1 else { return }
+    try await refresh(podUID)
+    try await removeUnusedSandboxes(podUID: podUID)
+  }
+
+  // MARK: Resizing
+
+  /// The pod's limits rise before those of its containers, and fall after them.
+  private func resize(_ pod: Pod, _ containers: [(id: String, spec: Container)]) async throws {
+    let translation = translation(of: pod)
+    let (cgroup, limits) = (translation.cgroup, translation.cgroupLimits)
+    let updates = containers.map {
+      (id: ContainerRecord.bareID($0.id), name: $0.spec.name, resources: translation.resources(of: $0.spec))
+    }
+    let podMemory = try await Files.work { [cgroups] in cgroups.tree.memory(of: cgroup, at: .current) }
+    try Self.check(memoryLimit: limits.memoryBytes ?? 0, usage: podMemory?.workingSetBytes, of: "pod")
+    if updates.contains(where: { $0.resources.memoryLimitInBytes > 0 }) {
+      let statistics = try await client.containerStats()
+      for update in updates {
+        let usage = statistics.first { $0.attributes.id == update.id }?.memory.workingSetBytes.value
+        try Self.check(
+          memoryLimit: Int(update.resources.memoryLimitInBytes), usage: usage.map { Int(clamping: $0) },
+          of: "container \"\(update.name)\"")
+      }
+    }
+    try await Files.work { [cgroups] in try cgroups.update(cgroup, to: limits, onlyRaising: true) }
+    for update in updates { try await client.updateResources(of: update.id, to: update.resources) }
+    try await Files.work { [cgroups] in try cgroups.update(cgroup, to: limits) }
+  }
+
+  /// A limit below the usage would have the container killed. 0 is no limit.
+  private static func check(memoryLimit: Int, usage: Int?, of subject: String) throws(RuntimeFailure) {
+    guard memoryLimit > 0, let usage, usage > memoryLimit else { return }
+    throw RuntimeFailure(
+      "cannot decrease memory limits: attempting to set \(subject) memory limit (\(memoryLimit)) below current usage (\(usage))"
+    )
+  }
+}
+
+extension RuntimeCall.Operation {
+  fileprivate var changesState: Bool {
+    switch self {
+    case .inspect, .runSandbox, .stopSandbox, .removeSandboxes, .createContainer, .startContainer,
+      .stopContainer,
+      .removeContainer:
+      true
+    case .setUpVolumes, .tearDownVolumes, .findImage, .pullImage, .resize, .probe, .runHook: false
+    }
+  }
+
+  fileprivate var needsRunningContainer: Bool {
+    switch self {
+    case .resize, .probe, .runHook: true
+    default: false
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package import KubeObject
+
+extension ContainerRuntime {
+  package struct Settings: Sendable {
+    /// A path, with or without `unix://`.
+    package var socket = "/run/containerd/containerd.sock"
+    package var rootDirectory = "/var/lib/kubelet"
+    package var podLogsDirectory = "/var/log/pods"
+    package var containerLogsDirectory = "/var/log/containers"
+    package var cgroupMountPoint = "/sys/fs/cgroup"
+    /// The cgroup in which `kubepods` is created.
+    package var cgroupRoot = "/"
+    /// The addresses of pods on the host's network. The first one's family is the primary one.
+    package var nodeIPs: [IPAddress] = []
+    /// The CPU and memory of all pods together: the capacity less what is reserved. The eviction threshold is not
+    /// taken off, so that eviction comes before the kernel's OOM killer.
+    package var allocatable: [String: Quantity] = [:]
+    /// Whether CPU limits are enforced.
+    package var cpuCFSQuota = true
+    package var podPIDsLimit: Int?
+    /// Containers without a seccomp profile get the runtime's default one (KEP-2413).
+    package var seccompDefault = false
+    package var maxParallelImagePulls = 5
+    /// 100 turns the periodic collection of images off.
+    package var imageGCHighThresholdPercent = 85
+    package var imageGCLowThresholdPercent = 80
+    package var imageMinimumGCAge = Duration.seconds(120)
+    package var containerLogMaxBytes = 10 << 20
+    /// For each run of a container, the current file included. At least 2.
+    package var containerLogMaxFiles = 5
+    package var requestTimeout = Duration.seconds(120)
+    /// Of probes. Hooks have `kube-lifecycle` with the same version.
+    package var userAgent = "kube-probe/1.36"
+    /// How often usage is measured and logs are rotated.
+    package var housekeepingInterval = Duration.seconds(10)
+
+    package init() {}
+
+    var socketPath: String { socket.hasPrefix("unix://") ? String(socket.dropFirst(7)) : socket }
+  }
+}

@@ -1,0 +1,69 @@
+internal import CRI
+internal import Kubelet
+
+/// Decides which images may be removed. Times are those of a monotonic clock.
+struct ImageCollector: Sendable {
+  private struct History {
+    /// Nil for an image that was there before the kubelet.
+    var firstSeen: Duration?
+    var lastUsed: Duration?
+  }
+
+  /// An image that the kubelet has just found or pulled is about to get a container.
+  private static let claimDuration = Duration.seconds(60)
+
+  let minimumAge: Duration
+  private var histories: [String: History] = [:]
+  private var hasListed = false
+
+  init(minimumAge: Duration) { self.minimumAge = minimumAge }
+
+  /// Nothing below the high threshold. From there on, as much as it takes to reach the low one.
+  static func bytesToFree(of disk: ResourceUsage.FileSystem, highPercent: Int, lowPercent: Int) -> Int {
+    let used = Double(disk.capacityBytes) - Double(disk.availableBytes)
+    let percent = Double(disk.capacityBytes) / 100
+    guard highPercent < 100, used >= percent * Double(highPercent) else { return 0 }
+    return Int(min(max(used - percent * Double(lowPercent), 0), 0x1p62))
+  }
+
+  mutating func observe(_ images: [CRIImage], at now: Duration) {
+    let present = Set(images.map(\.id))
+    // The list may be older than a pull that has just ended.
+    histories = histories.filter { present.contains($0.key) || isClaimed($0.key, at: now) }
+    for id in present where histories[id] == nil { histories[id] = History(firstSeen: hasListed ? now : nil) }
+    hasListed = true
+  }
+
+  mutating func use(_ id: String, at now: Duration) {
+    histories[id, default: History(firstSeen: now)].lastUsed = now
+  }
+
+  func isClaimed(_ id: String, at now: Duration) -> Bool {
+    histories[id]?.lastUsed.map { now - $0 < Self.claimDuration } ?? false
+  }
+
+  /// The images that may be removed, least recently used first. `containers` includes those that have exited.
+  mutating func candidates(
+    _ images: [CRIImage], containers: [CRIContainer], sandboxImageID: String?, at now: Duration
+  ) -> [CRIImage] {
+    let references = Set(containers.flatMap { [$0.imageID, $0.imageRef, $0.image.image] })
+    for image in images where !references.isDisjoint(with: [image.id] + image.repoDigests + image.repoTags) {
+      use(image.id, at: now)
+    }
+    func order(_ image: CRIImage) -> (Duration, Duration, String) {
+      (histories[image.id]?.lastUsed ?? .zero, histories[image.id]?.firstSeen ?? .zero, image.id)
+    }
+    return images.filter { image in
+      guard let history = histories[image.id], !isClaimed(image.id, at: now) else { return false }
+      let isYoung = history.firstSeen.map { now - $0 < minimumAge } ?? false
+      return !isYoung && !image.pinned && image.id != sandboxImageID && !Self.isImported(image)
+    }
+    .sorted { order($0) < order($1) }
+  }
+
+  /// Such an image could not be pulled again. Only a pull gives an image a digest.
+  private static func isImported(_ image: CRIImage) -> Bool {
+    image.repoTags.contains { $0.hasPrefix("localhost/") }
+      || (image.repoDigests.isEmpty && !image.repoTags.isEmpty)
+  }
+}

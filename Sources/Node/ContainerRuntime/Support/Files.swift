@@ -1,0 +1,129 @@
+internal import CLinux
+internal import Glibc
+internal import Host
+internal import Kubelet
+internal import NIOPosix
+
+/// Blocking work on files that the kubelet or the kernel owns. Call these within `Files.work`.
+enum Files {
+  struct Entry {
+    var path: String
+    var name: String
+    var isDirectory: Bool
+  }
+
+  private static let thread: NIOThreadPool = {
+    let pool = NIOThreadPool(numberOfThreads: 1)
+    pool.start()
+    return pool
+  }()
+
+  /// Runs `body` on a thread that may block. There is only one, so no two bodies overlap.
+  static func work<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
+    try await withCheckedThrowingContinuation { continuation in
+      thread.submit { _ in continuation.resume(with: Result(catching: body)) }
+    }
+  }
+
+  /// Like `work`, without waiting. Work that is given later runs after it.
+  static func enqueue(_ body: @escaping @Sendable () -> Void) { thread.submit { _ in body() } }
+
+  static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+  /// The content without the newline at its end, or nil if it cannot be read.
+  static func text(_ path: String) -> String? {
+    guard let bytes = try? SmallFile.read(path, limit: 1 << 20) else { return nil }
+    return String(decoding: bytes.last == 10 ? bytes.dropLast() : bytes[...], as: UTF8.self)
+  }
+
+  static func number(_ path: String) -> Int? { text(path).flatMap { Int($0) } }
+
+  /// Reads lines that begin with a name and a number, as in `memory.stat`.
+  static func table(_ path: String) -> [String: Int] {
+    var table: [String: Int] = [:]
+    for line in (text(path) ?? "").utf8.split(separator: 10) {
+      let words = line.split(separator: 32, maxSplits: 2)
+      guard words.count >= 2 else { continue }
+      table[String(Substring(words[0]))] = Int(Substring(words[1]))
+    }
+    return table
+  }
+
+  /// Writes to a file that exists, such as one of a cgroup.
+  static func write(_ text: String, to path: String) throws(RuntimeFailure) {
+    let descriptor = open(path, O_WRONLY | O_TRUNC | O_CLOEXEC)
+    guard descriptor >= 0 else { throw failure("open", path) }
+    defer { close(descriptor) }
+    guard Glibc.write(descriptor, text, text.utf8.count) >= 0 else { throw failure("write \(text) to", path) }
+  }
+
+  /// The last `count` bytes of a file, and whether they are all of it.
+  static func tail(_ path: String, count: Int) -> (bytes: [UInt8], isWhole: Bool) {
+    let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
+    guard descriptor >= 0 else { return ([], true) }
+    defer { close(descriptor) }
+    let start = max(0, lseek(descriptor, 0, SEEK_END) - count)
+    var bytes = [UInt8](repeating: 0, count: count)
+    let length = pread(descriptor, &bytes, count, start)
+    return (Array(bytes.prefix(max(length, 0))), start == 0)
+  }
+
+  static func createDirectories(_ path: String) throws(RuntimeFailure) {
+    if mkdir(path, 0o755) == 0 || errno == EEXIST { return }
+    guard errno == ENOENT, let slash = path.lastIndex(of: "/"), slash != path.startIndex else {
+      throw failure("create", path)
+    }
+    try createDirectories(String(path[..<slash]))
+    guard mkdir(path, 0o755) == 0 || errno == EEXIST else { throw failure("create", path) }
+  }
+
+  /// Sorted by name. A symbolic link is never a directory. A missing directory has no entries.
+  static func entries(of directory: String) -> [Entry] {
+    guard let stream = opendir(directory) else { return [] }
+    defer { closedir(stream) }
+    var entries: [Entry] = []
+    while let entry = readdir(stream) {
+      let start = UnsafeRawPointer(entry) + (MemoryLayout<dirent>.offset(of: \.d_name) ?? 0)
+      let name = String(cString: start.assumingMemoryBound(to: CChar.self))
+      guard name != ".", name != ".." else { continue }
+      let path = "\(directory)/\(name)"
+      let type = Int(entry.pointee.d_type)
+      let isDirectory = type == DT_UNKNOWN ? status(path)?.isDirectory : type == DT_DIR
+      entries.append(Entry(path: path, name: name, isDirectory: isDirectory ?? false))
+    }
+    return entries.sorted { $0.name < $1.name }
+  }
+
+  static func status(_ path: String) -> (isDirectory: Bool, size: Int, bytesOnDisk: Int)? {
+    var status = stat()
+    guard lstat(path, &status) == 0 else { return nil }
+    return (status.st_mode & S_IFMT == S_IFDIR, Int(status.st_size), Int(status.st_blocks) * 512)
+  }
+
+  static func removeDirectory(_ path: String) throws(RuntimeFailure) {
+    guard rmdir(path) == 0 || errno == ENOENT else { throw failure("remove", path) }
+  }
+
+  /// The file system that has the path or, if that is missing, its nearest parent.
+  static func fileSystem(_ path: String) -> ResourceUsage.FileSystem? {
+    var status = statvfs()
+    guard statvfs(path, &status) == 0 else {
+      guard errno == ENOENT, let slash = path.lastIndex(of: "/"), path != "/" else { return nil }
+      return fileSystem(slash == path.startIndex ? "/" : String(path[..<slash]))
+    }
+    func bytes(_ blocks: UInt) -> Int { Int(clamping: UInt128(blocks) * UInt128(status.f_frsize)) }
+    return ResourceUsage.FileSystem(
+      capacityBytes: bytes(status.f_blocks), availableBytes: bytes(status.f_bavail),
+      usedBytes: bytes(status.f_blocks) - bytes(status.f_bfree), inodes: Int(clamping: status.f_files),
+      inodesFree: Int(clamping: status.f_ffree))
+  }
+
+  /// Whether the text stays one name when it is put into a path.
+  static func isPathComponent(_ name: String) -> Bool {
+    name != "." && name != ".." && !name.utf8.contains { $0 == 0 || $0 == UInt8(ascii: "/") }
+  }
+
+  static func failure(_ verb: String, _ path: String) -> RuntimeFailure {
+    RuntimeFailure("cannot \(verb) \(path): \(String(cString: strerror(errno)))")
+  }
+}
