@@ -27,6 +27,14 @@ final class RelayHandler: ChannelDuplexHandler {
     return (one, other)
   }
 
+  /// A pair in which either side may close its output and still receive.
+  static func symmetricPair() -> (RelayHandler, RelayHandler) {
+    let (one, other) = (RelayHandler(facesServer: false), RelayHandler(facesServer: false))
+    one.partner = other
+    other.partner = one
+    return (one, other)
+  }
+
   func handlerAdded(context: ChannelHandlerContext) { self.context = context }
 
   func handlerRemoved(context: ChannelHandlerContext) {

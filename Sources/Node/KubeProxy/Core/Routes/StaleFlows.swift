@@ -1,0 +1,33 @@
+internal import KubeObject
+
+/// Tells which UDP flows must be forgotten. UDP has no end of a connection, so a client that keeps its port would
+/// keep the endpoint that its first datagram got, or the lack of one, for as long as it sends.
+struct StaleFlows: Equatable, Sendable {
+  /// The endpoints that each frontend's flows may have, or nil if the frontend is gone.
+  private var allowed: [Frontend: Set<Destination>?] = [:]
+
+  var families: [IPAddress.Family] {
+    [.v4, .v6].filter { family in allowed.keys.contains { $0.address.family == family } }
+  }
+
+  mutating func note(_ change: RouteChange) {
+    guard change.frontend.transport == .udp else { return }
+    let serving = change.new.map { Set($0.servingEndpoints) }
+    // Looking through the kernel's flows is costly, and an added endpoint makes none of them stale.
+    if let old = change.old, serving?.isSuperset(of: old.servingEndpoints) == true,
+      allowed.index(forKey: change.frontend) == nil
+    {
+      return
+    }
+    allowed.updateValue(serving, forKey: change.frontend)
+  }
+
+  /// `target` is where the client sends, and `actual` is where its datagrams go.
+  func contains(target: Destination, actual: Destination, nodeAddresses: Set<IPAddress>) -> Bool {
+    let frontend = Frontend(address: target.address, transport: .udp, port: target.port)
+    let nodePort = nodeAddresses.contains(target.address) ? allowed[frontend.asNodePort] : nil
+    guard let entry = allowed[frontend] ?? nodePort else { return false }
+    guard let endpoints = entry else { return actual != target }
+    return !endpoints.contains(actual)
+  }
+}

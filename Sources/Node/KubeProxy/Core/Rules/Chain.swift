@@ -1,0 +1,128 @@
+internal import KubeObject
+
+/// A chain of the table. It is never changed: a route that needs other rules is given another chain.
+struct Chain: Equatable, Sendable {
+  var name: String
+  var rules: [String]
+}
+
+/// Which connections a chain serves. That decides whether they are masqueraded.
+enum Traffic: String, Sendable {
+  case clusterIP = "cluster"
+  case external
+  /// External traffic that stays on this node, and keeps its source address.
+  case local
+  /// Traffic of pods and the node to a frontend whose external traffic stays on this node.
+  case inside
+
+  /// The inside endpoints of a frontend share a map with its other endpoints, from this index on.
+  var firstIndex: UInt32 { self == .inside ? 1_000_000 : 0 }
+}
+
+extension NetworkLayout {
+  private var markRule: String { "meta mark set meta mark | \(masqueradeMark)" }
+
+  /// The chains that do not depend on any Service. All hooks are of the type `nat`, which only the first packet
+  /// of a connection passes.
+  var fixedChains: [Chain] {
+    let dispatch = "jump \(TableSchema.dispatchChain)"
+    let masquerading = [
+      "type nat hook postrouting priority 100;",
+      "meta mark & \(masqueradeMark) != 0 meta mark set meta mark ^ \(masqueradeMark) masquerade fully-random",
+    ]
+    let hairpins = TableSchema.all.map {
+      "ct status dnat \($0.ip) saddr . \($0.ip) daddr @\($0.hairpins) masquerade fully-random"
+    }
+    return [
+      Chain(name: TableSchema.refuseChain, rules: ["meta l4proto tcp reject with tcp reset", "reject"])
+    ]
+      + TableSchema.all.map { Chain(name: "node-ports-\($0.name)", rules: lookups($0, nodePorts: true)) }
+      + [
+        Chain(name: TableSchema.dispatchChain, rules: TableSchema.all.flatMap(dispatchRules)),
+        Chain(name: "prerouting", rules: ["type nat hook prerouting priority -100;", dispatch]),
+        Chain(name: "output", rules: ["type nat hook output priority -100;", dispatch]),
+        Chain(name: "postrouting", rules: masquerading + hairpins),
+      ]
+  }
+
+  private func dispatchRules(_ schema: TableSchema) -> [String] {
+    let ip = schema.ip
+    // The kernel routes no packet with a loopback source to another machine or a pod.
+    let isLocal = "\(ip) daddr != \(schema.family == .v4 ? "127.0.0.0/8" : "::1") fib daddr type local"
+    let nodePortMatches = nodePortRanges.map { schema.ranges($0).map { "\(ip) daddr \($0) \(isLocal)" } }
+    var rules = ["\(schema.verdictKey(nodePorts: false)) vmap @\(schema.sourceRanges)"]
+    rules += lookups(schema, nodePorts: false)
+    rules += (nodePortMatches ?? [isLocal]).map { "\($0) jump node-ports-\(schema.name)" }
+    rules.append("\(ip) daddr @\(schema.clusterIPs) goto \(TableSchema.refuseChain)")
+    // A client can be faster than the watch. A dropped packet leaves no conntrack entry, so its repetition works.
+    rules += schema.ranges(serviceRanges).map { "\(ip) daddr \($0) fib daddr type != local drop" }
+    return rules
+  }
+
+  private func lookups(_ schema: TableSchema, nodePorts: Bool) -> [String] {
+    func lookup(inside: Bool) -> String {
+      "\(schema.verdictKey(nodePorts: nodePorts)) vmap @\(schema.verdicts(nodePorts: nodePorts, inside: inside))"
+    }
+    let insiders =
+      schema.ranges(podRanges).map { "\(schema.ip) saddr \($0)" }
+      + ["meta nfproto \(schema.name) fib saddr type local"]
+    return insiders.map { "\($0) \(lookup(inside: true))" } + [lookup(inside: false)]
+  }
+
+  private func masqueradeRules(_ traffic: Traffic, _ schema: TableSchema) -> [String] {
+    switch traffic {
+    case .external: return [markRule]
+    case .local: return []
+    // The node may have used the load balancer's address as the source, which no reply would find.
+    case .inside: return ["fib saddr type local \(markRule)"]
+    case .clusterIP:
+      if masqueradesAll { return [markRule] }
+      let pods = schema.ranges(podRanges)
+      guard masqueradesOutsiders, !pods.isEmpty else { return [] }
+      return [pods.map { "\(schema.ip) saddr != \($0) " }.joined() + markRule]
+    }
+  }
+
+  /// The rules of the chain that all such frontends with `count` endpoints share.
+  func pickRules(for frontend: Frontend, _ traffic: Traffic, count: Int) -> [String] {
+    let schema = TableSchema(frontend.address.family)
+    let key = schema.endpointKey(frontend.transport, nodePorts: frontend.isNodePort)
+    let map = schema.endpoints(frontend.transport, nodePorts: frontend.isNodePort)
+    // A packet that meets a commit can get the old count and the new map. It then takes the first endpoint.
+    let picks = (count > 1 ? [count, 1] : [1]).map { modulus in
+      let index = "numgen random mod \(modulus) offset \(traffic.firstIndex)"
+      return "meta nfproto \(schema.name) dnat \(schema.ip) to \(key) . \(index) map @\(map)"
+    }
+    return masqueradeRules(traffic, schema) + picks + ["drop"]
+  }
+
+  /// The rules of a frontend with session affinity.
+  func affinityRules(
+    for frontend: Frontend, _ traffic: Traffic, endpoints: [Destination], affinity: Route.Affinity
+  ) -> [String] {
+    let schema = TableSchema(frontend.address.family)
+    func translate(_ endpoint: Destination) -> String {
+      "meta l4proto \(frontend.transport.name) dnat \(schema.ip) to \(endpoint)"
+    }
+    var (known, new): ([String], [String]) = ([], [])
+    for (index, endpoint) in endpoints.enumerated() {
+      let key = schema.affinityKey(tag: affinity.tag(of: endpoint))
+      let bind = "update @\(schema.affinity) { \(key) timeout \(affinity.timeoutSeconds)s }"
+      known.append("\(key) @\(schema.affinity) \(bind) \(translate(endpoint))")
+      new.append("numgen random mod \(endpoints.count - index) 0 \(bind) \(translate(endpoint))")
+    }
+    // The last rule is reached only when the set of clients is full.
+    return masqueradeRules(traffic, schema) + known + new + endpoints.prefix(1).map(translate)
+  }
+}
+
+extension Route.Affinity {
+  /// An FNV-1a hash, so that a restarted proxy can keep the kernel's entries. A collision only makes a client
+  /// prefer one of its Service's endpoints.
+  func tag(of endpoint: Destination) -> UInt32 {
+    let hash = "\(servicePort) \(endpoint)".utf8.reduce(2_166_136_261 as UInt32) {
+      ($0 ^ UInt32($1)) &* 16_777_619
+    }
+    return hash >> 1
+  }
+}

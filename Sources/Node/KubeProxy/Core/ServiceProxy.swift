@@ -1,0 +1,231 @@
+internal import ControllerRuntime
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import Metrics
+
+/// Decides what a node does with connections to Services. The work for a change depends only on its own Service.
+///
+/// Nothing is programmed until all watches are synced, so the rules of a former process stay in force until then.
+struct ServiceProxy: HostedComponent {
+  enum Watch: Int, CaseIterable {
+    case services, slices, node, serviceCIDRs
+
+    var id: SubscriptionID { SubscriptionID(rawValue) }
+  }
+
+  private enum Phase: Equatable {
+    case idle
+    case applying
+    case backingOff(until: Duration)
+  }
+
+  private static let proxyNameSelector = "!service.kubernetes.io/service-proxy-name"
+  /// The proxy is unhealthy once a change has waited this long, as upstream's is by default.
+  private static let patience = Duration.seconds(60)
+  /// After this long without a failure, the next one is repaired at once.
+  private static let calmPeriod = Duration.seconds(10)
+
+  private let settings: ProxySettings
+  private var directory: ServiceDirectory
+  private(set) var node = NodeInfo()
+  private var serviceRanges: [String: [CIDR]] = [:]
+  private var unsynced = Set(Watch.allCases)
+
+  private var table = RouteTable()
+  private(set) var healthChecks: [ObjectKey: HealthCheck] = [:]
+  private var staleFlows = StaleFlows()
+  private var layout = NetworkLayout()
+  private var needsReplacement = true
+  private var phase = Phase.idle
+  private var failures: (count: Int, lastAt: Duration)?
+
+  private var uptime = Duration.zero
+  private var pendingSince: Duration?
+  /// When an update last succeeded.
+  private(set) var lastUpdated: Timestamp?
+  private var changeCounts = (services: 0, slices: 0)
+
+  init(_ settings: ProxySettings) {
+    self.settings = settings
+    directory = ServiceDirectory(nodeName: settings.nodeName)
+  }
+
+  var deadline: Duration? {
+    guard case .backingOff(let until) = phase else { return nil }
+    return until
+  }
+
+  func isHealthy(at uptime: Duration) -> Bool { pendingSince.map { uptime - $0 < Self.patience } ?? true }
+
+  // MARK: Inputs
+
+  mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    uptime = time.uptime
+    switch input {
+    case .started:
+      return Watch.allCases.map { .subscribe($0.id, subscription($0)) }
+    case .watch(let id, let update):
+      if let watch = Watch(rawValue: id.rawValue) { return handle(update, of: watch) }
+    case .timer:
+      if let deadline, deadline <= uptime { phase = .idle }
+    case .response, .becameLeader, .lostLeadership:
+      break
+    }
+    return []
+  }
+
+  /// The last update is in force.
+  mutating func updateSucceeded(at time: ComponentTime) {
+    uptime = time.uptime
+    lastUpdated = time.now
+    staleFlows = StaleFlows()
+    pendingSince = nil
+    phase = .idle
+    if needsReplacement { backOff() }
+  }
+
+  /// The last update was not carried out, so it is unknown what is in force.
+  mutating func updateFailed(at time: ComponentTime) {
+    uptime = time.uptime
+    needsReplacement = true
+    backOff()
+  }
+
+  /// Another program has changed what was in force. Returns false if a replacement was already due.
+  mutating func rulesWereLost(at time: ComponentTime) -> Bool {
+    uptime = time.uptime
+    guard !needsReplacement else { return false }
+    needsReplacement = true
+    if phase == .idle { backOff() }
+    return true
+  }
+
+  /// The first repair is immediate. Later ones wait, so that two programs cannot keep the node busy.
+  private mutating func backOff() {
+    let count = failures.map { uptime - $0.lastAt < Self.calmPeriod ? $0.count + 1 : 0 } ?? 0
+    failures = (count, uptime)
+    let delay = min(Duration.milliseconds(100 << min(count, 6)), .seconds(5))
+    phase = count == 0 ? .idle : .backingOff(until: uptime + delay)
+  }
+
+  private func subscription(_ watch: Watch) -> Subscription {
+    switch watch {
+    case .services: Subscription(Service.resource, labelSelector: Self.proxyNameSelector)
+    case .slices: Subscription(EndpointSlice.resource, labelSelector: "!service.kubernetes.io/headless")
+    case .node: Subscription(Node.resource, fieldSelector: "metadata.name=\(settings.nodeName)")
+    case .serviceCIDRs: Subscription(ServiceCIDR.resource)
+    }
+  }
+
+  private mutating func handle(_ update: WatchUpdate, of watch: Watch) -> [ComponentOutput] {
+    switch update {
+    case .replace(let objects, _):
+      unsynced.remove(watch)
+      replace(objects, of: watch)
+    case .put(let object):
+      put(object, of: watch)
+    case .remove(let object):
+      remove(object, of: watch)
+    case .disconnected(let status) where watch == .serviceCIDRs && [403, 404].contains(status.code):
+      // The proxy can work without them. A later success still takes effect.
+      unsynced.remove(watch)
+    case .bookmark, .synchronized, .connected, .disconnected:
+      break
+    }
+    return []
+  }
+
+  private mutating func replace(_ objects: [PackedObject], of watch: Watch) {
+    switch watch {
+    case .services: directory.replaceServices(objects.lazy.map { Service($0) })
+    case .slices: directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
+    case .node, .serviceCIDRs:
+      if watch == .node { node.isEligible = false } else { serviceRanges = [:] }
+      for object in objects { put(object, of: watch) }
+    }
+  }
+
+  private mutating func put(_ object: PackedObject, of watch: Watch) {
+    switch watch {
+    case .services:
+      changeCounts.services += 1
+      directory.put(Service(object))
+    case .slices:
+      changeCounts.slices += 1
+      directory.put(EndpointSlice(object))
+    case .node:
+      let new = NodeInfo(Node(object))
+      if new.zone != node.zone || new.addresses != node.addresses { directory.markAllChanged() }
+      node = new
+    case .serviceCIDRs:
+      let range = ServiceCIDR(object)
+      serviceRanges[range.name] = range.spec.cidrs.compactMap { CIDR($0) }
+    }
+  }
+
+  private mutating func remove(_ object: PackedObject, of watch: Watch) {
+    switch watch {
+    case .services:
+      changeCounts.services += 1
+      directory.removeService(Service(object).key)
+    case .slices:
+      changeCounts.slices += 1
+      directory.removeSlice(EndpointSlice(object).key)
+    // The pods of a deleted Node may still run, and keep their routes.
+    case .node: node.isEligible = false
+    case .serviceCIDRs: serviceRanges[ServiceCIDR(object).name] = nil
+    }
+  }
+
+  // MARK: Outputs
+
+  mutating func takeEffects() -> [ProxyUpdate] {
+    guard unsynced.isEmpty, phase == .idle else { return [] }
+    let ranges = serviceRanges.sorted { $0.key < $1.key }.flatMap(\.value)
+    let current = NetworkLayout(settings, node: node, serviceRanges: ranges)
+    let replaces = needsReplacement || current != layout
+    guard replaces || directory.hasChanges else { return [] }
+
+    let portsChanged = reconcileChangedServices()
+    var update = ProxyUpdate(changes: table.takeChanges())
+    guard replaces || portsChanged || !update.changes.isEmpty else { return [] }
+    for change in update.changes { staleFlows.note(change) }
+    if replaces {
+      (layout, needsReplacement) = (current, false)
+      update = ProxyUpdate(layout: current, changes: table.all)
+      for change in update.changes { staleFlows.note(change) }
+    }
+    if replaces || portsChanged {
+      update.healthCheckPorts = Dictionary(healthChecks.map { ($1.port, $0) }, uniquingKeysWith: min)
+    }
+    update.staleFlows = staleFlows
+    phase = .applying
+    pendingSince = pendingSince ?? uptime
+    return [update]
+  }
+
+  /// Returns whether a health check node port has changed.
+  private mutating func reconcileChangedServices() -> Bool {
+    var portsChanged = false
+    for key in directory.takeChanged() {
+      let (service, slices) = (directory.services[key], directory.slices[key] ?? [])
+      table.set(service?.routes(of: key, slices: slices, node: node) ?? [], of: key)
+      let check = service.flatMap { HealthCheck($0, slices: slices) }
+      if check?.port != healthChecks[key]?.port { portsChanged = true }
+      healthChecks[key] = check
+    }
+    return portsChanged
+  }
+
+  func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
+    func write(_ suffix: String, _ kind: MetricText.Kind, _ help: String, _ value: Double) {
+      text.family("kubeproxy_sync_proxy_rules_" + suffix, kind, help)
+      text.sample("kubeproxy_sync_proxy_rules_" + suffix, "", value)
+    }
+    write("service_changes_total", .counter, "Changes of Services.", Double(changeCounts.services))
+    write("endpoint_changes_total", .counter, "Changes of EndpointSlices.", Double(changeCounts.slices))
+    let last = lastUpdated.map { Double($0.seconds) + Double($0.nanoseconds) / 1e9 } ?? 0
+    write("last_timestamp_seconds", .gauge, "When the rules were last updated.", last)
+  }
+}

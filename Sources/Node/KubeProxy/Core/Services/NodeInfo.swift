@@ -1,0 +1,24 @@
+internal import KubeObject
+internal import KubeTypes
+
+/// What the proxy keeps of its own Node.
+struct NodeInfo: Equatable, Sendable {
+  var zone = ""
+  var podRanges: [CIDR] = []
+  /// The primary address of each family.
+  var addresses: [IPAddress] = []
+  /// Whether load balancers should send traffic here (KEP-3836).
+  var isEligible = false
+}
+
+extension NodeInfo {
+  init(_ node: Node) {
+    zone = node.labels["topology.kubernetes.io/zone"] ?? ""
+    podRanges = node.spec.podCIDRs.compactMap { CIDR($0) }
+    let all = ["InternalIP", "ExternalIP"].flatMap { type in
+      node.status.addresses.filter { $0.type == type }.compactMap { IPAddress($0.address) }
+    }
+    addresses = [IPAddress.Family.v4, .v6].compactMap { family in all.first { $0.family == family } }
+    isEligible = !node.isDeleting && !node.spec.taints.contains { $0.key == "ToBeDeletedByClusterAutoscaler" }
+  }
+}

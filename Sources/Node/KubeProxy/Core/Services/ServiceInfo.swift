@@ -1,0 +1,65 @@
+internal import KubeObject
+internal import KubeTypes
+
+/// What the proxy keeps of a Service. Nothing that reaches a rule is text.
+struct ServiceInfo: Equatable, Sendable {
+  struct Port: Equatable, Sendable {
+    var name: String
+    var transport: TransportProtocol
+    var port: UInt16
+    var nodePort: UInt16?
+  }
+
+  private static let defaultAffinitySeconds = 10_800
+  private static let mostAffinitySeconds = 86_400
+
+  /// At most one of each family.
+  var clusterIPs: [IPAddress]
+  var ports: [Port]
+  var externalIPs: [IPAddress]
+  var loadBalancerIPs: [IPAddress]
+  var sourceRanges: [CIDR]
+  var isInternalLocal: Bool
+  var isExternalLocal: Bool
+  var affinitySeconds: Int?
+  var healthCheckPort: UInt16?
+
+  /// Fails for a Service that is not proxied: one that is headless or an ExternalName.
+  init?(_ service: Service) {
+    let spec = service.spec
+    let addresses = Self.usable(spec.clusterIPs.isEmpty ? [spec.clusterIP] : spec.clusterIPs)
+    clusterIPs = [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
+    guard spec.type != "ExternalName", !clusterIPs.isEmpty else { return nil }
+    ports = spec.ports.compactMap { port in
+      guard let transport = TransportProtocol(field: port.protocol), let number = UInt16(port: port.port)
+      else { return nil }
+      return Port(name: port.name, transport: transport, port: number, nodePort: UInt16(port: port.nodePort))
+    }
+    externalIPs = Self.usable(spec.externalIPs)
+    // A load balancer in the mode `Proxy` must see its traffic, also that of pods (KEP-1860).
+    loadBalancerIPs = Self.usable(
+      service.status.loadBalancer.ingress.filter { $0.ipMode != "Proxy" }.map(\.ip))
+    sourceRanges = spec.loadBalancerSourceRanges.compactMap { CIDR($0.filter { !$0.isWhitespace }) }
+    isInternalLocal = spec.internalTrafficPolicy == "Local"
+    isExternalLocal = spec.externalTrafficPolicy == "Local"
+    if spec.sessionAffinity == "ClientIP" {
+      let seconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? Self.defaultAffinitySeconds
+      affinitySeconds = min(max(seconds, 1), Self.mostAffinitySeconds)
+    }
+    if spec.type == "LoadBalancer", isExternalLocal {
+      healthCheckPort = UInt16(port: spec.healthCheckNodePort)
+    }
+  }
+
+  private static func usable(_ texts: [String]) -> [IPAddress] {
+    texts.compactMap { IPAddress($0)?.unmapped }.filter { !$0.isUnspecified && !$0.isLoopback }
+  }
+}
+
+extension UInt16 {
+  /// Fails unless the number is a port.
+  init?(port: Int) {
+    guard (1...65_535).contains(port) else { return nil }
+    self.init(port)
+  }
+}

@@ -1,0 +1,56 @@
+internal import KubeObject
+internal import KubeTypes
+
+/// What the proxy keeps of an EndpointSlice: the endpoints that serve.
+struct SliceInfo: Equatable, Sendable {
+  struct Port: Equatable, Sendable {
+    var name: String
+    var transport: TransportProtocol
+    var port: UInt16
+  }
+
+  struct Member: Equatable, Sendable {
+    enum Location: Sendable {
+      case thisNode
+      case otherNode
+      case unknown
+    }
+
+    var address: IPAddress
+    var zoneHints: [String]
+    /// Whether the node hints name this node, or nil if there are none.
+    var isHintedForNode: Bool?
+    var location: Location
+    /// Otherwise it is terminating, and gets new connections only if no endpoint is ready (KEP-1669).
+    var isReady: Bool
+  }
+
+  var name: String
+  var ports: [Port]
+  var members: [Member]
+
+  init(_ slice: EndpointSlice, nodeName: String) {
+    name = slice.name
+    ports = slice.ports.compactMap { port in
+      guard let transport = TransportProtocol(field: port.protocol ?? ""),
+        let number = UInt16(port: port.port ?? 0)
+      else { return nil }
+      return Port(name: port.name ?? "", transport: transport, port: number)
+    }
+    let family = IPAddress.Family(rawValue: slice.addressType)
+    members = slice.endpoints.compactMap { endpoint in
+      let conditions = endpoint.conditions
+      let isReady = conditions.ready ?? true
+      let isDraining = !isReady && conditions.serving != false && conditions.terminating == true
+      guard isReady || isDraining, let address = endpoint.addresses.first.flatMap({ IPAddress($0) }),
+        address.family == family
+      else { return nil }
+      let nodeHints = endpoint.hints?.forNodes.map(\.name) ?? []
+      return Member(
+        address: address, zoneHints: endpoint.hints?.forZones.map(\.name) ?? [],
+        isHintedForNode: nodeHints.isEmpty ? nil : nodeHints.contains(nodeName),
+        location: endpoint.nodeName.map { $0 == nodeName ? .thisNode : .otherNode } ?? .unknown,
+        isReady: isReady)
+    }
+  }
+}

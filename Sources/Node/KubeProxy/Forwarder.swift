@@ -1,0 +1,8 @@
+/// Puts routes into force. It is used by one task.
+protocol Forwarder: AnyObject {
+  /// After a failure, the next update replaces everything.
+  func apply(_ update: ProxyUpdate) async throws
+
+  /// Releases what the process holds. Rules in the kernel stay in force.
+  func stop() async
+}

@@ -1,0 +1,165 @@
+internal import KubeObject
+internal import Netlink
+
+/// The proxy's table in the kernel, as far as it is changed without the program nft: a change of elements then
+/// starts no process. The numbers are those of `linux/netfilter/nf_tables.h`.
+struct KernelTable {
+  private enum Request: UInt16 {
+    case deleteTable = 2
+    case deleteChain = 5
+    case getRule = 7
+    case deleteRule = 8
+    case deleteSet = 11
+    case newElement = 12
+    case getElement = 13
+    case deleteElement = 14
+  }
+
+  private enum Attribute {
+    /// Every kind of object has its table's name here.
+    static let table: UInt16 = 1
+    static let setOfElements: UInt16 = 2
+    static let elements: UInt16 = 3
+    static let chainOfRule: UInt16 = 2
+    static let chainName: UInt16 = 3
+    static let listItem: UInt16 = 1
+    static let key: UInt16 = 1
+    static let data: UInt16 = 2
+    static let expiration: UInt16 = 5
+    static let value: UInt16 = 1
+    static let verdict: UInt16 = 2
+    static let verdictCode: UInt16 = 1
+    static let verdictChain: UInt16 = 2
+  }
+
+  static let notificationGroup = 7
+  private static let subsystem: UInt16 = 10
+  private static let inetFamily: UInt8 = 1
+  /// A list of elements is one attribute, which has less than 64 KiB.
+  private static let elementsPerMessage = 256
+
+  let socket: NetlinkSocket
+
+  /// Whether the notification says that something in the table was deleted.
+  static func isDeletion(_ message: NetlinkMessage) -> Bool {
+    let deletions: [Request] = [.deleteTable, .deleteChain, .deleteRule, .deleteSet, .deleteElement]
+    return deletions.contains { message.type == subsystem << 8 | $0.rawValue }
+      && message.payload.first == inetFamily
+      && message.netfilterAttributes.text(Attribute.table) == TableSchema.table
+  }
+
+  /// Makes all changes or none.
+  func change(removing removed: [SetElement], adding added: [SetElement]) throws(NetlinkError) {
+    try commit(Self.messages(.deleteElement, removed) + Self.messages(.newElement, added))
+  }
+
+  func deleteChain(_ name: String) throws(NetlinkError) {
+    var message = Self.message(.deleteChain)
+    message.add(Attribute.chainName, text: name)
+    try commit([message])
+  }
+
+  /// It is no error if there is no table.
+  func delete() throws(NetlinkError) {
+    do {
+      try commit([Self.message(.deleteTable)])
+    } catch {
+      if !error.isNotFound { throw error }
+    }
+  }
+
+  /// False if the table is missing or was flushed.
+  func hasRules() throws(NetlinkError) -> Bool {
+    var request = Self.message(.getRule)
+    request.add(Attribute.chainOfRule, text: TableSchema.dispatchChain)
+    var found = false
+    try socket.dump(request) { _ in found = true }
+    return found
+  }
+
+  /// Empty if there is no table.
+  func affinityEntries() -> [AffinityEntry] {
+    // A dump can repeat an element while packets change the set.
+    var entries: [SetElement: AffinityEntry] = [:]
+    for schema in TableSchema.all {
+      var request = Self.message(.getElement)
+      request.add(Attribute.setOfElements, text: schema.affinity)
+      try? socket.dump(request) { message in
+        for item in message.netfilterAttributes.nested(Attribute.elements) {
+          let element = NetlinkAttributes(item.value)
+          guard let key = element.nested(Attribute.key)[Attribute.value],
+            let client = IPAddress(bytes: Array(key.dropLast(4))), client.family == schema.family,
+            let tag: UInt32 = key.hostInteger(at: key.count - 4),
+            let left: UInt64 = element.bigEndian(Attribute.expiration), left > 0
+          else { continue }
+          let entry = AffinityEntry(client: client, tag: tag, millisecondsLeft: left)
+          entries[entry.element] = entry
+        }
+      }
+    }
+    return Array(entries.values)
+  }
+
+  private func commit(_ messages: [NetlinkMessage]) throws(NetlinkError) {
+    guard !messages.isEmpty else { return }
+    let header = [0, 0] + Self.subsystem.bigEndian.hostBytes
+    let (begin, end) = (NetlinkMessage(type: 16, header: header), NetlinkMessage(type: 17, header: header))
+    try socket.perform(batch: [begin] + messages + [end])
+  }
+
+  private static func message(_ request: Request) -> NetlinkMessage {
+    var message = NetlinkMessage(
+      subsystem: subsystem, request: request.rawValue, family: inetFamily,
+      flags: request == .newElement ? .create : [])
+    message.add(Attribute.table, text: TableSchema.table)
+    return message
+  }
+
+  private static func messages(_ request: Request, _ elements: [SetElement]) -> [NetlinkMessage] {
+    Dictionary(grouping: elements, by: \.set).sorted { $0.key < $1.key }.flatMap { set, elements in
+      stride(from: 0, to: elements.count, by: elementsPerMessage).map { start in
+        var message = message(request)
+        message.add(Attribute.setOfElements, text: set)
+        message.nest(Attribute.elements) { list in
+          for element in elements[start...].prefix(elementsPerMessage) {
+            list.nest(Attribute.listItem) { item in
+              item.nest(Attribute.key) { $0.add(Attribute.value, bytes(element.key)) }
+              if request == .newElement { add(element.value, to: &item) }
+            }
+          }
+        }
+        return message
+      }
+    }
+  }
+
+  private static func add(_ value: SetElement.Value, to item: inout NetlinkMessage) {
+    func addVerdict(_ code: Int32, _ chain: String?) {
+      item.nest(Attribute.data) { data in
+        data.nest(Attribute.verdict) { verdict in
+          verdict.add(Attribute.verdictCode, code.bigEndian.hostBytes)
+          if let chain { verdict.add(Attribute.verdictChain, text: chain) }
+        }
+      }
+    }
+    switch value {
+    case .none: break
+    case .data(let fields): item.nest(Attribute.data) { $0.add(Attribute.value, bytes(fields)) }
+    case .drop: addVerdict(0, nil)
+    case .jump(let chain): addVerdict(-3, chain)
+    case .goto(let chain): addVerdict(-4, chain)
+    }
+  }
+
+  /// Each part of a concatenation fills whole registers of four bytes.
+  private static func bytes(_ fields: [SetElement.Field]) -> [UInt8] {
+    fields.flatMap { field -> [UInt8] in
+      switch field {
+      case .address(let address): address.bytes
+      case .transport(let transport): [transport.rawValue, 0, 0, 0]
+      case .port(let port): port.bigEndian.hostBytes + [0, 0]
+      case .number(let number): number.hostBytes
+      }
+    }
+  }
+}

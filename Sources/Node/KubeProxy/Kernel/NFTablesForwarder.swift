@@ -1,0 +1,89 @@
+internal import Logging
+internal import NIOCore
+internal import Netlink
+internal import Programs
+internal import Synchronization
+
+/// Forwards with nftables. The program nft loads the table and adds chains, and everything else goes by netlink.
+final class NFTablesForwarder: Forwarder {
+  private static let nft = Program("nft")
+
+  private let table: KernelTable
+  private let loop: any EventLoop
+  private let metrics: ProxyMetrics
+  private let logger: Logger
+  private let onLoss: @Sendable (_ reason: String) -> Void
+  private var ruleset = Ruleset(NetworkLayout())
+  private var monitor: NetlinkMonitor?
+  private var unusedChains: [String] = []
+
+  /// `onLoss` is called when another program may have deleted something from the table.
+  init(
+    on loop: any EventLoop, metrics: ProxyMetrics, logger: Logger,
+    onLoss: @escaping @Sendable (_ reason: String) -> Void
+  ) throws {
+    table = KernelTable(socket: try NetlinkSocket(.netfilter))
+    self.loop = loop
+    self.metrics = metrics
+    self.logger = logger
+    self.onLoss = onLoss
+  }
+
+  /// Throws unless the kernel would take the table from this process. It changes nothing.
+  static func checkSupport() async throws {
+    let script = Transaction().replacementScript(NetworkLayout(), affinity: [])
+    try await nft.run(["--check", "-f", "-"], input: Array(script.utf8))
+  }
+
+  func apply(_ update: ProxyUpdate) async throws {
+    if let layout = update.layout {
+      try await replace(layout, routes: update.changes)
+    } else {
+      try await change(ruleset.apply(update.changes))
+    }
+    do {
+      metrics.deletedFlows.add(try Conntrack(socket: table.socket).delete(update.staleFlows))
+    } catch {
+      logger.warning(
+        "cannot delete stale conntrack entries, so some UDP clients may get no response: \(error)")
+    }
+  }
+
+  func stop() async { await monitor.take()?.stop() }
+
+  private func replace(_ layout: NetworkLayout, routes: [RouteChange]) async throws {
+    await stop()
+    ruleset = Ruleset(layout)
+    unusedChains = []
+    let transaction = ruleset.apply(routes)
+    let clients = table.affinityEntries().filter { ruleset.uses(affinityTag: $0.tag) }
+    let script = transaction.replacementScript(layout, affinity: clients)
+    try await Self.nft.run(["-f", "-"], input: Array(script.utf8), timeout: .seconds(300))
+    let isIntact = Mutex(true)
+    monitor = try await NetlinkMonitor.start(
+      .netfilter, groups: [KernelTable.notificationGroup], ignoring: table.socket.portID, on: loop
+    ) { [onLoss] event in
+      if case .notification(let message) = event, !KernelTable.isDeletion(message) { return }
+      // A flush is many notifications, and one replacement repairs them all.
+      guard isIntact.withLock({ exchange(&$0, with: false) }) else { return }
+      switch event {
+      case .overflow: onLoss("nftables changed too fast to follow")
+      case .notification: onLoss("another program has deleted rules")
+      }
+    }
+    if try !table.hasRules() { onLoss("another program has deleted rules") }
+  }
+
+  private func change(_ transaction: Transaction) async throws {
+    if !transaction.newChains.isEmpty {
+      try await Self.nft.run(["-f", "-"], input: Array(transaction.chainScript.utf8))
+    }
+    try table.change(removing: transaction.removed, adding: transaction.added)
+    // Before Linux 6.2 a chain stays in use for a moment after its last element is gone.
+    unusedChains = (unusedChains + transaction.unusedChains).filter { (try? table.deleteChain($0)) == nil }
+    guard !transaction.unusedAffinityTags.isEmpty else { return }
+    let clients = table.affinityEntries().filter { transaction.unusedAffinityTags.contains($0.tag) }
+    // This fails if an entry has just expired. The others then expire too, and no rule looks at them meanwhile.
+    try? table.change(removing: clients.map(\.element), adding: [])
+  }
+}

@@ -1,0 +1,17 @@
+internal import KubeObject
+internal import Netlink
+
+extension NetlinkMessage {
+  /// The size of `struct nfgenmsg`.
+  private static let netfilterHeaderSize = 4
+
+  init(subsystem: UInt16, request: UInt16, family: UInt8, flags: Flags = []) {
+    self.init(type: subsystem << 8 | request, flags: flags, header: [family, 0, 0, 0])
+  }
+
+  var netfilterAttributes: NetlinkAttributes { attributes(afterHeaderOf: Self.netfilterHeaderSize) }
+}
+
+extension InterfaceAddresses.Address {
+  var ip: IPAddress? { IPAddress(bytes: bytes) }
+}

@@ -1,0 +1,136 @@
+package import ComponentHost
+internal import ControllerRuntime
+internal import HTTP
+internal import Host
+internal import KubeObject
+package import Logging
+internal import Metrics
+internal import NIOCore
+internal import Netlink
+
+package enum ProxyMode: String, CaseIterable, Sendable {
+  case nftables
+  case userspace
+}
+
+/// Runs the proxy: it carries out the updates of a `ServiceProxy`, and serves health and metrics.
+package struct ProxyProcess: Sendable {
+  package typealias ListenAddress = (host: String, port: Int)
+
+  package var settings: ProxySettings
+  /// Nil for nftables where that works, and user space elsewhere.
+  package var mode: ProxyMode?
+  package var healthAddress: ListenAddress?
+  package var metricsAddress: ListenAddress?
+  private let logger: Logger
+  private let metrics = ProxyMetrics()
+
+  package init(_ settings: ProxySettings, logger: Logger) {
+    self.settings = settings
+    self.logger = logger
+  }
+
+  /// Removes the table and the addresses that a proxy has left in this network namespace.
+  package static func cleanUp() throws {
+    try LoopbackAddresses.removeAll()
+    // A kernel without netfilter has no table.
+    guard let socket = try? NetlinkSocket(.netfilter) else { return }
+    try KernelTable(socket: socket).delete()
+  }
+
+  /// Runs until the task is cancelled.
+  package func run(on host: ComponentHost) async throws {
+    let mode = try await chooseMode()
+    try await host.run(ServiceProxy(settings)) { link in
+      let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
+      let servers = [
+        try await listen(healthAddress, flag: "--healthz-bind-address", endpoints, endpoints.health),
+        try await listen(metricsAddress, flag: "--metrics-bind-address", endpoints, endpoints.status),
+      ]
+      let (ports, healthChecks) = AsyncStream.makeStream(of: HealthCheckServers.Input.self)
+      async let serving: Void = HealthCheckServers(endpoints: endpoints, logger: logger).run(
+        ports, healthChecks)
+      let forwarder = try makeForwarder(mode, link)
+      for await update in link.effects {
+        await apply(update, with: forwarder, link)
+        if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
+      }
+      await forwarder.stop()
+      await serving
+      for server in servers { await server?.drain(deadline: .now()) }
+    }
+  }
+
+  private func chooseMode() async throws -> ProxyMode {
+    if mode == .userspace { return .userspace }
+    do {
+      try await NFTablesForwarder.checkSupport()
+      return .nftables
+    } catch {
+      try Task.checkCancellation()
+      guard mode == nil else {
+        throw CommandFailure(
+          "nftables cannot be used: \(error). Install nft and run as root, or use --proxy-mode userspace")
+      }
+      logger.warning("nftables cannot be used, so connections are forwarded in user space: \(error)")
+      return .userspace
+    }
+  }
+
+  /// What the other mode has left would get in the way. A process that may not remove it has not made it.
+  private func makeForwarder(_ mode: ProxyMode, _ link: ComponentLink<ServiceProxy>) throws -> any Forwarder {
+    logger.info("forwarding for the node \(settings.nodeName) in the mode \(mode.rawValue)")
+    switch mode {
+    case .userspace:
+      try? KernelTable(socket: NetlinkSocket(.netfilter)).delete()
+      return UserspaceForwarder(on: link.loop, logger: logger)
+    case .nftables:
+      try? LoopbackAddresses.removeAll()
+      return try NFTablesForwarder(on: link.loop, metrics: metrics, logger: logger) { reason in
+        link.send { proxy, time in
+          let isNews = proxy.rulesWereLost(at: time)
+          return isNews ? [.log(.warning, "\(reason), so the table \(TableSchema.table) is replaced")] : []
+        }
+      }
+    }
+  }
+
+  private func apply(
+    _ update: ProxyUpdate, with forwarder: any Forwarder, _ link: ComponentLink<ServiceProxy>
+  ) async {
+    let start = Clocks.monotonicNanoseconds()
+    do {
+      try await forwarder.apply(update)
+    } catch {
+      guard !Task.isCancelled else { return }
+      metrics.failedUpdates.add(1)
+      return link.send { proxy, time in
+        proxy.updateFailed(at: time)
+        return [.log(.error, "cannot update the rules, and will replace them all: \(error)")]
+      }
+    }
+    let elapsed = Clocks.monotonicNanoseconds() - start
+    metrics.updateDurations.record(nanoseconds: elapsed)
+    let (verb, count) = (update.layout == nil ? "changed" : "loaded", update.changes.count)
+    logger.log(
+      level: update.layout == nil ? .debug : .info, "\(verb) \(count) routes in \(elapsed / 1_000_000) ms")
+    link.send { proxy, time in
+      proxy.updateSucceeded(at: time)
+      return []
+    }
+  }
+
+  private func listen(
+    _ address: ListenAddress?, flag: String, _ endpoints: ProxyEndpoints,
+    _ handler: @escaping @Sendable (WebRequest) async -> WebResponse
+  ) async throws -> WebServer? {
+    guard let address else { return nil }
+    do {
+      return try await endpoints.listen(on: address.host, port: address.port, handler)
+    } catch {
+      throw CommandFailure(
+        "cannot listen on \(address.host) port \(address.port): \(error); choose another \(flag), or '' for none"
+      )
+    }
+  }
+}

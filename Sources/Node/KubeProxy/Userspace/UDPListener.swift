@@ -1,0 +1,127 @@
+internal import KubeObject
+internal import NIOCore
+internal import NIOPosix
+
+/// Relays the datagrams to a frontend. Each client's flow has a socket of its own, on which the replies come.
+///
+/// `@unchecked Sendable`: the state belongs to the forwarder's loop.
+final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
+  typealias InboundIn = AddressedEnvelope<ByteBuffer>
+
+  private struct Flow {
+    var endpoint: Destination
+    var socket: EventLoopFuture<any Channel>
+    var wasUsed = true
+  }
+
+  /// A flow ends after one to two of these without a datagram.
+  private static let sweepInterval = TimeAmount.seconds(30)
+
+  private let frontend: Frontend
+  private let forwarder: UserspaceForwarder
+  private var flows: [SocketAddress: Flow] = [:]
+  private var sweep: Scheduled<Void>?
+
+  private init(frontend: Frontend, forwarder: UserspaceForwarder) {
+    self.frontend = frontend
+    self.forwarder = forwarder
+  }
+
+  static func bind(
+    to local: Destination, frontend: Frontend, forwarder: UserspaceForwarder
+  ) -> EventLoopFuture<any Channel> {
+    bootstrap(on: forwarder.loop, UDPListener(frontend: frontend, forwarder: forwarder))
+      .channelOption(.freeBind, value: 1)
+      .bind(to: local.socketAddress)
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+    let datagram = unwrapInboundIn(data)
+    let client = datagram.remoteAddress
+    if let flow = flows[client],
+      forwarder.route(of: frontend)?.servingEndpoints.contains(flow.endpoint) != true
+    {
+      end(client)
+    }
+    guard var flow = flows[client] ?? begin(client, listener: context.channel) else { return }
+    flow.wasUsed = true
+    flows[client] = flow
+    flow.socket.whenSuccess { Self.send(datagram.data, to: $0.remoteAddress, on: $0) }
+  }
+
+  /// An error is about one datagram, and ends nothing.
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {}
+
+  func channelInactive(context: ChannelHandlerContext) {
+    sweep.take()?.cancel()
+    for client in flows.keys { end(client) }
+  }
+
+  private func begin(_ client: SocketAddress, listener: any Channel) -> Flow? {
+    guard forwarder.flowCount < forwarder.mostFlows, let address = client.ip,
+      case .endpoints(let endpoints) = forwarder.choose(frontend, client: address),
+      let endpoint = endpoints.first
+    else { return nil }
+    let replies = ReplyReader { [self] reply in
+      flows[client]?.wasUsed = true
+      Self.send(reply, to: client, on: listener)
+    } onClose: { [self] socket in
+      flows[client]?.socket.whenSuccess { if $0 === socket { self.end(client) } }
+    }
+    forwarder.flowCount += 1
+    scheduleSweep()
+    let socket = Self.bootstrap(on: forwarder.loop, replies).connect(to: endpoint.socketAddress)
+    return Flow(endpoint: endpoint, socket: socket)
+  }
+
+  private func end(_ client: SocketAddress) {
+    guard let flow = flows.removeValue(forKey: client) else { return }
+    forwarder.flowCount -= 1
+    flow.socket.whenSuccess { $0.close(promise: nil) }
+  }
+
+  private func scheduleSweep() {
+    guard sweep == nil else { return }
+    sweep = forwarder.loop.scheduleTask(in: Self.sweepInterval) { [self] in
+      sweep = nil
+      for (client, flow) in flows {
+        if flow.wasUsed { flows[client]?.wasUsed = false } else { end(client) }
+      }
+      if !flows.isEmpty { scheduleSweep() }
+    }
+  }
+
+  /// Drops the datagram if the socket is backed up.
+  private static func send(_ data: ByteBuffer, to address: SocketAddress?, on socket: any Channel) {
+    guard let address, socket.isWritable else { return }
+    socket.writeAndFlush(AddressedEnvelope(remoteAddress: address, data: data), promise: nil)
+  }
+
+  private static func bootstrap(
+    on loop: any EventLoop, _ handler: some ChannelHandler & Sendable
+  ) -> DatagramBootstrap {
+    DatagramBootstrap(group: loop)
+      .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 65_536))
+      .channelInitializer { $0.pipeline.addHandler(handler) }
+  }
+}
+
+private final class ReplyReader: ChannelInboundHandler, Sendable {
+  typealias InboundIn = AddressedEnvelope<ByteBuffer>
+
+  private let onReply: @Sendable (ByteBuffer) -> Void
+  private let onClose: @Sendable (any Channel) -> Void
+
+  init(onReply: @escaping @Sendable (ByteBuffer) -> Void, onClose: @escaping @Sendable (any Channel) -> Void)
+  {
+    self.onReply = onReply
+    self.onClose = onClose
+  }
+
+  func channelRead(context: ChannelHandlerContext, data: NIOAny) { onReply(unwrapInboundIn(data).data) }
+
+  /// The endpoint has refused a datagram. The client's next one starts a new flow.
+  func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
+
+  func channelInactive(context: ChannelHandlerContext) { onClose(context.channel) }
+}

@@ -1,0 +1,399 @@
+"""`tern proxy` with real packets. The slow tests put upstream's kube-proxy through the same cases."""
+
+import json
+import os
+import shutil
+import signal
+import socket
+import threading
+
+import pytest
+
+from cluster import tern_binary
+from proxy_node import (
+    ADDRESSES,
+    GATEWAY,
+    NODE,
+    NODE_V6,
+    OUTSIDE,
+    REFUSED,
+    SERVICES,
+    SILENT,
+    ProxyNode,
+    endpoint,
+    exchange,
+)
+from upstream import binary
+
+pytestmark = pytest.mark.skipif(
+    os.geteuid() != 0 or not (shutil.which("nft") and shutil.which("ip")), reason="needs root, nft and ip"
+)
+
+A = ADDRESSES["IPv4"]["a"]
+PROTOCOLS = ("TCP", "UDP")
+# How long a client waits where no answer is the right one, and while it polls.
+BRIEFLY = 0.2
+DRAINING = {"ready": False, "serving": True, "terminating": True}
+UPSTREAM = pytest.param(
+    "upstream", marks=[pytest.mark.slow, pytest.mark.skipif(not binary("kube-proxy"), reason="no kube-proxy")]
+)
+
+
+def systems(*names):
+    return pytest.mark.parametrize("net", names, indirect=True)
+
+
+everywhere, in_kernel, in_nftables = (
+    systems("nftables", "userspace", UPSTREAM),
+    systems("nftables", UPSTREAM),
+    systems("nftables"),
+)
+
+
+@pytest.fixture(scope="module")
+def nodes():
+    """One node for each system, made when a test first asks for it."""
+    made = {}
+    yield made
+    for node in made.values():
+        node.__exit__()
+
+
+@pytest.fixture
+def net(request, nodes):
+    if request.param not in nodes:
+        nodes[request.param] = node = ProxyNode().__enter__()
+        node.system = request.param
+        node.start_proxy(request.param)
+    return nodes[request.param]
+
+
+def reaches(net, client, address, *names, port=80, protocol="TCP", source=None):
+    """Waits until new connections go to these endpoints and no other. Returns the clients that they saw."""
+    answers = []
+
+    def is_reached():
+        answers.clear()
+        while len(answers) < 10 or {name for name, _ in answers} != set(names):
+            answers.append(client.ask(address, port, protocol, source, timeout=BRIEFLY))
+            if answers[-1][0] not in names or len(answers) > 200:
+                return False
+            if names == (SILENT,):
+                break
+        return True
+
+    net.until(is_reached, f"{address}:{port}/{protocol} reaches {names}")
+    return {seen for _, seen in answers}
+
+
+def node_port(spec, protocol="TCP"):
+    return next(port["nodePort"] for port in spec["ports"] if port["protocol"] == protocol)
+
+
+def table(net):
+    return net.node.run("nft", "list", "table", "inet", "tern-proxy")
+
+
+def metric(net, name):
+    lines = net.node.get("127.0.0.1", 10249, "/metrics")[1].splitlines()
+    return sum(float(line.split()[-1]) for line in lines if line.startswith("kubeproxy_" + name))
+
+
+@everywhere
+def test_a_cluster_ip_spreads_connections_and_follows_its_endpoints(net):
+    address = net.create("spread", ["a", "b", "remote", endpoint("host", ready=False)])["clusterIP"]
+    for protocol in PROTOCOLS:
+        for client in (net.a, net.node, net.outside):
+            reaches(net, client, address, "a", "b", "remote", protocol=protocol)
+    net.set_endpoints("spread", "b", "host")
+    for protocol in PROTOCOLS:
+        reaches(net, net.a, address, "b", "host", protocol=protocol)
+
+
+@everywhere
+def test_both_families_are_served(net):
+    spec = net.create("dual", ["b", "remote"], type="NodePort", ipFamilyPolicy="RequireDualStack")
+    for protocol in PROTOCOLS:
+        for address, node in zip(spec["clusterIPs"], (NODE, NODE_V6), strict=True):
+            reaches(net, net.a, address, "b", "remote", protocol=protocol)
+            reaches(net, net.outside, node, "b", "remote", port=node_port(spec, protocol), protocol=protocol)
+
+
+@in_kernel
+def test_only_outsiders_and_hairpins_are_masqueraded(net):
+    spec = net.create("source", ["b"], type="NodePort")
+    assert reaches(net, net.a, spec["clusterIP"], "b") == {A}
+    assert reaches(net, net.b, spec["clusterIP"], "b") == {GATEWAY}
+    assert reaches(net, net.outside, spec["clusterIP"], "b") == {GATEWAY}
+    assert reaches(net, net.outside, NODE, "b", port=node_port(spec)) == {GATEWAY}
+
+
+@everywhere
+def test_a_service_without_endpoints_refuses(net):
+    spec = net.create("empty", ["b"], type="NodePort")
+    reaches(net, net.a, spec["clusterIP"], "b")
+    net.set_endpoints("empty")
+    for client in (net.a, net.node, net.outside):
+        reaches(net, client, spec["clusterIP"], REFUSED)
+    reaches(net, net.outside, NODE, REFUSED, port=node_port(spec))
+    assert net.a.ask(spec["clusterIP"], protocol="UDP")[0] == REFUSED
+    assert net.a.ask(spec["clusterIP"], port=81)[0] == REFUSED
+
+
+@everywhere
+def test_terminating_endpoints_serve_when_none_is_ready_and_keep_their_connections(net):
+    address = net.create("drain", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    with net.a.connect(address, 80) as old:
+        assert exchange(old)[0] == "b"
+        net.set_endpoints("drain", endpoint("b", **DRAINING), "remote")
+        reaches(net, net.a, address, "remote")
+        net.set_endpoints("drain", endpoint("b", **DRAINING), endpoint("remote", ready=False, serving=False))
+        reaches(net, net.a, address, "b")
+        net.set_endpoints("drain")
+        reaches(net, net.a, address, REFUSED)
+        assert exchange(old)[0] == "b"
+
+
+@everywhere
+def test_a_udp_flow_leaves_an_endpoint_that_is_gone(net):
+    spec = net.create("flow", ["b"], type="NodePort")
+    reaches(net, net.a, spec["clusterIP"], "b", protocol="UDP")
+    with (
+        net.a.connect(spec["clusterIP"], 80, "UDP") as inner,
+        net.outside.connect(NODE, node_port(spec, "UDP"), "UDP") as outer,
+    ):
+        assert [exchange(flow)[0] for flow in (inner, outer)] == ["b", "b"]
+        net.set_endpoints("flow", "host")
+        for flow in (inner, outer):
+            flow.settimeout(BRIEFLY)
+            net.until(lambda: exchange(flow)[0] == "host", "the flow moves")
+
+
+@everywhere
+def test_a_udp_flow_that_began_before_its_service_is_served(net):
+    with net.outside.connect(NODE, 30053, "UDP", timeout=BRIEFLY) as flow:
+        assert exchange(flow)[0] in (REFUSED, SILENT)
+        net.create(
+            "early",
+            ["b"],
+            type="NodePort",
+            ports=[{"name": "udp", "protocol": "UDP", "port": 80, "nodePort": 30053}],
+        )
+        net.until(lambda: exchange(flow)[0] == "b", "the flow is served")
+
+
+@everywhere
+def test_hints_prefer_the_node_and_then_the_zone(net):
+    def hinted(name, node, zone):
+        return endpoint(name, hints={"forNodes": [{"name": node}], "forZones": [{"name": zone}]})
+
+    address = net.create("hints", [hinted("host", "node", "here"), hinted("b", "other", "here")])["clusterIP"]
+    reaches(net, net.a, address, "host", protocol="UDP")
+    net.set_endpoints("hints", hinted("remote", "other", "there"), hinted("b", "other", "here"))
+    reaches(net, net.a, address, "b", protocol="UDP")
+
+
+@in_kernel
+def test_the_internal_policy_local_stays_on_the_node(net):
+    address = net.create("internal", ["b", "remote"], internalTrafficPolicy="Local")["clusterIP"]
+    reaches(net, net.a, address, "b")
+    net.set_endpoints("internal", "remote")
+    reaches(net, net.a, address, SILENT)
+
+
+@in_kernel
+def test_the_external_policy_local_keeps_the_source_and_answers_health_checks(net):
+    spec = net.create("external", ["b", "remote"], type="LoadBalancer", externalTrafficPolicy="Local")
+    net.set_ingress("external", {"ip": "172.31.0.1"})
+
+    def has_health(code, count):
+        status, body = net.outside.get(NODE, spec["healthCheckNodePort"], "/healthz")
+        return status == code and json.loads(body)["localEndpoints"] == count
+
+    assert reaches(net, net.outside, "172.31.0.1", "b") == {OUTSIDE}
+    assert reaches(net, net.outside, NODE, "b", port=node_port(spec)) == {OUTSIDE}
+    net.until(lambda: has_health(200, 1), "the node is healthy")
+    net.set_endpoints("external", "remote")
+    net.until(lambda: has_health(503, 0), "the node is unhealthy")
+    reaches(net, net.outside, "172.31.0.1", SILENT)
+    for client in (net.a, net.node):
+        reaches(net, client, "172.31.0.1", "remote")
+    net.api.done("DELETE", f"{SERVICES}/external")
+    net.until(lambda: net.outside.get(NODE, spec["healthCheckNodePort"], "/")[0] == 0, "the port is closed")
+
+
+@in_kernel
+def test_source_ranges_guard_only_the_load_balancer_address(net):
+    net.create(
+        "guarded",
+        ["b"],
+        type="LoadBalancer",
+        loadBalancerSourceRanges=["172.30.0.3/32"],
+        externalIPs=["172.31.0.4"],
+    )
+    net.set_ingress("guarded", {"ip": "172.31.0.2"}, {"ip": "172.31.0.3", "ipMode": "Proxy"})
+    reaches(net, net.outside, "172.31.0.2", "b", source="172.30.0.3")
+    reaches(net, net.outside, "172.31.0.4", "b")
+    assert net.outside.ask("172.31.0.2", timeout=BRIEFLY)[0] == SILENT
+    assert net.outside.ask("172.31.0.3", source="172.30.0.3", timeout=BRIEFLY)[0] == SILENT
+    net.api.done("PATCH", f"{SERVICES}/guarded", {"spec": {"loadBalancerSourceRanges": None}})
+    reaches(net, net.outside, "172.31.0.2", "b")
+
+
+@everywhere
+def test_session_affinity_binds_a_client_while_its_endpoint_lasts(net):
+    names = {"b", "remote", "host"}
+    address = net.create("sticky", sorted(names), sessionAffinity="ClientIP")["clusterIP"]
+    for _ in range(2):
+        first = net.until(
+            lambda: {net.a.ask(address, timeout=BRIEFLY)[0]} & names, "an endpoint answers"
+        ).pop()
+        assert {net.a.ask(address)[0] for _ in range(20)} == {first}
+        names.remove(first)
+        net.set_endpoints("sticky", *names)
+    net.set_endpoints("sticky", "b", "remote")
+    net.api.done("PATCH", f"{SERVICES}/sticky", {"spec": {"sessionAffinity": "None"}})
+    reaches(net, net.a, address, "b", "remote")
+
+
+@in_kernel
+def test_a_service_of_another_proxy_is_left_alone(net):
+    address = net.create("foreign", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    label = "service.kubernetes.io/service-proxy-name"
+    net.api.done("PATCH", f"{SERVICES}/foreign", {"metadata": {"labels": {label: "other"}}})
+    reaches(net, net.a, address, SILENT)
+    net.api.done("PATCH", f"{SERVICES}/foreign", {"metadata": {"labels": {label: None}}})
+    reaches(net, net.a, address, "b")
+
+
+@everywhere
+def test_health_follows_the_node(net):
+    def taint(*taints):
+        net.api.done("PATCH", "/api/v1/nodes/node", {"spec": {"taints": taints}})
+
+    taint({"key": "ToBeDeletedByClusterAutoscaler", "effect": "NoSchedule"})
+    net.until(lambda: net.outside.get(NODE, 10256, "/healthz")[0] == 503, "the node is not eligible")
+    assert net.outside.get(NODE, 10256, "/livez")[0] == 200
+    taint()
+    net.until(lambda: net.outside.get(NODE, 10256, "/healthz")[0] == 200, "the node is eligible")
+    assert net.node.get("127.0.0.1", 10249, "/proxyMode")[1] == net.system.replace("upstream", "nftables")
+    assert metric(net, "sync_proxy_rules_duration_seconds_count") > 0
+
+
+@in_nftables
+def test_changes_of_every_kind_need_no_replacement_and_leave_nothing(net):
+    replacements = net.proxy.log.read_text().count("loaded")
+    spec = net.create(
+        "all",
+        ["a", "b"],
+        type="LoadBalancer",
+        protocols=["TCP", "UDP", "SCTP"],
+        ipFamilyPolicy="RequireDualStack",
+        externalTrafficPolicy="Local",
+        sessionAffinity="ClientIP",
+        loadBalancerSourceRanges=["172.30.0.0/24", "fd00::/8"],
+    )
+    net.set_ingress("all", {"ip": "172.31.0.9"}, {"ip": "fd00:31::9"})
+    net.set_endpoints("all", "b")
+    reaches(net, net.outside, "172.31.0.9", "b")
+    net.api.done("DELETE", f"{SERVICES}/all")
+    traces = [
+        *(address + " " for address in spec["clusterIPs"]),
+        "172.31.0.9",
+        "fd00:31::9",
+        "fd00::/8",
+        OUTSIDE + " .",
+    ]
+    net.until(lambda: not any(trace in table(net) for trace in traces), "the Service is gone")
+    assert net.proxy.log.read_text().count("loaded") == replacements
+    assert metric(net, "sync_proxy_rules_nftables_sync_failures_total") == 0
+
+
+@in_nftables
+def test_a_restart_fails_no_request_and_keeps_sessions(net):
+    address = net.create("steady", ["b", "remote"])["clusterIP"]
+    sticky = net.create("session", ["b"], sessionAffinity="ClientIP")["clusterIP"]
+    reaches(net, net.a, sticky, "b")
+    answers, done = [], threading.Event()
+
+    def request():
+        while not done.wait(0.002):
+            answers.append(net.a.ask(address)[0])
+
+    client = threading.Thread(target=request)
+    with net.a.connect(address, 80) as old:
+        first = exchange(old)
+        client.start()
+        try:
+            net.kill_proxy()
+            net.set_endpoints("session", "a", "b", "remote", "host")
+            net.kube.replicas[0].signal(signal.SIGSTOP)
+            try:
+                net.start_proxy("nftables", wait=False)
+                net.until(lambda: net.node.get("127.0.0.1", 10256, "/healthz")[0] == 503, "the proxy waits")
+                assert address in table(net)
+            finally:
+                net.kube.replicas[0].signal(signal.SIGCONT)
+            net.until(lambda: net.node.get("127.0.0.1", 10256, "/healthz")[0] == 200, "the proxy is synced")
+        finally:
+            done.set()
+            client.join()
+        assert exchange(old) == first
+    assert answers and set(answers) <= {"b", "remote"}
+    assert net.a.ask(sticky)[0] == "b"
+
+
+@in_nftables
+def test_a_damaged_table_is_repaired_and_other_tables_are_left_alone(net):
+    address = net.create("repaired", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    net.node.run("nft", "add table inet other; add chain inet other kept")
+    for damage in (
+        "flush table inet tern-proxy",
+        "delete table inet tern-proxy",
+        "flush map inet tern-proxy services-ipv4",
+    ):
+        net.node.run("nft", damage)
+        reaches(net, net.a, address, "b")
+    assert "kept" in net.node.run("nft", "list", "table", "inet", "other")
+
+
+@systems("userspace")
+def test_user_space_relays_the_response_to_a_client_that_has_finished_sending(net):
+    address = net.create("half", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    with net.a.connect(address, 80) as connection, connection.makefile("rb") as stream:
+        connection.sendall(b"?" * 5000)
+        connection.shutdown(socket.SHUT_WR)
+        assert stream.read() == f"b {GATEWAY}".encode() * 5000
+
+
+@systems("nftables", "userspace")
+def test_cleanup_removes_what_a_killed_proxy_left(net):
+    address = net.create("left", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    net.kill_proxy()
+
+    def leftovers():
+        return net.node.run("nft", "list", "ruleset") + net.node.run("ip", "address")
+
+    assert address in leftovers()
+    for _ in range(2):
+        net.node.run(tern_binary(), "proxy", "--cleanup")
+    assert address not in leftovers() and "tern-proxy" not in leftovers()
+    net.start_proxy(net.system)
+
+
+@systems("userspace")
+def test_without_the_right_to_filter_it_says_so_and_serves_node_ports(net):
+    assert net.proxy.stop() == 0
+    try:
+        net.start_proxy("auto", wrapper=["setpriv", "--bounding-set=-net_admin"])
+        spec = net.create("unprivileged", ["b"], type="NodePort")
+        reaches(net, net.outside, NODE, "b", port=node_port(spec))
+        assert "forwarded in user space" in net.proxy.log.read_text()
+    finally:
+        net.kill_proxy()
+        net.start_proxy("userspace")
