@@ -1,0 +1,135 @@
+internal import ControllerRuntime
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+
+extension LocalPathProvisioner {
+  private static let hostnameLabel = "kubernetes.io/hostname"
+
+  // MARK: Creating
+
+  /// Returns the helper that is needed now.
+  func provision(
+    _ claim: PersistentVolumeClaim, as volumeName: String, in context: ReconcileContext, _ plan: inout Plan
+  ) -> LocalPathHelper? {
+    guard let storageClass = context.cache.get(StorageClass.self, name: claim.className),
+      storageClass.provisioner == Self.provisioner
+    else { return nil }
+    let failed = "ProvisioningFailed"
+    if let problem = Self.problem(with: claim, storageClass) {
+      plan.event(claim, .warning, reason: failed, message: problem)
+      return nil
+    }
+    guard let nodeName = claim.selectedNode else { return nil }
+    // Without the annotation, the scheduler chooses again.
+    let reschedule = APIRequest.update(
+      claim.with { $0.metadata.annotations[VolumeAnnotation.selectedNode] = nil })
+    guard let hostname = context.cache.get(Node.self, name: nodeName)?.labels[Self.hostnameLabel] else {
+      let problem = "node \(nodeName) does not exist or lacks the label \(Self.hostnameLabel)"
+      plan.event(claim, .warning, reason: failed, message: problem)
+      plan.send(reschedule)
+      return nil
+    }
+    let helper = LocalPathHelper(
+      job: .create, volumeName: volumeName, nodeName: nodeName, parent: settings.localPathDirectory)
+    switch run(helper, for: claim, failureReason: failed, in: context, &plan) {
+    case .waiting: break
+    case .retrying: plan.send(reschedule)
+    case .succeeded:
+      plan.send(
+        .create(Self.volume(for: claim, storageClass, madeBy: helper, hostname: hostname)),
+        onSuccess: SuccessEvent(
+          claim, reason: "ProvisioningSucceeded", message: "Successfully provisioned volume \(volumeName)"),
+        onFailure: FailureEvent(claim, reason: failed))
+    }
+    return helper
+  }
+
+  private static func problem(with claim: PersistentVolumeClaim, _ storageClass: StorageClass) -> String? {
+    let spec = claim.spec
+    if !storageClass.delaysBinding {
+      return "the class \(storageClass.name) must have the volumeBindingMode WaitForFirstConsumer"
+    }
+    if !storageClass.mountOptions.isEmpty || !storageClass.parameters.isEmpty {
+      return "the class \(storageClass.name) must have no mountOptions and no parameters"
+    }
+    if spec.accessModes.contains(where: { $0 != "ReadWriteOnce" && $0 != "ReadWriteOncePod" }) {
+      return "a local path is on one node: use the access mode ReadWriteOnce or ReadWriteOncePod"
+    }
+    if spec.volumeMode == "Block" { return "a local path is a directory: use the volumeMode Filesystem" }
+    if spec.selector != nil || spec.dataSource != nil || spec.dataSourceRef != nil {
+      return "a claim of a local path must have no selector and no data source"
+    }
+    return nil
+  }
+
+  private static func volume(
+    for claim: PersistentVolumeClaim, _ storageClass: StorageClass, madeBy helper: LocalPathHelper,
+    hostname: String
+  ) -> PersistentVolume {
+    var requirement = NodeSelectorRequirement()
+    requirement.key = hostnameLabel
+    requirement.operator = "In"
+    requirement.values = [hostname]
+    let term = NodeSelectorTerm.with { $0.matchExpressions = [requirement] }
+    let selector = NodeSelector.with { $0.nodeSelectorTerms = [term] }
+
+    var volume = PersistentVolume()
+    volume.metadata.name = helper.volumeName
+    volume.metadata.annotations = [
+      VolumeAnnotation.provisionedBy: provisioner, nodeAnnotation: helper.nodeName,
+    ]
+    volume.metadata.finalizers = [finalizer.name]
+    volume.spec.capacity = ["storage": claim.requestedStorage]
+    volume.spec.accessModes = claim.spec.accessModes
+    volume.spec.storageClassName = storageClass.name
+    volume.spec.persistentVolumeReclaimPolicy = storageClass.reclaimPolicy ?? "Delete"
+    volume.spec.local = LocalVolumeSource.with { $0.path = "\(helper.parent)/\(helper.volumeName)" }
+    volume.spec.nodeAffinity = VolumeNodeAffinity.with { $0.required = selector }
+    return volume.bound(to: claim)
+  }
+
+  // MARK: Deleting
+
+  /// Returns the helper that is needed now.
+  func reclaim(_ volume: PersistentVolume, in context: ReconcileContext, _ plan: inout Plan)
+    -> LocalPathHelper?
+  {
+    let isHeld = Self.finalizer.holds(volume)
+    guard volume.spec.persistentVolumeReclaimPolicy == "Delete", volume.spec.claimRef != nil else {
+      if isHeld { plan.send(all: [Self.finalizer.removal(from: volume)]) }
+      return nil
+    }
+    guard volume.status.phase == VolumePhase.released, isHeld || !volume.isDeleting else { return nil }
+    let failed = "VolumeFailedDelete"
+    guard let helper = Self.deletionHelper(for: volume) else {
+      plan.event(
+        volume, .warning, reason: failed,
+        message:
+          "the volume was not created by this provisioner. Set its reclaim policy to Retain and delete it")
+      return nil
+    }
+    if context.cache.get(Node.self, name: helper.nodeName) == nil {
+      plan.log("deleting volume \(volume.name) without its data, because node \(helper.nodeName) is gone")
+    } else if run(helper, for: volume, failureReason: failed, in: context, &plan) != .succeeded {
+      return helper
+    }
+    if isHeld {
+      plan.send(all: [Self.finalizer.removal(from: volume)])
+    } else {
+      plan.send(.delete(volume, ifUnchanged: true), ignoring: { $0.code == 404 })
+    }
+    return helper
+  }
+
+  /// Nil unless the path is a directory with the name of a provisioned volume. Its parent is not compared with the
+  /// setting, which may have changed.
+  private static func deletionHelper(for volume: PersistentVolume) -> LocalPathHelper? {
+    let (name, path) = (volume.name, volume.spec.local?.path ?? "")
+    guard name.hasPrefix("pvc-"), path.hasSuffix("/" + name), path.count > name.count + 1,
+      let node = volume.annotations[nodeAnnotation]
+    else { return nil }
+    return LocalPathHelper(
+      job: .delete, volumeName: name, nodeName: node, parent: String(path.dropLast(name.count + 1)))
+  }
+}

@@ -1,0 +1,134 @@
+internal import ControllerRuntime
+internal import KubeHelpers
+internal import KubeObject
+internal import KubeTypes
+
+/// Gives each claim of the class `local-path` a directory on the node of its first pod, and deletes that directory
+/// when the volume is released. A key is the name of a volume, which need not exist yet.
+struct LocalPathProvisioner: Reconciler {
+  static let provisioner = "tern.dev/local-path"
+  static let nodeAnnotation = "tern.dev/local-path-node"
+  /// Keeps a volume that is deleted before its claim until its data is gone (KEP-2644).
+  static let finalizer = ProtectionFinalizer(name: "external-provisioner.volume.kubernetes.io/finalizer")
+  private static let classKey = ObjectKey(namespace: "class", name: "local-path")
+  private static let retrySeconds: Int64 = 10
+
+  let name = "local-path-provisioner-controller"
+  let serviceAccount = "local-path-provisioner"
+  let eventSource = Self.provisioner
+  let settings: StorageControllerSet.Settings
+
+  init(_ settings: StorageControllerSet.Settings) { self.settings = settings }
+
+  func register(_ watches: inout Watches) {
+    watches.start(Self.classKey)
+    watches.index(.localPathClaims)
+    watches.watch(PersistentVolumeClaim.self) { old, new, _ in
+      [old, new].compactMap { $0?.localPathVolumeName }.map { ObjectKey(name: $0) }
+    }
+    watches.watch(PersistentVolume.self) { old, new, _ in
+      [old, new].compactMap { $0?.isLocalPath == true ? $0?.key : nil }
+    }
+    watches.narrow(Pod.self, namespace: LocalPathHelper.namespace, labelSelector: LocalPathHelper.label)
+    watches.watch(Pod.self) { old, new, _ in
+      guard let pod = new ?? old, pod.namespace == LocalPathHelper.namespace else { return [] }
+      return pod.labels[LocalPathHelper.label].map { [ObjectKey(name: $0)] } ?? []
+    }
+    watches.watch(StorageClass.self) { _, _, cache in [Self.classKey] + Self.waitingKeys(in: cache) }
+    watches.watch(Node.self) { _, new, cache in
+      guard new == nil else { return [] }
+      return Self.waitingKeys(in: cache) + cache.list(PersistentVolume.self).filter(\.isLocalPath).map(\.key)
+    }
+  }
+
+  private static func waitingKeys(in cache: Cache) -> [ObjectKey] {
+    cache.list(PersistentVolumeClaim.self).compactMap(\.localPathVolumeName).map { ObjectKey(name: $0) }
+  }
+
+  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    guard key != Self.classKey else { return Self.planClass(in: context.cache) }
+    var plan = Plan()
+    var helper: LocalPathHelper?
+    if let volume = context.cache.get(PersistentVolume.self, key) {
+      if volume.isLocalPath { helper = reclaim(volume, in: context, &plan) }
+    } else if let claim = context.cache.list(.localPathClaims, key.name).first {
+      helper = provision(claim, as: key.name, in: context, &plan)
+    }
+    for job in LocalPathHelper.Job.allCases {
+      guard let pod = context.cache.get(Pod.self, LocalPathHelper.key(job, volumeName: key.name)),
+        !pod.isDeleting,
+        helper?.job != job || helper?.nodeName != pod.spec.nodeName
+      else { continue }
+      plan.send(.delete(pod), ignoring: { $0.code == 404 })
+    }
+    return plan
+  }
+
+  /// A class that exists is left as it is, so an administrator can make another one the default.
+  private static func planClass(in cache: Cache) -> Plan {
+    var plan = Plan()
+    guard cache.get(StorageClass.self, name: classKey.name) == nil else { return plan }
+    var storageClass = StorageClass()
+    storageClass.metadata.name = classKey.name
+    if !cache.list(StorageClass.self).contains(where: \.isDefault) {
+      storageClass.metadata.annotations = ["storageclass.kubernetes.io/is-default-class": "true"]
+    }
+    storageClass.provisioner = provisioner
+    storageClass.reclaimPolicy = "Delete"
+    storageClass.volumeBindingMode = "WaitForFirstConsumer"
+    plan.send(.create(storageClass))
+    return plan
+  }
+
+  // MARK: Helper pods
+
+  enum Progress {
+    case waiting, succeeded
+    /// The failed pod is being deleted, and another will follow.
+    case retrying
+  }
+
+  /// Starts the helper if it is missing. Its failure is reported as an event of the subject.
+  func run(
+    _ helper: LocalPathHelper, for subject: some ResourceView, failureReason: String,
+    in context: ReconcileContext,
+    _ plan: inout Plan
+  ) -> Progress {
+    guard let pod = context.cache.get(Pod.self, helper.key) else {
+      plan.send(
+        .create(helper.pod(image: settings.localPathHelperImage)),
+        onFailure: FailureEvent(subject, reason: failureReason, prefix: "cannot create a helper pod: "))
+      return .waiting
+    }
+    guard pod.spec.nodeName == helper.nodeName, !pod.isDeleting else { return .waiting }
+    guard pod.status.phase == .failed else { return pod.status.phase == .succeeded ? .succeeded : .waiting }
+    plan.event(subject, .warning, reason: failureReason, message: LocalPathHelper.failure(of: pod))
+    let age = context.now.seconds - (pod.metadata.creationTimestamp ?? context.now).seconds
+    guard age >= Self.retrySeconds else {
+      plan.requeue(after: .seconds(Self.retrySeconds - max(age, 0)))
+      return .waiting
+    }
+    plan.send(.delete(pod), ignoring: { $0.code == 404 })
+    return .retrying
+  }
+}
+
+extension CacheIndex where Object == PersistentVolumeClaim {
+  fileprivate static let localPathClaims = Self("localPathVolume") {
+    $0.localPathVolumeName.map { [$0] } ?? []
+  }
+}
+
+extension PersistentVolumeClaim {
+  /// Nil unless the claim waits for the local path provisioner.
+  fileprivate var localPathVolumeName: String? {
+    let isOurs = annotations[VolumeAnnotation.storageProvisioner] == LocalPathProvisioner.provisioner
+    return isOurs && spec.volumeName.isEmpty && !isDeleting ? "pvc-\(uid)" : nil
+  }
+}
+
+extension PersistentVolume {
+  fileprivate var isLocalPath: Bool {
+    annotations[VolumeAnnotation.provisionedBy] == LocalPathProvisioner.provisioner
+  }
+}
