@@ -3,11 +3,15 @@ package import ArgumentParser
 /// The subcommands that depend on Kubernetes.
 package enum KubeCommand {
   package static let up: any ParsableCommand.Type = UpCommand.self
+  package static let down: any ParsableCommand.Type = DownCommand.self
+  package static let image: any ParsableCommand.Type = ImageCommand.self
+  package static let nodeMachine: any ParsableCommand.Type = NodeMachineCommand.self
   package static let status: any ParsableCommand.Type = StatusCommand.self
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
   package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self
   package static let node: any ParsableCommand.Type = NodeCommand.self
+  package static let kubelet: any ParsableCommand.Type = KubeletCommand.self
   package static let proxy: any ParsableCommand.Type = ProxyCommand.self
   package static let nodeNetwork: any ParsableCommand.Type = NodeNetworkCommand.self
   package static let dns: any ParsableCommand.Type = DNSCommand.self

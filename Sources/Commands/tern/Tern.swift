@@ -18,8 +18,10 @@ struct Tern: RootCommand {
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
-      StoreCommand.master, KubeCommand.up, StoreCommand.down, KubeCommand.status, StoreCommand.failover,
+      StoreCommand.master, KubeCommand.up, KubeCommand.down, KubeCommand.status, KubeCommand.image,
+      KubeCommand.nodeMachine, StoreCommand.failover,
       KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
+      KubeCommand.kubelet,
       KubeCommand.proxy,
       KubeCommand.nodeNetwork, KubeCommand.dns, KubeCommand.cloudControllerManager,
       KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,

@@ -1,0 +1,31 @@
+import Host
+import KubeClient
+import KubeObject
+import KubeSchema
+import KubeTypes
+import Strategies
+import ValidationCore
+
+/// Gives a static pod the checks and defaults that the API server would, since it runs without one.
+enum StaticPodManifest {
+  @Sendable static func read(_ manifest: JSONValue) throws -> Pod {
+    guard manifest["apiVersion"] == "v1", manifest["kind"] == "Pod" else {
+      throw CommandFailure("expected one object with apiVersion: v1 and kind: Pod")
+    }
+    var object = manifest
+    do {
+      _ = try SchemaCheck.read(&object, as: Pod.groupVersionKind, isWhole: true)
+    } catch {
+      throw CommandFailure(error.message)
+    }
+    Defaulting.apply(&object, as: Pod.groupVersionKind)
+    var pod = Pod(object)
+    if pod.namespace.isEmpty { pod.metadata.namespace = "default" }
+    let context = StrategyContext(now: .now(), kind: Pod.groupVersionKind)
+    let errors = Validation.create(pod.json, isNamespaced: true, context)
+    guard errors.isEmpty else {
+      throw CommandFailure(errors.prefix(10).map(\.message).joined(separator: "; "))
+    }
+    return pod
+  }
+}

@@ -1,0 +1,80 @@
+import ArgumentParser
+import CommandSupport
+import ComponentConfig
+import Configuration
+import Host
+import KubeObject
+import KubeletHost
+import Logging
+import MachineIdentity
+
+struct KubeletCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "kubelet",
+    abstract: "Run this node's pods on a container runtime.",
+    discussion: """
+      It registers the node, runs the pods that are bound to it through CRI, and serves their logs, exec and \
+      statistics. It must run as root. Stopping it stops no pod. Options that upstream's kubelet also has use its \
+      names, and take precedence over --config. To run it together with the proxy, DNS and the pod network, use \
+      `tern node`.
+      """)
+
+  @Option(
+    help: ArgumentHelp(
+      "Kubeconfig with the node's credentials. It is written if --bootstrap-kubeconfig is given.",
+      valueName: "file"), completion: .file())
+  var kubeconfig: String
+
+  @Option(
+    help: ArgumentHelp(
+      "KubeletConfiguration. Fields without a meaning here are listed in a warning.", valueName: "file"),
+    completion: .file())
+  var config: String?
+
+  @Option(help: ArgumentHelp("The node's name. Defaults to the host name.", valueName: "name"))
+  var hostnameOverride: String?
+
+  @OptionGroup(title: "Node") var node: KubeletNodeOptions
+  @OptionGroup(title: "Pods") var pods: KubeletPodOptions
+  @OptionGroup(title: "API and certificates") var serving: KubeletServingOptions
+
+  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
+  var logFormat = LogConfiguration.Format.text
+
+  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
+  var logLevel = LogConfiguration.Level.info
+
+  func run() async throws {
+    let daemon = Daemon()
+    let logger = Logger(
+      label: "tern.kubelet", name: "kubelet", LogConfiguration(level: logLevel, format: logFormat))
+    let configuration = try readConfiguration()
+    if !configuration.ignoredKeys.isEmpty {
+      logger.warning(
+        "--config: these fields have no effect: \(configuration.ignoredKeys.joined(separator: ", "))")
+    }
+    let process = try KubeletProcess(configuration, logger: logger, readManifest: StaticPodManifest.read)
+    try await daemon.run(logger: logger) { try await process.run() }
+  }
+
+  private func readConfiguration() throws -> KubeletConfiguration {
+    var configuration = KubeletConfiguration(
+      nodeName: try MachineIdentity.nodeName(override: hostnameOverride), kubeconfig: kubeconfig)
+    if let config {
+      do {
+        try configuration.read(file: SmallFile.read(config, limit: 1 << 20))
+      } catch {
+        throw CommandFailure("--config: \(config): \(error)", status: .configuration)
+      }
+    }
+    do {
+      for flag in try node.flags() + pods.flags() + serving.flags() {
+        try configuration.set(flag.key, to: ConfigurationField(value: flag.value, path: flag.name))
+      }
+      try configuration.validate()
+    } catch let error as ConfigurationFieldError {
+      throw ValidationError(error.description)
+    }
+    return configuration
+  }
+}

@@ -1,0 +1,133 @@
+internal import ControllerRuntime
+internal import DequeModule
+internal import HeapModule
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+internal import Metrics
+
+/// One kubelet with its watches, requests and timers. What it wants of the container runtime leaves as effects.
+struct KubeletComponent: HostedComponent {
+  enum Effect: Sendable {
+    case call(RuntimeCall)
+    case reclaimImages
+  }
+
+  private struct Timer: Comparable, Sendable {
+    var uptime: Duration
+    /// Keeps timers of the same time in the order in which they were set.
+    var sequence: Int
+    var task: KubeletTask
+
+    static func < (one: Self, other: Self) -> Bool {
+      (one.uptime, one.sequence) < (other.uptime, other.sequence)
+    }
+  }
+
+  static let nodeWatch = SubscriptionID(0)
+  static let podWatch = SubscriptionID(1)
+  /// Renewals of the Lease neither count nor wait.
+  static let mostRequestsInFlight = 16
+
+  private(set) var kubelet: Kubelet
+  private var timers = Heap<Timer>()
+  private var queue = Deque<KubeletTask>()
+  private var requests: [RequestID: KubeletTask] = [:]
+  private var sequence = 0
+  private var effects: [Effect] = []
+  private var runtimeErrors = 0
+
+  init(_ kubelet: Kubelet) { self.kubelet = kubelet }
+
+  var deadline: Duration? { timers.min?.uptime }
+
+  mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
+
+  mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+    switch input {
+    case .started:
+      return [
+        .subscribe(
+          Self.nodeWatch, Subscription(Node.resource, fieldSelector: "metadata.name=\(kubelet.name)")),
+        .subscribe(Self.podWatch, Subscription(Pod.resource, fieldSelector: "spec.nodeName=\(kubelet.name)")),
+      ]
+    case .watch(let id, let update):
+      let input = id == Self.nodeWatch ? Self.nodeInput(update) : Self.podInput(update)
+      return input.map { deliver($0, at: time) } ?? []
+    case .response(let id, let response):
+      guard let task = requests.removeValue(forKey: id) else {
+        preconditionFailure("a response without a request")
+      }
+      return deliver(.response(task, response), at: time)
+    case .timer:
+      var due: [KubeletTask] = []
+      while let timer = timers.min, timer.uptime <= time.uptime { due.append(timers.removeMin().task) }
+      return due.flatMap { deliver(.timer($0), at: time) }
+    case .becameLeader, .lostLeadership:
+      return []
+    }
+  }
+
+  mutating func deliver(_ input: Kubelet.Input, at time: ComponentTime) -> [ComponentOutput] {
+    if case .runtimeResult(let result) = input, result.error != nil { runtimeErrors += 1 }
+    var decided = KubeletEffects()
+    kubelet.handle(input, at: time, &decided)
+    effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
+    for (task, uptime) in decided.timers {
+      sequence += 1
+      timers.insert(Timer(uptime: uptime, sequence: sequence, task: task))
+    }
+    var outputs: [ComponentOutput] = decided.events.map { .event($0) }
+    outputs += decided.logs.map { .log($0.level, $0.message) }
+    for task in decided.readyTasks {
+      if task == .lease { outputs += send(task, at: time) } else { queue.append(task) }
+    }
+    while requests.values.count(where: { $0 != .lease }) < Self.mostRequestsInFlight,
+      let task = queue.popFirst()
+    {
+      outputs += send(task, at: time)
+    }
+    return outputs
+  }
+
+  func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
+    let pods = kubelet.pods
+    let running = pods.map { pod in
+      (pod.status.initContainerStatuses + pod.status.containerStatuses).count { $0.state.running != nil }
+    }
+    text.family("kubelet_node_name", .gauge, "The node's name. Always 1.")
+    text.sample("kubelet_node_name", "node=\"\(MetricText.escaped(kubelet.name))\"", 1)
+    text.family("kubelet_running_pods", .gauge, "Pods with a running container.")
+    text.sample("kubelet_running_pods", "", Double(running.count { $0 > 0 }))
+    text.family("kubelet_running_containers", .gauge, "Containers that are running.")
+    text.sample("kubelet_running_containers", "container_state=\"running\"", Double(running.reduce(0, +)))
+    let failures = "tern_kubelet_runtime_call_failures_total"
+    text.family(failures, .counter, "Operations on pods and containers that failed, probes included.")
+    text.sample(failures, "", Double(runtimeErrors))
+  }
+
+  private mutating func send(_ task: KubeletTask, at time: ComponentTime) -> [ComponentOutput] {
+    guard let request = kubelet.takeRequest(for: task, at: time) else { return [] }
+    sequence += 1
+    requests[RequestID(sequence)] = task
+    return [.send(RequestID(sequence), request)]
+  }
+
+  private static func nodeInput(_ update: WatchUpdate) -> Kubelet.Input? {
+    switch update {
+    case .replace(let objects, _): .node(objects.first.map { Node($0) })
+    case .put(let object): .node(Node(object))
+    case .remove: .node(nil)
+    default: nil
+    }
+  }
+
+  private static func podInput(_ update: WatchUpdate) -> Kubelet.Input? {
+    switch update {
+    case .replace(let objects, _): .pods(objects.map { Pod($0) })
+    case .put(let object): .podChanged(Pod(object))
+    case .remove(let object): .podRemoved(uid: Pod(object).uid)
+    default: nil
+    }
+  }
+}

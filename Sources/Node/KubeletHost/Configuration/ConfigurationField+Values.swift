@@ -1,0 +1,23 @@
+internal import ComponentConfig
+internal import KubeObject
+
+extension ConfigurationField {
+  func address() throws(Failure) -> IPAddress {
+    let text = try required(string())
+    guard let address = IPAddress(text) else { throw failure("must be an IP address, not \(goQuoted(text))") }
+    return address
+  }
+
+  func absolutePath() throws(Failure) -> String {
+    let path = try required(string())
+    guard path.hasPrefix("/") else { throw failure("must be an absolute path, not \(goQuoted(path))") }
+    return path
+  }
+
+  func quantity() throws(Failure) -> Quantity {
+    guard let quantity = Quantity(value.string ?? value.text), quantity.sign >= 0 else {
+      throw failure("must be a quantity such as 500m or 10Mi, not \(value.text.prefix(80))")
+    }
+    return quantity
+  }
+}

@@ -1,0 +1,199 @@
+package import ComponentConfig
+internal import ContainerRuntime
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+internal import KubeletServer
+internal import NodeCredentials
+internal import PodEnvironment
+
+/// The settings of a kubelet: a `KubeletConfiguration` of `kubelet.config.k8s.io/v1beta1`, and flags above it.
+///
+/// Each setting has a key, which is its path in that file, or its flag for those that the file lacks.
+package struct KubeletConfiguration: Sendable {
+  package typealias Failure = ConfigurationFieldError
+
+  private static let apiVersion = "kubelet.config.k8s.io/v1beta1"
+  /// Mappings of settings. Any other mapping is one value.
+  private static let sections: Set = [
+    "authentication", "authentication.x509", "authentication.anonymous", "authentication.webhook",
+    "authorization",
+  ]
+  /// Those that clients read from `/configz`, or that differ from the defaults of the parts.
+  private static let defaults: JSONValue = [
+    "address": "0.0.0.0", "port": 10250, "healthzBindAddress": "127.0.0.1", "healthzPort": 10248,
+    "maxPods": 110,
+    "clusterDomain": "cluster.local", "cgroupDriver": "cgroupfs", "nodeLeaseDurationSeconds": 10,
+  ]
+
+  package let nodeName: String
+  /// Keys of the file that have no effect here.
+  package private(set) var ignoredKeys: [String] = []
+  /// What `/configz` shows.
+  private(set) var document: JSONValue = ["kind": "KubeletConfiguration", "apiVersion": .string(apiVersion)]
+  private(set) var kubelet = Kubelet.Settings()
+  private(set) var runtime = ContainerRuntime.Settings()
+  private(set) var environment: PodEnvironment.Settings
+  private(set) var server: KubeletServer.Settings
+  private(set) var credentials: NodeCredentials.Settings
+  private(set) var node = NodeSettings()
+  private(set) var staticPodPath = ""
+  private(set) var health = (address: "", port: 0)
+  private var servingFiles = (certificate: "", key: "")
+
+  package init(nodeName: String, kubeconfig: String) {
+    self.nodeName = nodeName
+    environment = PodEnvironment.Settings(nodeName: nodeName)
+    server = KubeletServer.Settings(nodeName: nodeName)
+    credentials = NodeCredentials.Settings(nodeName: nodeName, kubeconfig: kubeconfig)
+    do {
+      try read(section: ConfigurationField(value: Self.defaults))
+    } catch {
+      preconditionFailure("a default is invalid: \(error)")
+    }
+  }
+
+  /// Takes the settings of a configuration file in YAML or JSON.
+  package mutating func read(file bytes: [UInt8]) throws(Failure) {
+    var value: JSONValue
+    do { value = try YAML.parse(bytes) } catch { throw Failure(description: error.message) }
+    let root = ConfigurationField(value: value)
+    _ = try root["apiVersion"].required(root["apiVersion"].choice([Self.apiVersion]))
+    _ = try root["kind"].required(root["kind"].choice(["KubeletConfiguration"]))
+    (value["apiVersion"], value["kind"]) = (nil, nil)
+    try read(section: ConfigurationField(value: value))
+  }
+
+  /// Takes one setting. Errors name the path of `field`.
+  package mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) {
+    guard field.isPresent else { return }
+    if try !setServing(key, field), try !setPods(key, field), try !setRuntime(key, field),
+      try !node.set(key, to: field)
+    {
+      return ignoredKeys.append(key)
+    }
+    if !key.hasPrefix("--") { Self.store(field.value, at: key.split(separator: ".")[...], in: &document) }
+  }
+
+  /// Checks what no single setting shows.
+  package func validate() throws(Failure) {
+    guard servingFiles.certificate.isEmpty == servingFiles.key.isEmpty else {
+      throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")
+    }
+    guard runtime.imageGCLowThresholdPercent < runtime.imageGCHighThresholdPercent else {
+      throw Failure(description: "imageGCLowThresholdPercent must be less than imageGCHighThresholdPercent")
+    }
+  }
+
+  private mutating func read(section: ConfigurationField) throws(Failure) {
+    for (_, field) in try section.members() {
+      if Self.sections.contains(field.path) {
+        try read(section: field)
+      } else {
+        try set(field.path, to: field)
+      }
+    }
+  }
+
+  private static func store(_ value: JSONValue, at path: ArraySlice<Substring>, in document: inout JSONValue)
+  {
+    guard let name = path.first.map(String.init) else { return document = value }
+    var member = document[name] ?? [:]
+    store(value, at: path.dropFirst(), in: &member)
+    document[name] = member
+  }
+
+  // MARK: - Settings. Each function returns whether it knows the key.
+
+  private mutating func setServing(_ key: String, _ field: ConfigurationField) throws(Failure) -> Bool {
+    switch key {
+    case "address": server.address = try field.address().text
+    case "port": server.port = try field.required(field.integer(in: 1...65535))
+    case "healthzBindAddress": health.address = try field.address().text
+    case "healthzPort": health.port = try field.required(field.integer(in: 0...65535))
+    case "authentication.anonymous.enabled": server.allowsAnonymous = try field.required(field.bool())
+    case "authentication.webhook.enabled": server.reviewsTokens = try field.required(field.bool())
+    case "authentication.x509.clientCAFile":
+      server.clientCAFile = try field.string().flatMap { $0.isEmpty ? nil : $0 }
+      credentials.clientCAFile = server.clientCAFile
+    case "authorization.mode":
+      server.reviewsAccess = try field.choice(["Webhook", "AlwaysAllow"]) == "Webhook"
+    case "tlsCertFile": servingFiles.certificate = try field.required(field.string())
+    case "tlsPrivateKeyFile": servingFiles.key = try field.required(field.string())
+    case "serverTLSBootstrap":
+      credentials.serving = try field.required(field.bool()) ? .requested : .selfSigned
+    case "rotateCertificates": credentials.rotatesClientCertificate = try field.required(field.bool())
+    case "--bootstrap-kubeconfig": credentials.bootstrapKubeconfig = try field.string()
+    case "--cert-dir": credentials.certificateDirectory = try field.required(field.string())
+    default: return false
+    }
+    if !servingFiles.certificate.isEmpty {
+      credentials.serving = .files(certificate: servingFiles.certificate, key: servingFiles.key)
+    }
+    return true
+  }
+
+  private mutating func setPods(_ key: String, _ field: ConfigurationField) throws(Failure) -> Bool {
+    switch key {
+    case "staticPodPath": staticPodPath = try field.required(field.string())
+    case "clusterDNS":
+      environment.clusterDNS = try field.elements().map { each throws(Failure) in try each.address() }
+    case "clusterDomain": environment.clusterDomain = try field.required(field.string())
+    case "resolvConf": environment.resolvConf = try field.required(field.string())
+    case "allowedUnsafeSysctls": kubelet.allowedUnsafeSysctls = try field.strings()
+    case "nodeLeaseDurationSeconds":
+      kubelet.leaseDuration = .seconds(try field.required(field.integer(in: 1...3600)))
+    case "evictionHard":
+      let limits = try field.members().map { signal, amount throws(Failure) in
+        "\(signal)<\(try amount.required(amount.string()))"
+      }
+      do {
+        kubelet.evictionThresholds = try EvictionThreshold.parse(limits.joined(separator: ","))
+      } catch {
+        throw field.failure(error.description)
+      }
+    // In kubeadm's files, `0s` stands for the default.
+    case "evictionPressureTransitionPeriod" where field.value != "0s":
+      kubelet.pressureTransitionPeriod = try field.required(field.duration())
+    case "--root-dir":
+      environment.rootDirectory = try field.absolutePath()
+      runtime.rootDirectory = environment.rootDirectory
+      credentials.certificateDirectory = environment.rootDirectory + "/pki"
+    default: return false
+    }
+    return true
+  }
+
+  private mutating func setRuntime(_ key: String, _ field: ConfigurationField) throws(Failure) -> Bool {
+    switch key {
+    case "containerRuntimeEndpoint" where field.value != "":
+      runtime.socket = try field.required(field.string())
+    case "podLogsDir": runtime.podLogsDirectory = try field.absolutePath()
+    case "cgroupRoot" where field.value != "": runtime.cgroupRoot = try field.absolutePath()
+    case "cgroupDriver":
+      guard field.value == "cgroupfs" else {
+        throw field.failure(
+          "only cgroupfs is supported; set it here, and SystemdCgroup = false in containerd")
+      }
+    case "cpuCFSQuota": runtime.cpuCFSQuota = try field.required(field.bool())
+    case "podPidsLimit":
+      runtime.podPIDsLimit = try field.integer(in: -1...1 << 22).flatMap { $0 > 0 ? $0 : nil }
+    case "seccompDefault": runtime.seccompDefault = try field.required(field.bool())
+    case "maxParallelImagePulls":
+      runtime.maxParallelImagePulls = try field.required(field.integer(in: 1...100))
+    case "imageGCHighThresholdPercent":
+      runtime.imageGCHighThresholdPercent = try field.required(field.integer(in: 0...100))
+    case "imageGCLowThresholdPercent":
+      runtime.imageGCLowThresholdPercent = try field.required(field.integer(in: 0...100))
+    case "imageMinimumGCAge" where field.value != "0s":
+      runtime.imageMinimumGCAge = try field.required(field.duration())
+    case "containerLogMaxSize": runtime.containerLogMaxBytes = Int(try field.quantity().value)
+    case "containerLogMaxFiles":
+      runtime.containerLogMaxFiles = try field.required(field.integer(in: 2...1000))
+    case "runtimeRequestTimeout" where field.value != "0s":
+      runtime.requestTimeout = try field.required(field.duration())
+    default: return false
+    }
+    return true
+  }
+}

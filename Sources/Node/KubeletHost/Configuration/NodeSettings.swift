@@ -1,0 +1,65 @@
+internal import ComponentConfig
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+
+/// The settings that shape the Node object.
+struct NodeSettings: Sendable {
+  typealias Failure = ConfigurationFieldError
+
+  /// Empty if the address of the default route is to be used.
+  private(set) var addresses: [IPAddress] = []
+  private var labels = FieldMap<String>()
+  private var taints: [Taint] = []
+  private var maxPods = 0
+  /// By the key that reserves them.
+  private var reservations: [String: [(resource: String, amount: Quantity)]] = [:]
+  private var usesExternalCloudProvider = false
+
+  /// Returns whether it knows the key.
+  mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) -> Bool {
+    switch key {
+    case "maxPods": maxPods = try field.required(field.integer(in: 1...10_000))
+    case "registerWithTaints": taints = try field.elements().map(Self.taint)
+    case "systemReserved", "kubeReserved":
+      reservations[key] = try field.members().map { name, amount throws(Failure) in
+        (name, try amount.quantity())
+      }
+    case "--node-labels":
+      for (name, value) in try field.members() { labels[name] = try value.string() }
+    case "--cloud-provider": usesExternalCloudProvider = try field.choice(["external", ""]) == "external"
+    case "--node-ip":
+      addresses = try field.elements().map { each throws(Failure) in try each.address() }
+      guard Set(addresses.map(\.family)).count == addresses.count, !addresses.contains(where: \.isUnspecified)
+      else { throw field.failure("must be one address of this machine, or one of each IP family") }
+    default: return false
+    }
+    return true
+  }
+
+  /// `address` is the first of `addresses`, or the one that was found.
+  func description(
+    name: String, address: IPAddress, capacity: FieldMap<Quantity>, thresholds: [EvictionThreshold]
+  ) -> NodeDescription {
+    var node = NodeDescription(name: name, address: address)
+    node.secondaryAddress = addresses.dropFirst().first
+    node.hasProvidedAddress = !addresses.isEmpty
+    node.usesExternalCloudProvider = usesExternalCloudProvider
+    (node.labels, node.taints, node.capacity) = (labels, taints, capacity)
+    node.capacity["pods"] = Quantity(Int64(maxPods))
+    var reserved = FieldMap<Quantity>()
+    for (resource, amount) in reservations.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
+      reserved[resource] = reserved[resource].map { $0 + amount } ?? amount
+    }
+    node.setAllocatable(reserved: reserved, thresholds: thresholds)
+    return node
+  }
+
+  private static func taint(_ field: ConfigurationField) throws(Failure) -> Taint {
+    try field.allow(["key", "value", "effect"])
+    _ = try field["key"].required(field["key"].string())
+    _ = try field["value"].string()
+    _ = try field["effect"].required(field["effect"].choice(["NoSchedule", "PreferNoSchedule", "NoExecute"]))
+    return Taint(field.value)
+  }
+}

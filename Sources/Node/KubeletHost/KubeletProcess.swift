@@ -1,0 +1,136 @@
+internal import ComponentHost
+internal import ContainerRuntime
+internal import ControllerRuntime
+internal import HTTP
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeTypes
+internal import Kubelet
+internal import KubeletServer
+package import Logging
+internal import MachineIdentity
+internal import NIOCore
+internal import NIOPosix
+internal import NodeCredentials
+internal import PodEnvironment
+
+/// A kubelet on a real machine: its core, connected to the API servers, the container runtime, the pods' files
+/// and its own HTTPS API.
+///
+/// Stopping it stops no pod. The next one finds them in the runtime.
+package struct KubeletProcess: Sendable {
+  private static let manifestPeriod = Duration.seconds(1)
+
+  private let configuration: KubeletConfiguration
+  private let node: NodeDescription
+  /// The hard limits of all pods. They are above the eviction thresholds, so eviction comes before the OOM killer.
+  private let podLimits: FieldMap<Quantity>
+  private let readManifest: ManifestReader
+  private let logger: Logger
+
+  package init(
+    _ configuration: KubeletConfiguration, logger: Logger, readManifest: @escaping ManifestReader
+  ) throws {
+    self.configuration = configuration
+    self.readManifest = readManifest
+    self.logger = logger
+    guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
+      throw CommandFailure(
+        "this machine has no default route to take its address from; give --node-ip", status: .configuration)
+    }
+    try Directories.create(configuration.environment.rootDirectory)
+    let machine = try MachineInfo.read(rootDirectory: configuration.environment.rootDirectory)
+    func description(_ thresholds: [EvictionThreshold]) -> NodeDescription {
+      configuration.node.description(
+        name: configuration.nodeName, address: address,
+        capacity: FieldMap(machine.capacity.sorted { $0.key < $1.key }), thresholds: thresholds)
+    }
+    podLimits = description([]).allocatable
+    var node = description(configuration.kubelet.evictionThresholds)
+    node.port = configuration.server.port
+    node.info = machine.system.with { $0.kubeletVersion = NodeDescription.kubeletVersion }
+    self.node = node
+  }
+
+  /// Runs until the task is cancelled. Throws only if it cannot start.
+  package func run() async throws {
+    // Two kubelets would remove each other's pods.
+    let lock = try DirectoryLock(configuration.environment.rootDirectory)
+    defer { withExtendedLifetime(lock) {} }
+    // Streams and certificates have a thread of their own, so that `kubectl cp` delays no Lease.
+    let serving = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    var settings = configuration.credentials
+    settings.addresses = node.addresses
+    let credentials = try NodeCredentials(settings, group: serving, logger: logger)
+    let host = ComponentHost(.init(name: "kubelet", config: credentials.clientConfig()), logger: logger)
+    logger.info("starting the node \(node.name) at \(node.addresses.map(\.text).joined(separator: ", "))")
+    try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
+      try await run(link, credentials, serving: serving.next())
+    }
+  }
+
+  private func run(
+    _ link: ComponentLink<KubeletComponent>, _ credentials: NodeCredentials, serving: any EventLoop
+  ) async throws {
+    let deliver: @Sendable (Kubelet.Input) -> Void = { input in link.send { $0.deliver(input, at: $1) } }
+    var (environmentSettings, runtimeSettings) = (configuration.environment, configuration.runtime)
+    (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
+    runtimeSettings.nodeIPs = node.addresses
+    for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
+    let environment = PodEnvironment(
+      settings: environmentSettings, client: link.client, on: link.loop, logger: logger)
+    let runtime = ContainerRuntime(
+      runtimeSettings, environment: environment, on: link.loop, logger: logger, deliver: deliver)
+    let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
+    let server = try await KubeletServer.start(
+      configuration.server, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
+      on: serving, logger: logger)
+    let health = try await serveHealth(of: backend, on: serving)
+    await withDiscardingTaskGroup { tasks in
+      tasks.addTask { await credentials.run() }
+      tasks.addTask { await environment.run() }
+      tasks.addTask { await runtime.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await watchManifests(deliver) }
+      for await effect in link.effects {
+        switch effect {
+        case .call(let call): runtime.submit(call)
+        case .reclaimImages: runtime.reclaimImages()
+        }
+      }
+    }
+    await server.stop()
+    await health?.drain(deadline: .now())
+  }
+
+  private func watchManifests(_ deliver: (Kubelet.Input) -> Void) async {
+    guard !configuration.staticPodPath.isEmpty else { return deliver(.staticPods([])) }
+    var directory = ManifestDirectory(path: configuration.staticPodPath, read: readManifest)
+    while !Task.isCancelled {
+      let scan = directory.scan()
+      for problem in scan.problems { logger.error("\(problem)") }
+      if let pods = scan.pods { deliver(.staticPods(pods)) }
+      try? await Task.sleep(for: Self.manifestPeriod)
+    }
+  }
+
+  /// `/healthz` without TLS or authentication, which kubeadm and service managers ask.
+  private func serveHealth(of backend: NodeBackend, on loop: any EventLoop) async throws -> WebServer? {
+    let (address, port) = configuration.health
+    guard port > 0 else { return nil }
+    var limits = WebServer.Limits()
+    limits.maxConnections = 64
+    do {
+      return try await WebServer.start(host: address, port: port, group: loop, tls: nil, limits: limits) {
+        let problems = $0.path == "/healthz" ? await backend.healthProblems() : nil
+        let (status, text) =
+          problems.map { $0.isEmpty ? (200, "ok") : (500, $0.joined(separator: "\n")) }
+          ?? (404, "not found: try /healthz")
+        return .full(status: status, headers: ["content-type": "text/plain"], body: Array(text.utf8))
+      }
+    } catch {
+      throw CommandFailure(
+        "cannot listen on \(address) port \(port): \(error); choose another --healthz-port, or 0 for none")
+    }
+  }
+}

@@ -1,0 +1,102 @@
+internal import Glibc
+internal import Host
+package import KubeObject
+package import KubeTypes
+
+/// Checks a manifest as the API server would, and returns the pod with the API's defaults.
+package typealias ManifestReader = @Sendable (JSONValue) throws -> Pod
+
+/// The static pods of a directory, or of a single file.
+///
+/// A file that was valid and no longer is keeps its pod: a mistake in an edit, or a file that is half written,
+/// must not stop a control plane.
+struct ManifestDirectory {
+  struct Scan {
+    /// All pods in the order of their files' names, or nil if they are the same as after the last scan.
+    var pods: [Pod]?
+    /// Each is reported once.
+    var problems: [String] = []
+  }
+
+  private struct Entry {
+    /// Tells a changed file without reading it.
+    var stamp: [Int]
+    var pod: Pod?
+  }
+
+  private static let mostFiles = 1000
+  private static let mostBytes = 3 << 20
+
+  private let path: String
+  private let read: ManifestReader
+  private var entries: [String: Entry] = [:]
+  private var pods: [Pod]?
+  private var listingProblem: String?
+
+  init(path: String, read: @escaping ManifestReader) {
+    self.path = path
+    self.read = read
+  }
+
+  mutating func scan() -> Scan {
+    var scan = Scan()
+    let files: [String]
+    do {
+      files = try listFiles()
+      listingProblem = nil
+    } catch {
+      if exchange(&listingProblem, with: error.description) == nil { scan.problems = [error.description] }
+      return scan
+    }
+    var found: [String: Entry] = [:]
+    for file in files {
+      guard let stamp = Self.stamp(of: file) else { continue }
+      var entry = entries[file] ?? Entry(stamp: [])
+      if exchange(&entry.stamp, with: stamp) != stamp {
+        do {
+          entry.pod = try read(YAML.parse(SmallFile.read(file, limit: Self.mostBytes)))
+        } catch {
+          let outcome = entry.pod == nil ? "is ignored" : "keeps its last valid pod"
+          scan.problems.append("the manifest \(file) \(outcome) until it is corrected: \(error)")
+        }
+      }
+      found[file] = entry
+    }
+    let hasChanged = pods == nil || found.mapValues(\.stamp) != entries.mapValues(\.stamp)
+    entries = found
+    guard hasChanged else { return scan }
+    let current = files.compactMap { found[$0]?.pod }
+    if current != pods { (pods, scan.pods) = (current, current) }
+    return scan
+  }
+
+  private func listFiles() throws(CommandFailure) -> [String] {
+    guard let directory = opendir(path) else {
+      if errno == ENOTDIR { return [path] }
+      if errno == ENOENT { return [] }
+      throw CommandFailure("cannot list the static pods in \(path): \(String(cString: strerror(errno)))")
+    }
+    defer { closedir(directory) }
+    var files: [String] = []
+    while let entry = readdir(directory) {
+      let name = withUnsafeBytes(of: &entry.pointee.d_name) {
+        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      // Editors keep their own files under such names.
+      if !name.hasPrefix(".") { files.append("\(path)/\(name)") }
+      guard files.count <= Self.mostFiles else {
+        throw CommandFailure("\(path) has more than \(Self.mostFiles) files, so its static pods are not read")
+      }
+    }
+    return files.sorted()
+  }
+
+  /// Nil for anything but a regular file.
+  private static func stamp(of file: String) -> [Int]? {
+    var status = stat()
+    guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
+    return [
+      Int(truncatingIfNeeded: status.st_ino), status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec,
+    ]
+  }
+}
