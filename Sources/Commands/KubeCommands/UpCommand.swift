@@ -10,7 +10,11 @@ struct UpCommand: ParsableCommand {
       Starts a process for each member in the configuration file, for each API server in its [kubernetes] \
       section, and for a load balancer in front of the API servers. It writes a kubeconfig next to their \
       certificates and prints its path. With a [nodes] section it also starts two schedulers, two \
-      controller managers and the simulated nodes.
+      controller managers and the nodes.
+
+      Real nodes (runtime = "containerd", or "auto" as root) are sets of namespaces on a bridge, each with its \
+      own containerd. This machine gets routes to their pods and Services. `kill -9 $(cat \
+      data/node-1/tern.pid)` cuts a node's power.
 
       On a terminal it shows the leader, terms, indexes, write rate and lag, and has keys to kill, pause and \
       restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \

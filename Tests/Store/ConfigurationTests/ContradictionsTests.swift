@@ -198,7 +198,11 @@ struct ContradictionsTests {
     arguments: [
       ("count", "", .missingKey, "nodes.count"),
       ("count", "count = 5001", .outOfRange, "nodes.count"),
-      ("runtime", "runtime = \"containerd\"", .notSupported, "nodes.runtime"),
+      ("#network", "network = \"172.30.0.1/24\"", .badAddress, "nodes.network"),
+      ("#network", "network = \"172.30.0.0/25\"", .badAddress, "nodes.network"),
+      ("#pod-network", "pod-network = \"fd00::/16\"", .badAddress, "nodes.pod-network"),
+      ("#service-network", "service-network = \"127.0.0.0/16\"", .badAddress, "nodes.service-network"),
+      ("#masquerade", "masquerade = \"no\"", .wrongType, "nodes.masquerade"),
       ("runtime", "runtime = \"docker\"", .outOfRange, "nodes.runtime"),
       ("#lease-duration", "lease-duration = \"2.5s\"", .badDuration, "nodes.lease-duration"),
       ("name = \"a\"", "name = \"node-1\"", .duplicateName, "members[0].name"),

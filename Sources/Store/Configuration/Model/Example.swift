@@ -80,13 +80,24 @@ extension ClusterConfiguration {
     # stores objects, but a Deployment gets no pods.
     [nodes]
     count = 3
+    # "containerd": each node is a set of Linux namespaces with its own containerd. This needs root.
     # "simulated": pods are scheduled, become ready, finish and are deleted, but no container runs.
-    runtime = "simulated"
+    # "auto": containerd where that is possible. Otherwise `tern up` says why it simulates.
+    runtime = "auto"
     # A node that is silent for this long is marked as not ready, and its pods leave their Services. Without this key
     # it is "4s" for up to 100 nodes, and grows to "40s" for 1,000 or more.
     #lease-duration = "4s"
     # How long pods then stay on the node before they are replaced, unless they have tolerations of their own.
     eviction-delay = "10s"
+    # The address ranges of real nodes. Without these keys `tern up` takes the first that this machine has no route to,
+    # and keeps them in data-dir. Those of pods and Services cannot be changed later.
+    #network = "172.30.0.0/24"
+    #load-balancer-pool = "172.30.0.192/27"
+    #pod-network = "10.128.0.0/16"
+    #service-network = "10.96.0.0/16"
+    # Whether real nodes and their pods reach the outside, for example to pull images. This turns on IP forwarding
+    # until `tern down`.
+    #masquerade = true
 
     # Scheduled snapshots, for `tern snapshot restore`. Without this section none are saved.
     #[snapshots]

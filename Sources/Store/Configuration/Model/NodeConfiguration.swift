@@ -3,9 +3,25 @@ package struct NodeConfiguration: Hashable, Sendable {
   package enum Runtime: String, Hashable, Sendable, CaseIterable {
     /// Pods go through their life cycle, but no container runs.
     case simulated
+    /// Each node is a set of namespaces with its own containerd.
+    case containerd
+    /// `containerd` where this machine and user can run it, and otherwise `simulated`.
+    case auto
+  }
+
+  /// The address ranges of real nodes, each an IPv4 CIDR. `tern up` chooses those that are nil.
+  package struct Ranges: Hashable, Sendable {
+    package var nodes: String?
+    package var pods: String?
+    package var services: String?
+    package var loadBalancers: String?
+
+    package init() {}
   }
 
   package static let counts = 0...5000
+  /// Their addresses have to fit into a /24.
+  package static let mostRealNodes = 100
 
   package var count: Int
   package var runtime = Runtime.simulated
@@ -13,6 +29,9 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var leaseDuration: Duration
   /// For how long pods stay on a node that is not ready, unless they say otherwise. A whole number of seconds.
   package var evictionDelay = Duration.seconds(10)
+  package var ranges = Ranges()
+  /// Whether real nodes and their pods reach the outside through this machine's address.
+  package var masquerades = true
 
   package init(count: Int) {
     self.count = count

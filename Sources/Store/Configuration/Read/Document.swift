@@ -7,6 +7,7 @@ struct Document {
     case array([Value])
     case string(String)
     case integer(Int)
+    case boolean(Bool)
     /// A type that no key of ours has, by its name in TOML's words.
     case other(String)
 
@@ -16,6 +17,7 @@ struct Document {
       case .array: "array"
       case .string: "string"
       case .integer: "integer"
+      case .boolean: "boolean"
       case .other(let name): name
       }
     }
@@ -60,6 +62,7 @@ struct Document {
     if let array = node.array { return .array((0..<array.count).map { value(array[$0]) }) }
     if let string = node.string { return .string(string) }
     if node.type == .int, let integer = node.int { return .integer(integer) }
+    if node.type == .bool, let boolean = node.bool { return .boolean(boolean) }
     return .other(node.type.description)
   }
 }

@@ -7,13 +7,18 @@ enum NodesReader {
     }
     var nodes = NodeConfiguration(
       count: table.integer("count", within: NodeConfiguration.counts, &findings) ?? 0)
-    if case .string("containerd") = table.value("runtime") {
+    nodes.runtime = table.choice("runtime", &findings) ?? nodes.runtime
+    if nodes.runtime == .containerd, nodes.count > NodeConfiguration.mostRealNodes {
       findings.add(
-        .notSupported, table.path(of: "runtime"), "nodes that run real containers are not supported yet",
-        "Write runtime = \"simulated\".")
-    } else if let runtime: NodeConfiguration.Runtime = table.choice("runtime", &findings) {
-      nodes.runtime = runtime
+        .outOfRange, table.path(of: "count"),
+        "is more than the \(NodeConfiguration.mostRealNodes) real nodes of one machine",
+        "Lower it, or write runtime = \"simulated\".")
     }
+    nodes.ranges.nodes = range("network", prefixes: 16...24, &table, &findings)
+    nodes.ranges.pods = range("pod-network", prefixes: 8...17, &table, &findings)
+    nodes.ranges.services = range("service-network", prefixes: 12...24, &table, &findings)
+    nodes.ranges.loadBalancers = range("load-balancer-pool", prefixes: 16...30, &table, &findings)
+    nodes.masquerades = table.boolean("masquerade", &findings) ?? nodes.masquerades
     if let duration = seconds("lease-duration", from: "2s", to: "1h", &table, &findings) {
       nodes.leaseDuration = duration
     }
@@ -22,6 +27,27 @@ enum NodesReader {
     }
     table.reportUnknownKeys(&findings)
     return nodes
+  }
+
+  /// Reads an IPv4 range in CIDR notation whose host bits are zero.
+  private static func range(
+    _ key: String, prefixes: ClosedRange<Int>, _ table: inout TableReader, _ findings: inout Findings
+  ) -> String? {
+    guard let text = table.string(key, &findings) else { return nil }
+    let parts = text.split(omittingEmptySubsequences: false) { $0 == "." || $0 == "/" }.compactMap {
+      UInt8($0)
+    }
+    if parts.count == 5, text == parts[..<4].map(String.init).joined(separator: ".") + "/\(parts[4])",
+      prefixes.contains(Int(parts[4])), (1..<224).contains(parts[0]), parts[0] != 127,
+      parts[..<4].reduce(UInt32(0), { $0 << 8 | UInt32($1) }) << parts[4] == 0
+    {
+      return text
+    }
+    findings.add(
+      .badAddress, table.path(of: key),
+      "is not an IPv4 range with a prefix from /\(prefixes.lowerBound) to /\(prefixes.upperBound)",
+      "Write its first address and its prefix, as \"10.20.0.0/16\", or remove the key.")
+    return nil
   }
 
   /// Leases and tolerations count in whole seconds.

@@ -28,6 +28,17 @@ struct TableReader {
     return text
   }
 
+  mutating func boolean(_ key: String, _ findings: inout Findings) -> Bool? {
+    guard let value = value(key) else { return nil }
+    guard case .boolean(let isOn) = value else {
+      findings.add(
+        .wrongType, path(of: key), "is of type \(value.typeName) and must be true or false",
+        "Write it without quotes, as \(key) = false.")
+      return nil
+    }
+    return isOn
+  }
+
   mutating func table(_ key: String, _ findings: inout Findings) -> TableReader? {
     guard let value = value(key) else { return nil }
     guard case .table(let values) = value else {

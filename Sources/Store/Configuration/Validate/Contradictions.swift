@@ -37,11 +37,12 @@ extension ClusterConfiguration {
 
   /// The processes that come with `[nodes]` have their directories beside those of the members.
   private func reportReservedNames(_ findings: inout Findings) {
-    guard nodes != nil else { return }
+    guard let nodes else { return }
+    let prefixes =
+      ["node", "nodes", "scheduler", "controllers"] + (nodes.runtime == .simulated ? [] : ["cloud"])
     for (index, member) in members.enumerated() {
       let parts = member.name.split(separator: "-")
-      guard parts.count == 2, Int(parts[1]) != nil,
-        ["node", "nodes", "scheduler", "controllers"].contains(parts[0])
+      guard parts.count == 2, Int(parts[1]) != nil, prefixes.contains(String(parts[0]))
       else { continue }
       findings.add(
         .duplicateName, "members[\(index)].name",

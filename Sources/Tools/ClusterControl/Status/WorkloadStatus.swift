@@ -1,3 +1,4 @@
+import Host
 import Reporting
 
 extension StatusReport {
@@ -13,7 +14,7 @@ extension StatusReport {
     }
 
     package var name: String
-    /// `scheduler` or `controller-manager`.
+    /// `scheduler`, `controller-manager` or `cloud-controller-manager`.
     package var role: String
     package var state: State
 
@@ -31,6 +32,10 @@ extension StatusReport {
     package var simulated: Bool
     /// The pods that are bound to it and have not finished.
     package var pods: Int
+    /// The name and version of its container runtime, such as `containerd://1.6.20`.
+    package var runtime: String?
+    /// Its InternalIP.
+    package var address: String?
 
     package init(name: String, ready: Bool, simulated: Bool, pods: Int) {
       self.name = name
@@ -57,7 +62,8 @@ extension StatusReport {
     var table = Table([("NODE", .left), ("STATE", .left), ("RUNTIME", .left), ("PODS", .right)])
     for node in ordered.prefix(Self.nodesShown) {
       table.add([
-        node.name, node.ready ? "ready" : "not ready", node.simulated ? "simulated" : "-", "\(node.pods)",
+        node.name, node.ready ? "ready" : "not ready",
+        node.simulated ? "simulated" : node.runtime?.escapingControlCharacters ?? "-", "\(node.pods)",
       ])
     }
     guard isCut else { return "\n\n" + table.text() }

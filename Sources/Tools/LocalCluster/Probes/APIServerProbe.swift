@@ -53,6 +53,12 @@ struct APIServerProbe: Sendable {
     return try JSONValue.parse(Array(response.text.utf8), limits: .stored)
   }
 
+  /// Throws unless what the path names is gone.
+  func delete(_ path: String, at address: Address) async throws {
+    let status = try await probe.send("DELETE", path, to: address).status
+    guard status == 200 || status == 404 else { throw CommandFailure("\(path): status \(status)") }
+  }
+
   func sample(_ address: Address, after before: APIServerSample? = nil) async -> Outcome {
     let ready: HTTPProbe.Response
     do {

@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 import TLS
 
-/// Sends GET requests that a paused or frozen server cannot hold up for long.
+/// Sends requests that a paused or frozen server cannot hold up for long.
 struct HTTPProbe: Sendable {
   struct Response: Sendable {
     var status: Int
@@ -21,8 +21,13 @@ struct HTTPProbe: Sendable {
   }
 
   func get(_ path: String, from address: Address) async throws -> Response {
+    try await send("GET", path, to: address)
+  }
+
+  func send(_ method: String, _ path: String, to address: Address) async throws -> Response {
     let request = WebClientRequest(
-      host: address.isWildcard ? "localhost" : address.host, port: address.port, secure: isSecure, path: path,
+      method: method, host: address.isWildcard ? "localhost" : address.host, port: address.port,
+      secure: isSecure, path: path,
       timeout: .seconds(1))
     return try await withThrowingTaskGroup(of: Response.self) { group in
       defer { group.cancelAll() }

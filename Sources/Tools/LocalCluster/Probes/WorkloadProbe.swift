@@ -8,6 +8,8 @@ struct WorkloadSample: Sendable {
   /// The instance that holds each role's Lease. A role whose Lease is missing or has expired has none.
   var leaders: [WorkloadLayout.Role: String] = [:]
   var nodes: [String: StatusReport.Node] = [:]
+  /// When each node last renewed its Lease.
+  var heartbeats: [String: Timestamp] = [:]
 }
 
 /// Reads Leases, nodes and pods from one API server.
@@ -17,25 +19,40 @@ struct WorkloadProbe {
 
   /// Asks the API servers in turn. Returns nil if none of them responds.
   static func sample(
-    _ probe: APIServerProbe, from addresses: [Address], countsPods: Bool, now: Timestamp
+    _ probe: APIServerProbe, from addresses: [Address], countsPods: Bool, readsHeartbeats: Bool = false,
+    now: Timestamp
   ) async -> WorkloadSample? {
     for address in addresses {
       let server = WorkloadProbe(probe: probe, address: address)
-      if let sample = try? await server.sample(countsPods: countsPods, now: now) { return sample }
+      if let sample = try? await server.sample(
+        countsPods: countsPods, readsHeartbeats: readsHeartbeats, now: now)
+      {
+        return sample
+      }
     }
     return nil
   }
 
-  private func sample(countsPods: Bool, now: Timestamp) async throws -> WorkloadSample {
+  private func sample(countsPods: Bool, readsHeartbeats: Bool, now: Timestamp) async throws -> WorkloadSample
+  {
     var sample = WorkloadSample()
     try await list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases") { lease in
       guard let role = WorkloadLayout.Role.allCases.first(where: { $0.lease == lease.name }) else { return }
       sample.leaders[role] = Self.holder(of: lease, now: now)
     }
     try await list("/api/v1/nodes") { node in
-      sample.nodes[node.name] = StatusReport.Node(
+      var row = StatusReport.Node(
         name: node.name, ready: node.holds("Ready"),
         simulated: node.labels["tern.dev/simulated"]?.string == "true", pods: 0)
+      row.runtime = node.optionalString(at: "status", "nodeInfo", "containerRuntimeVersion")
+      row.address = node.array(at: "status", "addresses").first { $0.string(at: "type") == "InternalIP" }?
+        .string(at: "address")
+      sample.nodes[node.name] = row
+    }
+    if readsHeartbeats {
+      try await list("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases") { lease in
+        sample.heartbeats[lease.name] = Timestamp(rfc3339: lease.string(at: "spec", "renewTime"))
+      }
     }
     guard countsPods else { return sample }
     try await list("/api/v1/pods") { pod in

@@ -5,6 +5,7 @@ import EtcdClient
 import Glibc
 import Host
 import KubeObject
+import LocalNodes
 package import NIOCore
 
 /// `tern status` for a cluster whose configuration is on this machine.
@@ -15,14 +16,18 @@ package enum ClusterStatus {
     let endpoints = configuration.members.map { Endpoint(host: $0.client.host, port: $0.client.port) }
     var report = StatusReport(await ClusterSurvey.take(endpoints: endpoints, timeout: timeout))
     let directory = cluster.dataDirectory(of: configuration)
-    guard let addresses = configuration.kubernetes?.replicas,
+    guard let api = configuration.kubernetes,
       let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"))
     else { return report }
     defer { probe.close() }
+    let host = NodeHost(dataDirectory: directory)
+    let plan = host.isActive ? try host.savedPlan() : nil
+    let addresses = APIServerLayout(api, plan: plan).listening
     report.apiServers = await apiServers(at: addresses, probe)
     if configuration.nodes != nil {
       let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .current)
-      report.components = components(in: directory, sample)
+      report.components = components(
+        WorkloadLayout.Role.all(withRealNodes: plan != nil), in: directory, sample)
       // The shorter name first, so that node-2 comes before node-10.
       report.nodes = sample?.nodes.values.sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
     }
@@ -40,9 +45,10 @@ package enum ClusterStatus {
     }
   }
 
-  private static func components(in directory: String, _ sample: WorkloadSample?) -> [StatusReport.Component]
-  {
-    WorkloadLayout.Role.allCases.flatMap { role in
+  private static func components(
+    _ roles: [WorkloadLayout.Role], in directory: String, _ sample: WorkloadSample?
+  ) -> [StatusReport.Component] {
+    roles.flatMap { role in
       role.instances.map { name in
         var state = StatusReport.Component.State.unknown
         if let sample { state = sample.leaders[role] == name ? .active : .standby }

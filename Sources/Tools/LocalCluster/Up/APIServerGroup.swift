@@ -2,11 +2,14 @@ import APIServer
 import ClusterControl
 import Configuration
 import Host
+import KubeObject
+import LocalNodes
 import Synchronization
 
 /// The API servers of `tern up` and their load balancer: the processes, and their latest samples.
 final class APIServerGroup: Sendable {
   private let configuration: KubernetesConfiguration
+  let layout: APIServerLayout
   private let credentials: ClusterCredentials
   /// The API servers, followed by the load balancer.
   let servers: [LocalServer]
@@ -14,46 +17,56 @@ final class APIServerGroup: Sendable {
   private let outcomes: Mutex<[APIServerProbe.Outcome]>
 
   /// Makes keys, certificates and the kubeconfig where they are missing.
+  /// - Parameter services: The range of Services, if it is not the API servers' default.
   init(
     _ configuration: KubernetesConfiguration, stores: [MemberConfiguration], evictionDelay: Duration?,
-    directory: String
+    runtime: NodeRuntime, services: CIDR?, directory: String
   ) throws {
     self.configuration = configuration
+    let layout = APIServerLayout(configuration, plan: runtime.plan)
+    self.layout = layout
     let credentials = ClusterCredentials(directory: directory + "/kubernetes")
     self.credentials = credentials
     try Directories.create(credentials.directory)
     let endpoints = stores.map { "\($0.clientURL)" }.joined(separator: ",")
     var options = APIServerOptions(stores: [])
+    if let services { options.serviceRanges = [services.text] }
     do {
       let warnings = try options.use(
         credentials, server: "https://\(configuration.address)",
-        hosts: [configuration.address.host] + configuration.replicas.map(\.host))
+        hosts: [configuration.address.host] + layout.advertised.map(\.host))
       for warning in warnings { StandardError.print("warning: \(warning)") }
       firstProbe = try APIServerProbe(credentials: credentials)
     } catch {
       throw CommandFailure("cannot set up the API servers' certificates and keys: \(error)")
     }
-    let tolerations = ["not-ready", "unreachable"].flatMap { taint in
+    var shared = ["not-ready", "unreachable"].flatMap { taint in
       evictionDelay.map { ["--default-\(taint)-toleration-seconds", "\($0.components.seconds)"] } ?? []
     }
-    var processes = configuration.replicas.enumerated().map { index, address in
+    if let services { shared += ["--service-cluster-ip-range", services.text] }
+    if runtime.plan != nil {
+      shared += ["--authorize-node-components", "--enable-resource-metrics"]
+      if credentials.canSign { shared += ["--kubelet-certificate-authority", credentials.caFile] }
+    }
+    var processes = layout.listening.enumerated().map { index, address in
       let name = "apiserver-\(index + 1)"
       return ServerProcess(
         name: name, directory: "\(directory)/\(name)",
         arguments: [
           "apiserver", "--etcd-servers", endpoints, "--bind-address", address.host, "--secure-port",
-          "\(address.port)", "--advertise-address", address.host, "--cert-dir", credentials.directory,
+          "\(address.port)", "--advertise-address", layout.advertised[index].host, "--cert-dir",
+          credentials.directory,
           "--control-plane-endpoint", "\(configuration.address)", "--claim", "\(directory)/\(name)",
-        ] + tolerations)
+        ] + shared)
     }
     processes.append(
       ServerProcess(
         name: "balancer", directory: "\(directory)/balancer",
         arguments: [
           "balance", "--listen", "\(configuration.address)", "--servers",
-          configuration.replicas.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
+          layout.listening.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
         ]))
-    servers = zip(processes, configuration.replicas + [configuration.address]).map {
+    servers = zip(processes, layout.listening + [configuration.address]).map {
       LocalServer($0, addresses: [$1])
     }
     outcomes = Mutex(Array(repeating: APIServerProbe.Outcome(), count: configuration.replicas.count))
@@ -86,7 +99,7 @@ final class APIServerGroup: Sendable {
           probe.close()
           probe = renewed
         }
-        for (index, address) in configuration.replicas.enumerated() {
+        for (index, address) in layout.listening.enumerated() {
           let outcome = await probe.sample(address, after: outcomes.withLock { $0[index].sample })
           outcomes.withLock { $0[index] = outcome }
         }

@@ -2,6 +2,8 @@ package import ClusterControl
 import Configuration
 import Glibc
 import Host
+import KubeObject
+import LocalNodes
 
 /// `tern up`: starts those servers of a cluster that are not running, as child processes.
 package enum ClusterStartup {
@@ -11,6 +13,27 @@ package enum ClusterStartup {
     Signals.ignoreBrokenPipes()
     let configuration = try cluster.load()
     let parent = cluster.dataDirectory(of: configuration)
+    try Directories.create(parent)
+    let file = try UpStateFile(in: parent)
+    let host = NodeHost(dataDirectory: parent)
+    let wasActive = host.isActive
+    let session: UpSession
+    do {
+      session = try prepare(cluster, configuration, on: host, file: file, detach: detach, restart: restart)
+    } catch {
+      if !wasActive, host.isActive { try? host.removeAll() }
+      throw error
+    }
+    guard session.run() else { throw CommandFailure() }
+    if detach, restart { try startSupervisor(cluster, file, log: parent + "/up.log") }
+  }
+
+  /// Creates the directories, credentials and network that the servers need, and starts none of them.
+  private static func prepare(
+    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost, file: UpStateFile,
+    detach: Bool, restart: Bool
+  ) throws -> UpSession {
+    let parent = cluster.dataDirectory(of: configuration)
     var servers = try configuration.members.map { member in
       let directory = cluster.dataDirectory(of: member, in: configuration)
       try Directories.create(directory)
@@ -18,17 +41,17 @@ package enum ClusterStartup {
         ServerProcess(name: member.name, directory: Directories.absolute(directory)),
         addresses: [member.client, member.peer, member.metrics])
     }
-    try Directories.create(parent)
-    let file = try UpStateFile(in: parent)
+    let runtime = try NodeRuntime.prepare(configuration, on: host)
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(
         kubernetes, stores: configuration.members, evictionDelay: configuration.nodes?.evictionDelay,
-        directory: Directories.absolute(parent))
+        runtime: runtime, services: try host.savedPlan()?.services, directory: host.directory)
     }
     servers += apiServers?.servers ?? []
     var workloads: WorkloadGroup?
-    if let nodes = configuration.nodes, let api = configuration.kubernetes {
-      workloads = try WorkloadGroup(nodes, api: api, directory: Directories.absolute(parent))
+    if let nodes = configuration.nodes, let api = configuration.kubernetes, let layout = apiServers?.layout {
+      workloads = try WorkloadGroup(
+        nodes, runtime: runtime, api: api.address, apiServers: layout, directory: host.directory)
     }
     servers += workloads?.servers ?? []
     try adoptRunning(&servers)
@@ -38,12 +61,10 @@ package enum ClusterStartup {
           + "Stop it with `tern down`, or choose another directory with --data-dir.", status: .busy)
     }
     for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
-    let session = UpSession(
+    return UpSession(
       configuration: configuration, servers: servers, apiServers: apiServers, workloads: workloads,
       startArguments: cluster.arguments,
-      file: file, isDetached: detach, restarts: restart && !detach)
-    guard session.run() else { throw CommandFailure() }
-    if detach, restart { try startSupervisor(cluster, file, log: parent + "/up.log") }
+      host: host, file: file, isDetached: detach, restarts: restart && !detach)
   }
 
   private static func adoptRunning(_ servers: inout [LocalServer]) throws(CommandFailure) {

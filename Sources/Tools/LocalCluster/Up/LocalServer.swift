@@ -10,6 +10,8 @@ struct LocalServer: Sendable {
   var backoff = RestartBackoff()
   /// The least time for which `--restart` leaves it down after a kill.
   var downtimeAfterKill = Duration.zero
+  /// The process of a real node is not what runs in the node, so SIGSTOP to it would pause nothing.
+  var canPause = true
   /// The process that was seen to listen on all of the addresses or, without any, to hold its directory.
   private var listener: Int32?
 

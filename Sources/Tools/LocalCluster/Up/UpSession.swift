@@ -2,6 +2,7 @@ import ClusterControl
 import Configuration
 import Glibc
 import Host
+import LocalNodes
 
 /// One run of `tern up`: a loop on one thread that owns the processes, takes signals and keys, and shows
 /// what it sees four times a second. The members come first in `servers`, then the API servers, then their
@@ -16,6 +17,7 @@ final class UpSession {
   private let firstClient: Int
   private let pollers: [MemberPoller]
   private let startArguments: [String]
+  private let host: NodeHost
   private let file: UpStateFile
   private let isDetached: Bool
   /// Whether servers that exit are started again.
@@ -40,7 +42,8 @@ final class UpSession {
 
   init(
     configuration: ClusterConfiguration, servers: [LocalServer], apiServers: APIServerGroup?,
-    workloads: WorkloadGroup?, startArguments: [String], file: UpStateFile, isDetached: Bool, restarts: Bool
+    workloads: WorkloadGroup?, startArguments: [String], host: NodeHost, file: UpStateFile, isDetached: Bool,
+    restarts: Bool
   ) {
     self.configuration = configuration
     self.servers = servers
@@ -49,6 +52,7 @@ final class UpSession {
     self.workloads = workloads
     firstClient = servers.count - (workloads?.servers.count ?? 0)
     self.startArguments = startArguments
+    self.host = host
     self.file = file
     self.restarts = restarts
     self.isDetached = isDetached
@@ -116,7 +120,9 @@ final class UpSession {
       (state: $0.process.state, sample: $0.isListening ? $1.sample : nil)
     }
     for event in overview.observe(looks) { note(event) }
-    if !deferred.isEmpty, apiServers?.hasReadyServer == true, servers[firstClient - 1].isListening {
+    if !deferred.isEmpty, apiServers?.hasReadyServer == true, servers[firstClient - 1].isListening,
+      workloads?.canStart == true
+    {
       for index in deferred where servers[index].process.state == .notStarted && !start(index) {
         failedClient = servers[index].name
       }
@@ -205,6 +211,8 @@ final class UpSession {
 
   private func pauseOrResume(_ index: Int) {
     switch servers[index].process.state {
+    case .running where !servers[index].canPause:
+      note("\(servers[index].name) is a real node, which can be killed or restarted, but not paused")
     case .running:
       servers[index].process.pause()
       note("\(servers[index].name) paused")
@@ -266,7 +274,15 @@ final class UpSession {
       for index in stopping { servers[index].process.kill() }
     }
     let left = servers.filter(\.isRunning).map(\.name)
-    if left.isEmpty { file.remove() }
+    if left.isEmpty {
+      do {
+        try host.removeAll()
+      } catch {
+        isClean = false
+        StandardError.print("tern up: \(error)")
+      }
+      file.remove()
+    }
     if isClean {
       StandardOutput.print(left.isEmpty ? "all stopped" : "still running: \(left.joined(separator: ", "))")
     }

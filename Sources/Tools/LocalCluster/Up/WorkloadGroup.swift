@@ -4,6 +4,7 @@ import Configuration
 import Glibc
 import Host
 import KubeObject
+import LocalNodes
 import Synchronization
 
 /// The schedulers, controller managers and nodes of `tern up`: the processes, and what the API says of them.
@@ -12,84 +13,62 @@ final class WorkloadGroup: Sendable {
   let servers: [LocalServer]
   private let nodes: NodeConfiguration
   private let layout: WorkloadLayout
+  private let runtime: NodeRuntime
   private let apiServers: [Address]
   private let credentials: ClusterCredentials
+  private let startTime = Timestamp.current
   private let newest = Mutex<WorkloadSample?>(nil)
 
-  /// Creates the components' kubeconfigs where they are missing. The CA must exist.
-  init(_ nodes: NodeConfiguration, api: KubernetesConfiguration, directory: String) throws {
+  /// Creates the components' and the nodes' credentials where they are missing. The CA must exist.
+  init(
+    _ nodes: NodeConfiguration, runtime: NodeRuntime, api: Address, apiServers: APIServerLayout,
+    directory: String
+  ) throws {
     self.nodes = nodes
-    layout = WorkloadLayout(nodes)
-    apiServers = api.replicas
-    let credentials = ClusterCredentials(directory: directory + "/kubernetes")
-    self.credentials = credentials
-    func kubeconfig(_ name: String, user: String, groups: [String] = []) throws -> [String] {
-      do {
-        let client = try credentials.ensureClient(
-          name, user: user, groups: groups, server: "https://\(api.address)", now: Timestamp.current.seconds)
-        for warning in client.warnings { StandardError.print("warning: \(warning)") }
-        return ["--kubeconfig", client.kubeconfigFile]
-      } catch {
-        throw CommandFailure("cannot set up the credentials of \(user): \(error)")
-      }
+    self.runtime = runtime
+    layout = WorkloadLayout(nodes, withRealNodes: runtime.plan != nil)
+    self.apiServers = apiServers.listening
+    credentials = ClusterCredentials(directory: directory + "/kubernetes")
+    let factory = WorkloadServers(nodes: nodes, api: api, credentials: credentials, directory: directory)
+    let components = try layout.roles.flatMap { try factory.instances(of: $0, plan: runtime.plan) }
+    switch runtime {
+    case .simulated:
+      servers = try components + factory.simulatedNodes(layout.nodeProcesses)
+    case .containerd(let host, let plan):
+      servers = try components + factory.realNodes(on: host, plan: plan, apiServers: apiServers.advertised)
     }
-    func server(_ name: String, _ arguments: [String]) -> LocalServer {
-      let home = "\(directory)/\(name)"
-      return LocalServer(
-        ServerProcess(name: name, directory: home, arguments: arguments + ["--claim", home]), addresses: [])
-    }
-    var servers: [LocalServer] = []
-    for role in WorkloadLayout.Role.allCases {
-      var arguments = try [role.rawValue, "--secure-port", "0"] + kubeconfig(role.rawValue, user: role.user)
-      if role == .controllerManager { arguments += Self.controllerArguments(credentials) }
-      servers += role.instances.map { server($0, arguments + ["--instance-name", $0]) }
-    }
-    // One process speaks for many nodes and provisions volumes, which no node's own identity may do.
-    let identity = try kubeconfig("simulated-nodes", user: "tern:simulated-nodes", groups: ["system:masters"])
-    for process in layout.nodeProcesses {
-      let arguments = [
-        "node", "--simulated", "\(process.numbers.count)", "--name-prefix", WorkloadLayout.nodePrefix,
-        "--first-index", "\(process.numbers.lowerBound)", "--lease-duration",
-        "\(nodes.leaseDuration.components.seconds)s",
-      ]
-      var node = server(process.name, arguments + identity)
-      // A node that came back at once would never be seen to fail.
-      node.downtimeAfterKill = nodes.leaseDuration + nodes.evictionDelay + .seconds(10)
-      servers.append(node)
-    }
-    self.servers = servers
   }
 
-  private static func controllerArguments(_ credentials: ClusterCredentials) -> [String] {
-    let arguments = [
-      "--use-service-account-credentials=true", "--root-ca-file", credentials.caFile,
-      "--service-account-private-key-file", credentials.accountKeyFile, "--allocate-node-cidrs=true",
-      "--cluster-cidr", WorkloadLayout.podRange,
-      // At upstream's rate, the pods of a second dead node would wait up to 10 s longer than `eviction-delay`.
-      "--node-eviction-rate", "1",
-    ]
-    // The key of an external CA is kept elsewhere.
-    guard access(credentials.caKeyFile, F_OK) == 0 else { return arguments }
-    return arguments + [
-      "--cluster-signing-cert-file", credentials.caFile, "--cluster-signing-key-file", credentials.caKeyFile,
-    ]
-  }
+  /// Real nodes start only when the simulated ones of an earlier run, which have the same names, are gone.
+  var canStart: Bool { runtime.plan == nil || access(credentials.simulatedNodesFile, F_OK) != 0 }
 
   /// The roles without an active instance, and the processes whose nodes are not all ready.
   var unready: [String] {
     let sample = newest.withLock { $0 }
-    return WorkloadLayout.Role.allCases.filter { sample?.leaders[$0] == nil }.map(\.rawValue)
-      + layout.nodeProcesses.filter { !$0.nodeNames.allSatisfy { sample?.nodes[$0]?.ready == true } }.map(
-        \.name)
+    func isReady(_ node: String) -> Bool {
+      // A real node takes a while to boot, and until then its status is that of the last run.
+      let isHeard = runtime.plan == nil || sample?.heartbeats[node].map { $0 > startTime } == true
+      return isHeard && sample?.nodes[node]?.ready == true
+    }
+    return layout.roles.filter { sample?.leaders[$0] == nil }.map(\.rawValue)
+      + layout.nodeProcesses.filter { !$0.nodeNames.allSatisfy(isReady) }.map(\.name)
   }
 
   var welcome: [String] {
     guard nodes.count > 0 else { return [] }
-    let subject = nodes.count == 1 ? "1 simulated node is" : "\(nodes.count) simulated nodes are"
-    return [
-      "\(subject) ready; pods go through their life cycle there, but no container runs",
-      "try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide",
-    ]
+    switch runtime {
+    case .simulated(let reason):
+      let subject = nodes.count == 1 ? "1 simulated node is" : "\(nodes.count) simulated nodes are"
+      return ["\(subject) ready; pods go through their life cycle there, but no container runs"]
+        + (reason.map { ["the nodes are simulated because \($0)"] } ?? [])
+        + ["try: kubectl create deployment web --image=nginx --replicas=3; kubectl get pods -o wide"]
+    case .containerd(_, let plan):
+      let subject = nodes.count == 1 ? "1 node is" : "\(nodes.count) nodes are"
+      return [
+        "\(subject) ready in \(plan.nodes.text); pods are in \(plan.pods.text), Services in \(plan.services.text)",
+        "try: kubectl create deployment web --image=localhost/tern-demo --replicas=3",
+      ]
+    }
   }
 
   /// Samples twice a second until the task is cancelled, and less often where a sample takes long. Without
@@ -105,8 +84,10 @@ final class WorkloadGroup: Sendable {
         }
         let began = ContinuousClock.now
         if let probe {
+          if !canStart { await removeSimulatedNodes(probe) }
           let sample = await WorkloadProbe.sample(
-            probe, from: apiServers, countsPods: forLiveView, now: .current)
+            probe, from: apiServers, countsPods: forLiveView, readsHeartbeats: runtime.plan != nil,
+            now: .current)
           newest.withLock { $0 = sample }
         }
         let hasResponded = newest.withLock { $0 != nil }
@@ -116,9 +97,21 @@ final class WorkloadGroup: Sendable {
     }
   }
 
+  private func removeSimulatedNodes(_ probe: APIServerProbe) async {
+    for address in apiServers where !canStart {
+      do {
+        try await probe.delete("/api/v1/nodes?labelSelector=tern.dev%2Fsimulated%3Dtrue", at: address)
+        try await probe.delete("/apis/storage.k8s.io/v1/storageclasses/simulated", at: address)
+        unlink(credentials.simulatedNodesFile)
+      } catch {
+        continue
+      }
+    }
+  }
+
   func rows(_ servers: ArraySlice<LocalServer>) -> [ServerRow] {
     let sample = newest.withLock { $0 }
-    let roles = WorkloadLayout.Role.allCases.flatMap { role in role.instances.map { _ in role } }
+    let roles = layout.roles.flatMap { role in role.instances.map { _ in role } }
     let components = zip(servers, roles).map { server, role in
       var row = ServerRow(
         name: server.name, address: "", process: server.process.state, isReady: sample != nil)
@@ -131,7 +124,8 @@ final class WorkloadGroup: Sendable {
         let ready = nodes.count(where: \.ready)
         let pods = nodes.reduce(0) { $0 + $1.pods }
         let count = process.numbers.count
-        let what = count == 1 ? "simulated" : "\(ready) of \(count) simulated nodes ready"
+        let single = runtime.plan?.node(process.numbers.lowerBound).text ?? "simulated"
+        let what = count == 1 ? single : "\(ready) of \(count) simulated nodes ready"
         return ServerRow(
           name: server.name, address: sample == nil ? "" : "\(what), \(pods) \(pods == 1 ? "pod" : "pods")",
           process: server.process.state, isReady: ready == count)

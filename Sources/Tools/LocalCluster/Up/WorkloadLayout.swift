@@ -6,11 +6,23 @@ struct WorkloadLayout: Sendable {
   enum Role: String, CaseIterable, Sendable {
     case scheduler
     case controllerManager = "controller-manager"
+    case cloudControllerManager = "cloud-controller-manager"
+
+    static func all(withRealNodes: Bool) -> [Role] {
+      withRealNodes ? allCases : [.scheduler, .controllerManager]
+    }
 
     /// The name of its Lease in kube-system.
-    var lease: String { "kube-" + rawValue }
-    var user: String { "system:kube-" + rawValue }
-    var instances: [String] { (1...2).map { self == .scheduler ? "scheduler-\($0)" : "controllers-\($0)" } }
+    var lease: String { self == .cloudControllerManager ? rawValue : "kube-" + rawValue }
+    var user: String { "system:" + lease }
+
+    var instances: [String] {
+      switch self {
+      case .scheduler: ["scheduler-1", "scheduler-2"]
+      case .controllerManager: ["controllers-1", "controllers-2"]
+      case .cloudControllerManager: ["cloud-1", "cloud-2"]
+      }
+    }
   }
 
   /// One process, which runs the nodes with these numbers.
@@ -28,10 +40,12 @@ struct WorkloadLayout: Sendable {
   /// A process with several nodes has to watch all pods, so there are only a few of them.
   private static let groups = 4
 
+  let roles: [Role]
   let nodeProcesses: [NodeProcess]
 
-  init(_ nodes: NodeConfiguration) {
-    guard nodes.count > Self.mostSingleNodes else {
+  init(_ nodes: NodeConfiguration, withRealNodes: Bool = false) {
+    roles = Role.all(withRealNodes: withRealNodes)
+    guard !withRealNodes, nodes.count > Self.mostSingleNodes else {
       nodeProcesses = (0..<nodes.count).map { index in
         NodeProcess(name: "\(Self.nodePrefix)\(index + 1)", numbers: (index + 1)...(index + 1))
       }

@@ -1,0 +1,30 @@
+import Configuration
+import KubeObject
+import LocalNodes
+
+/// Where the API servers of `tern up` listen, and where nodes and pods reach them.
+struct APIServerLayout: Sendable {
+  private(set) var listening: [Address]
+  private(set) var advertised: [Address]
+
+  /// Real nodes cannot reach this machine's loopback interface, so servers that are configured there move to the
+  /// bridge. Each has its own address, and all have one port, as the Service `kubernetes` expects.
+  init(_ api: KubernetesConfiguration, plan: AddressPlan?) {
+    (listening, advertised) = (api.replicas, api.replicas)
+    guard let plan else { return }
+    let port = api.replicas.first(where: Self.isLoopback)?.port
+    for (index, replica) in api.replicas.enumerated().prefix(AddressPlan.mostAPIServers) {
+      let host = plan.apiServer(index).text
+      if let port, Self.isLoopback(replica) {
+        listening[index] = Address(host: host, port: port)
+        advertised[index] = listening[index]
+      } else if replica.isWildcard {
+        advertised[index] = Address(host: host, port: replica.port)
+      }
+    }
+  }
+
+  private static func isLoopback(_ address: Address) -> Bool {
+    address.host == "localhost" || IPAddress(address.host)?.isLoopback == true
+  }
+}

@@ -1,0 +1,66 @@
+import APIServer
+import Configuration
+import Glibc
+import Host
+import LocalNodes
+
+/// What the nodes of one `tern up` are.
+enum NodeRuntime: Sendable {
+  /// `reason` says why `runtime = "auto"` has chosen this.
+  case simulated(reason: String?)
+  case containerd(NodeHost, AddressPlan)
+
+  /// Whoever raises the example's count further wants a large cluster, not a container runtime for each node.
+  private static let mostAutomaticNodes = 16
+
+  var plan: AddressPlan? { if case .containerd(_, let plan) = self { plan } else { nil } }
+
+  /// Chooses the runtime and, for real nodes, creates their network.
+  static func prepare(_ configuration: ClusterConfiguration, on host: NodeHost) throws(CommandFailure)
+    -> NodeRuntime
+  {
+    let credentials = ClusterCredentials(directory: host.directory + "/kubernetes")
+    let isRunningWithout = !host.isActive && DirectoryLock.holder(of: host.directory + "/apiserver-1") != nil
+    let change = CommandFailure(
+      "nodes.runtime cannot change while the cluster runs. Stop it with `tern down` first.", status: .busy)
+    guard let nodes = configuration.nodes, let api = configuration.kubernetes, nodes.runtime != .simulated
+    else {
+      guard !host.isActive else { throw change }
+      return .simulated(reason: nil)
+    }
+    if nodes.runtime == .auto, !host.isActive {
+      if nodes.count > mostAutomaticNodes {
+        return .simulated(reason: "more than \(mostAutomaticNodes) real nodes need runtime = \"containerd\"")
+      }
+      if let reason = obstacle(api, on: host) { return .simulated(reason: reason) }
+      // Pods that have only been simulated should not begin to run unasked.
+      let wasNeverReal = try host.savedPlan() == nil
+      if isRunningWithout || (wasNeverReal && access(credentials.simulatedNodesFile, F_OK) == 0) {
+        return .simulated(
+          reason: "this data directory has had simulated nodes; runtime = \"containerd\" replaces them")
+      }
+    } else if let reason = obstacle(api, on: host) {
+      throw CommandFailure(
+        "cannot start the nodes: \(reason). With runtime = \"simulated\" they need none of that.")
+    }
+    guard !isRunningWithout else { throw change }
+    return .containerd(
+      host,
+      try host.createNetwork(
+        nodes, apiServers: api.replicas.count, hasServices: access(credentials.accountKeyFile, F_OK) == 0))
+  }
+
+  private static func obstacle(_ api: KubernetesConfiguration, on host: NodeHost) -> String? {
+    guard api.replicas.count <= AddressPlan.mostAPIServers else {
+      return "real nodes need a cluster of at most \(AddressPlan.mostAPIServers) API servers"
+    }
+    return host.obstacle()
+  }
+}
+
+extension ClusterCredentials {
+  static let simulatedNodesName = "simulated-nodes"
+
+  /// It exists from a start of simulated nodes until real ones have replaced them.
+  var simulatedNodesFile: String { "\(directory)/\(Self.simulatedNodesName).conf" }
+}

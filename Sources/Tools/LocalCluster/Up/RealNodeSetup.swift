@@ -1,0 +1,66 @@
+import APIServer
+import Configuration
+import Glibc
+import Host
+import KubeObject
+import LocalNodes
+import PKI
+
+/// The credentials and the command line of a real node.
+struct RealNodeSetup {
+  let node: LocalNode
+  let plan: AddressPlan
+  let credentials: ClusterCredentials
+
+  private static let certificateLifetime: Int64 = 365 * 86400
+
+  /// Copies the node's kubeconfig and the CA into its directory, and issues its serving certificate.
+  func writeCredentials(kubeconfig: String) throws {
+    let directory = node.kubernetesDirectory
+    try Directories.create(directory)
+    let bundle = try SmallFile.read(credentials.caFile)
+    try SmallFile.replace(directory + "/ca.crt", with: bundle)
+    try SmallFile.replace(directory + "/kubelet.conf", with: try SmallFile.read(kubeconfig), mode: 0o600)
+    guard credentials.canSign else { return }
+    let caKey = try PrivateKey(pem: try SmallFile.read(credentials.caKeyFile))
+    guard let issuer = try Certificate.all(pem: bundle).last(where: { $0.matches(key: caKey) }) else {
+      throw CommandFailure("\(credentials.caKeyFile) is not the key of \(credentials.caFile)")
+    }
+    // The key stays, so that a running kubelet never reads a mismatched pair.
+    let keyFile = directory + "/kubelet.key"
+    let key =
+      try SmallFile.readIfPresent(keyFile).map { try PrivateKey(pem: $0) } ?? PrivateKey.generateP256()
+    try SmallFile.replace(keyFile, with: Array(key.pem.utf8), mode: 0o600)
+    let now = Timestamp.current.seconds
+    let template = CertificateTemplate(
+      subject: DistinguishedName(commonName: "system:node:" + node.name, organizations: ["system:nodes"]),
+      alternativeNames: AlternativeNames(dns: [node.name], addresses: [plan.node(node.number).bytes]),
+      notBefore: now - 300, notAfter: now + Self.certificateLifetime, forServer: true, forClient: false)
+    let certificate = try CertificateAuthority(certificate: issuer, key: caKey).issue(
+      template, for: key.publicKey)
+    try SmallFile.replace(directory + "/kubelet.crt", with: Array(certificate.pem.utf8))
+  }
+
+  /// The arguments of `tern` in the node.
+  func arguments(leaseDuration: Duration) -> [String] {
+    let files = LocalNode.kubernetesMountPoint
+    var kubelet = [
+      "--pod-manifest-path=\(files)/manifests", "--node-lease-duration=\(leaseDuration.components.seconds)s",
+    ]
+    if credentials.canSign {
+      kubelet += ["--tls-cert-file=\(files)/kubelet.crt", "--tls-private-key-file=\(files)/kubelet.key"]
+    }
+    return [
+      "node", "--kubeconfig", files + "/kubelet.conf", "--client-ca-file", files + "/ca.crt",
+      "--hostname-override",
+      node.name, "--node-ip", plan.node(node.number).text, "--cluster-dns", plan.clusterDNS.text,
+      "--cluster-cidr",
+      plan.pods.text,
+    ] + kubelet.map { "--kubelet-arg=" + $0 }
+  }
+}
+
+extension ClusterCredentials {
+  /// The key of an external CA is kept elsewhere.
+  var canSign: Bool { access(caKeyFile, F_OK) == 0 }
+}

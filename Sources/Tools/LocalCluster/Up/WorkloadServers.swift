@@ -1,0 +1,112 @@
+import APIServer
+import ClusterControl
+import Configuration
+import Host
+import KubeObject
+import LocalNodes
+
+/// Makes the command lines and credentials of the servers in a `WorkloadGroup`.
+struct WorkloadServers {
+  let nodes: NodeConfiguration
+  /// The address of the API servers' load balancer.
+  let api: Address
+  let credentials: ClusterCredentials
+  let directory: String
+
+  func instances(of role: WorkloadLayout.Role, plan: AddressPlan?) throws -> [LocalServer] {
+    var arguments = [
+      role.rawValue, "--secure-port", "0", "--kubeconfig", try kubeconfig(role.rawValue, user: role.user),
+    ]
+    switch role {
+    case .scheduler: break
+    case .controllerManager: arguments += controllerArguments(plan)
+    case .cloudControllerManager:
+      arguments += plan.map { ["--load-balancer-pool", $0.loadBalancers.text] } ?? []
+    }
+    return role.instances.map {
+      server($0, arguments + ["--instance-name", $0, "--claim", "\(directory)/\($0)"])
+    }
+  }
+
+  func simulatedNodes(_ processes: [WorkloadLayout.NodeProcess]) throws -> [LocalServer] {
+    // One process speaks for many nodes and provisions volumes, which no node's own identity may do.
+    let identity = try kubeconfig(
+      ClusterCredentials.simulatedNodesName, user: "tern:simulated-nodes", groups: ["system:masters"])
+    return processes.map { process in
+      nodeServer(
+        process.name,
+        [
+          "node", "--simulated", "\(process.numbers.count)", "--name-prefix", WorkloadLayout.nodePrefix,
+          "--first-index", "\(process.numbers.lowerBound)", "--lease-duration",
+          "\(nodes.leaseDuration.components.seconds)s", "--kubeconfig", identity, "--claim",
+          "\(directory)/\(process.name)",
+        ])
+    }
+  }
+
+  func realNodes(on host: NodeHost, plan: AddressPlan, apiServers: [Address]) throws -> [LocalServer] {
+    try (0..<nodes.count).map { index in
+      let node = host.node(index + 1)
+      let setup = RealNodeSetup(node: node, plan: plan, credentials: credentials)
+      let identity = try kubeconfig(
+        node.name, user: "system:node:" + node.name, groups: ["system:nodes"], server: LocalNode.apiAddress)
+      do {
+        try setup.writeCredentials(kubeconfig: identity)
+      } catch {
+        throw CommandFailure("cannot set up the credentials of \(node.name): \(error)")
+      }
+      var server = nodeServer(
+        node.name,
+        [
+          "node-machine", "--data-dir", host.directory, "--number", "\(node.number)", "--api-servers",
+          apiServers.map { "\($0)" }.joined(separator: ","), "--",
+        ] + setup.arguments(leaseDuration: nodes.leaseDuration))
+      server.canPause = false
+      return server
+    }
+  }
+
+  private func controllerArguments(_ plan: AddressPlan?) -> [String] {
+    var arguments = [
+      "--use-service-account-credentials=true", "--root-ca-file", credentials.caFile,
+      "--service-account-private-key-file", credentials.accountKeyFile, "--allocate-node-cidrs=true",
+      "--cluster-cidr", plan?.pods.text ?? WorkloadLayout.podRange,
+      // At upstream's rate, the pods of a second dead node would wait up to 10 s longer than `eviction-delay`.
+      "--node-eviction-rate", "1",
+    ]
+    if let plan { arguments += ["--cluster-dns", plan.clusterDNS.text, "--enable-local-path-provisioner"] }
+    if credentials.canSign {
+      arguments += [
+        "--cluster-signing-cert-file", credentials.caFile, "--cluster-signing-key-file",
+        credentials.caKeyFile,
+      ]
+    }
+    return arguments
+  }
+
+  private func kubeconfig(_ name: String, user: String, groups: [String] = [], server: String? = nil) throws
+    -> String
+  {
+    do {
+      let client = try credentials.ensureClient(
+        name, user: user, groups: groups, server: "https://" + (server ?? "\(api)"),
+        now: Timestamp.current.seconds)
+      for warning in client.warnings { StandardError.print("warning: \(warning)") }
+      return client.kubeconfigFile
+    } catch {
+      throw CommandFailure("cannot set up the credentials of \(user): \(error)")
+    }
+  }
+
+  private func server(_ name: String, _ arguments: [String]) -> LocalServer {
+    LocalServer(
+      ServerProcess(name: name, directory: "\(directory)/\(name)", arguments: arguments), addresses: [])
+  }
+
+  private func nodeServer(_ name: String, _ arguments: [String]) -> LocalServer {
+    var node = server(name, arguments)
+    // A node that came back at once would never be seen to fail.
+    node.downtimeAfterKill = nodes.leaseDuration + nodes.evictionDelay + .seconds(10)
+    return node
+  }
+}

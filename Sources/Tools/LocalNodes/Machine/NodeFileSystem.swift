@@ -1,0 +1,116 @@
+import CLinux
+import Glibc
+import Host
+import KubeObject
+import PKI
+
+/// The mounts of a node. It sees the machine's files, but has its own /etc, /proc, /run, /sys, /var/lib and
+/// /var/log, so that every program's default paths work.
+struct NodeFileSystem {
+  /// Where the node's directory is in the node. The mounts may hide its path on the machine.
+  static let nodeDirectory = "/run/tern/machine"
+
+  let node: LocalNode
+  let address: IPAddress
+
+  func mount() throws(CommandFailure) {
+    let hierarchies = CgroupHierarchy.mounted
+    let resolver = ResolverConfiguration.ofThisMachine
+    let cniDirectory = Directories.absolute(NodePrograms.cniDirectory ?? "/opt/cni/bin")
+    // Nothing that is mounted from here on may reach the machine.
+    try mount("none", at: "/", flags: MS_REC | MS_SLAVE)
+    try check(chdir(node.directory), "enter \(node.directory)")
+    for (type, path) in [("proc", "/proc"), ("sysfs", "/sys")] {
+      umount2(path, Int32(MNT_DETACH))
+      try mount(type, at: path, flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+    }
+    try mountCgroups(hierarchies)
+    try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
+    try bind(".", at: Self.nodeDirectory)
+    try mountOverlay(of: "/etc", at: "/etc", workingIn: "/run/tern/etc")
+    try bind("lib", at: "/var/lib")
+    try bind("log", at: "/var/log")
+    try bind("cni", at: "/etc/cni/net.d")
+    try bind("kubernetes", at: LocalNode.kubernetesMountPoint)
+    try check(chdir("/"), "enter /")
+    let containerd = ContainerdConfiguration(cniDirectory: cniDirectory, snapshotter: snapshotter())
+    // `ctr` unpacks imported images for the snapshotter that this names.
+    setenv("CONTAINERD_SNAPSHOTTER", containerd.snapshotter, 1)
+    try createDirectory("/etc/containerd")
+    try createDirectory(LocalNode.kubernetesMountPoint + "/manifests")
+    let files = [
+      ("containerd/config.toml", containerd.text), ("resolv.conf", resolver), ("hostname", node.name + "\n"),
+      ("hosts", "127.0.0.1 localhost\n::1 localhost\n\(address.text) \(node.name)\n"),
+      ("machine-id", Hex.encode(SHA256.hash(Array(node.directory.utf8)).prefix(16)) + "\n"),
+    ]
+    for (name, text) in files {
+      // It may be a link to a file of the machine.
+      unlink("/etc/" + name)
+      try SystemFile.write(text, to: "/etc/" + name)
+    }
+    // Mount propagation of volumes needs this. The peer groups are new, and the node's alone.
+    try mount("none", at: "/", flags: MS_REC | MS_SHARED)
+  }
+
+  /// In a new cgroup namespace, a hierarchy is mounted with the node's cgroup as its root.
+  private func mountCgroups(_ hierarchies: [CgroupHierarchy]) throws(CommandFailure) {
+    let root = CgroupHierarchy.root
+    guard !hierarchies.contains(where: \.isUnified) else {
+      try mount("cgroup2", at: root)
+      // Only a cgroup without processes can give controllers to its children.
+      try createDirectory(root + "/init")
+      try SystemFile.write("0", to: root + "/init/cgroup.procs")
+      return try NodeCgroup.delegate(SystemFile.words(root + "/cgroup.controllers"), in: root)
+    }
+    try mount("tmpfs", at: root, options: "mode=755")
+    for hierarchy in hierarchies {
+      try createDirectory(hierarchy.mountPoint)
+      try mount(
+        hierarchy.controllers.isEmpty ? "cgroup2" : "cgroup", at: hierarchy.mountPoint,
+        options: hierarchy.controllers)
+      let controllers = hierarchy.controllers.split(separator: ",")
+      for controller in controllers where controllers.count > 1 {
+        symlink(hierarchy.mountPoint, "\(root)/\(controller)")
+      }
+    }
+  }
+
+  /// Overlays cannot be written on some file systems, such as the overlay of a container.
+  private func snapshotter() -> String {
+    let directory = "/var/lib/overlay-probe"
+    guard (try? mountOverlay(of: "/usr", at: directory + "/merged", workingIn: directory)) != nil else {
+      return "native"
+    }
+    umount2(directory + "/merged", Int32(MNT_DETACH))
+    return "overlayfs"
+  }
+
+  private func mountOverlay(of lower: String, at path: String, workingIn directory: String)
+    throws(CommandFailure)
+  {
+    for path in [path, directory + "/upper", directory + "/work"] { try createDirectory(path) }
+    try mount(
+      "overlay", at: path, options: "lowerdir=\(lower),upperdir=\(directory)/upper,workdir=\(directory)/work")
+  }
+
+  private func bind(_ source: String, at path: String) throws(CommandFailure) {
+    try createDirectory(source)
+    try createDirectory(path)
+    try check(
+      CLinux.mount(source, path, nil, UInt(MS_BIND), nil), "mount \(source) of \(node.name) at \(path)")
+  }
+
+  private func mount(_ type: String, at path: String, flags: Int = 0, options: String = "")
+    throws(CommandFailure)
+  {
+    try check(CLinux.mount(type, path, type, UInt(flags), options), "mount \(type) at \(path)")
+  }
+
+  /// Unlike `Directories.create`, it lets other users in, as containers need.
+  private func createDirectory(_ path: String) throws(CommandFailure) {
+    if let slash = path.lastIndex(of: "/"), slash != path.startIndex {
+      try createDirectory(String(path[..<slash]))
+    }
+    if access(path, F_OK) != 0 { try check(mkdir(path, 0o755), "create \(path)") }
+  }
+}

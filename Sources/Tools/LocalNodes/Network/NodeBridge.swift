@@ -1,0 +1,95 @@
+import Glibc
+import Host
+import KubeObject
+
+/// The bridge that joins a cluster's nodes to this machine, and the nftables table of the same name.
+///
+/// Invariant: all else that `create` makes, such as addresses and routes, goes away with the bridge. The one
+/// exception is IP forwarding. A bridge's alias says if it was off before, so that the last cluster turns it off.
+struct NodeBridge {
+  let name: String
+
+  private static let forwardingFile = "/proc/sys/net/ipv4/ip_forward"
+  private static let forwardingAlias = "tern-turned-forwarding-on"
+
+  var exists: Bool { Self.linkExists(name) }
+
+  static func linkExists(_ name: String) -> Bool { if_nametoindex(name) != 0 }
+
+  /// A hardware address that follows from an IP address, so that ARP caches are right after a restart.
+  static func hardwareAddress(for address: IPAddress) -> String {
+    ([0x02, 0x74] + address.bytes).map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
+  }
+
+  /// Also completes a bridge that exists.
+  func create(_ plan: AddressPlan, apiServers: Int, masquerades: Bool) throws(CommandFailure) {
+    var commands =
+      exists ? [] : ["link add \(name) address \(Self.hardwareAddress(for: plan.gateway)) type bridge"]
+    commands += ([plan.gateway] + (0..<apiServers).map(plan.apiServer)).map {
+      "address replace \($0.text)/\(plan.nodes.prefix) dev \(name)"
+    }
+    commands.append("link set \(name) up")
+    // The nodes add better routes. These reserve the ranges, and keep their packets off the default route.
+    commands += [plan.loadBalancers, plan.pods, plan.services].map {
+      "route replace \($0.text) dev \(name) metric \(UInt32.max)"
+    }
+    try Executable.ip(commands)
+    // Packets for Services leave by a node's link, and their responses arrive by the bridge.
+    try SystemFile.write("2", to: "/proc/sys/net/ipv4/conf/\(name)/rp_filter")
+    guard masquerades else { return try stopMasquerading() }
+    try Executable("nft").run(["-f", "-"], input: deletion + rules(plan))
+    let owners = try Self.forwardingOwners()
+    guard SystemFile.words(Self.forwardingFile) == ["0"] || !owners.isEmpty else { return }
+    try Executable.ip(["link set \(name) alias \(Self.forwardingAlias)"])
+    try SystemFile.write("1", to: Self.forwardingFile)
+  }
+
+  func remove() throws(CommandFailure) {
+    guard exists else { return }
+    try stopMasquerading()
+    try Executable.ip(["link delete \(name)"])
+  }
+
+  /// The name of a chain that drops forwarded packets unless a rule accepts them. No table of ours can overrule it.
+  static func droppingChain() -> String? {
+    let lines = ((try? Executable("nft").run(["list", "chains"])) ?? "").split(separator: "\n")
+    var table = ""
+    for words in lines.map({ $0.split(whereSeparator: \.isWhitespace) }) {
+      if words.first == "table" { table = words.dropLast().joined(separator: " ") }
+      if words.contains("forward"), words.last == "drop;", !table.hasPrefix("table ip6") { return table }
+    }
+    return nil
+  }
+
+  private func stopMasquerading() throws(CommandFailure) {
+    let owners = try Self.forwardingOwners()
+    if owners == [name] { try SystemFile.write("0", to: Self.forwardingFile) }
+    if owners.contains(name) { try Executable("ip").run(["link", "set", name, "alias", ""]) }
+    try Executable("nft").run(["-f", "-"], input: deletion)
+  }
+
+  private static func forwardingOwners() throws(CommandFailure) -> [String] {
+    let links = try Executable("ip").run(["-json", "link", "show", "type", "bridge"])
+    guard case .array(let bridges)? = try? JSONValue.parse(Array(links.utf8)) else { return [] }
+    return bridges.filter { $0.string(at: "ifalias") == forwardingAlias }.map { $0.string(at: "ifname") }
+  }
+
+  /// Adding the table first makes its deletion succeed where there was none.
+  private var deletion: String { "add table ip \(name)\ndelete table ip \(name)\n" }
+
+  private func rules(_ plan: AddressPlan) -> String {
+    """
+    table ip \(name) {
+      chain postrouting {
+        type nat hook postrouting priority srcnat;
+        ip saddr { \(plan.nodes.text), \(plan.pods.text) } ip daddr != \(plan.services.text) oifname != { "\(name)", "lo" } masquerade
+      }
+      chain forward {
+        type filter hook forward priority filter;
+        iifname != "\(name)" ip daddr { \(plan.nodes.text), \(plan.pods.text), \(plan.services.text) } ct state new drop
+      }
+    }
+
+    """
+  }
+}
