@@ -1,4 +1,5 @@
 # make up            Build Tern and run a cluster on this machine, with a live view (ARGS="--detach").
+#                    As root its nodes run real containers; otherwise they are simulated.
 # make build         Build .build/release/tern.
 # make install       Build and install it (PREFIX=/usr/local, DESTDIR).
 # make package       Build a .deb and a tarball in dist/.
@@ -25,6 +26,7 @@ PREFIX ?= /usr/local
 ROUNDS ?= 10
 
 up: build
+	scripts/setup nodes
 	.build/release/tern up $(ARGS)
 
 build:
