@@ -1,0 +1,38 @@
+import Testing
+
+@testable import PodEnvironment
+
+struct RegistryKeyringTests {
+  private func keyring(_ logins: String) throws -> RegistryKeyring {
+    var keyring = RegistryKeyring()
+    keyring.add(
+      try makeSecret(
+        [".dockerconfigjson": "{\"auths\": {\(logins)}}"], type: "kubernetes.io/dockerconfigjson"))
+    return keyring
+  }
+
+  @Test(arguments: [
+    ("https://index.docker.io/v1/", "nginx:1", true), ("docker.io/library", "nginx", true),
+    ("index.docker.io", "localhost/app", false), ("r.example", "r.example/a/b@sha256:00", true),
+    ("r.example", "r.example.org/a", false), ("r.example", "r.example:5000/a", false),
+    ("http://127.0.0.1:5000/v2/", "127.0.0.1:5000/a:1", true), ("[::1]:5000", "[::1]:5000/a", true),
+    ("*.example", "r.example/a", true), ("*.example", "a.r.example/a", false),
+    ("e*u*u.example", "eu.example/a", false),
+    ("e*-*1.example", "eu-west-1.example/a", true), ("r.example/team", "r.example/other/a", false),
+    ("", "", false),
+  ])
+  func aLoginIsForItsRegistryOnly(address: String, image: String, matches: Bool) throws {
+    #expect(try keyring("\"\(address)\": {\"username\": \"u\"}").credentials(for: image).isEmpty != matches)
+  }
+
+  @Test func theMostSpecificLoginComesFirstAndBrokenOnesAreSkipped() throws {
+    let keyring = try keyring(
+      #""r.example": {"username": "u", "password": "p"}, "r.example/a": {"auth": "YTpiOmM"}, "*.example": {"auth": "!"}"#
+    )
+    #expect(
+      keyring.credentials(for: "r.example/a/app") == [
+        RegistryCredential(username: "a", password: "b:c"), RegistryCredential(username: "u", password: "p"),
+      ])
+    #expect(try self.keyring("not JSON").credentials(for: "r.example/a") == [])
+  }
+}

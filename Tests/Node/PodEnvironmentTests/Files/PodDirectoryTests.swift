@@ -1,0 +1,134 @@
+import CLinux
+import Foundation
+import KubeTypes
+import Synchronization
+import Testing
+
+@testable import PodEnvironment
+
+/// Runs the body on a thread whose mounts nobody else sees, and that end with it. Returns false if that is not allowed.
+private func inPrivateMounts(_ body: @escaping @Sendable () throws -> Void) async throws -> Bool {
+  try await withCheckedThrowingContinuation { continuation in
+    Thread.detachNewThread {
+      let newMountNamespace: Int32 = 0x20000
+      guard tern_unshare(newMountNamespace) == 0, mount(nil, "/", nil, UInt(MS_REC | MS_PRIVATE), nil) == 0
+      else {
+        return continuation.resume(returning: false)
+      }
+      continuation.resume(with: Result(catching: body).map { true })
+    }
+  }
+}
+
+extension Trait where Self == ConditionTrait {
+  fileprivate static var needsMounts: Self { .enabled("needs root") { try await inPrivateMounts {} } }
+}
+
+struct PodDirectoryTests {
+  private let scratch = Scratch()
+
+  private func directory(_ mounter: any Mounter) throws -> PodDirectory {
+    try PodDirectory(root: scratch.path, uid: "u1", mounter: mounter)
+  }
+
+  private func plans(_ mounts: String, _ volumes: [String: ReadyVolume]) throws -> [MountPlan] {
+    let pod = try makePod("containers: [{name: c, volumeMounts: [\(mounts)]}]")
+    let container = pod.spec.containers[0]
+    let variables = try ContainerVariables(
+      of: container, downwardAPI: DownwardAPI(pod: pod), objects: SourceCache(for: pod), files: [:])
+    return try MountPlan.all(of: container, volumes: volumes, variables: variables)
+  }
+
+  @Test func hostPathsAreCheckedOrCreated() throws {
+    func create(_ name: String, _ type: NodePath.PathType) -> String? {
+      failure {
+        try directory(FakeMounter()).createVolume(
+          "v", .nodePath(NodePath("\(scratch.path)/\(name)", type: type)))
+      }
+    }
+    #expect(create("a/b", .unchecked) == nil && scratch.status("a") == nil)
+    #expect(create("a/b", .local) == "path \"\(scratch.path)/a/b\" does not exist")
+    #expect(create("a/b", .directoryOrCreate) == nil && scratch.status("a/b")?.permissions == 0o755)
+    #expect(create("a/f", .fileOrCreate) == nil && scratch.status("a/f")?.permissions == 0o644)
+    #expect(create("a/f", .directory) == "hostPath type check failed: \(scratch.path)/a/f is not a directory")
+    #expect(create("a/b", .fileOrCreate) == "hostPath type check failed: \(scratch.path)/a/b is not a file")
+  }
+
+  @Test func aReadOnlyVolumeGetsMountPointsForWhatIsNestedInIt() throws {
+    let directory = try directory(FakeMounter())
+    let outer = try directory.createVolume("o", .projected(.configMap, .disk, makePayload(["a": "1"])))
+    let inner = try directory.createVolume("i", .emptyDir(.disk, nil))
+    let hosts = ContainerMount(hostPath: try directory.writeHostsFile([]), containerPath: "/etc/hosts")
+
+    _ = try directory.prepare(
+      plans("{name: o, mountPath: /etc/}, {name: i, mountPath: /etc/x/y}", ["o": outer, "i": inner]),
+      container: "c",
+      adding: [hosts])
+
+    #expect(
+      stat(path: outer.path + "/x/y")?.type == S_IFDIR && stat(path: outer.path + "/hosts")?.type == S_IFREG)
+    #expect(stat(path: inner.path)?.permissions == 0o777)
+  }
+
+  @Test(.needsMounts) func aVolumeInMemoryHasItsSizeAndGroup() async throws {
+    let result = Mutex<(bytes: UInt, status: stat?)>((0, nil))
+    _ = try await inPrivateMounts {
+      let directory = try directory(LinuxMounter())
+      let content = VolumeContent.emptyDir(.memory(bytes: 1 << 20), GroupOwnership(group: 1234))
+      _ = try directory.createVolume("v", content)
+      let volume = try directory.createVolume("v", content)
+      var space = statvfs()
+      statvfs(volume.path, &space)
+      result.withLock { $0 = (space.f_blocks * space.f_frsize, stat(path: volume.path)) }
+      try directory.remove()
+    }
+    let (bytes, status) = result.withLock { $0 }
+    #expect(bytes == 1 << 20 && status?.st_gid == 1234 && status?.permissions == 0o3777)
+    #expect(scratch.status("pods/u1") == nil)
+  }
+
+  @Test(.needsMounts) func aSubPathStaysWhatItWasWhenItWasResolved() async throws {
+    try scratch.write("inside", to: "volume/sub/file")
+    try scratch.write("outside", to: "node/file")
+    let seen = Mutex<[String?]>([])
+    _ = try await inPrivateMounts {
+      let directory = try directory(LinuxMounter())
+      let plans = try plans(
+        "{name: v, mountPath: /a, subPath: sub}, {name: v, mountPath: /b, subPath: sub/file}",
+        ["v": ReadyVolume(path: scratch.path + "/volume")])
+      _ = try directory.prepare(plans, container: "c", adding: [])
+      let mounts = try directory.prepare(plans, container: "c", adding: [])
+      rename(scratch.path + "/volume/sub", scratch.path + "/volume/moved")
+      scratch.link("volume/sub", to: "../node")
+      let texts = try [mounts[0].hostPath + "/file", mounts[1].hostPath].map(PodDirectory.nodeFile)
+      let refusal = failure { try directory.prepare(plans, container: "c", adding: []) }
+      seen.withLock { $0 = texts + [refusal] }
+      try directory.remove()
+    }
+    let refusal =
+      "failed to prepare subPath for volumeMount \"v\" of container \"c\": a symbolic link leads out of the volume"
+    #expect(seen.withLock { $0 } == ["inside", "inside", refusal])
+    #expect(scratch.text("volume/moved/file") == "inside" && scratch.status("pods/u1") == nil)
+  }
+
+  @Test(.needsMounts) func removalNeverReachesThroughAMount() async throws {
+    try scratch.write("precious", to: "node/file")
+    _ = try scratch.directory("node/below")
+    let peerSurvives = Mutex(false)
+    _ = try await inPrivateMounts {
+      // A privileged container has mounted a shared directory of the same file system into its emptyDir.
+      let (node, mounter) = (scratch.path + "/node", LinuxMounter())
+      let volume = try directory(mounter).createVolume("v", .emptyDir(.disk, nil))
+      let target = try OpenFile.makeDirectories(volume.path + "/a/b", mode: 0o755).path
+      guard mount(node, node, nil, UInt(MS_BIND), nil) == 0, mount(nil, node, nil, UInt(MS_SHARED), nil) == 0,
+        mount("tmpfs", node + "/below", "tmpfs", 0, nil) == 0,
+        mount(node, target, nil, UInt(MS_BIND | MS_REC), nil) == 0
+      else { throw PodEnvironmentError.system("mount", target) }
+
+      try directory(mounter).remove()
+      peerSurvives.withLock { $0 = mounter.isMemoryMounted(at: node + "/below") }
+    }
+    #expect(scratch.text("node/file") == "precious" && scratch.status("pods/u1") == nil)
+    #expect(peerSurvives.withLock { $0 })
+  }
+}

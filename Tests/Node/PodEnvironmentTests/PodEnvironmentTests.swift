@@ -1,0 +1,184 @@
+import Glibc
+import KubeObject
+import KubeTypes
+import Logging
+import Synchronization
+import Testing
+
+@testable import PodEnvironment
+
+struct PodEnvironmentTests {
+  private let scratch = Scratch()
+  private let api = FakeAPI()
+  private let mounter = FakeMounter()
+  private let configFile = "pods/u1/volumes/kubernetes.io~configmap/v/a"
+  private let tokenFile = "pods/u1/volumes/kubernetes.io~projected/v/token"
+  private let tokenVolume = "projected: {sources: [{serviceAccountToken: {path: token}}]}"
+
+  /// Runs the body with one run of the kubelet.
+  private func running(patience: Duration = .seconds(30), _ body: (PodEnvironment) async throws -> Void)
+    async throws
+  {
+    var settings = PodEnvironment.Settings(nodeName: "n1")
+    settings.rootDirectory = scratch.path
+    var logger = Logger(label: "test")
+    logger.logLevel = .critical
+    let environment = PodEnvironment(
+      settings: settings, source: api, mounter: mounter, patience: patience, logger: logger)
+    let task = Task { await environment.run() }
+    defer { task.cancel() }
+    try await body(environment)
+    task.cancel()
+    await task.value
+  }
+
+  private func file(_ path: String, becomes text: String?) async throws -> Bool {
+    let deadline = ContinuousClock.now + .seconds(30)
+    while scratch.text(path) != text, .now < deadline { try await Task.sleep(for: .milliseconds(1)) }
+    return scratch.text(path) == text
+  }
+
+  @Test func anOptionalConfigMapAppearsChangesAndDisappears() async throws {
+    try await running { environment in
+      try await environment.setUpVolumes(of: makePod(volume: "configMap: {name: config, optional: true}"))
+      #expect(scratch.text(configFile) == nil)
+
+      for text in ["one", "two"] {
+        api.put(try makeConfigMap("a: \(text)"))
+        #expect(try await file(configFile, becomes: text))
+      }
+      api.delete(try makeConfigMap(""))
+      #expect(try await file(configFile, becomes: nil))
+    }
+  }
+
+  @Test func aMissingConfigMapFailsTheSetUp() async throws {
+    try await running(patience: .milliseconds(1)) { environment in
+      let pod = try makePod(volume: "configMap: {name: config}")
+      let error = await #expect(throws: PodEnvironmentError.self) {
+        try await environment.setUpVolumes(of: pod)
+      }
+      #expect(error?.description.hasPrefix("MountVolume.SetUp failed for volume \"v\" : ") == true)
+    }
+  }
+
+  @Test func newLabelsReachTheDownwardAPI() async throws {
+    let volume = "downwardAPI: {items: [{path: l, fieldRef: {fieldPath: metadata.labels}}]}"
+    try await running { environment in
+      try await environment.setUpVolumes(of: makePod(volume: volume, metadata: "labels: {a: one}"))
+      try await environment.setUpVolumes(of: makePod(volume: volume, metadata: "labels: {a: two}"))
+      #expect(scratch.text("pods/u1/volumes/kubernetes.io~downward-api/v/l") == "a=\"two\"")
+    }
+  }
+
+  @Test func aTokenIsRetriedWhileTheAuthorizerLagsAndRenewedWhenDue() async throws {
+    api.state.withLock { $0.refusals = 2 }
+    try await running { environment in
+      try await environment.setUpVolumes(of: makePod(volume: tokenVolume))
+      #expect(scratch.text(tokenFile) == "token-1")
+      #expect(mounter.memory.withLock { $0.count } == 1)
+
+      await environment.makeTokensDue("u1")
+      #expect(try await file(tokenFile, becomes: "token-2"))
+    }
+  }
+
+  @Test func volumesOutlastARestartWithoutAnAPIServerAndThenCatchUp() async throws {
+    let pod = try makePod(
+      """
+      containers: [{name: c, volumeMounts: [{name: v, mountPath: /v}, {name: t, mountPath: /t}, {name: d, mountPath: /d}]}],
+      volumes: [{name: v, configMap: {name: config}}, {name: t, \(tokenVolume)},
+        {name: d, persistentVolumeClaim: {claimName: data, readOnly: true}}]
+      """, metadata: "annotations: {kubernetes.io/config.source: file}")
+    api.put(try makeConfigMap("a: one"))
+    api.put(
+      try PersistentVolumeClaim(
+        yaml:
+          "{metadata: {name: data, namespace: shop, uid: c}, spec: {volumeName: pv}, status: {phase: Bound}}")
+    )
+    api.put(
+      try PersistentVolume(
+        yaml: "{metadata: {name: pv}, spec: {claimRef: {uid: c}, local: {path: \(scratch.path)}}}"))
+    try await running { try await $0.setUpVolumes(of: pod) }
+
+    api.state.withLock { $0.isDown = true }
+    try await running { environment in
+      try await environment.setUpVolumes(of: pod)
+      let inputs = try await environment.containerInputs(
+        of: pod, container: pod.spec.containers[0], attempt: 1, podIPs: [])
+      #expect(
+        inputs.mounts.last == ContainerMount(hostPath: scratch.path, containerPath: "/d", isReadOnly: true))
+      #expect(scratch.text(configFile) == "one")
+    }
+
+    api.state.withLock { $0.isDown = false }
+    api.put(try makeConfigMap("a: two"))
+    try await running { environment in
+      try await environment.setUpVolumes(of: pod)
+      #expect(try await file(configFile, becomes: "two"))
+      #expect(try await file("pods/u1/volumes/kubernetes.io~projected/t/token", becomes: "token-2"))
+    }
+  }
+
+  @Test func aContainerGetsItsHostsFileTerminationLogAndVariablesFromAFile() async throws {
+    let pod = try makePod(
+      """
+      volumes: [{name: v, emptyDir: {}}],
+      containers: [{name: c, args: ["$(A)"], terminationMessagePath: /dev/termination-log,
+        env: [{name: A, valueFrom: {fileKeyRef: {volumeName: v, path: env, key: KEY}}}]}]
+      """)
+    try await running { environment in
+      try await environment.setUpVolumes(of: pod)
+      try scratch.write("KEY='value'", to: "pods/u1/volumes/kubernetes.io~empty-dir/v/env")
+
+      let inputs = try await environment.containerInputs(
+        of: pod, container: pod.spec.containers[0], attempt: 3, podIPs: [IPAddress("10.0.0.7")!])
+
+      #expect(inputs.args == ["value"])
+      #expect(inputs.mounts.map(\.containerPath) == ["/etc/hosts", "/dev/termination-log"])
+      #expect(scratch.text("pods/u1/etc-hosts")?.hasSuffix("10.0.0.7\tweb\n") == true)
+      #expect(scratch.status("pods/u1/containers/c/3")?.permissions == 0o666)
+      #expect(await environment.volumeUsage(podUID: "u1").map(\.usedInodes) == [2])
+
+      try scratch.write("a" + String(repeating: "b", count: 4096), to: "pods/u1/containers/c/3")
+      try await environment.tearDownVolumes(podUID: "u1")
+      let message = await environment.terminationMessage(podUID: "u1", container: "c", attempt: 3)
+      #expect(message == String(repeating: "b", count: 4096))
+    }
+  }
+
+  @Test func removingAPodEndsItsWatchesAndLeavesNoFiles() async throws {
+    api.put(try makeConfigMap("a: one"))
+    try await running { environment in
+      try await environment.setUpVolumes(of: makePod(volume: "configMap: {name: config}"))
+      #expect(await environment.podUIDs() == ["u1"])
+
+      try await environment.remove(podUID: "u1")
+      try await environment.remove(podUID: "u1")
+
+      #expect(await environment.podUIDs() == [])
+      #expect(api.state.withLock { $0.watches.count } == 0)
+      await #expect(throws: PodEnvironmentError.self) { try await environment.remove(podUID: "..") }
+    }
+  }
+
+  @Test func aMissingPullSecretIsSkipped() async throws {
+    let login = #"{"r.example": {"username": "u", "password": "p"}}"#
+    api.put(try makeSecret([".dockercfg": login], type: "kubernetes.io/dockercfg"))
+    try await running { environment in
+      let pod = try makePod("imagePullSecrets: [{name: missing}, {name: keys}]")
+      #expect(await environment.pullCredentials(of: pod, image: "r.example/app").map(\.username) == ["u"])
+    }
+  }
+}
+
+extension PodEnvironment {
+  fileprivate func makeTokensDue(_ uid: String) {
+    for (key, token) in pods[uid]?.tokens ?? [:] {
+      let status = TokenRequestStatus.with { $0.token = token.text }
+      pods[uid]?.tokens[key] = IssuedToken(
+        status, for: key, now: Timestamp(seconds: 0), uptime: .seconds(-86400))
+    }
+    restartTokenRenewal(uid)
+  }
+}

@@ -1,0 +1,106 @@
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import PodEnvironment
+
+struct VolumePlanTests {
+  private func source(of pod: Pod) throws -> VolumePlan.Source? {
+    try VolumePlan.all(of: pod, allocatable: ["memory": Quantity(4000)]).first?.source
+  }
+
+  private func payload(of pod: Pod, _ objects: any ResourceView...) throws -> Payload {
+    let projection = try #require(Projection(pod.spec.volumes[0]))
+    let status = TokenRequestStatus.with { $0.token = "jwt" }
+    var tokens: [TokenKey: IssuedToken] = [:]
+    for key in projection.tokenKeys {
+      tokens[key] = IssuedToken(status, for: key, now: Timestamp(seconds: 0), uptime: .zero)
+    }
+    return try projection.payload(
+      from: .init(downwardAPI: DownwardAPI(pod: pod), objects: SourceCache(for: pod, objects), tokens: tokens)
+    )
+  }
+
+  @Test(arguments: [("0", "0", 4000), ("3k", "0", 3000), ("3k", "2k", 2000), ("9k", "8k", 4000)])
+  func theSmallestLimitSizesAVolumeInMemory(volume: String, pod: String, bytes: Int64) throws {
+    let pod = try makePod(
+      volume: "emptyDir: {medium: Memory, sizeLimit: '\(volume)'}",
+      more: "resources: {limits: {memory: '\(pod)'}}")
+    #expect(try source(of: pod) == .emptyDir(.memory(bytes: bytes)))
+  }
+
+  @Test func anUnsupportedVolumeIsNamedUnlessNoContainerUsesIt() throws {
+    let message = failure { try source(of: makePod(volume: "nfs: {server: s, path: /}")) as Any }
+    #expect(message?.contains("volume \"v\" : volumes of type nfs are not supported") == true)
+    #expect(try source(of: makePod("volumes: [{name: v, nfs: {}}]")) == nil)
+  }
+
+  @Test func itemsSelectKeysAndModes() throws {
+    let pod = try makePod(
+      volume:
+        "secret: {secretName: keys, defaultMode: 256, items: [{key: a, path: x/y}, {key: b, path: z, mode: 7}]}"
+    )
+    var expected = try makePayload(["x/y": "1"], mode: 0o400)
+    try expected.add("z", Array("2".utf8), mode: 7)
+
+    #expect(try payload(of: pod, makeSecret(["a": "1", "b": "2", "c": "3"])) == expected)
+    #expect(
+      failure { try payload(of: pod, makeSecret(["a": "1"])) } == "references non-existent secret key: b")
+    #expect(failure { try payload(of: pod) } == "secret \"keys\" not found")
+  }
+
+  @Test func aProjectionCombinesItsSources() throws {
+    let pod = try makePod(
+      volume: """
+        projected: {sources: [{configMap: {name: config}}, {secret: {name: absent, optional: true}},
+          {downwardAPI: {items: [{path: ns, fieldRef: {fieldPath: metadata.namespace}}]}},
+          {serviceAccountToken: {path: token}}]}
+        """)
+    #expect(
+      try payload(of: pod, makeConfigMap("a: one", more: "binaryData: {b: dHdv}"))
+        == makePayload(["a": "one", "b": "two", "ns": "shop", "token": "jwt"]))
+  }
+
+  @Test func aTokenBelongsToThePodsUser() throws {
+    let pod = try makePod(
+      volume: "projected: {sources: [{serviceAccountToken: {path: t}}]}",
+      more: "securityContext: {runAsUser: 7}")
+    #expect(
+      try payload(of: pod).files.values.first == Payload.File(bytes: Array("jwt".utf8), mode: 0o600, user: 7))
+  }
+
+  @Test(arguments: [(3600, 3600, 2880), (3600, 600, 480), (3600, -5, 24), (1_000_000, 1_000_000, 86400)])
+  func aTokenIsRenewedBeforeItExpires(requested: Int, granted: Int64, renewal: Int) {
+    let key = TokenKey(.with { $0.expirationSeconds = requested })
+    let status = TokenRequestStatus.with { $0.expirationTimestamp = Timestamp(seconds: 1000 + granted) }
+    #expect(
+      IssuedToken(status, for: key, now: Timestamp(seconds: 1000), uptime: .zero).renewAt == .seconds(renewal)
+    )
+  }
+
+  private func claimedPath(_ spec: String, claimUID: String = "c") throws -> NodePath {
+    try ClaimedVolume(key: ObjectKey(name: "data"), isReadOnly: false, isEphemeral: false).path(
+      of: PersistentVolume(yaml: "{metadata: {name: pv}, spec: {claimRef: {uid: \(claimUID)}, \(spec)}}"),
+      claim: PersistentVolumeClaim(yaml: "metadata: {uid: c}"),
+      node: Node(yaml: "metadata: {labels: {zone: a}}"),
+      for: makePod("securityContext: {fsGroup: 5, fsGroupChangePolicy: OnRootMismatch}"))
+  }
+
+  @Test func onlyALocalVolumeIsGivenToTheGroup() throws {
+    #expect(try claimedPath("local: {path: /d}").ownership == GroupOwnership(group: 5, trustsRoot: true))
+    #expect(try claimedPath("hostPath: {path: /d}").ownership == nil)
+  }
+
+  @Test func unusablePersistentVolumesAreRefused() {
+    let elsewhere = "{nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: In, values: [b]}]}]}"
+    for (spec, reason) in [
+      ("csi: {driver: d}", "is of a type"), ("local: {path: /d}, volumeMode: Block", "block volume"),
+      ("local: {path: /d}, mountOptions: [ro]", "mount options"), ("local: {path: /d/../e}", "'..'"),
+      ("local: {path: /d}, nodeAffinity: {required: \(elsewhere)}", "another node"),
+    ] {
+      #expect(failure { try claimedPath(spec) }?.contains(reason) == true)
+    }
+    #expect(
+      failure { try claimedPath("local: {path: /d}", claimUID: "other") }?.contains("not bound") == true)
+  }
+}
