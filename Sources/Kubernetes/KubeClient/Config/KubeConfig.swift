@@ -36,6 +36,12 @@ package struct KubeConfig: Sendable {
       self.certificate = certificate
       self.key = key
     }
+
+    /// The file that holds both, as a kubelet keeps them. It is missing until the kubelet's first certificate is
+    /// issued, and a client may be created before that.
+    package var combinedFile: String? {
+      if case .file(let path) = certificate, key == certificate { path } else { nil }
+    }
   }
 
   /// Whom the client acts as, where its own user may impersonate.

@@ -7,19 +7,22 @@ struct TLSMaterial: Sendable, Equatable {
   private var caBundle: [UInt8]?
   private var certificate: [UInt8]?
   private var key: [UInt8]?
+  /// The file of a client certificate that has not been issued yet.
+  private(set) var awaitedFile: String?
 
   init(_ config: KubeConfig) throws(KubeConfigError) {
-    if case .caBundle(let material) = config.trust { caBundle = try Self.read(material) }
-    if let identity = config.identity {
-      certificate = try Self.read(identity.certificate)
-      key = try Self.read(identity.key)
-    }
-  }
-
-  private static func read(_ material: KubeConfig.Material) throws(KubeConfigError) -> [UInt8] {
-    switch material {
-    case .bytes(let bytes): return bytes
-    case .file(let path): return try FileReading.bytes(path)
+    if case .caBundle(let material) = config.trust { caBundle = try material.read() }
+    if let path = config.identity?.combinedFile {
+      guard FileReading.exists(path) else {
+        awaitedFile = path
+        return
+      }
+      // One read, because a rotation replaces both.
+      certificate = try FileReading.bytes(path)
+      key = certificate
+    } else if let identity = config.identity {
+      certificate = try identity.certificate.read()
+      key = try identity.key.read()
     }
   }
 

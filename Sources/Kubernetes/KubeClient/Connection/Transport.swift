@@ -27,7 +27,7 @@ final class Transport: Sendable {
   }
 
   /// How often the files of certificates and keys are looked at.
-  private static let materialPeriod = Duration.seconds(60)
+  private static let materialPeriod = Duration.seconds(10)
   /// A host that doesn't answer is left after this; upstream has 30 seconds and one server.
   private static let connectTimeout = TimeAmount.seconds(5)
 
@@ -74,10 +74,13 @@ final class Transport: Sendable {
     while true {
       try await throttle()
       let now = ContinuousClock.now
-      let (index, web) = state.withLock { state in
-        renewMaterial(&state, now)
-        return (state.choice.pick(now, except: attempts.tried), state.web)
+      let (index, web, awaitedFile) = state.withLock { state in
+        if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
+          renewMaterial(&state, now)
+        }
+        return (state.choice.pick(now, except: attempts.tried), state.web, state.material.awaitedFile)
       }
+      if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
       let (result, outcome) = await attempt(call, config.servers[index], web, usedToken)
       if Task.isCancelled {
         if case .success(let response) = result { response.body.abandon() }
@@ -92,6 +95,11 @@ final class Transport: Sendable {
       {
         hasRenewed = true
         usedToken = other
+        continue
+      }
+      if case .responded(401, _) = outcome, !hasRenewed, hasNewerClient(than: web) {
+        if case .success(let response) = result { response.body.abandon() }
+        hasRenewed = true
         continue
       }
       var verdict = attempts.judge(outcome, from: index)
@@ -169,11 +177,18 @@ final class Transport: Sendable {
     return .nanoseconds(min(max(seconds, 0), 1 << 32) * 1_000_000_000 + attoseconds / 1_000_000_000)
   }
 
-  /// Certificates are renewed in place.
+  /// Whether the certificate files have changed since `used` was made of them.
+  private func hasNewerClient(than used: WebClient) -> Bool {
+    state.withLock { state in
+      renewMaterial(&state, .now)
+      return state.web !== used
+    }
+  }
+
+  /// Certificates are renewed in place. Open watches keep their connection until they end.
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
-    guard now - state.materialCheckedAt >= Self.materialPeriod else { return }
     state.materialCheckedAt = now
-    guard let material = try? TLSMaterial(config), material != state.material,
+    guard let material = try? TLSMaterial(config), material != state.material, material.awaitedFile == nil,
       let web = try? Self.web(config, material, group, pingAfter)
     else { return }
     state.material = material

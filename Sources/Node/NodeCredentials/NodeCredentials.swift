@@ -1,0 +1,153 @@
+internal import Host
+package import KubeClient
+package import KubeObject
+package import Logging
+package import NIOCore
+internal import PKI
+package import TLS
+
+/// A kubelet's client and serving certificates: bootstrapped, rotated and reloaded without a restart.
+///
+/// Creating it needs no API server. Until a requested serving certificate is issued, a self-signed one is served.
+package struct NodeCredentials: Sendable {
+  package enum Serving: Sendable, Equatable {
+    /// Reloaded when they change.
+    case files(certificate: String, key: String)
+    /// From the signer `kubernetes.io/kubelet-serving`.
+    case requested
+    case selfSigned
+  }
+
+  package struct Settings: Sendable {
+    package var nodeName: String
+    package var kubeconfig: String
+    /// With the node's name, what the serving certificate is for.
+    package var addresses: [IPAddress] = []
+    /// Its credentials request a client certificate while the node has no valid one.
+    package var bootstrapKubeconfig: String?
+    package var certificateDirectory = "/var/lib/kubelet/pki"
+    package var rotatesClientCertificate = false
+    package var serving = Serving.selfSigned
+    /// With it, the TLS handshake asks clients for a certificate.
+    package var clientCAFile: String?
+
+    package init(nodeName: String, kubeconfig: String) {
+      self.nodeName = nodeName
+      self.kubeconfig = kubeconfig
+    }
+  }
+
+  /// Files and the wall clock, which may jump, are looked at this often.
+  private static let checkPeriod: Int64 = 60
+
+  private let settings: Settings
+  private let source: ClientCertificateSource
+  private let tls: TLSServerContext
+  private let initialServingPair: KeyPair
+  private let group: any EventLoopGroup
+  private let logger: Logger
+
+  package init(_ settings: Settings, group: any EventLoopGroup, logger: Logger) throws {
+    self.settings = settings
+    self.group = group
+    self.logger = logger
+    source = try ClientCertificateSource(settings)
+    let pair = try settings.servingPair(now: Timestamp.now().seconds)
+    let clientCAs = try settings.clientCAFile.map { path in
+      let pem = try SmallFile.read(path)
+      do { return try Certificate.all(pem: pem) } catch { throw NodeCredentialsError("\(path): \(error)") }
+    }
+    initialServingPair = pair
+    tls = try TLSServerContext(chain: pair.chain, key: pair.key, clientCAs: clientCAs)
+  }
+
+  /// A client that is made of it fails its requests until the first certificate is issued, and follows rotations.
+  package func clientConfig() -> KubeConfig { source.config }
+
+  package func servingContext() -> TLSServerContext { tls }
+
+  /// Keeps both certificates valid until the task is cancelled.
+  package func run() async {
+    await withDiscardingTaskGroup { tasks in
+      tasks.addTask { await keepClientCertificate() }
+      tasks.addTask { await keepServingCertificate() }
+    }
+  }
+
+  private func keepClientCertificate() async {
+    guard let file = source.file else { return }
+    let order = CertificateOrder.client(nodeName: settings.nodeName)
+    await repeating("get a client certificate") {
+      let now = Timestamp.now().seconds
+      var config = source.config
+      if let leaf = KeyPair.stored(at: file)?.leaf, order.isSatisfied(by: leaf, now: now) {
+        let due = settings.rotatesClientCertificate ? CertificateOrder.rotationTime(of: leaf) : leaf.notAfter
+        guard now >= due else { return due - now }
+      } else if let bootstrap = settings.bootstrapKubeconfig {
+        config = try KubeConfig.load(path: bootstrap)
+      } else {
+        throw NodeCredentialsError(
+          "\(file) holds no valid certificate for \(order.subject.commonName). Join the node again with a new "
+            + "token, or give --bootstrap-kubeconfig")
+      }
+      try await place(order, as: config, storingAt: file)
+      return Self.checkPeriod
+    }
+  }
+
+  private func keepServingCertificate() async {
+    var served = initialServingPair.leaf.der
+    func serve(_ pair: KeyPair) throws {
+      guard pair.leaf.der != served else { return }
+      try tls.reload(chain: pair.chain, key: pair.key)
+      served = pair.leaf.der
+      logger.info("serving a new certificate")
+    }
+    await repeating("get a serving certificate") {
+      let now = Timestamp.now().seconds
+      try serve(settings.servingPair(now: now))
+      guard settings.serving == .requested else { return Self.checkPeriod }
+      if let leaf = settings.requestedPair(now: now)?.leaf, now < CertificateOrder.rotationTime(of: leaf) {
+        return CertificateOrder.rotationTime(of: leaf) - now
+      }
+      // The client certificate comes first, and its absence is reported there.
+      if let file = source.file, KeyPair.stored(at: file) == nil { return 1 }
+      try serve(await place(settings.servingOrder, as: source.config, storingAt: settings.requestedFile))
+      return Self.checkPeriod
+    }
+  }
+
+  @discardableResult
+  private func place(_ order: CertificateOrder, as config: KubeConfig, storingAt file: String) async throws
+    -> KeyPair
+  {
+    var client = try KubeClient(config, group: group)
+    defer { client.close() }
+    client.userAgent = "kubelet"
+    client.timeout = .seconds(10)
+    let pair = try await order.place(with: client, logger: logger)
+    try pair.store(at: file)
+    logger.info(
+      "stored a new certificate in \(file), valid until \(Timestamp(seconds: pair.leaf.notAfter).text)")
+    return pair
+  }
+
+  /// Runs `step` until the task is cancelled. It returns the seconds until it has more to do.
+  private func repeating(_ purpose: String, _ step: () async throws -> Int64) async {
+    var backOff = Duration.zero
+    while !Task.isCancelled {
+      do {
+        let seconds = try await step()
+        backOff = .zero
+        try await Task.sleep(for: .seconds(min(seconds, Self.checkPeriod)))
+      } catch {
+        guard !Task.isCancelled else { return }
+        // A failure without a server leaves no request behind, so it can be repeated sooner.
+        let longest: Duration = (error as? APIStatus)?.isUnreachable == true ? .seconds(5) : .seconds(300)
+        backOff = min(max(backOff * 2, .milliseconds(500)), longest)
+        logger.warning("cannot \(purpose): \((error as? APIStatus)?.message ?? "\(error)")")
+        try? await Task.sleep(for: backOff)
+      }
+    }
+  }
+}

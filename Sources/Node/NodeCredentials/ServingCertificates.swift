@@ -1,0 +1,40 @@
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import PKI
+
+extension NodeCredentials.Settings {
+  var requestedFile: String { certificateDirectory + "/kubelet-server-current.pem" }
+  private var selfSignedFile: String { certificateDirectory + "/kubelet-self-signed.pem" }
+
+  var servingOrder: CertificateOrder {
+    let names = AlternativeNames(dns: [nodeName], addresses: addresses.map(\.bytes))
+    return .serving(nodeName: nodeName, names: AlternativeNames().union(names))
+  }
+
+  /// Returns the certificate that was issued for the node's present addresses, while it is valid.
+  func requestedPair(now: Int64) -> KeyPair? {
+    KeyPair.stored(at: requestedFile).flatMap { servingOrder.isSatisfied(by: $0.leaf, now: now) ? $0 : nil }
+  }
+
+  /// Returns what the kubelet should serve now. A self-signed certificate is created or renewed as needed.
+  func servingPair(now: Int64) throws -> KeyPair {
+    if case .files(let certificate, let key) = serving {
+      do {
+        return try KeyPair(.init(certificate: .file(certificate), key: .file(key)))
+      } catch {
+        throw NodeCredentialsError("cannot load the serving certificate \(certificate) with \(key): \(error)")
+      }
+    }
+    if serving == .requested, let pair = requestedPair(now: now) { return pair }
+    if let pair = KeyPair.stored(at: selfSignedFile), pair.leaf.alternativeNames == servingOrder.names,
+      now < CertificateOrder.rotationTime(of: pair.leaf)
+    {
+      return pair
+    }
+    let pair = try KeyPair.selfSigned(name: nodeName, names: servingOrder.names, now: now)
+    try Directories.create(certificateDirectory)
+    try pair.store(at: selfSignedFile)
+    return pair
+  }
+}
