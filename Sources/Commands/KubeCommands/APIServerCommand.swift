@@ -110,6 +110,20 @@ struct APIServerCommand: AsyncParsableCommand {
   var anonymousAuth = true
 
   @Option(
+    defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp(
+      "Accept the bootstrap tokens in kube-system, with which nodes join. Off by default.",
+      valueName: "true|false"))
+  var enableBootstrapTokenAuth: BooleanArgument?
+
+  @Flag(
+    help: """
+      Let every node read all Nodes, Services and EndpointSlices, as its proxy and DNS server must. \
+      `tern token create` grants the same.
+      """)
+  var authorizeNodeComponents = false
+
+  @Option(
     help: ArgumentHelp(
       "Comma-separated list of authorizers: Node, RBAC, AlwaysAllow.", valueName: "modes"))
   var authorizationMode = "Node,RBAC"
@@ -150,6 +164,15 @@ struct APIServerCommand: AsyncParsableCommand {
       "CA bundle for verifying kubelet certificates. Without it they are not verified.", valueName: "file"),
     completion: .file())
   var kubeletCertificateAuthority: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated types of node addresses. A kubelet is reached at the first that its node has.",
+      valueName: "types"))
+  var kubeletPreferredAddressTypes = APIServerOptions.addressTypes.joined(separator: ",")
+
+  @Flag(help: "Serve metrics.k8s.io from the kubelets' statistics, for `kubectl top` and autoscaling.")
+  var enableResourceMetrics = false
 
   @Option(
     help: ArgumentHelp(
@@ -279,7 +302,23 @@ struct APIServerCommand: AsyncParsableCommand {
     options.notReadyTolerationSeconds = Int64(defaultNotReadyTolerationSeconds)
     options.unreachableTolerationSeconds = Int64(defaultUnreachableTolerationSeconds)
     options.threads = threads
+    try addNodeOptions(to: &options)
     return options
+  }
+
+  private func addNodeOptions(to options: inout APIServerOptions) throws {
+    try enableBootstrapTokenAuth?.validate("--enable-bootstrap-token-auth")
+    options.acceptsBootstrapTokens = enableBootstrapTokenAuth?.isTrue ?? false
+    options.authorizesNodeComponents = authorizeNodeComponents
+    options.servesResourceMetrics = enableResourceMetrics
+    let types = kubeletPreferredAddressTypes.split(separator: ",", omittingEmptySubsequences: false)
+    options.kubeletAddressTypes = types.map(String.init)
+    if let unknown = options.kubeletAddressTypes.first(where: { !APIServerOptions.addressTypes.contains($0) })
+    {
+      throw ValidationError(
+        "--kubelet-preferred-address-types: '\(unknown)' is not one of "
+          + APIServerOptions.addressTypes.joined(separator: ", "))
+    }
   }
 
   /// Accepts the forms of kube-apiserver: `FIRST-LAST`, `FIRST+OFFSET` and a single port.

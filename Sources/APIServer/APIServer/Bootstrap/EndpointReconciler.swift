@@ -3,11 +3,15 @@ internal import KubeSchema
 internal import KubeStorage
 internal import Logging
 internal import PKI
+internal import Registry
+internal import TLS
 
-/// Publishes this API server in the endpoints of the Service `kubernetes`, and renews its identity Lease.
+/// Publishes this API server in the endpoints of the Service `kubernetes`, removes dead ones from them, and renews
+/// its identity Lease.
 struct EndpointReconciler: Sendable {
   let components: ServerComponents
   let options: APIServerOptions
+  let credentials: CredentialsController
   let writer: SystemWriter
   let logger: Logger
 
@@ -17,90 +21,122 @@ struct EndpointReconciler: Sendable {
   private static let leases = GroupVersionResource(
     group: "coordination.k8s.io", version: "v1", resource: "leases")
   private static let leaseKind = GroupVersionKind(group: "", version: "v1", kind: "Endpoints")
+  private static let retryPause = Duration.milliseconds(200)
 
-  /// Pods can't reach a loopback address, and endpoints can't name one.
-  private var isReachable: Bool {
-    !options.advertisedAddress.hasPrefix("127.") && options.advertisedAddress != "::1"
-  }
+  private var prefix: [UInt8] { Array("\(options.storePrefix)/\(KubernetesEndpoints.leasePrefix)".utf8) }
 
-  /// Until the task is cancelled; the replica's own mark goes then.
+  /// Runs until the task is cancelled, and then withdraws this server.
   func run() async {
-    // It goes into a label, which takes no colons.
-    let host = options.advertisedAddress.split(separator: ":").joined(separator: "-")
-    let identity = IdentityLease(
-      identity: "\(options.advertisedAddress):\(options.port)", host: host,
-      run: SecureRandom.uuid())
-    if !isReachable {
+    // Pods cannot reach a loopback address, and endpoints cannot name one.
+    guard let address = IPAddress(options.advertisedAddress), !address.isLoopback else {
       logger.notice(
         """
         the kubernetes Service gets no endpoint for a loopback address; \
         set --advertise-address to an address that nodes can reach
         """,
         metadata: ["address": "\(options.advertisedAddress)"])
+      return await renewIdentity {}
     }
-    var generation = 1
-    var pause = Duration.milliseconds(200)
+    let server = KubernetesEndpoints.Server(address: address, port: options.port)
+    let key = prefix + server.key.utf8
+    let (changes, trigger) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    await withDiscardingTaskGroup { group in
+      // Its rounds also restore endpoints that somebody has changed.
+      group.addTask { await renewIdentity { trigger.yield() } }
+      group.addTask { await hold(key, server) }
+      group.addTask { await watchServers { trigger.yield() } }
+      for await _ in changes {
+        if await !succeeds("write the endpoints", reconcile) {
+          try? await Task.sleep(for: Self.retryPause)
+          trigger.yield()
+        }
+      }
+    }
+    await Task.detached {
+      guard let there = try? await components.store.get(key).object else { return }
+      _ = try? await components.store.delete(key, at: there.modRevision)
+      _ = await succeeds("write the endpoints", reconcile)
+    }.value
+  }
+
+  private func renewIdentity(then renewed: () -> Void) async {
+    // It goes into a label, which takes no colons.
+    let host = options.advertisedAddress.split(separator: ":").joined(separator: "-")
+    let identity = IdentityLease(
+      identity: "\(options.advertisedAddress):\(options.port)", host: host, run: SecureRandom.uuid())
     while !Task.isCancelled {
-      do throws(APIStatus) {
+      let served = credentials.current.serving.value.chain.first?.alternativeNames ?? AlternativeNames()
+      let names = served.dns + served.addresses.compactMap { IPAddress(bytes: $0)?.text }
+      let isRenewed = await succeeds("renew the identity Lease") { () async throws(APIStatus) in
         try await writer.put(Self.leases, namespace: "kube-system", name: identity.name) { existing in
-          identity.renewed(existing, now: SystemClock.now())
+          identity.renewed(existing, names: names, now: SystemClock.now())
         }
-        if isReachable {
-          try await renewMark(generation)
-          try await writeEndpoints(try await livingAddresses())
-        }
-        generation += 1
-        pause = .seconds(KubernetesEndpoints.renewalSeconds)
-      } catch {
-        logger.debug("failed to renew the API server lease", metadata: ["error": "\(error.message)"])
       }
-      try? await Task.sleep(for: pause)
+      renewed()
+      try? await Task.sleep(for: isRenewed ? .seconds(IdentityLease.renewalSeconds) : Self.retryPause)
     }
-    if isReachable { await Task.detached { await removeMark() }.value }
   }
 
-  private var markPrefix: [UInt8] { Array("\(options.storePrefix)/\(KubernetesEndpoints.leasePrefix)".utf8) }
-  private var markKey: [UInt8] { markPrefix + Array(options.advertisedAddress.utf8) }
+  /// Keeps this server's key in the store. Renewing its lease writes nothing.
+  private func hold(_ key: [UInt8], _ server: KubernetesEndpoints.Server) async {
+    guard let type = Schema.shared.type(of: Self.leaseKind),
+      let value = try? Protobuf.envelope(server.lease, kind: Self.leaseKind, type: type)
+    else { preconditionFailure("an Endpoints can be encoded") }
+    while !Task.isCancelled {
+      try? await components.store.hold(key, value: value, seconds: KubernetesEndpoints.leaseSeconds)
+      try? await Task.sleep(for: Self.retryPause)
+    }
+  }
 
-  private func renewMark(_ generation: Int) async throws(APIStatus) {
-    guard let type = Schema.shared.type(of: Self.leaseKind) else { return }
-    let mark = KubernetesEndpoints.lease(address: options.advertisedAddress, generation: generation)
-    guard let value = try? Protobuf.envelope(mark, kind: Self.leaseKind, type: type) else { return }
-    do throws(StoreFailure) {
-      let ttl = KubernetesEndpoints.leaseSeconds
-      if let there = try await components.store.get(markKey).object {
-        _ = try await components.store.update(markKey, value: value, at: there.modRevision, ttl: ttl)
-      } else {
-        _ = try await components.store.create(markKey, value: value, ttl: ttl)
+  private func watchServers(_ changed: () -> Void) async {
+    while !Task.isCancelled {
+      let store = components.store
+      if let revision = try? await store.currentRevision(),
+        let watch = try? await store.watch(prefix: prefix, after: revision)
+      {
+        defer { watch.cancel() }
+        changed()
+        while let event = try? await watch.next() { if case .changes = event { changed() } }
       }
+      try? await Task.sleep(for: Self.retryPause)
+    }
+  }
+
+  private func reconcile() async throws(APIStatus) {
+    guard let codec = writer.handlers.current[Self.endpoints]?.registry.codec else { return }
+    let stored: [StoredObject]
+    do {
+      stored = try await components.store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
     } catch {
       throw error.status
     }
+    guard let wanted = KubernetesEndpoints(leases: stored.compactMap { try? codec.decode($0) }) else {
+      return
+    }
+    for name in wanted.sliceNames {
+      try await writer.put(Self.slices, namespace: "default", name: name) {
+        wanted.slice(named: name, existing: $0)
+      }
+    }
+    let present = try await CachedObjectReader(writer.handlers)
+      .objects(
+        Self.slices.groupResource, namespace: "default", isNewest: false,
+        namePrefix: KubernetesEndpoints.name + "-")
+    for slice in present.filter(wanted.isObsolete) {
+      try await writer.delete(Self.slices, namespace: "default", name: slice.name)
+    }
+    try await writer.put(Self.endpoints, namespace: "default", name: KubernetesEndpoints.name) {
+      wanted.endpoints(existing: $0)
+    }
   }
 
-  private func removeMark() async {
-    guard let there = try? await components.store.get(markKey).object else { return }
-    _ = try? await components.store.delete(markKey, at: there.modRevision)
-    if let left = try? await livingAddresses() { try? await writeEndpoints(left) }
-  }
-
-  private func livingAddresses() async throws(APIStatus) -> [String] {
-    do throws(StoreFailure) {
-      let marks = try await components.store.page(prefix: markPrefix, from: nil, limit: 0, revision: 0)
-        .objects
-      return marks.map { String(decoding: $0.key.dropFirst(markPrefix.count), as: UTF8.self) }
+  private func succeeds(_ purpose: String, _ body: () async throws(APIStatus) -> Void) async -> Bool {
+    do {
+      try await body()
+      return true
     } catch {
-      throw error.status
-    }
-  }
-
-  private func writeEndpoints(_ addresses: [String]) async throws(APIStatus) {
-    let port = options.port
-    try await writer.put(Self.endpoints, namespace: "default", name: "kubernetes") { existing in
-      KubernetesEndpoints.endpoints(addresses: addresses, port: port, existing: existing)
-    }
-    try await writer.put(Self.slices, namespace: "default", name: "kubernetes") { existing in
-      KubernetesEndpoints.slice(addresses: addresses, port: port, existing: existing)
+      logger.debug("failed to \(purpose)", metadata: ["error": "\(error.message)"])
+      return false
     }
   }
 }

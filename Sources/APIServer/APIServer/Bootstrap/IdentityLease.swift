@@ -18,8 +18,9 @@ struct IdentityLease: Sendable {
     holder = "\(name)_\(run)"
   }
 
-  /// The lease as it is to be written now.
-  func renewed(_ existing: JSONValue?, now: Timestamp) -> JSONValue {
+  /// The lease as it is to be written now. `names` are those of the serving certificate: no kubelet gets a
+  /// certificate for one of them without an administrator's approval.
+  func renewed(_ existing: JSONValue?, names: [String] = [], now: Timestamp) -> JSONValue {
     var lease =
       existing ?? [
         "apiVersion": "coordination.k8s.io/v1", "kind": "Lease",
@@ -27,6 +28,7 @@ struct IdentityLease: Sendable {
       ]
     lease.set("metadata", "labels", "apiserver.kubernetes.io/identity", to: "kube-apiserver")
     lease.set("metadata", "labels", "kubernetes.io/hostname", to: .string(host))
+    lease.set("metadata", "annotations", "tern.dev/serving-names", to: .string(names.joined(separator: ",")))
     lease.set("spec", "holderIdentity", to: .string(holder))
     lease.set("spec", "leaseDurationSeconds", to: 3600)
     lease.set("spec", "renewTime", to: .string(now.microText))

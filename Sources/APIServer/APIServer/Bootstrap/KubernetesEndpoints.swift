@@ -1,77 +1,95 @@
 internal import KubeObject
 
-/// Where the Service `kubernetes` leads: to the replicas that live.
+/// The endpoints of the Service `kubernetes`: the API servers that are alive.
 ///
-/// Each replica keeps an object under `leasePrefix` whose store lease it renews; what a dead one had there
-/// goes with its lease. From those that are there every replica makes the same Endpoints and EndpointSlice,
-/// so it doesn't matter who writes. kube-apiserver does the same at the same place: both may serve one
-/// cluster.
-enum KubernetesEndpoints {
-  /// Below the registry's root; a replica's address follows.
+/// Each server keeps an object under `leasePrefix` on a lease of the store. Every server makes the same Endpoints
+/// and EndpointSlices of those objects, so it does not matter who writes. kube-apiserver uses the same place, and
+/// both may serve one cluster.
+struct KubernetesEndpoints: Sendable {
+  struct Server: Hashable {
+    var address: IPAddress
+    /// Nil for a kube-apiserver, which assumes that all servers have the same port.
+    var port: Int?
+
+    /// Follows `leasePrefix`. On the usual port it is kube-apiserver's key.
+    var key: String { port == 6443 ? address.text : "\(address.text)_\(port ?? 0)" }
+
+    /// What the server keeps under its key.
+    var lease: JSONValue {
+      var subset: JSONValue = ["addresses": [["ip": .string(address.text)]]]
+      subset["ports"] = port.map { [KubernetesEndpoints.port($0)] }
+      return ["apiVersion": "v1", "kind": "Endpoints", "metadata": [:], "subsets": [subset]]
+    }
+  }
+
+  /// Below the registry's root.
   static let leasePrefix = "masterleases/"
-  static let leaseSeconds: Int64 = 15
-  static let renewalSeconds = 10
+  static let leaseSeconds: Int64 = 2
+  static let name = "kubernetes"
+  /// Marks the slices that exist only because some servers have another port.
+  private static let managedBy = (
+    label: "endpointslice.kubernetes.io/managed-by", value: "apiserver.tern.dev"
+  )
 
-  /// What a replica keeps under `leasePrefix`: an Endpoints. `generation` grows with each renewal, so that
-  /// each writes something new.
-  static func lease(address: String, generation: Int) -> JSONValue {
-    [
-      "apiVersion": "v1", "kind": "Endpoints",
-      "metadata": ["generation": .number(JSONNumber(generation))],
-      "subsets": [["addresses": [["ip": .string(address)]]]],
-    ]
+  /// By ascending port, each with its addresses in order. Never empty.
+  private let groups: [(port: Int, addresses: [IPAddress])]
+
+  /// Returns nil without a server: then the store has lost the leases, not the cluster its servers.
+  init?(leases: [JSONValue]) {
+    let servers = leases.compactMap { lease -> Server? in
+      guard let subset = lease.array(at: "subsets").first,
+        let address = IPAddress(subset.array(at: "addresses").first?.string(at: "ip") ?? "")
+      else { return nil }
+      return Server(address: address, port: subset.array(at: "ports").first?["port"]?.int)
+    }
+    guard let lowest = servers.compactMap(\.port).min() else { return nil }
+    groups = Dictionary(grouping: servers) { $0.port ?? lowest }
+      .map { (port: $0.key, addresses: Set($0.value.map(\.address)).sorted()) }
+      .sorted { $0.port < $1.port }
   }
 
-  /// nil for what is no such object.
-  static func address(ofLease object: JSONValue) -> String? {
-    object["subsets"]?.array?.first?["addresses"]?.array?.first?["ip"]?.string
-  }
-
-  /// The Endpoints that are to be written; nil where those that exist are right, and where no replica is
-  /// known: then the store has lost the leases, not the cluster its servers.
-  static func endpoints(
-    addresses: [String], port: Int, existing: JSONValue?
-  ) -> JSONValue? {
-    let sorted = sorted(addresses)
-    guard !sorted.isEmpty else { return nil }
-    let subset: JSONValue = [
-      "addresses": .array(sorted.map { ["ip": .string($0)] }), "ports": [self.port(port)],
-    ]
-    var wanted = existing ?? named("v1", "Endpoints")
-    wanted["subsets"] = [subset]
-    // Nobody needs to make slices of it: they are here.
+  /// Returns the Endpoints to write, or nil if those that exist are right.
+  func endpoints(existing: JSONValue?) -> JSONValue? {
+    var wanted = existing ?? Self.object("v1", "Endpoints", Self.name)
+    wanted["subsets"] = .array(
+      groups.map { port, addresses in
+        ["addresses": .array(addresses.map { ["ip": .string($0.text)] }), "ports": [Self.port(port)]]
+      })
+    // The slices are written here, too.
     wanted.set("metadata", "labels", "endpointslice.kubernetes.io/skip-mirror", to: "true")
     return wanted == existing ? nil : wanted
   }
 
-  /// The EndpointSlice that is to be written; nil as for `endpoints`.
-  static func slice(addresses: [String], port: Int, existing: JSONValue?) -> JSONValue? {
-    let sorted = sorted(addresses)
-    guard !sorted.isEmpty else { return nil }
-    var wanted = existing ?? named("discovery.k8s.io/v1", "EndpointSlice")
-    wanted["addressType"] = sorted.allSatisfy { $0.contains(":") } ? "IPv6" : "IPv4"
+  /// All endpoints of a slice have the same port, so each further port has a slice of its own.
+  var sliceNames: [String] { [Self.name] + groups.dropFirst().map { "\(Self.name)-\($0.port)" } }
+
+  /// Returns the slice of one of `sliceNames` to write, or nil if the one that exists is right.
+  func slice(named name: String, existing: JSONValue?) -> JSONValue? {
+    guard let index = sliceNames.firstIndex(of: name) else { return nil }
+    let (port, addresses) = groups[index]
+    var wanted = existing ?? Self.object("discovery.k8s.io/v1", "EndpointSlice", name)
+    wanted["addressType"] = addresses.allSatisfy(\.isIPv6) ? "IPv6" : "IPv4"
     wanted["endpoints"] = .array(
-      sorted.map { ["addresses": [.string($0)], "conditions": ["ready": true]] })
-    wanted["ports"] = [self.port(port)]
-    wanted.set("metadata", "labels", "kubernetes.io/service-name", to: "kubernetes")
+      addresses.map { ["addresses": [.string($0.text)], "conditions": ["ready": true]] })
+    wanted["ports"] = [Self.port(port)]
+    wanted.set("metadata", "labels", "kubernetes.io/service-name", to: .string(Self.name))
+    if index > 0 { wanted.set("metadata", "labels", Self.managedBy.label, to: .string(Self.managedBy.value)) }
     return wanted == existing ? nil : wanted
   }
 
-  private static func named(_ apiVersion: String, _ kind: String) -> JSONValue {
+  /// Whether the slice was written for a port that no longer needs one.
+  func isObsolete(_ slice: JSONValue) -> Bool {
+    slice.labels[Self.managedBy.label]?.string == Self.managedBy.value && !sliceNames.contains(slice.name)
+  }
+
+  private static func object(_ apiVersion: String, _ kind: String, _ name: String) -> JSONValue {
     [
       "apiVersion": .string(apiVersion), "kind": .string(kind),
-      "metadata": ["name": "kubernetes", "namespace": "default"],
+      "metadata": ["name": .string(name), "namespace": "default"],
     ]
   }
 
   private static func port(_ port: Int) -> JSONValue {
     ["name": "https", "port": .number(JSONNumber(port)), "protocol": "TCP"]
-  }
-
-  /// Each once, in the order of their numbers.
-  private static func sorted(_ addresses: [String]) -> [String] {
-    Set(addresses.compactMap { IPAddress($0) })
-      .sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
-      .map(\.text)
   }
 }

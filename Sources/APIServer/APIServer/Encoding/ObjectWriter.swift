@@ -186,6 +186,10 @@ struct ObjectWriter: Sendable {
   func row(_ object: JSONValue, version: String) -> JSONValue {
     let cells =
       printed.custom?.cells(of: object, now: now) ?? Printing.cells(of: object, kind: printed.kind, now: now)
+    return row(object, cells: cells, version: version)
+  }
+
+  func row(_ object: JSONValue, cells: [JSONValue], version: String) -> JSONValue {
     var row: JSONValue = ["cells": .array(cells)]
     let conditions = Printing.rowConditions(of: object, kind: served.kind)
     if !conditions.isEmpty { row["conditions"] = .array(conditions) }

@@ -1,3 +1,4 @@
+internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema

@@ -13,6 +13,9 @@ internal import NIOCore
 final class RequestPipeline: Sendable {
   typealias Authenticate = @Sendable (WebRequest, RequestInfo) async throws(APIStatus) -> UserInfo
 
+  /// In milliseconds.
+  private static let relationPauses = [2, 8, 30, 60, 150]
+
   let authenticate: Authenticate
   let authorizer: any Authorizer
   let router: Router
@@ -111,7 +114,14 @@ final class RequestPipeline: Sendable {
   private func authorize(_ call: APICall, _ verb: String) async throws(APIStatus) {
     var attributes = call.info.attributes(of: call.user)
     attributes.verb = verb
-    switch try await authorizer.authorize(attributes) {
+    var decision = try await authorizer.authorize(attributes)
+    // A kubelet asks for a pod's secrets as soon as it sees the pod, which may be before this authorizer does.
+    for pause in Self.relationPauses {
+      guard case .noOpinion(let reason) = decision, reason.hasPrefix(NodeAuthorizer.unrelated) else { break }
+      try? await Task.sleep(for: .milliseconds(pause))
+      decision = try await authorizer.authorize(attributes)
+    }
+    switch decision {
     case .allow: return
     case .deny(let reason), .noOpinion(let reason): throw .forbidden(attributes, reason: reason)
     }

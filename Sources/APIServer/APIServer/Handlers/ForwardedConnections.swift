@@ -13,7 +13,7 @@ struct ForwardedConnections: Sendable {
     let info = call.info
     if info.subresource == "proxy" { return try await proxy(call, handler.served.name.resource) }
     let pod = try await object("pods", info.namespace, info.name)
-    let query = call.query.items
+    let query = QueryItems(call.request.query, limit: .max).items
     func node(_ name: String) async throws(APIStatus) -> JSONValue { try await object("nodes", "", name) }
     switch info.subresource {
     case "log": return call.carried(log: try await forwarder.log(pod, query: query, node: node))

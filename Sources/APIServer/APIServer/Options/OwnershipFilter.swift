@@ -1,4 +1,5 @@
 internal import Catalog
+internal import HTTP
 internal import KubeObject
 internal import KubeSchema
 

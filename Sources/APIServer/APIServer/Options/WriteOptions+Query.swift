@@ -1,3 +1,4 @@
+internal import HTTP
 internal import KubeObject
 internal import KubeSchema
 internal import Registry

@@ -17,7 +17,7 @@ final class HandlerBuilder: Sendable {
   private let environment: RegistryEnvironment
   private let allocator: any ServiceAllocator
   private let makeCache: MakeCache
-  private let builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
+  private let builtIn: [ServedResource]
   private struct Known {
     var cache: any ResourceCache
     /// Of a custom resource's CRD. Open watches, and the events that are kept encoded, are pruned,
@@ -31,8 +31,9 @@ final class HandlerBuilder: Sendable {
 
   init(
     store: any ObjectStore, storePrefix: String, environment: RegistryEnvironment,
-    allocator: any ServiceAllocator, makeCache: @escaping MakeCache
+    allocator: any ServiceAllocator, additional: [ServedResource] = [], makeCache: @escaping MakeCache
   ) {
+    builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) } + additional
     self.store = store
     self.storePrefix = storePrefix
     self.environment = environment

@@ -14,6 +14,7 @@ final class Router: Sendable {
   let documents: ServerDocuments
   let virtualResources: VirtualResources
   let connections: ForwardedConnections
+  let resourceMetrics: ResourceMetricsHandler
   let budgets: any DisruptionBudgets
   let watches: OpenWatches
   let gate: StartupGate
@@ -22,13 +23,15 @@ final class Router: Sendable {
 
   init(
     handlers: HandlerTable, documents: ServerDocuments, virtualResources: VirtualResources,
-    connections: ForwardedConnections, budgets: any DisruptionBudgets,
+    connections: ForwardedConnections, resourceMetrics: ResourceMetricsHandler,
+    budgets: any DisruptionBudgets,
     watches: OpenWatches, gate: StartupGate, timers: any EventLoopGroup, metrics: RequestMetrics
   ) {
     self.handlers = handlers
     self.documents = documents
     self.virtualResources = virtualResources
     self.connections = connections
+    self.resourceMetrics = resourceMetrics
     self.budgets = budgets
     self.watches = watches
     self.gate = gate
@@ -62,6 +65,7 @@ final class Router: Sendable {
       return try await subresource(call, handler)
     }
     guard served.verbs.contains(info.verb) || served.custom != nil else { throw .methodNotAllowed }
+    if ResourceMetricsHandler.serves(served) { return try await resourceMetrics.respond(call, handler) }
     if !served.isStored { return try await virtualResources.respond(call, handler) }
     if served.isNamespaced, info.namespace.isEmpty, !["list", "watch"].contains(info.verb) {
       throw info.name.isEmpty ? .methodNotAllowed : .noSuchPath

@@ -31,6 +31,10 @@ package struct APIServerOptions: Sendable {
   package var audiences: [String] = []
   package var tokenFile = ""
   package var allowsAnonymous = true
+  /// Also signs cluster-info with them, and deletes those that have expired.
+  package var acceptsBootstrapTokens = false
+  /// Whether nodes may read what their proxy, DNS server and network agent need.
+  package var authorizesNodeComponents = false
   /// A request is allowed when one of them allows it.
   package var authorizationModes: [ClusterAuthorizer.Mode] = [.node, .rbac]
 
@@ -44,6 +48,10 @@ package struct APIServerOptions: Sendable {
   package var kubeletCertificateFile = ""
   package var kubeletKeyFile = ""
   package var kubeletCAFile = ""
+  /// The first of these types that a node has gives the address of its kubelet.
+  package var kubeletAddressTypes = Self.addressTypes
+  package static let addressTypes = ["InternalIP", "ExternalIP", "Hostname", "InternalDNS", "ExternalDNS"]
+  package var servesResourceMetrics = false
 
   package var maxReadOnlyInFlight = 3000
   package var maxMutatingInFlight = 3000

@@ -57,12 +57,17 @@ struct PostStartHooks: Sendable {
         guard !Task.isCancelled else { return }
         await withTaskGroup { group in
           group.addTask { await restoreSystemObjects() }
+          if options.acceptsBootstrapTokens {
+            group.addTask { await BootstrapTokenController(writer: writer, logger: logger).run() }
+          }
           await companion()
         }
       }
       group.addTask {
-        await EndpointReconciler(components: components, options: options, writer: writer, logger: logger)
-          .run()
+        await EndpointReconciler(
+          components: components, options: options, credentials: credentials, writer: writer, logger: logger
+        )
+        .run()
       }
       group.addTask { await repairAllocations() }
       if options.compactionInterval > .zero {
@@ -143,7 +148,9 @@ struct PostStartHooks: Sendable {
 
   /// Several at a time: a replica isn't ready before, and each takes the store some round trips.
   private func writePolicy() async throws(APIStatus) {
-    var left = BootstrapPolicy.objects[...]
+    var left = (BootstrapPolicy.objects + TernPolicy.controlPlane)[...]
+    if options.authorizesNodeComponents { left += TernPolicy.nodeComponents }
+    if options.servesResourceMetrics { left += TernPolicy.resourceMetrics }
     let failure = await withTaskGroup(of: APIStatus?.self) { group in
       var failure: APIStatus?
       for _ in 0..<Self.policyWriters {

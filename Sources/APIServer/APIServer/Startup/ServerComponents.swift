@@ -11,6 +11,7 @@ internal import Logging
 internal import NIOCore
 internal import PKI
 internal import Registry
+internal import ResourceMetrics
 internal import ServiceAllocation
 internal import Synchronization
 internal import TLS
@@ -57,7 +58,8 @@ final class ServerComponents: Sendable {
       environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))
     let memory = DerivedMemory()
     builder = HandlerBuilder(
-      store: store, storePrefix: options.storePrefix, environment: environment, allocator: allocator
+      store: store, storePrefix: options.storePrefix, environment: environment, allocator: allocator,
+      additional: options.servesResourceMetrics ? MetricsResources.all : []
     ) { prefix, attributes in
       StoreCache(
         store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
@@ -72,7 +74,8 @@ final class ServerComponents: Sendable {
     authenticator = Authenticator(
       clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
       issuers: issuers, audiences: audiences, keys: keys, reader: reader,
-      allowsAnonymous: options.allowsAnonymous, onRejection: { rejections.record($0) })
+      allowsAnonymous: options.allowsAnonymous, acceptsBootstrapTokens: options.acceptsBootstrapTokens,
+      onRejection: { rejections.record($0) })
     tokenIssuer = TokenIssuer(
       issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,
       reader: reader)
@@ -92,6 +95,7 @@ final class ServerComponents: Sendable {
     var forwarding = ForwardingOptions()
     forwarding.kubeletCAs = credentials.kubeletClient.value.cas
     forwarding.kubeletIdentity = credentials.kubeletClient.value.identity
+    forwarding.addressTypes = options.kubeletAddressTypes
     forwarder = try Forwarder(forwarding, group: group)
     let connections = ForwardedConnections(forwarder: forwarder, reader: reader)
     pipeline = RequestPipeline(
@@ -99,6 +103,7 @@ final class ServerComponents: Sendable {
       router: Router(
         handlers: handlers, documents: documents, virtualResources: virtualResources,
         connections: connections,
+        resourceMetrics: ResourceMetricsHandler(handlers: handlers, forwarder: forwarder, logger: logger),
         budgets: StoredBudgets(handlers: handlers), watches: watches, gate: gate,
         timers: group, metrics: metrics),
       metrics: metrics,

@@ -10,6 +10,8 @@ struct CacheInformer: Sendable {
   typealias Change = @Sendable (_ namespace: String, _ name: String, _ object: JSONValue?) async -> Void
 
   let handler: ResourceHandler
+  /// Empty for all.
+  var namespace = ""
 
   /// Until the task is cancelled. `hasSynced` is called once all that was there at the start has been told.
   func run(_ change: Change, hasSynced: @Sendable () -> Void) async {
@@ -19,7 +21,7 @@ struct CacheInformer: Sendable {
     while !Task.isCancelled {
       do throws(CacheFailure) {
         let request = WatchRequest(
-          scope: CacheScope(prefix: Array(ObjectScope(handler.served).keyPrefix.utf8)),
+          scope: CacheScope(prefix: Array(ObjectScope(handler.served, namespace: namespace).keyPrefix.utf8)),
           start: .state(.any, endBookmark: true), bookmarks: true)
         let watcher = try await handler.cache.watch(request)
         defer { watcher.cancel() }

@@ -37,8 +37,9 @@ struct CachedObjectReader: ObjectReader {
     try await objects(resource, namespace: namespace, isNewest: false)
   }
 
+  /// Returns those whose names begin with `namePrefix`.
   func objects(
-    _ resource: GroupResource, namespace: String, isNewest: Bool
+    _ resource: GroupResource, namespace: String, isNewest: Bool, namePrefix: String = ""
   ) async throws(APIStatus) -> [JSONValue] {
     guard let handler = handlers.current.handler(resource) else { return [] }
     let scope = ObjectScope(handler.served, namespace: namespace)
@@ -46,7 +47,9 @@ struct CachedObjectReader: ObjectReader {
     do throws(CacheFailure) {
       let request = ListRequest(
         scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
-      return try await handler.cache.list(request).items.compactMap { try? codec.decode(StoredObject($0)) }
+      let prefix = Array((scope.keyPrefix + namePrefix).utf8)
+      return try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
+        .compactMap { try? codec.decode(StoredObject($0)) }
     } catch {
       throw error.status
     }

@@ -1,3 +1,4 @@
+internal import BootstrapTokens
 package import KubeObject
 package import PKI
 internal import Synchronization
@@ -18,7 +19,7 @@ package struct AuthenticationInput: Sendable {
 }
 
 /// Finds out who sends a request: by client certificate, by a token of the file, by a service account's
-/// token, and else nobody in particular. A credential that is wrong isn't taken for none.
+/// token, by a bootstrap token, and else nobody in particular. A credential that is wrong isn't taken for none.
 package final class Authenticator: Sendable {
   /// How long a token that was right is taken for right without a look, in seconds.
   private static let tokenSeconds: Int64 = 10
@@ -35,6 +36,7 @@ package final class Authenticator: Sendable {
   private let certificates: Mutex<ClientCertificates>
   private let tokens: Mutex<Tokens>
   private let serviceAccounts: ServiceAccountTokens
+  private let bootstrapTokens: BootstrapTokenAuthenticator?
   private let audiences: [String]
   private let allowsAnonymous: Bool
   private let onRejection: @Sendable (String) -> Void
@@ -46,7 +48,7 @@ package final class Authenticator: Sendable {
   package init(
     clientCAs: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
     audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true,
-    onRejection: @escaping @Sendable (String) -> Void = { _ in }
+    acceptsBootstrapTokens: Bool = false, onRejection: @escaping @Sendable (String) -> Void = { _ in }
   ) {
     certificates = Mutex(ClientCertificates(caBundle: clientCAs))
     tokens = Mutex(Tokens(staticTokens))
@@ -54,6 +56,7 @@ package final class Authenticator: Sendable {
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(
       issuers: issuers, audiences: self.audiences, keys: keys, reader: reader)
+    bootstrapTokens = acceptsBootstrapTokens ? BootstrapTokenAuthenticator(reader: reader) : nil
     self.allowsAnonymous = allowsAnonymous
   }
 
@@ -124,9 +127,10 @@ package final class Authenticator: Sendable {
     let identity: TokenIdentity
     var until = now.adding(seconds: Self.tokenSeconds).seconds
     if let user = tokens.fixed?.user(of: token) {
-      let shared = requested.filter { audiences.has($0) }
-      guard !shared.isEmpty || audiences.isEmpty else { throw .refused("invalid bearer token") }
-      identity = TokenIdentity(user: user.asAuthenticated, audiences: shared)
+      identity = try identityForThisServer(user, requested)
+    } else if let bootstrapTokens, let token = BootstrapToken(token) {
+      // It is not cached, so that deleting its Secret revokes it at once.
+      return try identityForThisServer(await bootstrapTokens.user(of: token, now: now), requested)
     } else if let account = try await serviceAccounts.identity(of: token, for: requested, now: now) {
       identity = TokenIdentity(user: account.user.asAuthenticated, audiences: account.audiences)
       if let expires = account.expires { until = min(until, expires) }
@@ -135,6 +139,15 @@ package final class Authenticator: Sendable {
     }
     tokens.known.withLock { [until] in $0.set(digest, identity, now: now.seconds, until: until) }
     return identity
+  }
+
+  /// A token without audiences of its own is valid only for those of the server.
+  private func identityForThisServer(_ user: UserInfo, _ requested: [String]) throws(CredentialError)
+    -> TokenIdentity
+  {
+    let shared = requested.filter { audiences.has($0) }
+    guard !shared.isEmpty || audiences.isEmpty else { throw .refused("invalid bearer token") }
+    return TokenIdentity(user: user.asAuthenticated, audiences: shared)
   }
 
   /// A TokenReview (authentication.k8s.io/v1) with its status: whose the token is.

@@ -12,6 +12,9 @@ package final class NodeAuthorizer: Authorizer {
     GroupResource(group: "resource.k8s.io", resource: "resourceslices"),
   ]
 
+  /// How the reason for a refusal begins if a pod that is not known yet would allow the request.
+  package static let unrelated = "no relationship found between node"
+
   private let graph = Mutex(NodeGraph())
   private let rules: RuleSet
 
@@ -86,6 +89,6 @@ package final class NodeAuthorizer: Authorizer {
   func relation(_ request: RequestAttributes, _ node: String, _ kind: NodeGraph.Kind) -> String? {
     guard !request.name.isEmpty else { return "No Object name found" }
     let isRelated = graph.withLock { $0.relates(node, to: kind, request.namespace, request.name) }
-    return isRelated ? nil : "no relationship found between node '\(node)' and this object"
+    return isRelated ? nil : "\(Self.unrelated) '\(node)' and this object"
   }
 }

@@ -7,9 +7,12 @@ package enum BootstrapPolicy {
 
   /// In the order in which they are best made: cluster roles first. Made anew by each call, for they are
   /// needed but once. Roles that gather others come without rules.
-  package static var objects: [(resource: GroupResource, object: JSONValue)] {
+  package static var objects: [(resource: GroupResource, object: JSONValue)] { objects(in: bootstrapTable) }
+
+  /// Reads a table in the format of `bootstrapTable`.
+  static func objects(in table: StaticString) -> [(resource: GroupResource, object: JSONValue)] {
     var objects: [(resource: GroupResource, object: JSONValue)] = []
-    for line in lines() {
+    for line in lines(of: table) {
       if line[0] == "r" || line[0] == "u" {
         let rule = rule(line)
         guard var role = objects.popLast() else { continue }
@@ -28,8 +31,8 @@ package enum BootstrapPolicy {
       .map { PolicyRule.all(of: $0.object) } ?? []
   }
 
-  private static func lines() -> [[String]] {
-    let text = UnsafeBufferPointer(start: bootstrapTable.utf8Start, count: bootstrapTable.utf8CodeUnitCount)
+  private static func lines(of table: StaticString) -> [[String]] {
+    let text = UnsafeBufferPointer(start: table.utf8Start, count: table.utf8CodeUnitCount)
     return text.split(separator: UInt8(ascii: "\n")).map { line in
       line.split(separator: UInt8(ascii: "\t"), omittingEmptySubsequences: false)
         .map { String(decoding: $0, as: UTF8.self) }

@@ -1,5 +1,6 @@
 internal import Catalog
 internal import KubeObject
+internal import KubeSchema
 internal import PKI
 internal import Synchronization
 
@@ -145,7 +146,7 @@ final class OpenAPIHandler: Sendable {
       ("apis", .listing(path: "/apis/", OperationNames(tag: "apis"), "APIVersions", "APIGroupList")),
       ("version", .listing(path: "/version/", OperationNames(tag: "version"), "CodeVersion", "Info")),
     ]
-    for group in catalog.groups {
+    for group in catalog.groups where group.versions.contains(where: \.hasSchemas) {
       let root = group.name.isEmpty ? "api/" : "apis/"
       for version in group.versions { parts.append((root + version.apiVersion, .version(version))) }
       let hasBuiltIn = group.versions.contains { $0.resources.contains { $0.custom == nil } }
@@ -155,5 +156,12 @@ final class OpenAPIHandler: Sendable {
         (root + group.name, .listing(path: "/\(root)\(group.name)/", names, "APIGroup", "APIGroup")))
     }
     return parts
+  }
+}
+
+extension ServedCatalog.Version {
+  /// The resource metrics are neither custom resources nor in the tables.
+  fileprivate var hasSchemas: Bool {
+    resources.contains { $0.custom != nil || Schema.shared.type(of: $0.kind) != nil }
   }
 }

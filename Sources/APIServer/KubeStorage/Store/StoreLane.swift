@@ -8,6 +8,8 @@ final class StoreLoop {
   let client: LoopClient
   let revisions: RevisionRounds
   let leases: SharedLeases
+  /// By lease ID: those of the keys that are being held.
+  var keepers: [Int64: LeaseKeeper] = [:]
 
   init(endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop) {
     client = LoopClient(endpoints: endpoints, on: eventLoop, options: options)

@@ -43,24 +43,6 @@ struct SystemObjectsTests {
     #expect(service.at("spec", "ports")?[0]?["targetPort"] == 6443)
   }
 
-  @Test("given replicas that come and go, when endpoints are reconciled, then only a change is written")
-  func endpoints() throws {
-    let leases = ["10.0.0.10", "10.0.0.9", "10.0.0.9"].map {
-      KubernetesEndpoints.lease(address: $0, generation: 3)
-    }
-    let addresses = leases.compactMap { KubernetesEndpoints.address(ofLease: $0) }
-    let made = try #require(KubernetesEndpoints.endpoints(addresses: addresses, port: 6443, existing: nil))
-    #expect(made.at("subsets")?[0]?["addresses"] == [["ip": "10.0.0.9"], ["ip": "10.0.0.10"]])
-    let slice = try #require(KubernetesEndpoints.slice(addresses: addresses, port: 6443, existing: nil))
-    #expect(slice["endpoints"]?.array?.count == 2 && slice["addressType"] == "IPv4")
-    #expect(KubernetesEndpoints.endpoints(addresses: addresses, port: 6443, existing: made) == nil)
-    #expect(KubernetesEndpoints.slice(addresses: addresses, port: 6443, existing: slice) == nil)
-    let fewer = KubernetesEndpoints.slice(addresses: ["10.0.0.9"], port: 6443, existing: slice)
-    #expect(fewer?["endpoints"]?.array?.count == 1)
-    // Without any lease the cluster still has its servers: this one asks.
-    #expect(KubernetesEndpoints.endpoints(addresses: [], port: 6443, existing: made) == nil)
-  }
-
   @Test("given a replica, when it starts again, then its lease has the same name and another holder")
   func identity() {
     let one = IdentityLease(identity: "host-1", host: "host-1", run: "a")

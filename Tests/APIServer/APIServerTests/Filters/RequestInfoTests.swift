@@ -1,3 +1,4 @@
+import HTTP
 import KubeAccess
 import KubeObject
 import Testing
