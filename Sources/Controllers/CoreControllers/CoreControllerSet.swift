@@ -14,6 +14,8 @@ package struct CoreControllerSettings: Sendable {
   package var signingDuration = Duration.seconds(365 * 24 * 3600)
   /// Secret random bytes from which the serial numbers of certificates are derived.
   package var serialNumberSeed: [UInt8] = []
+  /// Whether kubelets get serving certificates for their own names without an administrator's approval.
+  package var approvesKubeletServingCertificates = false
   /// The time between the deletion of a namespace and that of its contents, in which every API server learns that
   /// nothing may be created there. Upstream waits five seconds, but these servers' caches lag by milliseconds.
   package var namespaceDelay = Duration.seconds(1)
@@ -31,11 +33,12 @@ package struct CoreControllerSettings: Sendable {
 
 /// The controllers for namespaces, ownership and identity.
 package enum CoreControllerSet {
-  /// The names of all of them, including those that the settings leave out for lack of a key or a certificate.
+  /// The names of all of them, including those that the settings leave out.
   package static let names = [
     "certificatesigningrequest-approving-controller", "certificatesigningrequest-cleaner-controller",
     "certificatesigningrequest-signing-controller", "clusterrole-aggregation-controller",
-    "garbage-collector-controller", "namespace-controller", "root-ca-certificate-publisher-controller",
+    "garbage-collector-controller", "kubelet-serving-approving-controller",
+    "namespace-controller", "root-ca-certificate-publisher-controller",
     "serviceaccount-controller", "serviceaccount-token-controller",
   ]
 
@@ -56,6 +59,7 @@ package enum CoreControllerSet {
     var controllers = builtIn(settings)
     controllers.append(CertificateApprover())
     controllers.append(CertificateCleaner())
+    if settings.approvesKubeletServingCertificates { controllers.append(KubeletServingApprover()) }
     if !settings.signers.isEmpty {
       controllers.append(
         CertificateSigningController(
