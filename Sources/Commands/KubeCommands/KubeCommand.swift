@@ -16,6 +16,8 @@ package enum KubeCommand {
   package static let nodeNetwork: any ParsableCommand.Type = NodeNetworkCommand.self
   package static let dns: any ParsableCommand.Type = DNSCommand.self
   package static let cloudControllerManager: any ParsableCommand.Type = CloudControllerManagerCommand.self
+  package static let token: any ParsableCommand.Type = TokenCommand.self
+  package static let credentials: any ParsableCommand.Type = CredentialsCommand.self
   package static let balance: any ParsableCommand.Type = BalanceCommand.self
   package static let benchAPI: any ParsableCommand.Type = BenchAPICommand.self
   package static let benchScheduler: any ParsableCommand.Type = BenchSchedulerCommand.self

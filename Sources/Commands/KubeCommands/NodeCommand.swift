@@ -2,15 +2,24 @@ import ArgumentParser
 import CommandSupport
 import ComponentHost
 import Configuration
+import Host
 import KubeObject
+import Logging
+import NodeSupervisor
 import SimulatedNodes
 
 struct NodeCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "node",
-    abstract: "Run simulated nodes.",
+    abstract: "Run this machine as a node, or run simulated nodes.",
     discussion: """
-      Registers the nodes, renews their Leases and takes their pods through the whole life cycle, but runs \
+      A node is four processes, which this command starts and restarts: `tern kubelet`, `tern proxy`, `tern dns` \
+      and `tern node-network`. They end with it, and containers keep running. It needs root and containerd.
+
+      `tern token create` prints the command with --join that adds this machine to a cluster. From then on, \
+      `tern node` alone runs the node. With --kubeconfig it uses credentials that were made in another way.
+
+      With --simulated it registers nodes, renews their Leases and takes their pods through the whole life cycle, but runs \
       no container. The nodes have the label tern.dev/simulated=true. They work with any API server, \
       scheduler and controller manager, and need the rights of an administrator.
 
@@ -27,7 +36,7 @@ struct NodeCommand: AsyncParsableCommand {
       """)
 
   @Option(help: ArgumentHelp("Number of simulated nodes to run in this process.", valueName: "count"))
-  var simulated: Int
+  var simulated: Int?
 
   @Option(help: ArgumentHelp("A node's name is this prefix and its number.", valueName: "text"))
   var namePrefix = "node-"
@@ -71,11 +80,16 @@ struct NodeCommand: AsyncParsableCommand {
     help: "Record Events such as Started and Killing, not only warnings. The default for up to 100 nodes.")
   var normalEvents: Bool?
 
+  @OptionGroup(title: "Real nodes") var real: RealNodeOptions
   @OptionGroup var connection: ConnectionOptions
   @OptionGroup var serving: ServingOptions
 
   func run() async throws {
-    let settings = try settings()
+    guard let simulated else { return try await runRealNode() }
+    guard !real.isGiven else {
+      throw ValidationError("the options of real nodes do not apply to --simulated")
+    }
+    let settings = try settings(count: simulated)
     var process = try ComponentProcess(
       name: "simulated-nodes", connection: connection, election: nil, serving: serving, defaultPort: 0)
     // An API server that hangs must be left before the Leases run out.
@@ -83,7 +97,31 @@ struct NodeCommand: AsyncParsableCommand {
     try await process.run(SimulatedNodes(settings))
   }
 
-  private func settings() throws -> SimulatedNodes.Settings {
+  private func runRealNode() async throws {
+    let simulatedOnly = [
+      ("--name-prefix", namePrefix != "node-"), ("--first-index", firstIndex != 1), ("--cpu", cpu != "32"),
+      ("--memory", memory != "128Gi"), ("--zones", zones != 0), ("--master", connection.master != nil),
+      ("--secure-port", serving.securePort != nil), ("--tls-cert-file", serving.tlsCertFile != nil),
+    ]
+    if let (flag, _) = simulatedOnly.first(where: \.1) {
+      throw ValidationError("\(flag) needs --simulated; to give a kubelet a flag, use --kubelet-arg")
+    }
+    var plan = try real.plan()
+    plan.kubeconfig = connection.kubeconfig ?? ""
+    plan.labels = try labels().map { "\($0.key)=\($0.value)" }.sorted()
+    plan.logLevel = serving.logLevel.rawValue
+    plan.logFormat = serving.logFormat.rawValue
+    var kubeletFlags = maxPods == 110 ? [] : ["--max-pods=\(maxPods)"]
+    if let leaseDuration { kubeletFlags.append("--node-lease-duration=\(leaseDuration.seconds)") }
+    plan.extraArguments[.kubelet, default: []].insert(contentsOf: kubeletFlags, at: 0)
+    let lock = try serving.claim.map { try DirectoryLock($0) }
+    defer { withExtendedLifetime(lock) {} }
+    let logger = Logger(
+      label: "tern.node", name: "node", LogConfiguration(level: serving.logLevel, format: serving.logFormat))
+    try await real.run(plan, logger: logger)
+  }
+
+  private func settings(count simulated: Int) throws -> SimulatedNodes.Settings {
     let numbers = SimulatedNodes.Settings.numbers
     guard numbers.contains(firstIndex) else {
       throw ValidationError("--first-index must be between 0 and \(numbers.upperBound), not \(firstIndex)")

@@ -24,7 +24,8 @@ struct Tern: RootCommand {
       KubeCommand.kubelet,
       KubeCommand.proxy,
       KubeCommand.nodeNetwork, KubeCommand.dns, KubeCommand.cloudControllerManager,
-      KubeCommand.balance, StoreCommand.bench, KubeCommand.benchAPI,
+      KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
+      KubeCommand.benchAPI,
       KubeCommand.benchScheduler,
       StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,
     ])

@@ -1,0 +1,219 @@
+import ArgumentParser
+import BootstrapTokens
+import CommandSupport
+import Host
+import Images
+import KubeClient
+import KubeObject
+import Logging
+import NodeCredentials
+import NodeSupervisor
+
+/// The flags of `tern node` for a node that runs containers.
+struct RealNodeOptions: ParsableArguments {
+  @Option(help: ArgumentHelp("Join the cluster of these comma-separated API servers.", valueName: "urls"))
+  var join: String?
+
+  @Option(help: ArgumentHelp("Bootstrap token for --join. It is needed only once.", valueName: "token"))
+  var token: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Hash of the public key of the cluster's CA, for --join. Several are separated by commas.",
+      valueName: "sha256:hex"))
+  var caHash: String?
+
+  @Option(help: ArgumentHelp("Time after which joining is given up.", valueName: "duration"))
+  var joinTimeout: DurationArgument = 120
+
+  @Flag(help: "Exit after joining, for example to run the node as a service.")
+  var joinOnly = false
+
+  @Option(
+    help: ArgumentHelp("Where a node that has joined keeps its credentials.", valueName: "directory"),
+    completion: .directory)
+  var stateDir = "/var/lib/tern-node"
+
+  @Option(
+    help: ArgumentHelp("Where the process IDs of the components are written.", valueName: "directory"),
+    completion: .directory)
+  var runDir = "/run/tern"
+
+  @Option(
+    help: ArgumentHelp(
+      "Kubeconfig with which a certificate is requested, if --kubeconfig has none.", valueName: "file"),
+    completion: .file())
+  var bootstrapKubeconfig: String?
+
+  @Option(
+    help: ArgumentHelp("Where the kubelet keeps its certificates.", valueName: "directory"),
+    completion: .directory)
+  var certDir: String?
+
+  @Option(help: ArgumentHelp("Name of the node. Defaults to the host name.", valueName: "name"))
+  var hostnameOverride: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Address of the node. After --join, defaults to the one that leads to the API servers.",
+      valueName: "address"))
+  var nodeIP: String?
+
+  @Option(help: ArgumentHelp("Address of the cluster's DNS Service. --join finds it.", valueName: "address"))
+  var clusterDNS: String?
+
+  @Option(help: ArgumentHelp("DNS domain of the cluster. Defaults to cluster.local.", valueName: "domain"))
+  var clusterDomain: String?
+
+  @Option(help: ArgumentHelp("Ranges of all pod IPs.", valueName: "cidrs"))
+  var clusterCidr: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "CA bundle of the kubelet's clients. After --join, the cluster's CA.", valueName: "file"),
+    completion: .file())
+  var clientCAFile: String?
+
+  @Option(help: ArgumentHelp("`external` to wait for a cloud controller manager.", valueName: "name"))
+  var cloudProvider: String?
+
+  @Option(help: ArgumentHelp("Socket of the container runtime. Defaults to containerd's.", valueName: "url"))
+  var containerRuntimeEndpoint: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated components not to run: kubelet, proxy, dns, node-network.", valueName: "names"))
+  var without: [String] = []
+
+  @Option(parsing: .unconditionalSingleValue, help: Self.passedHelp(.kubelet))
+  var kubeletArg: [String] = []
+
+  @Option(parsing: .unconditionalSingleValue, help: Self.passedHelp(.proxy))
+  var proxyArg: [String] = []
+
+  @Option(parsing: .unconditionalSingleValue, help: Self.passedHelp(.dns))
+  var dnsArg: [String] = []
+
+  @Option(parsing: .unconditionalSingleValue, help: Self.passedHelp(.nodeNetwork))
+  var nodeNetworkArg: [String] = []
+
+  private static func passedHelp(_ component: NodeComponent) -> ArgumentHelp {
+    ArgumentHelp("An argument for `tern \(component.rawValue)`. May be repeated.", valueName: "argument")
+  }
+
+  var isGiven: Bool {
+    let values = [
+      join, token, caHash, bootstrapKubeconfig, certDir, hostnameOverride, nodeIP, clusterDNS, clusterDomain,
+      clusterCidr, clientCAFile, cloudProvider, containerRuntimeEndpoint,
+    ]
+    return joinOnly || values.contains { $0 != nil }
+      || [without, kubeletArg, proxyArg, dnsArg, nodeNetworkArg].contains { !$0.isEmpty }
+  }
+
+  func plan() throws -> NodePlan {
+    var plan = NodePlan()
+    for name in without.flatMap({ $0.split(separator: ",") }) {
+      guard let component = NodeComponent(rawValue: String(name)) else {
+        throw ValidationError("--without: '\(name)' is not one of kubelet, proxy, dns and node-network")
+      }
+      plan.components.removeAll { $0 == component }
+    }
+    guard !plan.components.isEmpty else { throw ValidationError("--without leaves nothing to run") }
+    // Joining stores them, so a mistake would outlast this command.
+    for (flag, text) in [("--node-ip", nodeIP), ("--cluster-dns", clusterDNS)] {
+      if let text, text.split(separator: ",").contains(where: { IPAddress($0) == nil }) {
+        throw ValidationError("\(flag): expected an IP address, not '\(text)'")
+      }
+    }
+    try TokenCommand.check(ranges: clusterCidr)
+    plan.nodeName = hostnameOverride
+    plan.nodeIP = nodeIP
+    plan.clusterDNS = clusterDNS
+    plan.clusterDomain = clusterDomain
+    plan.clusterCIDR = clusterCidr
+    plan.bootstrapKubeconfig = bootstrapKubeconfig
+    plan.certificateDirectory = certDir
+    plan.clientCAFile = clientCAFile
+    plan.cloudProvider = cloudProvider
+    plan.runtimeEndpoint = containerRuntimeEndpoint
+    plan.extraArguments = [
+      .kubelet: kubeletArg, .proxy: proxyArg, .dns: dnsArg, .nodeNetwork: nodeNetworkArg,
+    ]
+    return plan
+  }
+
+  /// Joins if that is asked for, and runs the components until SIGTERM or SIGINT.
+  func run(_ plan: NodePlan, logger: Logger) async throws {
+    var plan = plan
+    guard join != nil || (token == nil && caHash == nil && !joinOnly) else {
+      throw ValidationError("--token, --ca-hash and --join-only need --join")
+    }
+    guard plan.kubeconfig.isEmpty ? bootstrapKubeconfig == nil : join == nil else {
+      throw ValidationError("give either --join, or --kubeconfig with an optional --bootstrap-kubeconfig")
+    }
+    let state = NodeState(directory: stateDir)
+    let joining = try clusterJoin(state, logger)
+    guard joining != nil || state.hasJoined || !plan.kubeconfig.isEmpty else {
+      throw ValidationError(
+        "\(stateDir) holds no node's credentials. Run the command that `tern token create` prints, "
+          + "or give --kubeconfig or --simulated.")
+    }
+    if plan.kubeconfig.isEmpty {
+      try checkMachine(for: plan, isFatal: !state.hasJoined, logger)
+      try await joining?.join.run(token: joining?.token, plan: plan, timeout: joinTimeout.duration)
+      try state.complete(&plan)
+      if plan.components.contains(.kubelet) { await loadImages(logger) }
+      if joinOnly { return }
+    } else {
+      try prepareKubeconfig(of: plan)
+    }
+    let lock = try DirectoryLock(runDir)
+    defer { withExtendedLifetime(lock) {} }
+    var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
+    try supervisor.run()
+  }
+
+  private func clusterJoin(_ state: NodeState, _ logger: Logger) throws -> (
+    join: ClusterJoin, token: BootstrapToken?
+  )? {
+    guard let join else { return nil }
+    let servers = try TokenCommand.servers(join, flag: "--join")
+    let pins = (caHash ?? "").lowercased().split(separator: ",").map(String.init)
+    guard !pins.isEmpty, pins.allSatisfy(ClusterInfo.isPin) else {
+      throw ValidationError("--join needs --ca-hash with sha256: and 64 hexadecimal digits")
+    }
+    let parsed = token.flatMap(BootstrapToken.init)
+    guard token == nil || parsed != nil else {
+      throw ValidationError("--token must have the form abcdef.0123456789abcdef")
+    }
+    return (ClusterJoin(servers: servers, pins: pins, state: state, logger: logger), parsed)
+  }
+
+  /// A node that has joined starts anyway: its runtime may be about to, and the other components do not need it.
+  private func checkMachine(for plan: NodePlan, isFatal: Bool, _ logger: Logger) throws(CommandFailure) {
+    let problems = NodeRequirements.problems(running: plan)
+    guard problems.isEmpty || !isFatal else {
+      throw CommandFailure(
+        "this machine cannot be a node yet:\n" + problems.map { "- " + $0 }.joined(separator: "\n"))
+    }
+    for problem in problems { logger.warning("\(problem)") }
+  }
+
+  /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
+  private func loadImages(_ logger: Logger) async {
+    do {
+      try await ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
+        .installBuiltInImages()
+    } catch {
+      logger.warning("cannot load the sandbox image \(BuiltInImages.pause): \(error)")
+    }
+  }
+
+  /// All components read the kubeconfig as they start, so a bootstrap must create it before the kubelet would.
+  private func prepareKubeconfig(of plan: NodePlan) throws(CommandFailure) {
+    var settings = NodeCredentials.Settings(nodeName: "", kubeconfig: plan.kubeconfig)
+    settings.bootstrapKubeconfig = bootstrapKubeconfig
+    if let certDir { settings.certificateDirectory = certDir }
+    do { _ = try ClientCertificateSource(settings) } catch { throw CommandFailure("--kubeconfig: \(error)") }
+  }
+}

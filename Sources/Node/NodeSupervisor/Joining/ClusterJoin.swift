@@ -1,0 +1,171 @@
+package import BootstrapTokens
+package import Host
+package import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+package import Logging
+internal import MachineIdentity
+internal import NIOCore
+internal import NIOPosix
+internal import NodeCredentials
+internal import PKI
+
+/// Joins a machine to a cluster: finds the CA by its pin, and exchanges the token for a client certificate.
+///
+/// The token is sent only to a server that has shown a certificate of a pinned CA.
+package struct ClusterJoin: Sendable {
+  /// Never empty.
+  private let servers: [ServerAddress]
+  private let pins: [String]
+  private let state: NodeState
+  private let logger: Logger
+
+  package init(servers: [ServerAddress], pins: [String], state: NodeState, logger: Logger) {
+    precondition(!servers.isEmpty && servers.allSatisfy(\.isSecure))
+    self.servers = servers
+    self.pins = pins
+    self.state = state
+    self.logger = logger
+  }
+
+  /// A node that has joined this cluster before needs neither the token nor a server. It only notes the servers.
+  package func run(token: BootstrapToken?, plan: NodePlan, timeout: Duration) async throws(CommandFailure) {
+    do {
+      if state.hasJoined {
+        guard state.pins.contains(where: pins.contains) else {
+          throw CommandFailure(
+            "this machine has joined a cluster with another CA. To move it, remove \(state.directory).")
+        }
+        if state.nodeName != nil { return try state.storeKubeconfig(servers: servers) }
+      }
+      guard let token else { throw CommandFailure("--token is needed: get one with `tern token create`") }
+      try await withThrowingTaskGroup { tasks in
+        tasks.addTask { try await join(token, plan) }
+        tasks.addTask {
+          try await Task.sleep(for: timeout)
+          throw CommandFailure(
+            "joining did not finish within \(timeout). If the node is waiting for its certificate, check that a "
+              + "controller manager runs with --cluster-signing-cert-file and --cluster-signing-key-file.")
+        }
+        defer { tasks.cancelAll() }
+        try await tasks.next()
+      }
+    } catch let failure as CommandFailure {
+      throw failure
+    } catch let status as APIStatus where status.code == 401 {
+      throw CommandFailure(
+        "the API server rejected the token. It may have expired (see `tern token list`), or the server lacks "
+          + "--enable-bootstrap-token-auth.")
+    } catch {
+      throw CommandFailure("cannot join: \((error as? APIStatus)?.message ?? "\(error)")")
+    }
+  }
+
+  private func join(_ token: BootstrapToken, _ plan: NodePlan) async throws {
+    let threads = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    defer { threads.shutdownGracefully { _ in } }
+    func connect<Result>(_ config: KubeConfig, _ body: (KubeClient) async throws -> Result) async throws
+      -> Result
+    {
+      var client = try KubeClient(config, group: threads)
+      defer { client.close() }
+      client.timeout = .seconds(10)
+      return try await body(client)
+    }
+    var plan = plan
+    let name = try MachineIdentity.nodeName(override: plan.nodeName)
+    var config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: .anyone)
+    let ca = try Self.pinnedCA(in: await connect(config, clusterInfo), pins: pins)
+    config.trust = .caBundle(.bytes(ca))
+    let info = try await connect(config) { try await $0.get(ConfigMap.self, Self.infoKey) }
+    config.token = .text(token.text)
+    let pair = try await connect(config) {
+      try await CertificateOrder.client(nodeName: name).place(with: $0, logger: logger)
+    }
+    (config.token, config.identity) = (nil, pair.identity)
+    let dns = try await connect(config) { client in
+      // A node whose certificate has expired takes its own place again.
+      if !state.hasJoined { try await Self.checkIsFree(name, client) }
+      return try await Self.dnsAddress(client)
+    }
+    plan.nodeName = name
+    plan.clusterDNS = plan.clusterDNS ?? dns
+    plan.clusterCIDR = plan.clusterCIDR ?? info?.data[ClusterInfo.clusterCIDRKey]
+    try Directories.create(state.directory)
+    try SmallFile.replace(state.caFile, with: ca)
+    try pair.store(at: state.certificateFile)
+    try state.storeKubeconfig(servers: servers)
+    try state.storeSettings(of: plan)
+    logger.notice("joined the cluster as \(name)")
+  }
+
+  private static let infoKey = ObjectKey(namespace: ClusterInfo.namespace, name: ClusterInfo.name)
+
+  /// Waits for a server to answer. The response comes from an unverified server, so its size is limited.
+  private func clusterInfo(_ client: KubeClient) async throws -> JSONValue {
+    let path = RequestText.path(ConfigMap.resource, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
+    while true {
+      do throws(APIStatus) {
+        let response = try await client.stream(path, query: [], accept: "application/json")
+        var body: [UInt8] = []
+        while body.count <= 2 << 20, let bytes = try await response.next() { body += bytes }
+        return (try? JSONValue.parse(body)) ?? .null
+      } catch {
+        guard error.code >= 500 else {
+          throw CommandFailure(
+            "cannot read kube-public/cluster-info: \(error.message). `tern token create` publishes it, and the "
+              + "API servers must allow anonymous requests.")
+        }
+        logger.warning("cannot read cluster-info: \(error.message)")
+      }
+      try await Task.sleep(for: .seconds(2))
+    }
+  }
+
+  /// Returns in PEM those CAs of cluster-info that have one of the pins.
+  static func pinnedCA(in info: JSONValue, pins: [String]) throws(CommandFailure) -> [UInt8] {
+    let offered = ClusterInfo.certificates(in: info)
+    let pinned = offered.filter { pins.contains(ClusterInfo.pin(of: $0)) }
+    guard !pinned.isEmpty else {
+      throw CommandFailure(
+        "the server's CA does not match --ca-hash, so the token was not sent. Check the address, and copy the "
+          + "whole command from `tern token create`.")
+    }
+    return Array(pinned.map(\.pem).joined().utf8)
+  }
+
+  private static func checkIsFree(_ name: String, _ client: KubeClient) async throws {
+    let node = try await client.get(Node.self, ObjectKey(namespace: "", name: name))
+    guard node?.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .true }) == true else {
+      return
+    }
+    throw CommandFailure(
+      "the cluster has a ready node named \(name). Choose another name with --hostname-override, or delete that Node."
+    )
+  }
+
+  /// The address of the Service kube-dns or, until that exists, the customary tenth address of the range.
+  private static func dnsAddress(_ client: KubeClient) async throws -> String? {
+    let dns = try await client.get(Service.self, ObjectKey(namespace: "kube-system", name: "kube-dns"))
+    if let address = dns.flatMap({ IPAddress($0.spec.clusterIP) }) { return address.text }
+    let api = try await client.get(Service.self, ObjectKey(namespace: "default", name: "kubernetes"))
+    guard let first = api.flatMap({ IPAddress($0.spec.clusterIP) }), first.number & 0xFF < 0xF0 else {
+      return nil
+    }
+    return IPAddress(first.family, first.number + 9).text
+  }
+}
+
+extension KubeClient {
+  fileprivate func get<Object: ResourceView>(_ type: Object.Type, _ key: ObjectKey) async throws(APIStatus)
+    -> Object?
+  {
+    do throws(APIStatus) {
+      let path = RequestText.path(Object.resource, namespace: key.namespace, name: key.name)
+      return Object(try await raw("GET", path).json())
+    } catch  where error.isNotFound {
+      return nil
+    }
+  }
+}

@@ -1,0 +1,84 @@
+internal import BootstrapTokens
+internal import Glibc
+package import Host
+internal import KubeClient
+internal import KubeObject
+internal import MachineIdentity
+internal import NodeCredentials
+internal import PKI
+
+/// The directory in which a node that has joined keeps its credentials and what it has learned of the cluster.
+/// The token is not stored.
+package struct NodeState: Sendable {
+  package let directory: String
+
+  package init(directory: String) { self.directory = directory }
+
+  var kubeconfigFile: String { directory + "/node.conf" }
+  var caFile: String { directory + "/ca.crt" }
+  var certificateFile: String { directory + "/" + ClientCertificateSource.fileName }
+  /// It is written last, so it marks a complete join.
+  var settingsFile: String { directory + "/node.json" }
+
+  package var hasJoined: Bool { access(settingsFile, F_OK) == 0 }
+
+  /// The name in the node's certificate, or nil if it has none that is valid.
+  package var nodeName: String? {
+    guard let leaf = KeyPair.stored(at: certificateFile)?.leaf, Timestamp.now().seconds < leaf.notAfter else {
+      return nil
+    }
+    return String(leaf.subject.commonName.trimmingPrefix("system:node:"))
+  }
+
+  /// The pins of the CAs that the node trusts.
+  var pins: [String] { ((try? Certificate.all(pem: SmallFile.read(caFile))) ?? []).map(ClusterInfo.pin) }
+
+  /// Completes the plan with what was stored. What the plan has already stays.
+  package func complete(_ plan: inout NodePlan) throws(CommandFailure) {
+    let settings: JSONValue
+    do {
+      settings = try JSONValue.parse(SmallFile.read(settingsFile))
+    } catch {
+      throw CommandFailure("\(settingsFile): \(error). Remove it, and join again.", status: .configuration)
+    }
+    let joinedName = settings.string(at: "nodeName")
+    guard plan.nodeName?.lowercased() ?? joinedName == joinedName else {
+      throw CommandFailure(
+        "this machine has joined as \(joinedName). For another name, remove \(directory) and join again.",
+        status: .configuration)
+    }
+    plan.nodeName = joinedName
+    plan.kubeconfig = kubeconfigFile
+    plan.certificateDirectory = plan.certificateDirectory ?? directory
+    plan.clientCAFile = plan.clientCAFile ?? caFile
+    plan.rotatesCertificates = true
+    plan.clusterDNS = plan.clusterDNS ?? settings["clusterDNS"]?.string
+    plan.clusterDomain = plan.clusterDomain ?? settings["clusterDomain"]?.string
+    plan.clusterCIDR = plan.clusterCIDR ?? settings["clusterCIDR"]?.string
+    plan.nodeIP = plan.nodeIP ?? settings["nodeIP"]?.string ?? addressTowardServers?.text
+  }
+
+  /// The API servers can reach the node at the address from which it reaches them.
+  private var addressTowardServers: IPAddress? {
+    let servers = (try? KubeConfig.load(path: kubeconfigFile))?.servers ?? []
+    return servers.lazy.compactMap { MachineIdentity.address(toward: $0.host) }.first { !$0.isLoopback }
+  }
+
+  func storeSettings(of plan: NodePlan) throws {
+    var settings: JSONValue = [:]
+    let entries = [
+      ("nodeName", plan.nodeName), ("nodeIP", plan.nodeIP), ("clusterDNS", plan.clusterDNS),
+      ("clusterDomain", plan.clusterDomain), ("clusterCIDR", plan.clusterCIDR),
+    ]
+    for (key, value) in entries { settings[key] = value.map(JSONValue.string) }
+    try SmallFile.replace(settingsFile, with: settings.pretty())
+  }
+
+  func storeKubeconfig(servers: [ServerAddress]) throws {
+    let absolute = NodeState(directory: Directories.absolute(directory))
+    let config = KubeConfig(
+      server: servers[0], more: Array(servers.dropFirst()), trust: .caBundle(.file(absolute.caFile))
+    ).authenticating(with: absolute.certificateFile)
+    try SmallFile.replace(kubeconfigFile, with: config.fileContents(user: "node"), mode: 0o600)
+  }
+}

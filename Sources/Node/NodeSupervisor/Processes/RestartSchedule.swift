@@ -1,0 +1,54 @@
+/// Decides when each component is started. Times are on a monotonic clock.
+struct RestartSchedule {
+  private enum State {
+    case waiting(until: Duration)
+    case running(process: Int32, since: Duration)
+  }
+
+  private struct Entry {
+    let component: NodeComponent
+    var state = State.waiting(until: .zero)
+    var delay = Duration.zero
+  }
+
+  private static let shortestDelay = Duration.milliseconds(100)
+  private static let longestDelay = Duration.seconds(5)
+  /// A process that ran this long was not in a crash loop.
+  private static let stableTime = Duration.seconds(10)
+
+  private var entries: [Entry]
+
+  init(_ components: [NodeComponent]) { entries = components.map { Entry(component: $0) } }
+
+  var processes: [Int32] {
+    entries.compactMap { if case .running(let process, _) = $0.state { process } else { nil } }
+  }
+
+  var nextStart: Duration? {
+    entries.compactMap { if case .waiting(let time) = $0.state { time } else { nil } }.min()
+  }
+
+  func due(at now: Duration) -> [NodeComponent] {
+    entries.filter { if case .waiting(let time) = $0.state { time <= now } else { false } }.map(\.component)
+  }
+
+  mutating func started(_ component: NodeComponent, as process: Int32, at now: Duration) {
+    for index in entries.indices where entries[index].component == component {
+      entries[index].state = .running(process: process, since: now)
+    }
+  }
+
+  /// Returns the component and the delay before its next start, or nil if the process is not one of them.
+  @discardableResult
+  mutating func exited(_ process: Int32, at now: Duration) -> (component: NodeComponent, delay: Duration)? {
+    for index in entries.indices {
+      guard case .running(process, let since) = entries[index].state else { continue }
+      let doubled = now - since < Self.stableTime ? entries[index].delay * 2 : .zero
+      let delay = min(max(doubled, Self.shortestDelay), Self.longestDelay)
+      entries[index].delay = delay
+      entries[index].state = .waiting(until: now + delay)
+      return (entries[index].component, delay)
+    }
+    return nil
+  }
+}

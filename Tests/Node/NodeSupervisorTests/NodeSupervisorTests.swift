@@ -1,0 +1,76 @@
+import BootstrapTokens
+import KubeClient
+import KubeObject
+import PKI
+import Testing
+
+@testable import NodeSupervisor
+
+@Suite struct RestartScheduleTests {
+  @Test func `the delay doubles in a crash loop, and starts over after a long run`() {
+    var schedule = RestartSchedule([.kubelet])
+    var now = Duration.zero
+    var delays: [Duration] = []
+
+    for lifetime in [0, 0, 0, 0, 0, 0, 0, 0, 10] {
+      #expect(schedule.due(at: now) == [.kubelet])
+      schedule.started(.kubelet, as: 7, at: now)
+      now += .seconds(lifetime)
+      delays.append(schedule.exited(7, at: now)?.delay ?? .zero)
+      #expect(schedule.due(at: now).isEmpty)
+      now = schedule.nextStart ?? now
+    }
+
+    #expect(delays == [100, 200, 400, 800, 1600, 3200, 5000, 5000, 100].map { .milliseconds($0) })
+  }
+
+  @Test func `an exit concerns only its own component`() {
+    var schedule = RestartSchedule([.kubelet, .proxy])
+    schedule.started(.kubelet, as: 1, at: .zero)
+    schedule.started(.proxy, as: 2, at: .zero)
+
+    #expect(schedule.exited(3, at: .zero) == nil && schedule.nextStart == nil)
+    #expect(schedule.exited(2, at: .zero)?.component == .proxy && schedule.processes == [1])
+  }
+}
+
+@Suite struct NodePlanTests {
+  @Test func `each component gets the flags that it takes, and extra arguments last`() {
+    var plan = NodePlan()
+    (plan.kubeconfig, plan.clusterCIDR, plan.clusterDNS) = ("k", "10.244.0.0/16", "10.96.0.10")
+    plan.extraArguments[.proxy] = ["--masquerade-all"]
+
+    #expect(plan.arguments(of: .proxy).suffix(2) == ["--cluster-cidr=10.244.0.0/16", "--masquerade-all"])
+    #expect(
+      plan.arguments(of: .kubelet).suffix(3) == [
+        "--node-labels=tern.dev/dns-port=1053", "--cluster-dns=10.96.0.10", "--cluster-domain=cluster.local",
+      ])
+  }
+
+  @Test func `a node without a DNS server does not have its label`() {
+    var plan = NodePlan()
+    (plan.components, plan.labels) = ([.kubelet], ["a=b"])
+    #expect(plan.arguments(of: .kubelet).contains("--node-labels=a=b"))
+  }
+}
+
+@Suite struct ClusterJoinTests {
+  @Test func `only a pinned CA of cluster-info is trusted`() throws {
+    let (pinned, other) = (
+      try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1).certificate,
+      try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1).certificate
+    )
+    func info(_ bundle: String) throws -> JSONValue {
+      let config = KubeConfig(
+        server: ServerAddress(host: "a", port: 1), trust: .caBundle(.bytes(Array(bundle.utf8))))
+      return [
+        "data": ["kubeconfig": .string(String(decoding: try config.fileContents(user: nil), as: UTF8.self))]
+      ]
+    }
+    let pins = [ClusterInfo.pin(of: pinned)]
+
+    #expect(try ClusterJoin.pinnedCA(in: info(other.pem + pinned.pem), pins: pins) == Array(pinned.pem.utf8))
+    #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: info(other.pem), pins: pins) }
+    #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: .null, pins: pins) }
+  }
+}
