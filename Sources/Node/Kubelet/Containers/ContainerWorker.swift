@@ -311,6 +311,13 @@ struct ContainerWorker: Sendable {
 
   // MARK: - Stopping
 
+  /// Stops an instance whose sandbox has died. However it exits, it has not finished its work.
+  mutating func stopForReplacement(within gracePeriod: Duration, _ actions: inout PodActions) {
+    guard isRunning else { return }
+    run.isReplaced = container.restartPolicy != .never
+    stop(by: actions.time.uptime + gracePeriod, &actions)
+  }
+
   /// Runs the preStop hook and then stops the instance. An earlier `killTime` than before cuts both short.
   mutating func stop(by killTime: Duration, because why: String? = nil, _ actions: inout PodActions) {
     guard let current, current.isRunning else { return }

@@ -1,0 +1,85 @@
+import ControllerRuntime
+import InMemoryCluster
+import KubeHelpers
+import KubeObject
+import KubeTypes
+import Kubelet
+import Testing
+
+@Suite("Resizing a pod in place")
+struct ResizeTests {
+  private let node: RealNode
+
+  init() throws { node = try RealNode() }
+
+  private func add(_ name: String = "web", policy: String = "NotRequired") throws {
+    let policy = "resizePolicy: [{resourceName: cpu, restartPolicy: \(policy)}]"
+    try node.add(name, container: "resources: {requests: {cpu: 1}}, \(policy)")
+    _ = node.takeCalls()
+  }
+
+  private func resize(to millicores: Int64) throws {
+    let pod = try node.pod().with {
+      $0.spec.containers[0].resources.requests["cpu"] = Quantity(milli: millicores)
+    }
+    _ = try node.cluster.send(.update(pod, subresource: "resize"))
+    try node.advance(0)
+  }
+
+  /// The allocated millicores, those in force, and the conditions.
+  private func state() throws -> String {
+    let amounts = [try node.main().allocatedResources, try node.main().resources?.requests]
+    let conditions = try node.pod().status.conditions.filter { $0.type.hasPrefix("PodResize") }
+    return (amounts.map { "\($0?["cpu"]?.milliValue ?? 0)" } + conditions.map { "\($0.type):\($0.reason)" })
+      .joined(separator: " ")
+  }
+
+  @Test("given room, then the container is resized without a restart")
+  func inPlace() throws {
+    try add()
+
+    try resize(to: 1500)
+
+    #expect(try state() == "1500 1500" && node.pod().status.observedGeneration == 2)
+    #expect(node.takeCalls() == ["setUpVolumes", "resize"])
+  }
+
+  @Test("given the policy RestartContainer, then the pod is resized between the two instances")
+  func withRestart() throws {
+    try add(policy: "RestartContainer")
+
+    try resize(to: 500)
+
+    #expect(try state() == "500 500" && node.main().restartCount == 1)
+    #expect(
+      node.takeCalls().dropFirst() == [
+        "stopContainer", "resize", "findImage", "createContainer", "startContainer",
+      ])
+  }
+
+  @Test("given no room, then it is deferred, also across a restart, until another pod goes")
+  func deferred() throws {
+    try add()
+    try add("other")
+
+    try resize(to: 1500)
+    try node.restart()
+    #expect(try state() == "1000 1000 PodResizePending:Deferred")
+
+    _ = try node.cluster.send(.delete(node.pod("other")))
+    try node.advance(0)
+    #expect(try state() == "1500 1500")
+  }
+
+  @Test("given a runtime that refuses, then the condition says so, and it is retried after a restart")
+  func failure() throws {
+    try add()
+    node.machine.runtime.errors["resize"] = ("busy", nil)
+
+    try resize(to: 500)
+    #expect(try state() == "500 1000 PodResizeInProgress:Error")
+
+    try node.restart { node.machine.runtime.errors = [:] }
+    #expect(try state() == "500 500" && node.takeCalls().contains("resize"))
+  }
+}
