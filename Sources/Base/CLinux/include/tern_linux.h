@@ -7,5 +7,11 @@
 #include <sys/statvfs.h>
 #include <sys/utsname.h>
 
+#include "tern_spawn.h"
+
 int tern_unshare(int flags);
 int tern_setns(int descriptor, int type);
+
+// Runs a program as a child that gets SIGKILL when the calling thread ends. It has a session of its own, default
+// signal handling, and only the standard streams. A child that cannot run the program exits with 127.
+int tern_spawn_dependent(const char *path, char *const *arguments);
