@@ -1,0 +1,57 @@
+import KubeObject
+import Kubelet
+import Testing
+
+@testable import ContainerRuntime
+
+/// Plain files stand in for cgroup v2. The tests with containerd use the machine's own cgroups.
+@Suite struct CgroupTreeTests {
+  private let pod = "/kubepods/burstable/podu1"
+
+  private func unified() throws -> Scratch {
+    let scratch = try Scratch(files: [
+      "cgroup.controllers": "cpuset cpu io memory pids\n", "cgroup.subtree_control": "cpu memory pids\n",
+      "memory.stat": "anon 700\nfile 300\ninactive_file 200\n", "cpu.stat": "usage_usec 5\nuser_usec 1\n",
+      "kubepods/burstable/podu2/cpu.weight": "10\n",
+    ])
+    for cgroup in ["/kubepods", "/kubepods/burstable", pod] {
+      let files = [
+        "cgroup.subtree_control": "", "cpu.weight": "100\n", "cpu.max": "max 100000\n", "memory.max": "max\n",
+      ]
+      for (name, text) in files { try scratch.write(text, to: "\(cgroup)/\(name)") }
+    }
+    return scratch
+  }
+
+  @Test func `a pod's cgroup gets controllers and limits, and its class the sum of the weights`() throws {
+    let scratch = try unified()
+    var limits = CgroupLimits(cpuRequest: Quantity(1), memoryLimit: Quantity(4096))
+    limits.cpuQuota = 50_000
+
+    try PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/").update(pod, to: limits)
+
+    #expect(scratch.text("kubepods/cgroup.subtree_control") == "+cpu +memory +pids")
+    #expect(scratch.text(pod + "/cpu.max") == "50000 100000" && scratch.text(pod + "/memory.max") == "4096")
+    #expect(
+      scratch.text(pod + "/cpu.weight") == "39" && scratch.text("kubepods/burstable/cpu.weight") == "49")
+  }
+
+  @Test func `the first step of a resize only raises limits`() throws {
+    let scratch = try unified()
+    try scratch.write("50000 100000\n", to: pod + "/cpu.max")
+    try scratch.write("8192\n", to: pod + "/memory.max")
+
+    try CgroupTree(mountPoint: scratch.path).apply(
+      CgroupLimits(memoryLimit: Quantity(4096)), to: pod, onlyRaising: true)
+
+    #expect(scratch.text(pod + "/cpu.max") == "max 100000" && scratch.text(pod + "/memory.max") == "8192\n")
+  }
+
+  @Test func `the root's usage comes from its statistics`() throws {
+    let scratch = try unified()
+    let tree = CgroupTree(mountPoint: scratch.path)
+
+    #expect(tree.memory(of: "", at: Timestamp(seconds: 0))?.workingSetBytes == 800)
+    #expect(tree.cpuNanoseconds(of: "") == 5000 && scratch.names(in: "").contains("cpu.stat"))
+  }
+}

@@ -1,0 +1,143 @@
+import CRI
+import KubeObject
+import KubeTypes
+import Kubelet
+import PodEnvironment
+import Testing
+
+@testable import ContainerRuntime
+
+@Suite struct PodTranslationTests {
+  private func translate(_ spec: String, node: MachineFeatures = MachineFeatures()) throws -> PodTranslation {
+    PodTranslation(pod: try makePod(spec), settings: ContainerRuntime.Settings(), node: node)
+  }
+
+  private func container(
+    _ spec: String, node: MachineFeatures = MachineFeatures(),
+    context: PodTranslation.ContainerContext = .init()
+  ) throws -> CRIContainerConfig {
+    let translation = try translate(spec, node: node)
+    return try translation.container(PodContainer.all(of: translation.pod)[0].spec, context)
+  }
+
+  @Test func `a sandbox has upstream's labels, paths, host ports and sysctls`() throws {
+    let config = try translate(
+      """
+      securityContext: {sysctls: [{name: net/ipv4/conf/eth0.1/rp_filter, value: "1"}], runAsGroup: 5},
+      containers: [{name: a, securityContext: {privileged: true},
+        ports: [{containerPort: 80}, {containerPort: 53, hostPort: 5353, protocol: UDP}]}]
+      """
+    ).sandbox(attempt: 2, inputs: SandboxInputs())
+
+    #expect(config.metadata.attempt == 2)
+    #expect(config.labels["app"] == "web" && config.labels["io.kubernetes.pod.uid"] == "u1")
+    #expect(config.logDirectory == "/var/log/pods/default_web_u1")
+    #expect(config.linux.cgroupParent == "/kubepods/besteffort/podu1")
+    #expect(config.portMappings.map(\.hostPort) == [5353] && config.portMappings[0].transport == .udp)
+    #expect(config.linux.sysctls == ["net.ipv4.conf.eth0/1.rp_filter": "1"])
+    #expect(config.linux.securityContext.privileged && !config.linux.securityContext.hasRunAsGroup)
+  }
+
+  @Test func `a user namespace is refused`() throws {
+    let translation = try translate("hostUsers: false, containers: [{name: a}]")
+    let failure = #expect(throws: RuntimeFailure.self) {
+      try translation.sandbox(attempt: 0, inputs: SandboxInputs())
+    }
+    #expect(failure?.reason == .unsupported)
+  }
+
+  @Test func `a container's security context overrides the pod's`() throws {
+    let context = try container(
+      """
+      shareProcessNamespace: true, hostIPC: true,
+      securityContext: {runAsUser: 1, runAsGroup: 2, fsGroup: 3, supplementalGroups: [4], seccompProfile: {type: RuntimeDefault}},
+      containers: [{name: a, securityContext: {runAsUser: 7, allowPrivilegeEscalation: false, readOnlyRootFilesystem: true,
+        capabilities: {drop: [ALL]}, seccompProfile: {type: Localhost, localhostProfile: a/b.json}}}]
+      """
+    ).linux.securityContext
+
+    #expect(context.runAsUser.value == 7 && context.runAsGroup.value == 2)
+    #expect(context.supplementalGroups == [3, 4])
+    #expect(context.noNewPrivs && context.readonlyRootfs && context.capabilities.drop == ["ALL"])
+    #expect(context.seccomp.localhostRef == "/var/lib/kubelet/seccomp/a/b.json")
+    #expect(context.namespaceOptions.pid == .pod && context.namespaceOptions.ipc == .node)
+    #expect(context.maskedPaths.contains("/proc/kcore"))
+  }
+
+  @Test(
+    arguments: [
+      (nil, "", "will run as root"), (0, "", "will run as root"), (nil, "app", "non-numeric user (app)"),
+      (1 << 32, "", "invalid user id"), (1000, "", nil),
+    ] as [(Int64?, String, String?)])
+  func `runAsNonRoot checks the image's user`(uid: Int64?, name: String, problem: String?) throws {
+    var context = PodTranslation.ContainerContext()
+    if let uid { context.image.uid.value = uid }
+    context.image.username = name
+    let spec = "securityContext: {runAsNonRoot: true}, containers: [{name: a}]"
+
+    guard let problem else {
+      #expect(try container(spec, context: context).linux.securityContext.runAsUser.value == uid)
+      return
+    }
+    let failure = #expect(throws: RuntimeFailure.self) { try container(spec, context: context) }
+    #expect(failure?.description.contains(problem) == true && failure?.reason == .createContainerConfigError)
+  }
+
+  @Test func `AppArmor is asked for only where there is one`() throws {
+    let standard = "containers: [{name: a, securityContext: {appArmorProfile: {type: RuntimeDefault}}}]"
+    let own =
+      "securityContext: {appArmorProfile: {type: Localhost, localhostProfile: p}}, containers: [{name: a}]"
+
+    #expect(try !container(standard).linux.securityContext.hasApparmor)
+    #expect(throws: RuntimeFailure.self) { try container(own) }
+    #expect(
+      try container(own, node: MachineFeatures(hasAppArmor: true)).linux.securityContext.apparmor.localhostRef
+        == "p")
+  }
+
+  @Test func `a recursively read-only mount needs the runtime's support`() throws {
+    var context = PodTranslation.ContainerContext()
+    context.inputs.mounts = [ContainerMount(hostPath: "/a", containerPath: "/b", isReadOnly: true)]
+    context.inputs.mounts[0].recursiveReadOnly = .ifPossible
+    #expect(try !container("containers: [{name: a}]", context: context).mounts[0].recursiveReadOnly)
+
+    context.inputs.mounts[0].recursiveReadOnly = .enabled
+    #expect(throws: RuntimeFailure.self) { try container("containers: [{name: a}]", context: context) }
+  }
+
+  @Test func `requests and limits become shares, a quota and an OOM score`() throws {
+    let spec = """
+      containers: [{name: a, resources: {requests: {cpu: 250m, memory: 256Mi}, limits: {cpu: 1m, memory: 512Mi, hugepages-2Mi: 4Mi}}}]
+      """
+    let old = try container(
+      spec, node: MachineFeatures(hasSwapAccounting: true, hugePageSizes: [2 << 20, 1 << 30])
+    ).linux.resources
+    let new = try container(spec, node: MachineFeatures(isCgroupV2: true, hasSwapAccounting: true)).linux
+      .resources
+
+    #expect(old.cpuShares == 256 && old.cpuQuota == 1000 && old.oomScoreAdj == 750)
+    #expect(old.memoryLimitInBytes == 512 << 20 && old.memorySwapLimitInBytes == 512 << 20)
+    #expect(old.hugepageLimits.map { "\($0.pageSize)=\($0.limit)" } == ["2MB=4194304", "1GB=0"])
+    #expect(new.unified == ["memory.oom.group": "1", "memory.swap.max": "0"])
+  }
+
+  @Test func `absurd amounts are clamped`() throws {
+    let resources = try container(
+      "containers: [{name: a, resources: {requests: {cpu: 9E, memory: 7Ei}, limits: {cpu: 9E}}}]"
+    ).linux.resources
+    #expect(resources.cpuShares == 262_144 && resources.oomScoreAdj == 3)
+  }
+
+  @Test func `a pod has a limit only if all its containers have one, or it has its own`() throws {
+    let containers = """
+      containers: [{name: a, resources: {requests: {cpu: 100m}, limits: {cpu: 200m, memory: 1Mi}}},
+        {name: b, resources: {requests: {cpu: 400m}, limits: {memory: 2Mi}}}]
+      """
+    let summed = try translate(containers).cgroupLimits
+    let own = try translate("resources: {limits: {cpu: 2}}, " + containers)
+
+    #expect(summed.cpuShares == 512 && summed.cpuQuota == nil && summed.memoryBytes == 3 << 20)
+    #expect(own.cgroupLimits.cpuQuota == 200_000)
+    #expect(own.resources(of: own.pod.spec.containers[1]).cpuQuota == 200_000)
+  }
+}

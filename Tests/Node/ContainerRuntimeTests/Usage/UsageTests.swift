@@ -1,0 +1,28 @@
+import KubeObject
+import KubeTypes
+import Kubelet
+import Testing
+
+@testable import ContainerRuntime
+
+@Suite struct UsageTests {
+  @Test func `a rate spans at least a second, and survives a counter that falls`() {
+    var rates = CPURates()
+    func rate(at seconds: Int64, _ used: Int) -> Int? {
+      let sample = ResourceUsage.CPU(time: Timestamp(seconds: seconds), usageNanoseconds: used)
+      return rates.complete(sample, key: "a", start: Timestamp(seconds: 0))?.nanocores
+    }
+
+    #expect(
+      [rate(at: 10, 100), rate(at: 10, 101), rate(at: 12, 200), rate(at: 14, 0), rate(at: 15, 7)] == [
+        10, 10, 50, nil, 7,
+      ])
+  }
+
+  @Test func `the machine has a capacity, also before the root directory exists`() throws {
+    let info = try MachineInfo.read(rootDirectory: "/tmp/no/such/directory")
+
+    #expect(["cpu", "memory", "ephemeral-storage"].allSatisfy { info.capacity[$0]?.sign == 1 })
+    #expect(!info.system.kernelVersion.isEmpty && info.system.operatingSystem == "linux")
+  }
+}
