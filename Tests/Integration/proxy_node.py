@@ -110,13 +110,13 @@ class Namespace:
             return SILENT, None
 
     def get(self, address, port, path):
-        """The status and the body of an HTTP response, or 0 if nothing listens."""
+        """The status and the body of an HTTP response, or 0 if there is none."""
         try:
             with self.connect(address, port) as connection, connection.makefile("rb") as stream:
                 connection.sendall(f"GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n\r\n".encode())
                 head, _, body = stream.read().decode().partition("\r\n\r\n")
-                return int(head.split()[1]), body
-        except ConnectionRefusedError:
+                return int(head.split()[1]) if head else 0, body
+        except ConnectionError:
             return 0, ""
 
 

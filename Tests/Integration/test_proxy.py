@@ -312,6 +312,54 @@ def test_changes_of_every_kind_need_no_replacement_and_leave_nothing(net):
 
 
 @in_nftables
+def test_a_session_expires(net):
+    address = net.create(
+        "brief",
+        ["remote"],
+        sessionAffinity="ClientIP",
+        sessionAffinityConfig={"clientIP": {"timeoutSeconds": 1}},
+    )["clusterIP"]
+    reaches(net, net.b, address, "remote")
+
+    def is_bound():
+        return ADDRESSES["IPv4"]["b"] in net.node.run(
+            "nft", "list", "set", "inet", "tern-proxy", "affinity-ipv4"
+        )
+
+    net.until(lambda: net.b.ask(address) and is_bound(), "the client is bound")
+    net.until(lambda: not is_bound(), "the session expires")
+
+
+@in_nftables
+def test_a_service_with_many_endpoints_changes_without_a_replacement(net):
+    replacements = net.proxy.log.read_text().count("loaded")
+    many = [{"addresses": [f"10.244.{9 + n // 250}.{1 + n % 250}"], "nodeName": "other"} for n in range(600)]
+    for name, affinity in (("large", "None"), ("large-sticky", "ClientIP")):
+        address = net.create(name, many, protocols=["TCP"], sessionAffinity=affinity)["clusterIP"]
+        net.until(lambda: "10.244.11.100" in table(net), "the last endpoint is in force")
+        net.set_endpoints(name, "b")
+        reaches(net, net.a, address, "b")
+    assert net.proxy.log.read_text().count("loaded") == replacements
+
+
+@in_nftables
+def test_options_limit_node_ports_and_masquerade_all(net):
+    spec = net.create("options", ["b"], type="NodePort")
+    reaches(net, net.a, GATEWAY, "b", port=node_port(spec))
+    assert net.proxy.stop() == 0
+    try:
+        net.start_proxy(
+            "nftables", "--nodeport-addresses=primary", "--masquerade-all", "--iptables-masquerade-bit=31"
+        )
+        assert reaches(net, net.a, spec["clusterIP"], "b") == {GATEWAY}
+        reaches(net, net.a, NODE, "b", port=node_port(spec))
+        assert net.a.ask(GATEWAY, node_port(spec))[0] == REFUSED
+    finally:
+        net.kill_proxy()
+        net.start_proxy("nftables")
+
+
+@in_nftables
 def test_a_restart_fails_no_request_and_keeps_sessions(net):
     address = net.create("steady", ["b", "remote"])["clusterIP"]
     sticky = net.create("session", ["b"], sessionAffinity="ClientIP")["clusterIP"]

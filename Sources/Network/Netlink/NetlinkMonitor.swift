@@ -10,6 +10,10 @@ package struct NetlinkMonitor: Sendable {
     case overflow
   }
 
+  /// `SO_RCVBUFFORCE`. One commit of nftables can queue thousands of notifications at once.
+  private static let forcedReceiveBufferOption: Int32 = 33
+  private static let mostQueuedBytes: Int32 = 16 << 20
+
   private let channel: any Channel
 
   /// `groups` are numbers from 1 to 32, such as `NFNLGRP_NFTABLES`. The kernel leaves out the notifications that
@@ -19,6 +23,7 @@ package struct NetlinkMonitor: Sendable {
     on loop: any EventLoop, deliver: @escaping @Sendable (Event) -> Void
   ) async throws -> NetlinkMonitor {
     let (descriptor, _) = try NetlinkSocket.open(family, groups: groups.reduce(0) { $0 | 1 << ($1 - 1) })
+    NetlinkSocket.set(descriptor, SOL_SOCKET, forcedReceiveBufferOption, to: mostQueuedBytes)
     if let ignoredPortID { ignore(ignoredPortID, on: descriptor) }
     let channel = try await NIOPipeBootstrap(group: loop)
       .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 8 << 10))

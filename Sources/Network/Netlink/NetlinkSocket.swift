@@ -122,7 +122,7 @@ package final class NetlinkSocket {
     return (descriptor, address[...].hostInteger(at: 4) ?? 0)
   }
 
-  private static func set(_ descriptor: Int32, _ level: Int32, _ option: Int32, to value: Int32) {
+  static func set(_ descriptor: Int32, _ level: Int32, _ option: Int32, to value: Int32) {
     var value = value
     setsockopt(descriptor, level, option, &value, socklen_t(MemoryLayout<Int32>.size))
   }
