@@ -82,6 +82,15 @@ struct ControllerManagerCommand: AsyncParsableCommand {
       valueName: "true|false"))
   var disableForceDetachOnTimeout: BooleanArgument?
 
+  @Flag(help: "Create the storage class local-path, and give its claims directories on their nodes.")
+  var enableLocalPathProvisioner = false
+
+  @Option(help: ArgumentHelp("Directory on each node for the volumes of local-path.", valueName: "path"))
+  var localPathDirectory = StorageControllerSet.Settings().localPathDirectory
+
+  @Option(help: ArgumentHelp("Image with a shell, for the helper pods of local-path.", valueName: "image"))
+  var localPathHelperImage = StorageControllerSet.Settings().localPathHelperImage
+
   @Option(help: ArgumentHelp("Interval at which autoscalers read metrics.", valueName: "duration"))
   var horizontalPodAutoscalerSyncPeriod: DurationArgument = 15
 
@@ -152,11 +161,28 @@ struct ControllerManagerCommand: AsyncParsableCommand {
       }
       return address
     }
-    settings.storage.enableDynamicProvisioning = enableDynamicProvisioning?.isTrue ?? true
-    settings.storage.disableForceDetachOnTimeout = disableForceDetachOnTimeout?.isTrue ?? false
+    settings.storage = try storageSettings()
     settings.batch.terminatedPodThreshold = max(terminatedPodThreshold, 0)
     settings.batch.timeZones = TimeZoneDatabase.read()
     settings.core = try signing.settings()
+    settings.core.approvesKubeletServingCertificates = approveKubeletServingCertificates
+    return settings
+  }
+
+  private func storageSettings() throws -> StorageControllerSet.Settings {
+    let parts = localPathDirectory.split(separator: "/")
+    guard localPathDirectory.hasPrefix("/"), !parts.isEmpty, !parts.contains(".."), !parts.contains(".")
+    else {
+      throw ValidationError(
+        "--local-path-directory: expected an absolute path such as /var/lib/tern/volumes, not '\(localPathDirectory)'"
+      )
+    }
+    var settings = StorageControllerSet.Settings()
+    settings.enableDynamicProvisioning = enableDynamicProvisioning?.isTrue ?? true
+    settings.disableForceDetachOnTimeout = disableForceDetachOnTimeout?.isTrue ?? false
+    settings.enableLocalPathProvisioner = enableLocalPathProvisioner
+    settings.localPathDirectory = "/" + parts.joined(separator: "/")
+    settings.localPathHelperImage = localPathHelperImage
     return settings
   }
 

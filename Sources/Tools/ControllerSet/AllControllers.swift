@@ -24,7 +24,9 @@ package enum AllControllers {
   /// Includes the controllers that run only with a key, a certificate, a pod network or another flag.
   package static let names = Set(all().map(\.name) + CoreControllerSet.names + optionalNames).sorted()
 
-  private static let optionalNames = ["cluster-dns-controller", "node-ipam-controller"]
+  private static let optionalNames = [
+    "cluster-dns-controller", "local-path-provisioner-controller", "node-ipam-controller",
+  ]
 
   /// Those that run with these settings. Controllers start in this order.
   package static func all(_ settings: Settings = Settings()) -> [any Reconciler] {

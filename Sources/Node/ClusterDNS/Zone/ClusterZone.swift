@@ -2,7 +2,7 @@ internal import KubeObject
 
 /// The records of the Kubernetes DNS-Based Service Discovery specification, version 1.1.0.
 struct ClusterZone: Sendable {
-  /// All records of a name. A name without any exists only because there are names below it.
+  /// The records of a name. A name without any exists only because there are names below it.
   struct Contents: Sendable {
     var records: [Record.Content] = []
     /// The addresses of SRV targets.
@@ -34,13 +34,16 @@ struct ClusterZone: Sendable {
     return Record(name: domain, ttl: Self.ttl, content: content)
   }
 
-  func lookup(_ name: DomainName) -> Lookup {
-    if let words = name.words(under: domain) { return contents(of: words).map(Lookup.found) ?? .missing }
+  /// Records of other types than `type` may be left out.
+  func lookup(_ name: DomainName, for type: RecordType) -> Lookup {
+    if let words = name.words(under: domain) {
+      return contents(of: words, for: type).map(Lookup.found) ?? .missing
+    }
     let names = name.reversedAddress.map(names(of:)) ?? []
     return names.isEmpty ? .outside : .found(Contents(records: names.map(Record.Content.pointer)))
   }
 
-  private func contents(of words: [String]) -> Contents? {
+  private func contents(of words: [String], for type: RecordType) -> Contents? {
     switch (words.last, words.count) {
     case (nil, _):
       return Contents(records: [authority.content, .nameServer(server)])
@@ -56,13 +59,15 @@ struct ClusterZone: Sendable {
       return directory.services[words[0]] == nil ? nil : Contents()
     case ("svc", 3...5):
       let key = ObjectKey(namespace: words[words.count - 2], name: words[words.count - 3])
-      return directory[key].flatMap { contents(of: words.dropLast(3), below: key, $0) }
+      return directory[key].flatMap { contents(of: words.dropLast(3), below: key, $0, for: type) }
     default:
       return nil
     }
   }
 
-  private func contents(of words: [String], below key: ObjectKey, _ entry: ServiceDirectory.Entry)
+  private func contents(
+    of words: [String], below key: ObjectKey, _ entry: ServiceDirectory.Entry, for type: RecordType
+  )
     -> Contents?
   {
     if case .alias(let target) = entry.kind {
@@ -71,7 +76,7 @@ struct ClusterZone: Sendable {
     var contents = Contents()
     switch (words.count, words.last?.hasPrefix("_") == true) {
     case (0, _):
-      contents = services(of: key, entry) { _ in true }
+      if type == .srv { contents = services(of: key, entry) { _ in true } }
       let hosts = entry.addresses.isEmpty ? directory.slices(of: key).flatMap(\.hosts) : []
       contents.records += (entry.addresses + hosts.map(\.address)).map(Record.Content.address)
     case (1, false):

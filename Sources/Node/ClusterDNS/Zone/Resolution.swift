@@ -60,7 +60,7 @@ enum Resolution: Sendable {
     var name = query.questions[0].name
     let type = query.questions[0].type
     for _ in 0..<maximumAliases {
-      let lookup = zone.lookup(name)
+      let lookup = zone.lookup(name, for: type)
       if case .outside = lookup { return (response, name) }
       response.flags.insert(.authoritative)
       guard case .found(let contents) = lookup else {

@@ -43,6 +43,7 @@ package struct NodeNetworkAgent: HostedComponent {
   private var view = ClusterView()
   private var own: ClusterView.Member?
   private var unsynced: Set = [nodes, services]
+  private var isServiceWatchBroken = false
   private var effects: [Pass] = []
   private var inProgress: DesiredNetwork?
   private var dueAt: Duration?
@@ -143,7 +144,8 @@ package struct NodeNetworkAgent: HostedComponent {
     for address in network.heldAddresses.map(\.address) {
       let left = before.removeValue(forKey: address)
       if left == nil { outputs.append(.log(.info, "holding the LoadBalancer address \(address.text)")) }
-      if left != 0 || isResync { announced.append(address) }
+      // A node that is cut off from the API must not take an address back from its new holder.
+      if left != 0 || (isResync && !isServiceWatchBroken) { announced.append(address) }
       announcementsLeft[address] = max((left ?? Self.announcementCount) - 1, 0)
     }
     outputs += before.keys.sorted().map { .log(.info, "releasing the LoadBalancer address \($0.text)") }
@@ -180,7 +182,8 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   private mutating func updateServices(_ update: WatchUpdate) -> Bool {
-    Self.apply(update, to: &view.services) { [nodeName] in
+    isServiceWatchBroken = if case .disconnected = update { true } else { false }
+    return Self.apply(update, to: &view.services) { [nodeName] in
       (Service($0).key, ClusterView.addresses(of: Service($0), heldBy: nodeName))
     }
   }

@@ -89,7 +89,10 @@ package struct NetworkConfigurator: Sendable {
       let failed = error.description.split(separator: "Command failed -:").dropFirst().prefix(3)
         .compactMap { Int($0.prefix(while: \.isNumber)) }.filter { (1...commands.count).contains($0) }
       let lines = failed.map { "; line \($0) is `\(commands[$0 - 1])`" }.joined()
-      throw CommandFailure("\(error)\(lines). All nodes must be on one link")
+      let isOffLink = ["Nexthop", "No route to host", "unreachable"].contains {
+        error.description.contains($0)
+      }
+      throw CommandFailure("\(error)\(lines)" + (isOffLink ? ". All nodes must be on one link" : ""))
     }
   }
 

@@ -1,0 +1,158 @@
+import ControllerRuntime
+import HostNetworking
+import InMemoryCluster
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import CloudController
+
+@Suite struct LoadBalancerTests {
+  private let cluster: InMemoryCluster
+
+  init() throws {
+    cluster = try InMemoryCluster()
+    for number in 1...2 { try cluster.addHost(number) }
+    // The first address is a node's.
+    try cluster.startCloud(pool: "192.0.2.2-192.0.2.4")
+  }
+
+  private func service(_ name: String) -> Service { cluster.get(Service.self, name) ?? Service() }
+  private func addresses(_ name: String) -> [String] { service(name).loadBalancerAddresses.map(\.text) }
+  private var claims: [String] {
+    cluster.list(IPAddressObject.self).compactMap(AddressClaim.init).map(\.address.text)
+  }
+
+  @Test func `a Service waits for an address until another gives it up`() throws {
+    for name in ["a", "b"] { try cluster.addService(name) }
+    try cluster.settle()
+    try cluster.addService("c")
+    try cluster.settle()
+    let freed = addresses("a")
+    #expect((freed + addresses("b")).sorted() == ["192.0.2.3", "192.0.2.4"] && addresses("c") == [])
+    #expect(cluster.events.filter { $0.type == .warning }.map(\.reason) == ["SyncLoadBalancerFailed"])
+
+    try cluster.delete(Service.self, "a")
+    try cluster.settle()
+
+    #expect(cluster.get(Service.self, "a") == nil && addresses("c") == freed)
+  }
+
+  @Test func `loadBalancerIP is honored if it is free and in the pool`() throws {
+    try cluster.addService("a", "loadBalancerIP: 192.0.2.4")
+    try cluster.settle()
+    try cluster.addService("taken", "loadBalancerIP: 192.0.2.4")
+    try cluster.addService("outside", "loadBalancerIP: 192.0.2.99")
+    try cluster.settle()
+    #expect(
+      ["taken", "outside"].map { service($0).status.conditions.first?.reason } == [
+        "AddressInUse", "AddressNotInPool",
+      ])
+
+    try cluster.update(Service.self, "a") { $0.spec.loadBalancerIP = "192.0.2.3" }
+    try cluster.settle()
+
+    #expect(["a", "taken", "outside"].map(addresses) == [["192.0.2.3"], ["192.0.2.4"], []])
+  }
+
+  @Test func `a Service with a class, or of another type, has nothing of ours`() throws {
+    try cluster.addService("classy", "loadBalancerClass: example.com/other")
+    try cluster.addService("a")
+    try cluster.settle()
+
+    try cluster.update(Service.self, "a") { $0.spec.type = "NodePort" }
+    try cluster.settle()
+
+    #expect(claims == [])
+    #expect(
+      ["classy", "a"].map(service).allSatisfy {
+        $0.metadata.finalizers.isEmpty && $0.status.conditions.isEmpty
+      })
+  }
+
+  @Test func `an address moves from a node that is not ready, and does not move back`() throws {
+    try cluster.addNode("without-agent")
+    try cluster.addService("a")
+    try cluster.settle()
+    let (first, address) = (try #require(service("a").addressHolder), addresses("a"))
+
+    try cluster.setReady(first, "Unknown")
+    try cluster.setReady(first, "True")
+
+    #expect(
+      service("a").addressHolder == (first == "node-1" ? "node-2" : "node-1") && addresses("a") == address)
+  }
+
+  @Test func `with the policy Local the holder has an endpoint`() throws {
+    try cluster.addService("a", "externalTrafficPolicy: Local")
+    try cluster.settle()
+    #expect(service("a").addressHolder == nil && addresses("a").count == 1)
+
+    for node in ["node-1", "node-2"] {
+      try cluster.apply(
+        """
+        apiVersion: discovery.k8s.io/v1
+        kind: EndpointSlice
+        metadata: {name: a, labels: {kubernetes.io/service-name: a}}
+        addressType: IPv4
+        endpoints: [{addresses: [10.244.1.5], nodeName: \(node)}]
+        """)
+      try cluster.settle()
+
+      #expect(service("a").addressHolder == node)
+    }
+  }
+
+  @Test func `a deleted claim is made again for the same address`() throws {
+    try cluster.addService("a")
+    try cluster.settle()
+    let address = addresses("a")
+
+    try cluster.delete(IPAddressObject.self, try #require(address.first))
+    try cluster.settle()
+
+    #expect(addresses("a") == address && claims == address)
+  }
+
+  @Test(arguments: 1...3)
+  func `two leaders with stale caches never give one address to two Services`(seed: Int) throws {
+    let other = try cluster.startCloud("other", pool: "192.0.2.2-192.0.2.4")
+    other.network.maxDelay = .milliseconds(70 * seed)
+    other.network.responseLoss = 0.2
+    cluster.process("cloud")?.network.maxDelay = .milliseconds(40)
+    try cluster.settle(quietPeriod: .seconds(1))
+    other.delayWatches(
+      of: seed == 1 ? Service.resource : IPAddressObject.resource, by: .milliseconds(500), for: .seconds(2))
+    cluster.onRequest = { [unowned cluster] record in
+      guard !record.changes.isEmpty else { return }
+      let published = cluster.list(Service.self).flatMap(\.loadBalancerAddresses)
+      if Set(published).count < published.count { cluster.fail("\(record) has published an address twice") }
+    }
+
+    for name in ["a", "b", "c"] { try cluster.addService(name) }
+    for step in 0..<6 {
+      try cluster.advance(by: .milliseconds(90 * seed))
+      try cluster.update(Service.self, step < 3 ? "a" : "b") {
+        $0.spec.loadBalancerIP = step == 5 ? "" : "192.0.2.\(3 + step % 2)"
+      }
+    }
+    try cluster.advance(by: .seconds(20))
+
+    #expect(["a", "b", "c"].flatMap(addresses).sorted() == ["192.0.2.3", "192.0.2.4"])
+    #expect(claims == ["192.0.2.3", "192.0.2.4"])
+  }
+
+  @Test(arguments: [
+    "x", "192.0.2.9-192.0.2.1", "192.0.2.1-::1", "127.0.0.0/24", "192.0.2.0/24,192.0.2.7", "-", "::/0",
+  ])
+  func `a bad pool is rejected`(text: String) {
+    #expect(throws: AddressPool.Invalid.self) { try AddressPool(text) }
+  }
+
+  @Test func `a CIDR gives neither its first nor its last address`() throws {
+    let pool = try AddressPool("192.0.2.0/30,2001:db8::/32")
+
+    #expect((0...3).map { pool.contains(IPAddress("192.0.2.\($0)")!) } == [false, true, true, false])
+    #expect(pool.firstAddress(of: .v6, seed: .max) { _ in true }?.text == "2001:db8::1:0")
+  }
+}

@@ -1,0 +1,199 @@
+import ControllerRuntime
+import KubeObject
+import KubeTypes
+import Testing
+
+@testable import ClusterDNS
+
+@Suite struct NameServerTests {
+  private static let time = ComponentTime(now: Timestamp(seconds: 0), uptime: .zero)
+  private static let nodes = """
+    - {metadata: {name: a}, spec: {podCIDRs: [10.244.1.0/24]}, status: {addresses: [{type: InternalIP, address: 192.0.2.11}]}}
+    - {metadata: {name: b}, spec: {podCIDRs: [10.244.2.0/24]}, status: {addresses: [{type: InternalIP, address: 192.0.2.12}]}}
+    """
+  private static let services = """
+    - metadata: {name: web, namespace: shop}
+      spec: {clusterIPs: [10.96.0.5, "fd00::5"], ports: [{name: http, port: 80, protocol: TCP}]}
+    - {metadata: {name: db, namespace: shop}, spec: {clusterIPs: [None], ports: [{name: sql, port: 1, protocol: TCP}]}}
+    - {metadata: {name: empty, namespace: shop}, spec: {clusterIPs: [None]}}
+    - {metadata: {name: out, namespace: shop}, spec: {type: ExternalName, externalName: example.com.}}
+    - {metadata: {name: in, namespace: shop}, spec: {type: ExternalName, externalName: web.shop.svc.cluster.local}}
+    - {metadata: {name: loop, namespace: shop}, spec: {type: ExternalName, externalName: loop.shop.svc.cluster.local}}
+    """
+  private static let slices = """
+    - metadata: {name: db-1, namespace: shop, labels: {kubernetes.io/service-name: db}}
+      ports: [{name: sql, port: 5432, protocol: TCP}]
+      endpoints:
+      - {addresses: [10.244.1.2], hostname: db-0}
+      - {addresses: [10.244.1.3]}
+      - {addresses: [10.244.1.4], hostname: db-2, conditions: {ready: false}}
+    - metadata: {name: db-2, namespace: shop, labels: {kubernetes.io/service-name: db}}
+      ports: [{name: sql, port: 5432, protocol: TCP}]
+      endpoints: [{addresses: [10.244.1.2], hostname: db-0}]
+    """
+
+  private var server: NameServer
+
+  init() throws { server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices]) }
+
+  private static func objects(_ yaml: String) throws -> [PackedObject] {
+    (try YAML.parse(Array(yaml.utf8)).array ?? []).map { PackedObject($0) }
+  }
+
+  private static func server(syncing lists: [String], hasUpstreams: Bool = true) throws -> NameServer {
+    var settings = NameServer.Settings(nodeName: "a", domain: DomainName("cluster.local")!)
+    settings.hasUpstreams = hasUpstreams
+    var server = NameServer(settings)
+    for (id, list) in lists.enumerated() {
+      _ = server.handle(
+        .watch(SubscriptionID(id), .replace(try objects(list), resourceVersion: "1")), at: time)
+    }
+    return server
+  }
+
+  /// A name without a dot at its end is under cluster.local.
+  private static func query(_ name: String, _ type: RecordType = .a) -> DNSMessage {
+    let name = DomainName(name.hasSuffix(".") ? name : name + ".cluster.local")!
+    return DNSMessage(flags: .recursionDesired, questions: [.init(name: name, type: type)])
+  }
+
+  private func resolve(_ query: DNSMessage, from client: String = "10.244.1.9") -> Resolution {
+    server.resolve(query.encoded(), from: IPAddress(client)!, over: .udp)
+  }
+
+  private func response(to query: DNSMessage, from client: String = "10.244.1.9") throws -> DNSMessage? {
+    guard case .respond(let bytes) = resolve(query, from: client) else { return nil }
+    return try DNSMessage(decoding: bytes)
+  }
+
+  private func forwarded(_ query: DNSMessage, from client: String = "10.244.1.9") -> ForwardedQuery? {
+    if case .forward(let forwarded) = resolve(query, from: client) { forwarded } else { nil }
+  }
+
+  private static func text(_ records: [Record]?) -> String {
+    let texts = (records ?? []).map { record in
+      switch record.content {
+      case .address(let address): address.text
+      case .alias(let name), .pointer(let name), .nameServer(let name): name.description
+      case .service(_, _, let port, let target): "\(target):\(port)"
+      case .opaque(_, let data): String(decoding: data.dropFirst(), as: UTF8.self)
+      case .authority: "SOA"
+      }
+    }
+    return texts.joined(separator: " ").replacing(".svc.cluster.local.", with: "")
+  }
+
+  private static let answers: [(String, RecordType, String)] = [
+    ("web.shop.svc", .a, "10.96.0.5"), ("WEB.shop.SVC", .aaaa, "fd00::5"),
+    ("_http._tcp.web.shop.svc", .srv, "web.shop:80"), ("db.shop.svc", .a, "10.244.1.2 10.244.1.3"),
+    ("db-0.db.shop.svc", .a, "10.244.1.2"), ("10-244-1-3.db.shop.svc", .a, "10.244.1.3"),
+    ("_sql._tcp.db.shop.svc", .srv, "db-0.db.shop:5432 10-244-1-3.db.shop:5432"),
+    ("5.0.96.10.in-addr.arpa.", .ptr, "web.shop"), ("2.1.244.10.in-addr.arpa.", .ptr, "db-0.db.shop"),
+    ("5." + String(repeating: "0.", count: 29) + "d.f.ip6.arpa.", .ptr, "web.shop"),
+    ("out.shop.svc", .cname, "example.com."), ("in.shop.svc", .a, "web.shop 10.96.0.5"),
+    ("10-1-2-3.shop.pod", .a, "10.1.2.3"), ("fd00--7.shop.pod", .aaaa, "fd00::7"),
+    ("dns-version", .txt, "1.1.0"),
+    ("cluster.local.", .soa, "SOA"),
+  ]
+
+  @Test(arguments: answers)
+  func `names have the records of the specification`(name: String, type: RecordType, expected: String) throws
+  {
+    let response = try #require(try response(to: Self.query(name, type)))
+
+    #expect(Self.text(response.answers) == expected)
+    #expect(response.code == .noError && response.flags.contains(.authoritative))
+  }
+
+  @Test(arguments: [
+    "other.shop.svc", "empty.shop.svc", "db-2.db.shop.svc", "_http._udp.web.shop.svc", "x.out.shop.svc",
+    "other.svc",
+    "web.shop.svc.shop.svc", "1-2-3.shop.pod", "example.com",
+  ])
+  func `a missing name is denied with the SOA`(name: String) throws {
+    let response = try response(to: Self.query(name))
+
+    #expect(response?.code == .nameError && Self.text(response?.authorities) == "SOA")
+  }
+
+  @Test(arguments: ["db.shop.svc", "_tcp.web.shop.svc", "shop.svc", "svc", "cluster.local."])
+  func `a name without the type has an empty answer`(name: String) throws {
+    let response = try response(to: Self.query(name, .aaaa))
+
+    #expect(
+      response?.code == .noError && response?.answers == [] && Self.text(response?.authorities) == "SOA")
+  }
+
+  @Test mutating func `a deletion takes the names away, and a broken watch does not`() throws {
+    _ = server.handle(.watch(SubscriptionID(2), .remove(try Self.objects(Self.slices)[0])), at: Self.time)
+    _ = server.handle(.watch(SubscriptionID(1), .disconnected(.serviceUnavailable("away"))), at: Self.time)
+
+    #expect(Self.text(try response(to: Self.query("db.shop.svc"))?.answers) == "10.244.1.2")
+    #expect(forwarded(Self.query("3.1.244.10.in-addr.arpa.", .ptr)) != nil)
+  }
+
+  @Test mutating func `it listens on the node's address once everything is synced`() throws {
+    var early = try Self.server(syncing: [Self.nodes, Self.services])
+
+    let (before, after) = (early.takeEffects(), server.takeEffects())
+
+    #expect(before == [] && after == [.listen([IPAddress("192.0.2.11")!])])
+  }
+
+  @Test func `it forwards only for pods and nodes`() throws {
+    let query = Self.query("example.com.")
+
+    #expect(
+      ["10.244.2.7", "192.0.2.12", "::ffff:10.244.1.9"].allSatisfy { forwarded(query, from: $0) != nil })
+    #expect(try response(to: query, from: "192.0.2.99")?.code == .refused)
+    #expect(
+      Self.text(try response(to: Self.query("out.shop.svc"), from: "192.0.2.99")?.answers) == "example.com.")
+  }
+
+  @Test mutating func `without an upstream server no other name exists`() throws {
+    server = try Self.server(syncing: [Self.nodes, Self.services, Self.slices], hasUpstreams: false)
+
+    #expect(try response(to: Self.query("example.com."))?.code == .nameError)
+  }
+
+  @Test func `an external name is completed by the response to its own query only`() throws {
+    let forwarded = try #require(self.forwarded(Self.query("out.shop.svc")))
+    var upstream = try DNSMessage(decoding: forwarded.query(id: 9)).response(.noError)
+    upstream.answers = [
+      Record(name: upstream.questions[0].name, ttl: 60, content: .address(IPAddress("203.0.113.7")!))
+    ]
+    var other = upstream
+    other.questions[0].type = .aaaa
+
+    let response = try DNSMessage(
+      decoding: try #require(forwarded.response(from: upstream.encoded(), id: 9)).bytes)
+
+    #expect(response.id == 0 && Self.text(response.answers) == "example.com. 203.0.113.7")
+    #expect(forwarded.response(from: upstream.encoded(), id: 8) == nil)
+    #expect(forwarded.response(from: other.encoded(), id: 9) == nil)
+  }
+
+  @Test func `what it cannot answer gets the code that says why`() throws {
+    var (update, newer, reply) = (Self.query("svc"), Self.query("svc"), Self.query("svc"))
+    update.opcode = 5
+    newer.edns = .init(version: 1)
+    reply.flags = .response
+
+    #expect(try response(to: update)?.code == .notImplemented)
+    #expect(try response(to: newer)?.code == .badVersion)
+    #expect(try response(to: DNSMessage())?.code == .formatError)
+    #expect(try response(to: Self.query("cluster.local.", .transfer))?.code == .refused)
+    #expect(try response(to: Self.query("loop.shop.svc"))?.code == .serverFailure)
+    #expect(try response(to: reply) == nil && forwarded(reply) == nil)
+  }
+
+  @Test func `one client cannot use up the limit of all`() {
+    var limit = ClientLimit(total: 3, perClient: 2)
+
+    let granted = [1, 1, 1, 2, 3].map { limit.acquire(for: IPAddress(.v4, $0)) }
+    limit.release(for: IPAddress(.v4, 1))
+    let later = limit.acquire(for: IPAddress(.v4, 3))
+
+    #expect(granted == [true, true, false, true, false] && later)
+  }
+}
