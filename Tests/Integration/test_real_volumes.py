@@ -1,0 +1,99 @@
+"""What pods on real nodes find in their volumes and variables, and the storage class local-path."""
+
+import pytest
+
+from real_nodes import DEMO, wait_for
+
+pytestmark = pytest.mark.real_nodes
+
+SERVE = f'image: {DEMO}, imagePullPolicy: Never, command: [sh, -c, "trap exit TERM; sleep 3600 & wait"]'
+
+SOURCES = f"""
+{{apiVersion: v1, kind: ConfigMap, metadata: {{name: config}}, data: {{a: one}}}}
+---
+{{apiVersion: v1, kind: Secret, metadata: {{name: keys}}, stringData: {{key: hidden}}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {{name: web, labels: {{tier: front}}}}
+spec:
+  nodeName: node-1
+  subdomain: sub
+  securityContext: {{runAsUser: 1000, fsGroup: 2000}}
+  containers:
+  - {{name: main, {SERVE},
+    env: [{{name: POD, valueFrom: {{fieldRef: {{fieldPath: metadata.name}}}}}}],
+    envFrom: [{{prefix: S_, secretRef: {{name: keys}}}}],
+    volumeMounts: [
+      {{name: config, mountPath: /config}}, {{name: keys, mountPath: /config/keys}},
+      {{name: config, mountPath: /first, subPath: a}}, {{name: self, mountPath: /self}},
+      {{name: scratch, mountPath: /scratch}}, {{name: scratch, mountPath: /own, subPathExpr: "logs/$(POD)"}}]}}
+  volumes:
+  - {{name: config, configMap: {{name: config}}}}
+  - {{name: keys, secret: {{secretName: keys, defaultMode: 256}}}}
+  - {{name: self, downwardAPI: {{items: [{{path: labels, fieldRef: {{fieldPath: metadata.labels}}}}]}}}}
+  - {{name: scratch, emptyDir: {{medium: Memory, sizeLimit: 1Mi}}}}
+"""
+
+CLAIM = f"""
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {{name: data}}
+spec: {{accessModes: [ReadWriteOnce], resources: {{requests: {{storage: 1Mi}}}}}}
+---
+apiVersion: v1
+kind: Pod
+metadata: {{name: writer}}
+spec:
+  securityContext: {{runAsUser: 1000}}
+  containers: [{{name: main, {SERVE}, volumeMounts: [{{name: data, mountPath: /data}}]}}]
+  volumes: [{{name: data, persistentVolumeClaim: {{claimName: data}}}}]
+"""
+
+
+def shell(cluster, pod, script):
+    return cluster.kubectl("exec", pod, "--", "sh", "-ec", script).split()
+
+
+def test_volumes_are_filled_updated_and_removed(real_namespace):
+    cluster = real_namespace
+    path = f"/api/v1/namespaces/{cluster.namespace}"
+    cluster.apply(SOURCES)
+    uid = cluster.wait_ready("web")["metadata"]["uid"]
+
+    script = """
+        echo $S_key $(cat /config/keys/key) $(stat -Lc %a:%g /config/keys/key) $(stat -fc %T /config/keys)
+        echo written >/own/file; cat /scratch/logs/web/file
+        stat -Lc %a:%u /var/run/secrets/kubernetes.io/serviceaccount/token
+        hostname -f; echo $KUBERNETES_SERVICE_PORT
+        touch /config/new 2>/dev/null || echo read-only
+        head -c 2000000 /dev/zero >/scratch/large 2>/dev/null || echo full; rm /scratch/large
+    """
+    name = f"web.sub.{cluster.namespace}.svc.cluster.local"
+    expected = f"hidden hidden 440:2000 tmpfs written 640:1000 {name} 443 read-only full"
+    assert shell(cluster, "web", script) == expected.split()
+
+    cluster.api("PATCH", f"{path}/configmaps/config", {"data": {"a": "two"}})
+    cluster.api("PATCH", f"{path}/pods/web", {"metadata": {"labels": {"tier": "back"}}})
+    script = "echo $(cat /config/a) $(cat /first) $(cat /self/labels) $(cat /config/keys/key)"
+    wait_for(lambda: shell(cluster, "web", script) == ["two", "one", 'tier="back"', "hidden"])
+
+    cluster.api("DELETE", f"{path}/pods/web")
+    leftovers = ["sh", "-c", "ls /var/lib/kubelet/pods; cat /proc/mounts"]
+    wait_for(lambda: uid not in cluster.output(*leftovers, node="node-1"))
+
+
+def test_a_claim_gets_a_directory_that_is_deleted_with_it(real_namespace):
+    cluster = real_namespace
+    wait_for(lambda: cluster.get("/apis/storage.k8s.io/v1/storageclasses/local-path"))
+    cluster.apply(CLAIM)
+    node = cluster.wait_ready("writer")["spec"]["nodeName"]
+    volume = cluster.get("persistentvolumeclaims/data")["spec"]["volumeName"]
+
+    shell(cluster, "writer", "echo kept >/data/file")
+    assert cluster.output("cat", f"/var/lib/tern/volumes/{volume}/file", node=node) == "kept\n"
+
+    for resource in ("pods/writer", "persistentvolumeclaims/data"):
+        cluster.api("DELETE", f"/api/v1/namespaces/{cluster.namespace}/{resource}")
+    wait_for(lambda: cluster.api("GET", f"/api/v1/persistentvolumes/{volume}")[0] == 404)
+    assert volume not in cluster.output("ls", "/var/lib/tern/volumes", node=node)
