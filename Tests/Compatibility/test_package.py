@@ -110,5 +110,6 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     # Debug builds use the system's allocator.
     assert ("libjemalloc2" in depends) == ("libjemalloc" in output("ldd", tern_binary()))
     conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
-    assert conffiles == ["/etc/tern/apiserver.env", "/etc/tern/cluster.conf", "/etc/tern/master.env"]
+    services = ("apiserver", "cloud-controller-manager", "controller-manager", "master", "node", "scheduler")
+    assert sorted(conffiles) == sorted(["/etc/tern/cluster.conf", *(f"/etc/tern/{name}.env" for name in services)])
     assert '\ndata-dir = "/var/lib/tern"\n' in (deb_prefix.parent / "etc/tern/cluster.conf").read_text()

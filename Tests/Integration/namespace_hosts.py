@@ -1,0 +1,177 @@
+"""Machines for tests of deployment: sets of namespaces on one bridge, with no way out.
+
+Each has its own /etc, /run, /var/lib, /var/log, home directory and cgroups. `host_tools.py` stands in for the
+programs that need a real machine.
+"""
+
+import contextlib
+import os
+import shutil
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Self
+
+from cluster import ROOT, tern_binary
+from kube import KUBECTL
+
+TOOLS = Path(__file__).with_name("host_tools.py")
+
+# Process 1 of a host. Arguments: its directory, its name, and the mounts of the cgroup hierarchies.
+HOST_INIT = """
+set -e
+cd "$1"
+hostname "$2"
+mount -t tmpfs -o mode=755 tmpfs /run
+mkdir -p /run/bin /run/etc/upper /run/etc/work lib log home
+for program in tern kubectl; do
+  touch /run/bin/$program && mount --bind "$(readlink -f ../$program)" /run/bin/$program
+done
+for tool in apt ssh sudo systemctl; do
+  printf '#!/bin/sh\\nexec "$PYTHON" "$HOST_TOOLS" %s "$@"\\n' $tool >/run/bin/$tool && chmod +x /run/bin/$tool
+done
+mount -t overlay -o lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work overlay /etc
+rm -f /etc/resolv.conf /etc/cni/net.d/*
+touch /etc/resolv.conf
+mount --bind lib /var/lib
+mount --bind log /var/log
+umount -l /sys
+mount -t sysfs sysfs /sys
+eval "$3"
+mount --make-rshared /
+ip link set lo up
+export HOME="$PWD/home"
+# The shell stays, and reaps orphans.
+"$PYTHON" "$HOST_TOOLS" sshd
+exit
+"""
+
+
+def hierarchies() -> list[tuple[Path, str, Path]]:
+    """For each cgroup hierarchy its mount point, its controllers (none for v2), and this process's cgroup."""
+    mounts = [line.split() for line in Path("/proc/self/mounts").read_text().splitlines()]
+    found = []
+    for line in Path("/proc/self/cgroup").read_text().splitlines():
+        _, controllers, path = line.split(":", 2)
+        for _, point, kind, options, *_ in mounts:
+            has_controllers = set(controllers.split(",")) <= set(options.split(","))
+            if (kind == "cgroup" and has_controllers) if controllers else kind == "cgroup2":
+                found.append((Path(point), controllers, Path(point + path)))
+    return found
+
+
+def remove_cgroup(cgroup: Path) -> None:
+    """Processes that were killed take a moment to leave."""
+    deadline = time.monotonic() + 30
+    for directory, _, _ in os.walk(cgroup, topdown=False):
+        while os.path.exists(directory):
+            try:
+                os.rmdir(directory)
+            except OSError:
+                if time.monotonic() > deadline:
+                    raise
+                time.sleep(0.1)
+
+
+class Hosts:
+    """`addresses` has each host's address in 10.0.0.0/24. The bridge has the first address."""
+
+    def __init__(self, addresses: Mapping[str, str]) -> None:
+        self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), addresses
+        self.environment = {
+            "PATH": "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "HOSTS": str(self.directory),
+            "PYTHON": sys.executable,
+            "HOST_TOOLS": str(TOOLS),
+            "PACKAGING": str(ROOT / "packaging"),
+        }
+
+    def __enter__(self) -> Self:
+        with contextlib.ExitStack() as stack:
+            if "TERN_KEEP" not in os.environ:
+                # All mounts are in the hosts' namespaces, which are gone by then.
+                stack.callback(shutil.rmtree, self.directory)
+            (self.directory / "tern").symlink_to(os.path.abspath(tern_binary()))
+            (self.directory / "kubectl").symlink_to(KUBECTL)
+            self.switch = self.hold(stack, ["unshare", "--net", "sh", "-c", "echo ready; exec cat"])
+            self.configure(
+                self.switch.pid,
+                "link add br0 type bridge",
+                "address add 10.0.0.1/24 dev br0",
+                "link set br0 up",
+            )
+            for name in self.addresses:
+                self.create(name, stack)
+            self.stack = stack.pop_all()
+        return self
+
+    def __exit__(self, kind: object, *_: object) -> None:
+        for log in sorted(self.directory.glob("*/log/*.log")) if kind else []:
+            print(f"--- {log}", *log.read_text(errors="replace").splitlines()[-15:], sep="\n")
+        self.stack.close()
+
+    def start(self, host: str, script: str) -> subprocess.Popen[str]:
+        """Runs a script as root, in the host's home directory."""
+        command = [sys.executable, str(TOOLS), "ssh", host, "set -e\n" + script]
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        return subprocess.Popen(command, env=self.environment, text=True, **streams)
+
+    def run(self, hosts: Sequence[str], script: str, timeout: float = 300) -> str:
+        """Runs it on all of them at once, and returns their output. It has to succeed."""
+        outputs = []
+        for host, process in [(host, self.start(host, script)) for host in hosts]:
+            outputs.append(process.communicate(timeout=timeout)[0])
+            assert process.returncode == 0, f"on {host}:\n{script}\n{outputs[-1]}"
+        return "".join(outputs)
+
+    def hold(self, stack: contextlib.ExitStack, command: list[str]) -> subprocess.Popen[bytes]:
+        """The process ends when its input does, so also if this one is killed."""
+        process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=self.environment
+        )
+        stack.enter_context(process)
+        assert process.stdout and process.stdout.readline() == b"ready\n"
+        return process
+
+    def configure(self, process: int, *lines: str) -> None:
+        command = ["nsenter", f"--target={process}", "--net", "ip", "-batch", "-"]
+        subprocess.run(command, input="\n".join(lines), text=True, check=True, env=self.environment)
+
+    def create(self, name: str, stack: contextlib.ExitStack) -> None:
+        directory = self.directory / name
+        directory.mkdir()
+        enter, mounts = self.create_cgroups(name, stack)
+        namespaces = (
+            "--net --mount --propagation private --uts --ipc --pid --cgroup --kill-child --mount-proc"
+        )
+        init = ["unshare", *namespaces.split(), "sh", "-c", HOST_INIT, "sh", str(directory), name, mounts]
+        outer = self.hold(stack, ["sh", "-c", f'{enter}\nexec "$@"', "sh", *init])
+        process = int(Path(f"/proc/{outer.pid}/task/{outer.pid}/children").read_text())
+        self.configure(
+            self.switch.pid,
+            f"link add {name} type veth peer eth0 netns {process}",
+            f"link set {name} master br0 up",
+        )
+        self.configure(
+            process,
+            f"address add {self.addresses[name]}/24 dev eth0",
+            "link set eth0 up",
+            "route add default via 10.0.0.1",
+        )
+
+    def create_cgroups(self, name: str, stack: contextlib.ExitStack) -> tuple[str, str]:
+        """Returns the commands that enter the host's cgroups, and those that mount them as the roots."""
+        enter, mounts = [], ["mount -t tmpfs tmpfs /sys/fs/cgroup"]
+        for point, controllers, parent in hierarchies():
+            cgroup = parent / f"tern-host-{os.getpid()}-{name}"
+            cgroup.mkdir()
+            stack.callback(remove_cgroup, cgroup)
+            for file in ("cpuset.cpus", "cpuset.mems") if "cpuset" in controllers else ():
+                (cgroup / file).write_text((parent / file).read_text())
+            enter.append(f"echo $$ >{cgroup}/cgroup.procs")
+            kind = f"cgroup -o {controllers}" if controllers else "cgroup2"
+            mounts.append(f"mkdir -p {point} && mount -t {kind} cgroup {point}")
+        return "\n".join(enter), "\n".join(mounts)

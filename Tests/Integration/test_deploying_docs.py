@@ -1,0 +1,53 @@
+"""Runs the commands of docs/operating/deploying.md as they are written, on five hosts that are namespaces."""
+
+import re
+
+import pytest
+
+from cluster import ROOT
+from namespace_hosts import Hosts
+
+pytestmark = [pytest.mark.slow, pytest.mark.real_nodes]
+
+MASTERS = {f"master-{number}": f"10.0.0.1{number}" for number in (1, 2, 3)}
+NODES = {f"node-{number}": f"10.0.0.2{number}" for number in (1, 2)}
+PLACES = {"each master": list(MASTERS), "each node": list(NODES), "master-1": ["master-1"]}
+
+
+def blocks():
+    page = (ROOT / "docs/operating/deploying.md").read_text()
+    section = page.split("\n## Three masters and some nodes\n")[1].split("\n## ")[0]
+    for script in re.findall(r"```sh\n(.*?)```", section, re.DOTALL):
+        yield PLACES[script.split("\n")[0].removeprefix("# On ")], script
+
+
+def eventually(command):
+    return f"for _ in $(seq 90); do {command} && exit; sleep 1; done; exit 1"
+
+
+def test_bare_machines_become_a_cluster_that_outlives_a_master():
+    with Hosts(MASTERS | NODES) as hosts:
+        outputs = [hosts.run(places, script) for places, script in blocks()]
+
+        # The load balancer, and then the Service's name from inside a pod.
+        assert len(re.findall(r"^web-\w+-\w+$", outputs[-1], re.MULTILINE)) == 2, outputs[-1]
+        hosts.run(["master-1"], eventually("kubectl top pods | grep web- && kubectl top node node-2"))
+
+        # The server that the nodes were told first is gone, and they restart without a token.
+        hosts.run(
+            ["master-1"],
+            'tern token list --output json | grep -o \'"id" : ".*"\' | cut -d\'"\' -f4 | xargs tern token delete',
+        )
+        units = "tern-apiserver tern-scheduler tern-controller-manager tern-cloud-controller-manager tern-master@master-1"
+        hosts.run(["master-1"], f"systemctl stop {units}")
+        hosts.run(list(NODES), "systemctl restart tern-node")
+        script = """
+            export KUBECONFIG=/var/lib/tern/kubernetes/admin.conf
+            until kubectl scale deployment/web --replicas=4; do sleep 1; done
+            kubectl wait deployment/web --for=jsonpath='{.status.readyReplicas}'=4 --timeout=2m
+            kubectl get endpoints kubernetes
+            kubectl get pods -o jsonpath='restarts {.items[*].status.containerStatuses[*].restartCount}'
+        """
+        output = hosts.run(["master-2"], script)
+        assert "10.0.0.12:6443,10.0.0.13:6443" in output and "10.0.0.11" not in output
+        assert output.endswith("restarts 0 0 0 0")
