@@ -1,5 +1,6 @@
 import ControllerRuntime
 import InMemoryCluster
+import KubeClient
 import KubeHelpers
 import KubeObject
 import KubeTypes
@@ -47,6 +48,19 @@ struct EvictionTests {
 
     #expect(try node.pod("large").status.condition("DisruptionTarget")?.reason == "TerminationByKubelet")
     #expect(try node.condition("MemoryPressure") == .true && node.machine.runtime.pods.count == 1)
+  }
+
+  @Test("given an API that takes no status, then an evicted pod gives back its room all the same")
+  func withoutStatus() throws {
+    try node.add()
+    node.cluster.intercept = { $0.subresource == "status" ? APIStatus.cancelled : nil }
+
+    try measure(freeMemory: 50, ["web": 1])
+
+    #expect(node.machine.runtime.pods.isEmpty && evicted == [])
+    node.cluster.intercept = nil
+    try node.advance(1)
+    #expect(try evicted == ["web"] && node.main().state.terminated?.exitCode == 143)
   }
 
   @Test("given memory pressure, then best-effort pods are rejected until the transition period is over")

@@ -18,7 +18,6 @@ final class RealNode {
     var hangs: Set<String> = []
     var calls: [RuntimeCall] = []
     var events: [RecordedEvent] = []
-    var statusWrites = 0
     var reclaims = 0
     var inbox: [Kubelet.Input] = []
     var localPods: [Pod] = []
@@ -57,7 +56,6 @@ final class RealNode {
       }
       for task in ready {
         guard let request = kubelet.takeRequest(for: task, at: time) else { continue }
-        if request.resource == Pod.resource, request.subresource == "status" { machine.statusWrites += 1 }
         outputs.append(.send(RequestID(requests.count), request))
         requests.append(task)
       }
@@ -134,7 +132,7 @@ final class RealNode {
   func restart(_ meanwhile: () throws -> Void = {}) throws {
     process?.kill()
     try meanwhile()
-    (machine.calls, machine.statusWrites) = ([], 0)
+    machine.calls = []
     process?.restart()
     try advance(0)
   }

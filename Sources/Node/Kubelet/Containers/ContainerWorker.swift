@@ -162,6 +162,7 @@ struct ContainerWorker: Sendable {
       (fetch, failedCreations) = (nil, 0)
       actions.event(.normal, "Created", "Container created", about: container)
     case .startContainer(let id):
+      waiting = nil
       actions.event(.normal, "Started", "Container started", about: container)
       guard let hook = container.spec.lifecycle?.postStart, isRunning else { break }
       run.awaitsPostStart = true
