@@ -11,14 +11,18 @@ struct ReadyVolume: Equatable, Sendable {
 extension PodDirectory {
   private static let emptyDirs = "volumes/kubernetes.io~empty-dir"
 
+  /// Files are not synced to the disk, so only a volume that was made since the machine started is trusted.
+  private static let bootID =
+    (try? PodDirectory.nodeFile("/proc/sys/kernel/random/boot_id"))?.filter(\.isHexDigit) ?? ""
+
   /// Returns the volume if an earlier run of the kubelet has completed it, and it has survived.
   func existingVolume(_ plan: VolumePlan) -> ReadyVolume? {
-    guard let file = try? OpenFile(path: "\(path)/ready/\(plan.name)", flags: O_RDONLY),
-      let record = try? file.read(upTo: 4100), record.last == UInt8(ascii: "\n"), record.count > 4
-    else { return nil }
-    var volume = ReadyVolume(
-      path: String(decoding: record.dropFirst(3).dropLast(), as: UTF8.self),
-      isReadOnly: record.starts(with: "ro ".utf8))
+    guard let record = try? Self.nodeFile("\(path)/ready/\(plan.name)"), record.hasSuffix("\n") else {
+      return nil
+    }
+    let fields = record.dropLast().split(separator: " ", maxSplits: 2, omittingEmptySubsequences: false)
+    guard fields.count == 3, fields[0] == Self.bootID else { return nil }
+    var volume = ReadyVolume(path: String(fields[2]), isReadOnly: fields[1] == "ro")
     guard stat(path: volume.path) != nil else { return nil }
     switch plan.source {
     case .hostPath: return nil
@@ -52,7 +56,7 @@ extension PodDirectory {
       try Self.prepare(source)
       volume = ReadyVolume(path: source.path, isReadOnly: source.isReadOnly)
     }
-    let record = "\(volume.isReadOnly ? "ro" : "rw") \(volume.path)\n"
+    let record = "\(Self.bootID) \(volume.isReadOnly ? "ro" : "rw") \(volume.path)\n"
     try records.open(name, flags: O_WRONLY | O_CREAT).write(Array(record.utf8))
     return volume
   }
@@ -79,6 +83,8 @@ extension PodDirectory {
   {
     let parent = try makeDirectory(folder)
     let directory = try parent.makeDirectory(name, mode: 0o777)
+    // An earlier attempt may have ended before it set the mode.
+    if try directory.status().permissions & 0o777 != 0o777 { try directory.set(mode: 0o777) }
     guard case .memory(let bytes) = medium, !mounter.isMemoryMounted(at: directory.path) else {
       return directory
     }

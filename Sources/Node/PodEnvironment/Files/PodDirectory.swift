@@ -4,7 +4,7 @@ internal import Host
 /// One pod's files on the node. All methods block.
 ///
 ///     volumes/kubernetes.io~KIND/VOLUME        the volumes that the kubelet makes
-///     ready/VOLUME                             exists once the volume is complete
+///     ready/VOLUME                             "BOOT_ID ro|rw PATH", once the volume is complete
 ///     volume-subpaths/VOLUME/CONTAINER/INDEX   the bind mount of a subPath
 ///     containers/CONTAINER/ATTEMPT             a termination log
 ///     etc-hosts

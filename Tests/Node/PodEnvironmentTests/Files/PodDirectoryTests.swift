@@ -1,5 +1,6 @@
 import CLinux
 import Foundation
+import KubeObject
 import KubeTypes
 import Synchronization
 import Testing
@@ -52,6 +53,18 @@ struct PodDirectoryTests {
     #expect(create("a/f", .fileOrCreate) == nil && scratch.status("a/f")?.permissions == 0o644)
     #expect(create("a/f", .directory) == "hostPath type check failed: \(scratch.path)/a/f is not a directory")
     #expect(create("a/b", .fileOrCreate) == "hostPath type check failed: \(scratch.path)/a/b is not a file")
+  }
+
+  @Test func aVolumeIsTrustedOnlyUntilTheMachineRestarts() throws {
+    let directory = try directory(FakeMounter())
+    let plan = try VolumePlan.all(of: makePod(volume: "configMap: {name: config}"), allocatable: [:])[0]
+    #expect(directory.existingVolume(plan) == nil)
+
+    let volume = try directory.createVolume("v", .projected(.configMap, .disk, makePayload(["a": "1"])))
+    #expect(directory.existingVolume(plan) == volume)
+
+    try scratch.write("0123 ro \(volume.path)\n", to: "pods/u1/ready/v")
+    #expect(directory.existingVolume(plan) == nil)
   }
 
   @Test func aReadOnlyVolumeGetsMountPointsForWhatIsNestedInIt() throws {
