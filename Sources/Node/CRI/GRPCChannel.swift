@@ -62,11 +62,16 @@ package final class GRPCChannel: Sendable {
         }
       }
     }
-    return await withTaskCancellationHandler {
+    var status = await withTaskCancellationHandler {
       (try? await exchange.done.futureResult.get()) ?? GRPCStatus(.cancelled)
     } onCancel: {
       eventLoop.execute { exchange.cancel() }
     }
+    // The connection names its peer by the authority, which says nothing about a Unix socket.
+    if case .unixSocket(let socket) = address, status.code == .unavailable {
+      status.message = status.message.replacing("connection to localhost ", with: "connection to \(socket) ")
+    }
+    return status
   }
 
   package static func decode<Response: Message>(_ bytes: ByteBuffer) -> Response? {

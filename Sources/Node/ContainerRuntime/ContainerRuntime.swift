@@ -104,6 +104,7 @@ package actor ContainerRuntime {
       // A command or a request may well be what ends the container, and has then succeeded.
       let containerID = hook.sleep == nil ? nil : ContainerRecord.bareID(id)
       interruptibles[number] = Interruptible(podUID: call.podUID, containerID: containerID, task: task)
+      interruptCallsOfEndedContainers(podUID: call.podUID)
     case .pullImage:
       interruptibles[number] = Interruptible(podUID: call.podUID, task: task)
     default: break
@@ -112,6 +113,12 @@ package actor ContainerRuntime {
 
   func interruptCalls(of podUID: String) {
     for call in interruptibles.values where call.podUID == podUID { call.task.cancel() }
+  }
+
+  private func interruptCallsOfEndedContainers(podUID: String) {
+    for call in interruptibles.values where call.podUID == podUID {
+      if let id = call.containerID, records[podUID]?.container(id)?.state != .running { call.task.cancel() }
+    }
   }
 
   // MARK: State
@@ -146,9 +153,7 @@ package actor ContainerRuntime {
   private func store(_ record: PodRecord, for podUID: String) {
     let old = records[podUID]
     records[podUID] = record.isEmpty ? nil : record
-    for call in interruptibles.values where call.podUID == podUID {
-      if let id = call.containerID, record.container(id)?.state != .running { call.task.cancel() }
-    }
+    interruptCallsOfEndedContainers(podUID: podUID)
     for container in record.containers where container.state != old?.container(container.id)?.state {
       if container.state == .unknown {
         // The runtime has lost track of it. Stopping it gives it a state from which it can be restarted.

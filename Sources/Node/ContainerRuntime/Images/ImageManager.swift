@@ -135,8 +135,7 @@ actor ImageManager {
       collector.use(image.id, at: now)
       return image
     } catch {
-      throw RuntimeFailure(
-        "Failed to inspect image \"\(reference)\": \(error.message)", reason: .imageInspectError)
+      throw RuntimeFailure(error, reason: .imageInspectError)
     }
   }
 

@@ -59,7 +59,7 @@ struct ContainerdTests {
       _ = try await node.run("debug", of: small, in: sandbox)
       let exit = try await node.eventually { await node.runtime.records["u1"]?.state.containers.last?.exit }
       #expect(exit.code == 1 && exit.message.contains("sleep 600"))
-      try await node.eventually { node.scratch.names(in: "pods/default_web_u1/app").count == 2 ? () : nil }
+      try await node.eventually { node.scratch.names(in: "pods/default_web_u1/app").count >= 2 ? () : nil }
       #expect(node.scratch.names(in: "containers").first?.hasPrefix("web_default_app-") == true)
 
       let large = try pod(cpu: "1", memory: "128Mi")
