@@ -11,11 +11,7 @@
 /// The part of the Container Runtime Interface v1 that the kubelet uses. Numbers and types of fields are those of
 /// k8s.io/cri-api. Names do not travel, so messages of one shape are declared once.
 
-#if canImport(FoundationEssentials)
 package import FoundationEssentials
-#else
-package import Foundation
-#endif
 package import SwiftProtobuf
 
 // If the compiler emits an error on this type, it is because this file
