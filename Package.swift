@@ -66,7 +66,6 @@ let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioEmbedded: Target.Dependency = .product(name: "NIOEmbedded", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
-let nioWebSocket: Target.Dependency = .product(name: "NIOWebSocket", package: "swift-nio")
 let subprocess: Target.Dependency = .product(name: "Subprocess", package: "swift-subprocess")
 let system: Target.Dependency = .product(name: "SystemPackage", package: "swift-system")
 let protobuf: Target.Dependency = .product(name: "SwiftProtobuf", package: "swift-protobuf")
@@ -103,85 +102,320 @@ let modules: [Target] = [
   library("PlantedBugs", in: .base),
   library("Programs", in: .base, [subprocess, system]),
 
-  library("HTTP", in: .network, ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
+  library(
+    "HTTP", in: .network,
+    ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
   library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", deque, nio, nioHTTP1, nioPosix]),
   library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", nio, nioPosix]),
+  library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
+  library("SPDY", in: .network),
   library("Sockets", in: .network, [nio, nioPosix]),
   library("TLS", in: .network, ["COpenSSL", "PKI", nio]),
 
   library("Configuration", in: .store, ["Host", toml]),
   library("EtcdAPI", in: .store, [protobuf]),
   library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
-  library("EtcdServer", in: .store, ["Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile", "Sockets", logging, nio, nioPosix, protobuf]),
+  library(
+    "EtcdServer", in: .store,
+    [
+      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile",
+      "Sockets", logging, nio, nioPosix, protobuf,
+    ]),
   library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
-  library("Member", in: .store, ["Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft", "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix]),
+  library(
+    "Member", in: .store,
+    [
+      "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft",
+      "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix,
+    ]),
   library("Raft", in: .store, ["PlantedBugs", deque]),
   library("SnapshotFile", in: .store, ["COpenSSL"]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
-  library("ComponentHost", in: .kubernetes, ["Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "TLS", deque, logging, nio, nioPosix]),
-  library("ControllerRuntime", in: .kubernetes, ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
+  library("BootstrapTokens", in: .kubernetes, ["Bytes", "KubeObject", "PKI"]),
+  library("ComponentConfig", in: .kubernetes, ["KubeObject", "KubeTypes"]),
+  library(
+    "ComponentHost", in: .kubernetes,
+    [
+      "Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "Metrics", "TLS", deque, logging, nio, nioPosix,
+    ]),
+  library(
+    "ControllerRuntime", in: .kubernetes,
+    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
   library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
-  library("KubeClient", in: .kubernetes, ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
-  library("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
+  library("HostNetworking", in: .kubernetes, ["KubeObject", "KubeTypes"]),
+  library(
+    "KubeClient", in: .kubernetes,
+    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
+  library(
+    "KubeHelpers", in: .kubernetes,
+    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
   library("KubeTypes", in: .kubernetes, ["Bytes", "KubeObject", "KubeSchema"]),
   library("Quotas", in: .kubernetes, ["KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
   library("Regex", in: .kubernetes),
+  library("RemoteCommand", in: .kubernetes, ["HTTP", "KubeObject", "SPDY"]),
 
-  library("APIServer", in: .apiServer, ["Admission", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient", "Forwarding", "HTTP", "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI", "Printers", "Registry", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache", logging, nio, nioPosix]),
-  library("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "Quotas", "ValidationCore"]),
+  library(
+    "APIServer", in: .apiServer,
+    [
+      "Admission", "BootstrapTokens", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient",
+      "Forwarding", "HTTP", "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema",
+      "KubeStorage", "Metrics", "PKI", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
+      "Strategies", "TLS", "ValidationCore", "WatchCache", logging, nio, nioPosix,
+    ]),
+  library(
+    "Admission", in: .apiServer,
+    [
+      "Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI",
+      "Quotas", "ValidationCore",
+    ]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  library("CustomResources", in: .apiServer, ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
-  library("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "TLS", nio]),
-  library("KubeAccess", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "PKI"]),
-  library("KubeDiscovery", in: .apiServer, ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
+  library(
+    "CustomResources", in: .apiServer,
+    ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
+  library(
+    "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio]),
+  library("KubeAccess", in: .apiServer, ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "PKI"]),
+  library(
+    "KubeDiscovery", in: .apiServer,
+    ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
   library("KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
   library("Printers", in: .apiServer, ["Conversions", "KubeObject", "KubeSchema", "ValidationCore"]),
-  library("Registry", in: .apiServer, ["Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore"]),
-  library("ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
-  library("Strategies", in: .apiServer, ["Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore", "WorkloadStrategies"]),
+  library(
+    "Registry", in: .apiServer,
+    [
+      "Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch",
+      "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore",
+    ]),
+  library("ResourceMetrics", in: .apiServer, ["Catalog", "KubeObject", "KubeSchema"]),
+  library(
+    "ServiceAllocation", in: .apiServer, ["Bytes", "KubeObject", "KubeSchema", "KubeStorage", "Strategies"]),
+  library(
+    "Strategies", in: .apiServer,
+    [
+      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore",
+      "WorkloadStrategies",
+    ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
-  library("WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  library(
+    "WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
 
-  library("BatchControllers", in: .controllers, ["ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
-  library("CoreControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
-  library("NetworkControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
-  library("NodeControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
-  library("PolicyControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs", "Quotas"]),
-  library("Scheduler", in: .controllers, ["Bytes", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", heap]),
-  library("StorageControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs"]),
-  library("WorkloadControllers", in: .controllers, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
+  library(
+    "BatchControllers", in: .controllers,
+    [
+      "ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs",
+    ]),
+  library(
+    "CloudController", in: .controllers,
+    ["Bytes", "ControllerRuntime", "HostNetworking", "KubeClient", "KubeObject", "KubeTypes"]),
+  library(
+    "CoreControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
+  library(
+    "NetworkControllers", in: .controllers,
+    [
+      "ControllerRuntime", "HostNetworking", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes",
+      "PlantedBugs",
+    ]),
+  library(
+    "NodeControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PlantedBugs"]),
+  library(
+    "PolicyControllers", in: .controllers,
+    [
+      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs", "Quotas",
+    ]),
+  library(
+    "Scheduler", in: .controllers,
+    [
+      "Bytes", "ComponentConfig", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject",
+      "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", heap,
+    ]),
+  library(
+    "StorageControllers", in: .controllers,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI", "PlantedBugs"]),
+  library(
+    "WorkloadControllers", in: .controllers,
+    [
+      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs",
+    ]),
 
-  library("Kubelet", in: .node, ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  library("SimulatedNodes", in: .node, ["Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet", "Metrics", deque, heap]),
+  library("CRI", in: .node, ["HTTP2", nio, protobuf]),
+  library(
+    "ClusterDNS", in: .node,
+    [
+      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeObject", "KubeSchema", "KubeTypes",
+      logging, nio, nioPosix,
+    ]),
+  library(
+    "ContainerRuntime", in: .node,
+    [
+      "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
+      "PodEnvironment", "TLS", logging, nio, nioPosix, protobuf,
+    ]),
+  library(
+    "KubeProxy", in: .node,
+    [
+      "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes",
+      "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", logging, nio, nioPosix,
+    ]),
+  library(
+    "Kubelet", in: .node,
+    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  library(
+    "KubeletHost", in: .node,
+    [
+      "ComponentConfig", "ComponentHost", "ContainerRuntime", "ControllerRuntime", "HTTP", "Host",
+      "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer", "MachineIdentity", "Metrics",
+      "NodeCredentials", "PodEnvironment", "RemoteCommand", deque, heap, logging, nio, nioPosix,
+    ]),
+  library(
+    "KubeletServer", in: .node,
+    [
+      "CLinux", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
+      "RemoteCommand", "TLS", logging, nio, nioPosix, system,
+    ]),
+  library("MachineIdentity", in: .node, ["Host", "KubeObject", nio]),
+  library(
+    "NodeCredentials", in: .node,
+    ["Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", logging, nio]),
+  library(
+    "NodeNetwork", in: .node,
+    [
+      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "Netlink", "Programs", nio,
+    ]),
+  library(
+    "NodeSupervisor", in: .node,
+    [
+      "BootstrapTokens", "CLinux", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "MachineIdentity", "NodeCredentials", "PKI", "Programs", logging, nio, nioPosix,
+    ]),
+  library(
+    "PodEnvironment", in: .node,
+    [
+      "Bytes", "CLinux", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeHelpers",
+      "KubeObject", "KubeSchema", "KubeTypes", logging, nio,
+    ]),
+  library(
+    "SimulatedNodes", in: .node,
+    [
+      "Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
+      "Metrics", deque, heap,
+    ]),
 
-  library("APILoadGenerator", in: .tools, ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
-  library("Backup", in: .tools, ["Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace", "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf]),
+  library(
+    "APILoadGenerator", in: .tools,
+    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
+  library(
+    "Backup", in: .tools,
+    [
+      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace",
+      "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
+    ]),
   library("Checkers", in: .tools),
-  library("ClusterControl", in: .tools, ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
-  library("ClusterSimulator", in: .tools, ["Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes"]),
-  library("ControllerSet", in: .tools, ["BatchControllers", "ControllerRuntime", "CoreControllers", "NetworkControllers", "NodeControllers", "PolicyControllers", "StorageControllers", "WorkloadControllers"]),
-  library("FailoverTest", in: .tools, ["ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix, protobuf]),
-  library("InMemoryCluster", in: .tools, ["Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation", deque, heap]),
-  library("LoadGenerator", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
-  library("LocalCluster", in: .tools, ["APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject", "PKI", "TLS", nio, nioPosix]),
-  library("MasterProcess", in: .tools, ["CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace", "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix]),
+  library(
+    "ClusterControl", in: .tools,
+    ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
+  library(
+    "ClusterSimulator", in: .tools,
+    [
+      "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
+      "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes",
+    ]),
+  library(
+    "ControllerSet", in: .tools,
+    [
+      "BatchControllers", "ControllerRuntime", "CoreControllers", "NetworkControllers", "NodeControllers",
+      "PolicyControllers", "StorageControllers", "WorkloadControllers",
+    ]),
+  library(
+    "FailoverTest", in: .tools,
+    [
+      "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
+      protobuf,
+    ]),
+  library("Images", in: .tools, ["Host", "KubeObject", "PKI", "Programs"]),
+  library(
+    "InMemoryCluster", in: .tools,
+    [
+      "Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery",
+      "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation",
+      deque, heap,
+    ]),
+  library(
+    "JoinTokens", in: .tools,
+    ["BootstrapTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+  library(
+    "LoadGenerator", in: .tools,
+    ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
+  library(
+    "LocalCluster", in: .tools,
+    [
+      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject",
+      "LocalNodes", "PKI", "TLS", nio, nioPosix,
+    ]),
+  library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
+  library(
+    "MasterProcess", in: .tools,
+    [
+      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace",
+      "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix,
+    ]),
   library("Reporting", in: .tools),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
-  library("Simulator", in: .tools, ["Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft", "WriteAheadLog", heap, logging, nio]),
+  library(
+    "Simulator", in: .tools,
+    [
+      "Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft",
+      "WriteAheadLog", heap, logging, nio,
+    ]),
 
-  library("CommandSupport", in: .commands, ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
-  library("KubeCommands", in: .commands, ["APILoadGenerator", "APIServer", "BatchControllers", "ClusterControl", "CommandSupport", "ComponentHost", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient", "Host", "KubeAccess", "KubeClient", "KubeObject", "LoadBalancer", "LocalCluster", "NetworkControllers", "NodeControllers", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes", "StorageControllers", "TLS", "WorkloadControllers", arguments, logging, nio, nioPosix]),
-  library("SimulateCommands", in: .commands, ["ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands", arguments]),
-  library("StoreCommands", in: .commands, ["Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host", "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging, nio]),
-  executable("tern", ["CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands", arguments]),
+  library(
+    "CommandSupport", in: .commands,
+    ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
+  library(
+    "KubeCommands", in: .commands,
+    [
+      "APILoadGenerator", "APIServer", "BatchControllers", "BootstrapTokens", "CloudController",
+      "ClusterControl", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost", "Configuration",
+      "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient", "Host", "Images",
+      "JoinTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeProxy", "KubeSchema", "KubeTypes",
+      "KubeletHost", "LoadBalancer", "LocalCluster", "LocalNodes", "MachineIdentity", "NetworkControllers",
+      "NodeControllers", "NodeCredentials", "NodeNetwork", "NodeSupervisor", "PKI", "PolicyControllers",
+      "Scheduler", "SimulatedNodes", "StorageControllers", "Strategies", "TLS", "ValidationCore",
+      "WorkloadControllers", arguments, logging, nio, nioPosix,
+    ]),
+  library(
+    "SimulateCommands", in: .commands,
+    [
+      "ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands",
+      arguments,
+    ]),
+  library(
+    "StoreCommands", in: .commands,
+    [
+      "Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
+      "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging,
+      nio,
+    ]),
+  executable(
+    "tern",
+    [
+      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands",
+      arguments,
+    ]),
   executable("tern-store", ["CAllocator", "CBuildInfo", "CommandSupport", "StoreCommands", arguments]),
 ]
 
@@ -192,60 +426,153 @@ let moduleTests: [Target] = [
   tests("HTTP2", in: .network, [nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
+  tests("Netlink", in: .network),
   tests("PKI", in: .network),
+  tests("SPDY", in: .network),
   tests("Sockets", in: .network, [nio, nioEmbedded]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
-  tests("EtcdServer", in: .store, ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
+  tests(
+    "EtcdServer", in: .store,
+    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
   tests("Keyspace", in: .store, ["Bytes", "LMDB"]),
   tests("LMDB", in: .store),
-  tests("Member", in: .store, ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
+  tests(
+    "Member", in: .store,
+    ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
   tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
-  tests("ComponentHost", in: .kubernetes, ["Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "TLS", logging, nio, nioPosix]),
-  tests("ControllerRuntime", in: .kubernetes, ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
+  tests("BootstrapTokens", in: .kubernetes, ["KubeObject"]),
+  tests(
+    "ComponentHost", in: .kubernetes,
+    [
+      "Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
+      "KubeTypes", "TLS", logging, nio, nioPosix,
+    ]),
+  tests(
+    "ControllerRuntime", in: .kubernetes,
+    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
   tests("Cron", in: .kubernetes, ["KubeObject"]),
-  tests("KubeClient", in: .kubernetes, ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
+  tests(
+    "KubeClient", in: .kubernetes,
+    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
   tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("KubeSchema", in: .kubernetes),
   tests("KubeTypes", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("Regex", in: .kubernetes),
-  tests("APIServer", in: .apiServer, ["Bytes", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "ValidationCore"]),
+  tests("RemoteCommand", in: .kubernetes, ["HTTP", "SPDY", nio, nioPosix]),
+  tests(
+    "APIServer", in: .apiServer,
+    [
+      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies",
+      "ValidationCore",
+    ]),
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
-  tests("KubeAccess", in: .apiServer, ["Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),
-  tests("KubeDiscovery", in: .apiServer, ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
+  tests(
+    "KubeAccess", in: .apiServer,
+    ["BootstrapTokens", "Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),
+  tests(
+    "KubeDiscovery", in: .apiServer,
+    ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
   tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
   tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
-  tests("Registry", in: .apiServer, ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
-  tests("ServiceAllocation", in: .apiServer, ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
-  tests("Strategies", in: .apiServer, ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  tests(
+    "Registry", in: .apiServer,
+    ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
+  tests("ResourceMetrics", in: .apiServer, ["KubeObject"]),
+  tests(
+    "ServiceAllocation", in: .apiServer,
+    ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
+  tests(
+    "Strategies", in: .apiServer,
+    ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
-  tests("BatchControllers", in: .controllers, ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests("CoreControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
-  tests("NetworkControllers", in: .controllers, ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  tests("NodeControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests("PolicyControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  tests("Scheduler", in: .controllers, ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes", "Metrics"]),
-  tests("StorageControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests("WorkloadControllers", in: .controllers, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
-  tests("Kubelet", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
-  tests("SimulatedNodes", in: .node, ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "BatchControllers", in: .controllers,
+    ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "CloudController", in: .controllers,
+    ["ControllerRuntime", "HostNetworking", "InMemoryCluster", "KubeObject", "KubeTypes"]),
+  tests(
+    "CoreControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+  tests(
+    "NetworkControllers", in: .controllers,
+    ["Bytes", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+  tests(
+    "NodeControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "PolicyControllers", in: .controllers,
+    [
+      "ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
+      "KubeTypes",
+    ]),
+  tests(
+    "Scheduler", in: .controllers,
+    [
+      "Bytes", "ComponentConfig", "ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject",
+      "KubeTypes", "Metrics",
+    ]),
+  tests(
+    "StorageControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests(
+    "WorkloadControllers", in: .controllers,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("ClusterDNS", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests(
+    "ContainerRuntime", in: .node,
+    [
+      "CRI", "HTTP", "HTTP2", "Images", "KubeObject", "KubeTypes", "Kubelet", "PKI", "PodEnvironment", "TLS",
+      logging, nio, nioPosix,
+    ]),
+  tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests(
+    "KubeletHost", in: .node,
+    [
+      "ComponentConfig", "ContainerRuntime", "Host", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer",
+      "NodeCredentials", "PodEnvironment",
+    ]),
+  tests(
+    "KubeletServer", in: .node,
+    [
+      "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "PKI", "RemoteCommand", "TLS", logging, nio,
+      nioPosix,
+    ]),
+  tests(
+    "Kubelet", in: .node,
+    [
+      "ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema",
+      "KubeTypes",
+    ]),
+  tests(
+    "NodeCredentials", in: .node,
+    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "PKI", "TLS", logging, nio, nioPosix]),
+  tests("NodeNetwork", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
+  tests("PodEnvironment", in: .node, ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", logging]),
+  tests(
+    "SimulatedNodes", in: .node,
+    ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
   tests("Checkers", in: .tools),
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
   tests("ClusterSimulator", in: .tools),
   tests("ControllerSet", in: .tools),
   tests("FailoverTest", in: .tools),
+  tests("Images", in: .tools, ["KubeObject", "PKI"]),
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
   tests("LoadGenerator", in: .tools, [nio]),
-  tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject"]),
+  tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
+  tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
   tests("MasterProcess", in: .tools),
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
@@ -272,7 +599,8 @@ let powerLoss: [Target] = [
 /// The fuzzer's targets: tests of what the fuzzer kept, or the fuzzer.
 let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
-    "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace", "KubeObject",
+    "Bytes", "Checkers", "ClusterDNS", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace",
+    "KubeObject", "KubeletServer", "SPDY",
     "KubePatch", "KubeSchema", "LMDB", "Member", "PKI", "Raft", "WriteAheadLog", logging, nio, nioEmbedded,
     nioPosix, protobuf,
   ]
