@@ -70,14 +70,19 @@ def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
     ]
 
 
-def integration_tests(arguments: Sequence[str], markers: str, is_filtered: bool) -> tuple[Stage, Stage]:
-    """The tests that may run beside each other, and those with the 100 ms election timeout."""
+def integration_tests(
+    arguments: Sequence[str], markers: str, is_filtered: bool
+) -> tuple[Stage, Stage, Stage]:
+    """The tests that may run beside each other, those with containers, and those with the 100 ms election timeout."""
     # By file, because the tests of a file share a cluster and some depend on their order.
     parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)), 4)), "--dist", "loadfile"]
-    relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and ({markers})"]
+    relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and not real_nodes and ({markers})"]
+    # In one process, because they share one cluster.
+    nodes = [*PYTEST, *arguments, "-m", f"real_nodes and ({markers})"]
     failover = [*PYTEST, *arguments, "-m", f"failover and ({markers})"]
     return (
         pytest_stage("integration", relaxed, "build", may_be_empty=is_filtered, TERN=DEBUG_TERN),
+        pytest_stage("nodes", nodes, "build", may_be_empty=is_filtered or os.geteuid() != 0, TERN=DEBUG_TERN),
         # A compiler's writes and memory traffic delay members even at idle priority.
         pytest_stage("failover", failover, "build", ["build-faults"], is_filtered, TERN=DEBUG_TERN),
     )
@@ -93,10 +98,10 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     if arguments:
         # pytest takes only the last -m, so the user's is merged with ours.
         markers = arguments[arguments.index("-m") + 1] if "-m" in arguments[:-1] else "slow or not slow"
-        integration, failover = integration_tests([INTEGRATION, *arguments], markers, is_filtered=True)
+        integration, nodes, failover = integration_tests([INTEGRATION, *arguments], markers, is_filtered=True)
     else:
         files = [INTEGRATION, f"--ignore={SIMULATE_TESTS}"]
-        integration, failover = integration_tests(files, "not slow", is_filtered=False)
+        integration, nodes, failover = integration_tests(files, "not slow", is_filtered=False)
     crash_images = ".build/faults/release/crash-images"
     faults = "build-faults"
     background = [
@@ -111,6 +116,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         debug_build(),
         *unit_tests(),
         integration,
+        nodes,
         compatibility_tests(),
         failover,
         pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], faults, TERN=FAULTS_TERN),

@@ -11,8 +11,10 @@ PURE_MODULES = frozenset(
     {
         "AdmissionTests",
         "BatchControllersTests",
+        "BootstrapTokensTests",
         "BytesTests",
         "CheckersTests",
+        "CloudControllerTests",
         "ClusterSimulatorTests",
         "ConfigurationTests",
         "ControllerRuntimeTests",
@@ -43,6 +45,7 @@ PURE_MODULES = frozenset(
         "RegexTests",
         "RegistryTests",
         "RepositoryTests",
+        "SPDYTests",
         "SchedulerTests",
         "SimulatedNodesTests",
         "StorageControllersTests",
