@@ -16,7 +16,7 @@
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
-# make bench         Compare Tern with etcd and with Kubernetes' API server, scheduler and controller manager.
+# make bench         Compare Tern with etcd and with each component of Kubernetes; nodes and Services need root.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean
@@ -84,6 +84,9 @@ bench: build
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
+	for part in nodes services; do \
+	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
+	done
 
 clean:
 	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist

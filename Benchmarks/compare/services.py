@@ -114,7 +114,8 @@ def main() -> None:
     parser.add_argument("--only-tern", action="store_true", help="leave upstream's proxy out")
     given = parser.parse_args()
     if os.geteuid() != 0:
-        sys.exit("services: network namespaces and nftables need root.")
+        print("services: skipped: network namespaces and nftables need root")
+        return
     if not given.only_tern and not proxy_node.binary("kube-proxy"):
         sys.exit("services: no kube-proxy in KUBERNETES_BIN or on the PATH. Run `scripts/setup test`.")
     started, report = datetime.datetime.now(), Report()
