@@ -181,6 +181,11 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
+      "Time after that for requests in flight. Connections that remain are closed.", valueName: "duration"))
+  var shutdownTimeout: DurationArgument = 30
+
+  @Option(
+    help: ArgumentHelp(
       "Interval between compactions of the store. 0 disables compaction by this server.",
       valueName: "duration"
     ))
@@ -298,6 +303,7 @@ struct APIServerCommand: AsyncParsableCommand {
       throw ValidationError("--service-cluster-ip-range: \(problem)")
     }
     options.shutdownDelay = shutdownDelayDuration.duration
+    options.shutdownTimeout = shutdownTimeout.duration
     options.compactionInterval = etcdCompactionInterval.duration
     options.notReadyTolerationSeconds = Int64(defaultNotReadyTolerationSeconds)
     options.unreachableTolerationSeconds = Int64(defaultUnreachableTolerationSeconds)

@@ -75,7 +75,9 @@ package enum APIServerInstance {
       components.health.add(HealthChecks.Check("shutdown", .readiness) { "process is shutting down" })
       try? await Task.sleep(for: options.shutdownDelay)
       work.cancel()
-      await server.drain(deadline: .now() + .seconds(30)) { components.watches.close() }
+      await server.drain(deadline: .now() + TimeAmount(options.shutdownTimeout)) {
+        components.watches.close()
+      }
       await work.value
       components.stopCaches()
       await store.shutdown()

@@ -59,6 +59,8 @@ package struct APIServerOptions: Sendable {
   package var threads = 2
   /// The time between saying that it is no longer ready and taking no more connections.
   package var shutdownDelay = Duration.zero
+  /// The time after that in which open connections may finish their requests.
+  package var shutdownTimeout = Duration.seconds(30)
   /// Zero: the store is never compacted by this replica.
   package var compactionInterval = Duration.seconds(300)
 
