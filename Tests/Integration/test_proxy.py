@@ -10,6 +10,7 @@ import threading
 import pytest
 
 from cluster import tern_binary
+from control_plane import until
 from proxy_node import (
     ADDRESSES,
     GATEWAY,
@@ -241,6 +242,20 @@ def test_source_ranges_guard_only_the_load_balancer_address(net):
     reaches(net, net.outside, "172.31.0.2", "b")
 
 
+@systems("nftables", "userspace")
+def test_a_node_port_on_the_load_balancer_address_is_guarded_too(net):
+    address = "172.31.1.1"
+    net.node.ip(f"address add {address}/32 dev uplink")
+    port = node_port(net.create("held", ["b"], type="LoadBalancer"))
+    net.set_ingress("held", {"ip": address})
+    reaches(net, net.outside, address, "b", port=port)
+    net.api.done("PATCH", f"{SERVICES}/held", {"spec": {"loadBalancerSourceRanges": ["172.30.0.3/32"]}})
+    net.until(lambda: net.outside.ask(address, port, timeout=BRIEFLY)[0] != "b", "an outsider is kept out")
+    reaches(net, net.outside, address, "b", port=port, source="172.30.0.3")
+    assert net.outside.ask(address, port, timeout=BRIEFLY)[0] != "b"
+    net.node.ip(f"address delete {address}/32 dev uplink")
+
+
 @everywhere
 def test_session_affinity_binds_a_client_while_its_endpoint_lasts(net):
     names = {"b", "remote", "host"}
@@ -432,6 +447,37 @@ def test_cleanup_removes_what_a_killed_proxy_left(net):
         net.node.run(tern_binary(), "proxy", "--cleanup")
     assert address not in leftovers() and "tern-proxy" not in leftovers()
     net.start_proxy(net.system)
+
+
+@in_nftables
+def test_a_failure_of_nft_at_a_restart_leaves_the_table_in_force(net, tmp_path):
+    address = net.create("kept", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    net.kill_proxy()
+    (tmp_path / "nft").write_text("#!/bin/sh\nexit 1\n")
+    (tmp_path / "nft").chmod(0o755)
+    try:
+        net.start_proxy("auto", wait=False, wrapper=["env", f"PATH={tmp_path}"])
+        until(lambda: not net.proxy.is_running, lambda: "the proxy gives up", 30)
+        assert "stays in force" in net.proxy.log.read_text()
+        assert net.a.ask(address)[0] == "b"
+    finally:
+        net.kill_proxy()
+        net.start_proxy("nftables")
+
+
+@systems("userspace")
+def test_a_udp_flow_that_found_no_route_is_tried_again(net):
+    unreachable = f"unreachable {ADDRESSES['IPv4']['b']}/32"
+    address = net.create("unrouted", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b", protocol="UDP")
+    with net.a.connect(address, 80, "UDP", timeout=BRIEFLY) as flow:
+        net.node.ip(f"route add {unreachable}")
+        try:
+            assert exchange(flow)[0] == SILENT
+        finally:
+            net.node.ip(f"route delete {unreachable}")
+        net.until(lambda: exchange(flow)[0] == "b", "the flow is served")
 
 
 @systems("userspace")

@@ -40,6 +40,8 @@ package struct ProxyProcess: Sendable {
 
   /// Runs until the task is cancelled.
   package func run(on host: ComponentHost) async throws {
+    // Anyone can connect to the health check ports, and nft cannot be started without descriptors.
+    FileLimit.raise()
     let mode = try await chooseMode()
     try await host.run(ServiceProxy(settings)) { link in
       let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
@@ -71,6 +73,12 @@ package struct ProxyProcess: Sendable {
       guard mode == nil else {
         throw CommandFailure(
           "nftables cannot be used: \(error). Install nft and run as root, or use --proxy-mode userspace")
+      }
+      // A table shows that nftables has worked here. Deleting it for a passing failure would break connections.
+      guard (try? KernelTable(socket: NetlinkSocket(.netfilter)).hasRules()) != true else {
+        throw CommandFailure(
+          "the table \(TableSchema.table) stays in force, but cannot be updated: \(error). "
+            + "Repair nft, or use --proxy-mode userspace")
       }
       logger.warning("nftables cannot be used, so connections are forwarded in user space: \(error)")
       return .userspace

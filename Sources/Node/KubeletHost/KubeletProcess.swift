@@ -55,6 +55,8 @@ package struct KubeletProcess: Sendable {
 
   /// Runs until the task is cancelled. Throws only if it cannot start.
   package func run() async throws {
+    // Clients of the HTTPS API must not take the descriptors that pods' files need.
+    FileLimit.raise()
     // Two kubelets would remove each other's pods.
     let lock = try DirectoryLock(configuration.environment.rootDirectory)
     defer { withExtendedLifetime(lock) {} }

@@ -47,6 +47,10 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
     flow.wasUsed = true
     flows[client] = flow
     flow.socket.whenSuccess { Self.send(datagram.data, to: $0.remoteAddress, on: $0) }
+    // Otherwise a client that goes on sending would keep a flow without a socket forever.
+    flow.socket.whenFailure { [socket = flow.socket] _ in
+      if self.flows[client]?.socket === socket { self.end(client) }
+    }
   }
 
   /// An error is about one datagram, and ends nothing.

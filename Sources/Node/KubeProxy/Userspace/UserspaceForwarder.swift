@@ -113,7 +113,9 @@ final class UserspaceForwarder: Forwarder, @unchecked Sendable {
     routes[frontend] = route
     if route == nil { turns[frontend] = nil }
     if had != has { count(clusterIP: frontend.address, by: has ? 1 : -1) }
-    reconcileListeners(of: frontend)
+    // A node port yields an address to the frontend that names it. The one that lets go must do so first.
+    let rivals = !frontend.isNodePort && routes[frontend.asNodePort] != nil ? [frontend.asNodePort] : []
+    for each in route == nil ? [frontend] + rivals : rivals + [frontend] { reconcileListeners(of: each) }
   }
 
   private func count(clusterIP address: IPAddress, by step: Int) {
@@ -135,6 +137,7 @@ final class UserspaceForwarder: Forwarder, @unchecked Sendable {
     return nodeAddresses.filter { address in
       address.family == frontend.address.family
         && layout.nodePortRanges?.contains { $0.contains(address) } != false
+        && routes[Frontend(address: address, transport: frontend.transport, port: frontend.port)] == nil
     }
   }
 

@@ -18,10 +18,19 @@ struct ManifestDirectory {
     var problems: [String] = []
   }
 
+  /// Tells a changed file without reading it.
+  private struct Stamp: Equatable {
+    var inode: UInt
+    var size: Int
+    var seconds: Int
+    var nanoseconds: Int
+  }
+
   private struct Entry {
-    /// Tells a changed file without reading it.
-    var stamp: [Int]
+    var stamp: Stamp?
     var pod: Pod?
+    /// The file could not be read, which may pass without a change to it.
+    var isUnread = false
   }
 
   private static let mostFiles = 1000
@@ -29,13 +38,18 @@ struct ManifestDirectory {
 
   private let path: String
   private let read: ManifestReader
+  private let load: (String) throws -> [UInt8]
   private var entries: [String: Entry] = [:]
   private var pods: [Pod]?
   private var listingProblem: String?
 
-  init(path: String, read: @escaping ManifestReader) {
+  init(
+    path: String, read: @escaping ManifestReader,
+    load: @escaping (String) throws -> [UInt8] = { try SmallFile.read($0, limit: mostBytes) }
+  ) {
     self.path = path
     self.read = read
+    self.load = load
   }
 
   mutating func scan() -> Scan {
@@ -49,20 +63,27 @@ struct ManifestDirectory {
       return scan
     }
     var found: [String: Entry] = [:]
+    var hasChanged = pods == nil
     for file in files {
       guard let stamp = Self.stamp(of: file) else { continue }
-      var entry = entries[file] ?? Entry(stamp: [])
-      if exchange(&entry.stamp, with: stamp) != stamp {
+      var entry = entries[file] ?? Entry()
+      let isNew = exchange(&entry.stamp, with: stamp) != stamp
+      if isNew || entry.isUnread {
+        entry.isUnread = stamp.size <= Self.mostBytes
         do {
-          entry.pod = try read(YAML.parse(SmallFile.read(file, limit: Self.mostBytes)))
+          let bytes = try load(file)
+          entry.isUnread = false
+          entry.pod = try read(YAML.parse(bytes))
+          hasChanged = true
         } catch {
           let outcome = entry.pod == nil ? "is ignored" : "keeps its last valid pod"
-          scan.problems.append("the manifest \(file) \(outcome) until it is corrected: \(error)")
+          let problem = "the manifest \(file) \(outcome) until it is corrected: \(error)"
+          if isNew || !entry.isUnread { scan.problems.append(problem) }
         }
       }
       found[file] = entry
     }
-    let hasChanged = pods == nil || found.mapValues(\.stamp) != entries.mapValues(\.stamp)
+    if entries.keys.contains(where: { found[$0] == nil }) { hasChanged = true }
     entries = found
     guard hasChanged else { return scan }
     let current = files.compactMap { found[$0]?.pod }
@@ -92,11 +113,11 @@ struct ManifestDirectory {
   }
 
   /// Nil for anything but a regular file.
-  private static func stamp(of file: String) -> [Int]? {
+  private static func stamp(of file: String) -> Stamp? {
     var status = stat()
     guard stat(file, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-    return [
-      Int(truncatingIfNeeded: status.st_ino), status.st_size, status.st_ctim.tv_sec, status.st_ctim.tv_nsec,
-    ]
+    return Stamp(
+      inode: UInt(status.st_ino), size: status.st_size, seconds: status.st_ctim.tv_sec,
+      nanoseconds: status.st_ctim.tv_nsec)
   }
 }

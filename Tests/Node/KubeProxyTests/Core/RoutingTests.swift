@@ -91,6 +91,26 @@ private let draining = "conditions: {ready: false, serving: true, terminating: t
     #expect(harness.routes[web]?.endpoints.numbers == [2])
   }
 
+  @Test func `an external IP cannot take the address of a load balancer`() throws {
+    let harness = try ProxyHarness(
+      services: [
+        service(status: "{loadBalancer: {ingress: [{ip: 192.0.2.1}]}}"),
+        service("a", number: 2, "externalIPs: [192.0.2.1]"),
+      ], slices: [slice("1"), slice("2", of: "a")])
+    #expect(harness.routes["192.0.2.1:80/tcp"]?.endpoints.numbers == [1])
+  }
+
+  @Test func `source ranges guard the node port on a load balancer's address that is not the Node's`() throws
+  {
+    let guarded = try service(
+      port: "port: 80, nodePort: 30000", "loadBalancerSourceRanges: [10.0.0.0/8]",
+      status: "{loadBalancer: {ingress: [{ip: 192.0.2.1}, {ip: 192.168.0.1}]}}")
+    let harness = try ProxyHarness(services: [guarded], slices: [slice("1")])
+    #expect(harness.routes["192.0.2.1:30000/tcp"]?.sourceRanges.map(\.text) == ["10.0.0.0/8"])
+    #expect(harness.routes["192.168.0.1:30000/tcp"] == nil)
+    #expect(harness.routes["0.0.0.0:30000/tcp"]?.sourceRanges == [])
+  }
+
   @Test(arguments: [
     "{clusterIP: None, ports: [{port: 80}]}",
     "{type: ExternalName, clusterIP: 10.96.0.1, ports: [{port: 80}]}",

@@ -35,6 +35,17 @@ import Testing
       Array(harness.lastTransaction.unusedAffinityTags) == [route.affinity?.tag(of: route.endpoints[0])])
   }
 
+  @Test func `clients that cannot be bound are spread over all endpoints`() throws {
+    let harness = try ProxyHarness(
+      services: [service("web", "sessionAffinity: ClientIP")], slices: [slice("1", "2")])
+    let rules = try #require(harness.lastTransaction.newChains.first).rules
+    #expect(
+      rules.filter { !$0.contains("update") } == [
+        "numgen random mod 2 0 meta l4proto tcp dnat ip to 10.244.0.1:8080",
+        "numgen random mod 1 0 meta l4proto tcp dnat ip to 10.244.0.2:8080",
+      ])
+  }
+
   @Test(arguments: 1...4 as ClosedRange<UInt64>)
   func `any series of changes gives the table that a fresh start gives`(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)

@@ -57,6 +57,22 @@ import Testing
     #expect(directory.scan().problems == [])
   }
 
+  @Test func `a file that could not be read is tried again, and reported once`() throws {
+    try write("a.yaml", "metadata: {name: a}")
+    var failures = 2
+    var directory = ManifestDirectory(path: path) {
+      Pod($0)
+    } load: { file in
+      failures -= 1
+      guard failures < 0 else { throw CommandFailure("too many open files") }
+      return try SmallFile.read(file)
+    }
+
+    #expect(directory.scan().problems.count == 1)
+    #expect(directory.scan().problems == [])
+    #expect(directory.scan().pods?.map(\.name) == ["a"])
+  }
+
   @Test func `the path may be a file, or not exist yet`() throws {
     var single = ManifestDirectory(path: "\(path)/a.yaml") { Pod($0) }
     #expect(single.scan().pods == [])

@@ -83,6 +83,8 @@ struct Route: Equatable, Sendable {
   var hairpinAddresses: [IPAddress] = []
   /// For UDP, the endpoints to which an existing flow may go on. Traffic policies only place new flows.
   var servingEndpoints: [Destination] = []
+  /// False if the cluster has not given the frontend to this Service, as with an external IP.
+  var isAllocated = true
 }
 
 struct RouteChange: Equatable, Sendable {

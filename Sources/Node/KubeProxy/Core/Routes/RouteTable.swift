@@ -8,8 +8,8 @@ struct RouteTable: Sendable {
     var service: ObjectKey
     var route: Route
 
-    /// An external IP cannot take over a cluster IP. Otherwise names decide, so that all nodes agree.
-    var precedence: (Int, ObjectKey) { (route.kind == .clusterIP ? 0 : 1, service) }
+    /// An external IP cannot take over an allocated address. Otherwise names decide, so that all nodes agree.
+    var precedence: (Int, ObjectKey) { (route.kind == .clusterIP ? 0 : route.isAllocated ? 1 : 2, service) }
   }
 
   private var claims: [Frontend: [Claim]] = [:]

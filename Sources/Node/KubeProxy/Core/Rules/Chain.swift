@@ -104,15 +104,17 @@ extension NetworkLayout {
     func translate(_ endpoint: Destination) -> String {
       "meta l4proto \(frontend.transport.name) dnat \(schema.ip) to \(endpoint)"
     }
-    var (known, new): ([String], [String]) = ([], [])
+    var (known, new, unbound): ([String], [String], [String]) = ([], [], [])
     for (index, endpoint) in endpoints.enumerated() {
       let key = schema.affinityKey(tag: affinity.tag(of: endpoint))
       let bind = "update @\(schema.affinity) { \(key) timeout \(affinity.timeoutSeconds)s }"
       known.append("\(key) @\(schema.affinity) \(bind) \(translate(endpoint))")
-      new.append("numgen random mod \(endpoints.count - index) 0 \(bind) \(translate(endpoint))")
+      let pick = "numgen random mod \(endpoints.count - index) 0"
+      new.append("\(pick) \(bind) \(translate(endpoint))")
+      unbound.append("\(pick) \(translate(endpoint))")
     }
-    // The last rule is reached only when the set of clients is full.
-    return masqueradeRules(traffic, schema) + known + new + endpoints.prefix(1).map(translate)
+    // No client can be bound while the set is full, and the clients of any one Service can fill it.
+    return masqueradeRules(traffic, schema) + known + new + unbound
   }
 }
 

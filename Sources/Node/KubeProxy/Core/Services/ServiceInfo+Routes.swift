@@ -33,9 +33,18 @@ extension ServiceInfo {
       var guarded = outer
       guarded.sourceRanges = allowedSources(of: address, node: node)
       routes.append((frontend(address, port.port), guarded))
+      // A node that holds the address serves node ports on it, which would be a way around the ranges.
+      if let nodePort = port.nodePort, !guarded.sourceRanges.isEmpty, !node.addresses.contains(address),
+        !ports.contains(where: { $0.port == nodePort && $0.transport == port.transport })
+      {
+        guarded.isAllocated = false
+        routes.append((frontend(address, nodePort), guarded))
+      }
     }
     for address in externalIPs where address.family == family {
-      routes.append((frontend(address, port.port), outer))
+      var chosen = outer
+      chosen.isAllocated = false
+      routes.append((frontend(address, port.port), chosen))
     }
     if let nodePort = port.nodePort { routes.append((frontend(IPAddress(family, 0), nodePort), outer)) }
     return routes
