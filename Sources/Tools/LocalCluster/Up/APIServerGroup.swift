@@ -46,6 +46,8 @@ final class APIServerGroup: Sendable {
     if let services { shared += ["--service-cluster-ip-range", services.text] }
     if runtime.plan != nil {
       shared += ["--authorize-node-components", "--enable-resource-metrics"]
+      // The connections of a killed node never close, and `tern down` does not wait for 30 s.
+      shared += ["--shutdown-timeout", "2s"]
       if credentials.canSign { shared += ["--kubelet-certificate-authority", credentials.caFile] }
     }
     var processes = layout.listening.enumerated().map { index, address in
