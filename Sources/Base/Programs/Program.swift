@@ -47,8 +47,12 @@ package struct Program: Sendable {
 
   private static func run(_ path: String, _ arguments: [String], input: [UInt8]) async throws -> String {
     let result = try await Subprocess.run(
-      .path(FilePath(path)), arguments: Arguments(arguments), input: .array(input),
-      output: .bytes(limit: mostOutputBytes), error: .bytes(limit: mostOutputBytes))
+      .path(FilePath(path)), arguments: Arguments(arguments), input: .inputWriter,
+      output: .bytes(limit: mostOutputBytes), error: .bytes(limit: mostOutputBytes)
+    ) { execution in
+      // A program may exit without reading, and its status says why. With `.array`, Subprocess 1.0.2 then traps.
+      _ = try? await execution.standardInputWriter.write(input)
+    }
     guard result.terminationStatus.isSuccess else {
       let lines = String(decoding: result.standardError.prefix(2048), as: UTF8.self).split(separator: "\n")
       throw Failure(
