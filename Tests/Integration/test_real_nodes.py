@@ -1,10 +1,12 @@
 """A web service on the real nodes of `tern up`, and what `tern down` leaves."""
 
+import contextlib
 import json
 import os
 import pty
 import re
 import subprocess
+from pathlib import Path
 
 import pytest
 
@@ -133,12 +135,14 @@ def test_archives_are_imported_and_run(real_namespace):
 
 
 def traces(cluster):
-    """What a cluster could leave on its host. Processes that have exited have no command line."""
-    script = """
-        ip -brief link; ip -4 route show table all; nft list ruleset; cat /proc/sys/net/ipv4/ip_forward /proc/self/mounts
-        cat /proc/[0-9]*/cmdline 2>/dev/null | md5sum
-    """
-    return cluster.output("sh", "-c", script)
+    """What a cluster could leave on its host: links, routes, rules, settings, mounts and processes."""
+    script = "ip -brief link; ip -4 route show table all; nft list ruleset; cat /proc/sys/net/ipv4/ip_forward"
+    lines = cluster.output("sh", "-ec", f"{script} /proc/self/mounts").splitlines()
+    for file in sorted(Path(f"/proc/{cluster.host.pid}/root/proc").glob("[0-9]*/cmdline")):
+        # A process that has exited has no command line, and may be reaped at any moment.
+        with contextlib.suppress(OSError):
+            lines += file.read_text().splitlines()
+    return lines
 
 
 def test_a_pod_reaches_the_outside_and_nothing_is_left_after_tern_up_is_killed():
