@@ -11,6 +11,8 @@ extension Kubelet.Entry {
       return nil
     }
     request = kind
+    // The response confirms this, unless the status has changed in the meantime.
+    if case .status = kind { isStatusFutile = true }
     gate.send()
     return next
   }
@@ -33,12 +35,17 @@ extension Kubelet.Entry {
         ? (.nodeForAdmission, .get(Node.resource, ObjectKey(namespace: "", name: node.name))) : nil
     }
     guard worker.runtime != nil else { return nil }
-    let lookup = worker.hasEnded ? nil : references.nextRequest
-    if let lookup, references.problem == nil { return (.reference, lookup) }
+    let other = requestBesideStatus
+    if let other, isStatusFutile || (!worker.hasEnded && references.problem == nil) { return other }
     if let status = status(on: node, now: now), status != pod.status {
       return (.status(sentVersion: pod.resourceVersion), .updateStatus(pod.with { $0.status = status }))
     }
-    if let lookup { return (.reference, lookup) }
+    return other
+  }
+
+  fileprivate var requestBesideStatus: (Request, APIRequest)? {
+    guard worker.hasEnded else { return references.nextRequest.map { (.reference, $0) } }
+    let pod = worker.pod
     // The terminal status comes first: the Job controller counts a pod by it.
     guard pod.isDeleting, pod.isTerminal, worker.isTornDown, !isDeleted,
       pod.metadata.deletionGracePeriodSeconds != 0
@@ -63,7 +70,11 @@ extension Kubelet {
     case .reference:
       outcome = receiveReference(response, forPod: uid, at: time, &effects)
     case .status(let sentVersion):
-      outcome = RequestGate.Outcome(response, sentVersion: sentVersion)
+      let written = RequestGate.Outcome(response, sentVersion: sentVersion)
+      let isInvalid = if case .failure(let status) = response { status.code == 422 } else { false }
+      if written != .settled, !isInvalid { entries[uid]?.isStatusFutile = false }
+      // No watch event follows a write that has changed nothing.
+      outcome = written == .settled && entries[uid]?.requestBesideStatus != nil ? .progressed : written
     case .deletion:
       let hasFailed = RequestGate.Outcome(response, sentVersion: "") == .failed
       entries[uid]?.isDeleted = !hasFailed

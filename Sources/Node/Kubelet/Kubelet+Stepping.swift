@@ -90,6 +90,7 @@ extension Kubelet {
   private mutating func noteStatusChange(
     _ entry: inout Entry, at time: ComponentTime, _ effects: inout KubeletEffects
   ) {
+    entry.isStatusFutile = false
     guard entry.isStatic else { return entry.gate.markDirty(&effects) }
     guard entry.worker.runtime != nil, !entry.awaitsAdmission else { return }
     entry.worker.keep(

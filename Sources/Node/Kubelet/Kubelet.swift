@@ -71,6 +71,8 @@ package struct Kubelet: Sendable {
     /// The pods that have to make way before this one starts.
     var predecessors: [String] = []
     var isDeleted = false
+    /// The API has ignored or refused the present status, so other requests no longer wait for that.
+    var isStatusFutile = false
     var wakeTime: Duration?
 
     init(_ pod: Pod, isSimulated: Bool) {
@@ -94,6 +96,8 @@ package struct Kubelet: Sendable {
   var mirrors: [ObjectKey: MirrorSlot] = [:]
   /// What the runtime has of pods without a worker. Nil until it has been listed.
   var orphans: [RuntimePod]?
+  /// The pods that have a sandbox from an earlier kubelet, which had admitted them, and that this one has not.
+  var inheritedUIDs: Set<String> = []
   private(set) var hasListedPods = false
   /// Something has happened that other pods may have waited for.
   var needsReview = false
@@ -203,6 +207,7 @@ package struct Kubelet: Sendable {
     } else {
       entries[uid]?.worker.update(pod)
     }
+    entries[uid]?.isStatusFutile = false
     entries[uid]?.gate.objectChanged(&effects)
     let isChanged = pod.metadata.generation != former?.metadata.generation
     if isChanged, entries[uid]?.worker.startTime != nil, entries[uid]?.worker.ending == nil,

@@ -1,5 +1,6 @@
 import ControllerRuntime
 import InMemoryCluster
+import KubeClient
 import KubeHelpers
 import KubeObject
 import KubeTypes
@@ -157,6 +158,72 @@ struct RealPodTests {
     let hook = try #require(node.machine.calls.last)
     try node.deliver(.runtimeResult(node.machine.runtime.perform(hook, now: node.cluster.now)))
     #expect(try node.pod().isReady)
+  }
+
+  @Test("given a postStart hook that never returns, then the container restarts and the pod can be deleted")
+  func hangingPostStart() throws {
+    node.machine.hangs = ["runHook"]
+    try node.add(container: "lifecycle: {postStart: {httpGet: {port: 80}}}")
+
+    try node.exit(code: 1)
+    #expect(try node.main().restartCount == 1 && !node.pod().isReady)
+
+    _ = try node.cluster.send(.delete(node.pod()))
+    try node.advance(0)
+    #expect(node.cluster.get(Pod.self, "web") == nil && node.machine.runtime.pods.isEmpty)
+  }
+
+  @Test("given a container that is seen running before its start has returned, then it waits for its hook")
+  func earlyRunningState() throws {
+    node.machine.hangs = ["startContainer"]
+    try node.add(container: "lifecycle: {postStart: {httpGet: {port: 80}}}")
+
+    let start = try #require(node.machine.calls.last)
+    let state = node.machine.runtime.perform(start, now: node.cluster.now).state
+    try node.deliver(.runtimeChanged(podUID: start.podUID, state))
+
+    #expect(try node.main().state.running != nil && !node.pod().isReady)
+  }
+
+  @Test("given an old instance that cannot be removed, then the container is restarted all the same")
+  func failedRemoval() throws {
+    try node.add()
+    node.machine.runtime.errors["removeContainer"] = ("device or resource busy", nil)
+
+    for _ in 1...3 {
+      try node.exit(code: 1)
+      try node.advance(20)
+    }
+
+    #expect(try node.main().restartCount == 3 && node.takeCalls().count { $0 == "removeContainer" } == 2)
+  }
+
+  @Test("given a replaced container that its policy would not restart, then it never shows as terminated")
+  func replacementUnderNever() throws {
+    try node.add(spec: "restartPolicy: Never")
+    node.machine.hangs = ["findImage"]
+
+    _ = try node.cluster.update(Pod.self, "web") { $0.spec.containers[0].image = "app2" }
+    try node.advance(0)
+    #expect(try node.main().state.waiting != nil && node.main().lastState.terminated?.exitCode == 143)
+
+    let lookup = try #require(node.machine.calls.last)
+    try node.deliver(.runtimeResult(node.machine.runtime.perform(lookup, now: node.cluster.now)))
+    #expect(try node.main().restartCount == 1 && node.pod().isReady)
+  }
+
+  @Test("given a finished pod whose status the API refuses, then it can be deleted")
+  func refusedStatus() throws {
+    try node.add()
+    var refusal = APIStatus.cancelled
+    refusal.code = 422
+    node.cluster.intercept = { [refusal] in $0.subresource == "status" ? refusal : nil }
+
+    _ = try node.cluster.send(.delete(node.pod()))
+    _ = try node.cluster.send(.updateStatus(node.pod().with { $0.status.phase = .failed }))
+    try node.advance(10)
+
+    #expect(node.cluster.get(Pod.self, "web") == nil && node.machine.runtime.pods.isEmpty)
   }
 
   @Test("given a RuntimeClass, then the sandbox has its handler")

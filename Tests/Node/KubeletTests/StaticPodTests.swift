@@ -51,6 +51,19 @@ struct StaticPodTests {
     #expect(try mirror.isReady && node.pod("web-node-1") == mirror)
   }
 
+  @Test("given a static pod that needs a label of the Node, then a restart without the API does not end it")
+  func notAdmittedAgain() throws {
+    let node = try RealNode()
+    _ = try node.cluster.update(Node.self, "node-1") { $0.metadata.labels["disk"] = "ssd" }
+    node.machine.manifests = [try Self.manifest(spec: "nodeSelector: {disk: ssd}")]
+    try node.advance(0)
+    try node.deliver(.staticPods(node.machine.manifests))
+
+    try node.restart { node.machine.reachesAPI = false }
+
+    #expect(node.machine.localPods.map(\.isReady) == [true] && !node.takeCalls().contains("stopContainer"))
+  }
+
   @Test("given a manifest that is changed and then removed, then the pod and its mirror follow")
   func changes() throws {
     let node = try RealNode { $1.manifests = [try Self.manifest()] }

@@ -13,6 +13,8 @@ extension Kubelet {
     of uid: String, on node: Node, isCurrent: Bool, at time: ComponentTime, _ effects: inout KubeletEffects
   ) {
     guard canAdmit, entries[uid]?.awaitsAdmission == true, let pod = entries[uid]?.worker.pod else { return }
+    // The API does not show every pod as started: a static one, or one whose status was yet to be written.
+    if inheritedUIDs.remove(uid) != nil { return admit(pod, after: [], at: time, &effects) }
     let allocatable = registration.description.allocatable(of: node)
     var obstacle: PodWorker.Failure?
     if !settings.isSimulated {
@@ -34,8 +36,14 @@ extension Kubelet {
       return
     }
     for victim in victims { preempt(victim, at: time, &effects) }
+    admit(pod, after: victims, at: time, &effects)
+  }
+
+  private mutating func admit(
+    _ pod: Pod, after victims: [String], at time: ComponentTime, _ effects: inout KubeletEffects
+  ) {
     admission.reserve(pod)
-    step(uid, at: time, &effects) { entry, actions in
+    step(pod.uid, at: time, &effects) { entry, actions in
       entry.predecessors += victims
       entry.worker.admit(at: time)
       actions.changesStatus = true

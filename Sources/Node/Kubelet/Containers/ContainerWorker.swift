@@ -4,8 +4,8 @@ internal import KubeTypes
 
 /// Drives one container of a pod: its image, its instances and their restarts, probes, hooks and its stop.
 ///
-/// Invariant: an instance is created only when no other call for this container is in flight and no instance
-/// of it runs.
+/// Invariant: an instance is created only when no instance of the container runs, and no call that could change
+/// that is in flight.
 struct ContainerWorker: Sendable {
   struct Waiting: Equatable, Sendable {
     var reason: String
@@ -19,6 +19,8 @@ struct ContainerWorker: Sendable {
     var readiness = ProbeState()
     var awaitsPostStart = false
     var hasFailedPostStart = false
+    /// An old instance could not be removed. That is tried again beside the next one.
+    var hasFailedRemoval = false
     /// The uptime at which the instance is to be killed, once its stop has begun.
     var killTime: Duration?
     /// The kill time that the runtime was last told.
@@ -39,7 +41,7 @@ struct ContainerWorker: Sendable {
   private(set) var waiting: Waiting?
   private var history = InstanceHistory()
   private var run = Run()
-  /// Probes and calls for the image are not counted.
+  /// Probes, calls for the image and the postStart hook, which may never return, are not counted.
   private var callsInFlight = 0
   private var retryTime = Duration.zero
   private var failedCreations = 0
@@ -79,6 +81,11 @@ struct ContainerWorker: Sendable {
   var hasFinished: Bool {
     guard let exit = current?.exit else { return false }
     return !run.isReplaced && !container.restarts(afterExitCode: exit.code)
+  }
+
+  /// It has exited, and runs again only because the kubelet had stopped it for that.
+  var awaitsReplacement: Bool {
+    run.isReplaced && current?.exit.map { !container.restarts(afterExitCode: $0.code) } == true
   }
 
   /// As upstream, the containers after one with a postStart hook start only when that has returned.
@@ -152,6 +159,12 @@ struct ContainerWorker: Sendable {
     case .findImage(let spec), .pullImage(let spec):
       if spec.image == fetch?.image { fetch?.receive(result, container, &actions) }
       return
+    case .runHook(let id, .postStart, _, _):
+      guard id == current?.id else { return }
+      (run.awaitsPostStart, run.hasFailedPostStart) = (false, result.error != nil)
+      actions.changesStatus = true
+      if let error = result.error { fail(result, error, &actions) }
+      return
     default:
       callsInFlight -= 1
       assert(callsInFlight >= 0, "a result without a call")
@@ -165,11 +178,7 @@ struct ContainerWorker: Sendable {
       waiting = nil
       actions.event(.normal, "Started", "Container started", about: container)
       guard let hook = container.spec.lifecycle?.postStart, isRunning else { break }
-      run.awaitsPostStart = true
-      call(.runHook(id: id, .postStart, hook, timeout: nil), &actions)
-    case .runHook(_, .postStart, _, _):
-      run.awaitsPostStart = false
-      actions.changesStatus = true
+      actions.call(.runHook(id: id, .postStart, hook, timeout: nil), container: container.name)
     default:
       break
     }
@@ -186,14 +195,17 @@ struct ContainerWorker: Sendable {
       pause = .seconds(min(1 << min(failedCreations, 4), 10))
       failedCreations += 1
     case .startContainer:
+      run.awaitsPostStart = false
       wait(Waiting(reason: "RunContainerError", message: error), &actions)
       actions.event(.warning, "Failed", "Error: \(error)", about: container)
       pause = .seconds(2)
     case .runHook(_, let kind, _, _):
-      if kind == .postStart { (run.awaitsPostStart, run.hasFailedPostStart) = (false, true) }
       // The error can hold the hook's output, which is not for all who may read Events.
       return actions.event(
         .warning, "Failed\(kind.rawValue)Hook", "\(kind.rawValue)Hook failed", about: container)
+    case .removeContainer:
+      run.hasFailedRemoval = true
+      return
     case .stopContainer:
       run.toldKillTime = nil
       actions.event(.warning, "FailedKillPod", "Failed to stop the container: \(error)", about: container)
@@ -231,9 +243,11 @@ struct ContainerWorker: Sendable {
     guard callsInFlight == 0, actions.hasReached(retryTime) else { return }
     let isInSandbox = current?.sandboxID == sandbox.id
     if let current, !isRunning, current.exit == nil, isInSandbox {
+      // The result of another container's call may be the first to show this one running.
+      run.awaitsPostStart = container.spec.lifecycle?.postStart != nil
       return call(.startContainer(id: current.id), &actions)
     }
-    if let id = history.obsoleteID, run.killTime == nil || !isRunning {
+    if let id = history.obsoleteID, !run.hasFailedRemoval, run.killTime == nil || !isRunning {
       return call(.removeContainer(id: id), &actions)
     }
     if isRunning || (hasFinished && (isInSandbox || !container.isInit)) { return }
