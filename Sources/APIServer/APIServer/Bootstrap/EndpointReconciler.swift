@@ -43,19 +43,35 @@ struct EndpointReconciler: Sendable {
     await withDiscardingTaskGroup { group in
       // Its rounds also restore endpoints that somebody has changed.
       group.addTask { await renewIdentity { trigger.yield() } }
-      group.addTask { await hold(key, server) }
       group.addTask { await watchServers { trigger.yield() } }
+      var holder = Task { await hold(key, server) }
+      var wasStored = false
       for await _ in changes {
-        if await !succeeds("write the endpoints", reconcile) {
+        var isStored = wasStored
+        let isWritten = await succeeds("write the endpoints") { () async throws(APIStatus) in
+          let stored = try await storedServers()
+          isStored = stored.contains { $0.key == key }
+          try await write(stored)
+        }
+        // Servers that advertise one address and port share a key. It can go with another's lease, while this
+        // server's is still being renewed.
+        if wasStored, !isStored {
+          holder.cancel()
+          holder = Task { await hold(key, server) }
+        }
+        wasStored = isStored
+        if !isWritten {
           try? await Task.sleep(for: Self.retryPause)
           trigger.yield()
         }
       }
+      holder.cancel()
+      await holder.value
     }
     await Task.detached {
       guard let there = try? await components.store.get(key).object else { return }
       _ = try? await components.store.delete(key, at: there.modRevision)
-      _ = await succeeds("write the endpoints", reconcile)
+      try? await write(storedServers())
     }.value
   }
 
@@ -102,14 +118,16 @@ struct EndpointReconciler: Sendable {
     }
   }
 
-  private func reconcile() async throws(APIStatus) {
-    guard let codec = writer.handlers.current[Self.endpoints]?.registry.codec else { return }
-    let stored: [StoredObject]
+  private func storedServers() async throws(APIStatus) -> [StoredObject] {
     do {
-      stored = try await components.store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
+      return try await components.store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
     } catch {
       throw error.status
     }
+  }
+
+  private func write(_ stored: [StoredObject]) async throws(APIStatus) {
+    guard let codec = writer.handlers.current[Self.endpoints]?.registry.codec else { return }
     guard let wanted = KubernetesEndpoints(leases: stored.compactMap { try? codec.decode($0) }) else {
       return
     }
