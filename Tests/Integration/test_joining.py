@@ -17,6 +17,7 @@ import pytest
 
 from cluster import free_ports, tern_binary
 from control_plane import ControlPlane, until
+from etcdctl import Etcdctl
 from kube import Kube, trusting
 from upstream import Client
 
@@ -130,6 +131,8 @@ def test_a_node_joins_restarts_its_components_and_needs_the_token_only_once(plan
 
     node = plane.run("node", tern_binary(), *command)
     first = dns_server()
+    with open(f"/proc/{node.process.pid}/cmdline") as arguments:
+        assert made["token"] not in arguments.read()
     os.kill(first, signal.SIGKILL)
     second = dns_server(other_than=first)
     node.kill()
@@ -148,6 +151,19 @@ def test_a_node_joins_restarts_its_components_and_needs_the_token_only_once(plan
     node.process.terminate()
     assert node.process.wait(30) == 0 and not is_alive(third)
     assert "invalid command line" in tern(*command, "--dns-arg=--no-such-flag", code=64)
+
+
+def test_a_node_that_has_lost_its_certificate_joins_again_under_its_name(plane, tmp_path):
+    join = [*token(plane, "create", f"--servers={plane.url}")["command"].split()[1:], "--join-only"]
+    join += [f"--state-dir={tmp_path}", "--without=kubelet,proxy,node-network"]
+    tern(*join, "--hostname-override=chosen", "--cluster-domain=example.test")
+    settings = (tmp_path / "node.json").read_text()
+    (tmp_path / "kubelet-client-current.pem").unlink()
+
+    assert "has joined as chosen" in tern(*join, "--hostname-override=other", code=78)
+    tern(*join)
+
+    assert (tmp_path / "node.json").read_text() == settings
 
 
 class Kubelet(http.server.BaseHTTPRequestHandler):
@@ -260,3 +276,14 @@ def test_servers_that_share_an_address_have_an_endpoint_each_until_they_die():
         dying.kill()
         # It takes 2 s, and would take 15 s with kube-apiserver's leases.
         until(lambda: ports() == [survivor.port], ports, timeout=10)
+
+
+def test_a_server_restores_its_key_when_another_with_the_same_address_has_removed_it():
+    with Kube(options=["--advertise-address=192.0.2.1", "--no-controllers"]) as kube:
+        etcdctl, api = Etcdctl(kube.masters.endpoints), Client(kube.replicas[0])
+        until(lambda: api.read("/api/v1/namespaces/default/endpoints")["items"], "the server is published")
+        key = f"/registry/masterleases/192.0.2.1_{kube.replicas[0].port}"
+
+        assert etcdctl("del", key) == ["1"]
+
+        until(lambda: key in etcdctl("get", key, "--keys-only"), "the key is back")

@@ -1,4 +1,5 @@
 import BootstrapTokens
+import Glibc
 import KubeClient
 import KubeObject
 import PKI
@@ -72,5 +73,20 @@ import Testing
     #expect(try ClusterJoin.pinnedCA(in: info(other.pem + pinned.pem), pins: pins) == Array(pinned.pem.utf8))
     #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: info(other.pem), pins: pins) }
     #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: .null, pins: pins) }
+  }
+}
+
+@Suite struct ProcessArgumentsTests {
+  @Test func `a secret is overwritten in both forms of a flag`() {
+    let words: [String] = ["tern", "--token=id.secret", "--token", "id.secret"]
+    let arguments = words.map { strdup($0) } + [nil]
+    defer { for argument in arguments { free(argument) } }
+
+    ProcessArguments.erase("secret", in: arguments)
+
+    #expect(
+      arguments.compactMap { $0.map { String(cString: $0) } } == [
+        "tern", "--token=id.******", "--token", "id.******",
+      ])
   }
 }

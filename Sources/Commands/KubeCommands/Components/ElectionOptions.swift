@@ -3,6 +3,7 @@ import CommandSupport
 import ComponentHost
 import Glibc
 import KubeObject
+import MachineIdentity
 import PKI
 
 /// Leader election, with upstream's flags.
@@ -92,9 +93,6 @@ struct ElectionOptions: ParsableArguments {
 
   /// Upstream's form, a host name and a UUID, with the process ID between them.
   static func identity(of instanceName: String?) -> String {
-    var bytes = [CChar](repeating: 0, count: 256)
-    gethostname(&bytes, bytes.count - 1)
-    let host = String(decoding: bytes.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    return "\(instanceName ?? host)_\(getpid())_\(SecureRandom.uuid())"
+    "\(instanceName ?? MachineIdentity.hostName)_\(getpid())_\(SecureRandom.uuid())"
   }
 }

@@ -186,6 +186,8 @@ struct RealNodeOptions: ParsableArguments {
     guard token == nil || parsed != nil else {
       throw ValidationError("--token must have the form abcdef.0123456789abcdef")
     }
+    // Without --join-only this process runs for longer than the token is valid.
+    if let parsed { ProcessArguments.erase(parsed.secret) }
     return (ClusterJoin(servers: servers, pins: pins, state: state, logger: logger), parsed)
   }
 

@@ -31,14 +31,9 @@ package struct ClusterJoin: Sendable {
 
   /// A node that has joined this cluster before needs neither the token nor a server. It only notes the servers.
   package func run(token: BootstrapToken?, plan: NodePlan, timeout: Duration) async throws(CommandFailure) {
+    let plan = try continuing(plan)
     do {
-      if state.hasJoined {
-        guard state.pins.contains(where: pins.contains) else {
-          throw CommandFailure(
-            "this machine has joined a cluster with another CA. To move it, remove \(state.directory).")
-        }
-        if state.nodeName != nil { return try state.storeKubeconfig(servers: servers) }
-      }
+      if state.hasJoined, state.hasValidCertificate { return try state.storeKubeconfig(servers: servers) }
       guard let token else { throw CommandFailure("--token is needed: get one with `tern token create`") }
       try await withThrowingTaskGroup { tasks in
         tasks.addTask { try await join(token, plan) }
@@ -60,6 +55,18 @@ package struct ClusterJoin: Sendable {
     } catch {
       throw CommandFailure("cannot join: \((error as? APIStatus)?.message ?? "\(error)")")
     }
+  }
+
+  /// A machine that joins again keeps its cluster, its name and its settings.
+  private func continuing(_ plan: NodePlan) throws(CommandFailure) -> NodePlan {
+    guard state.hasJoined else { return plan }
+    guard state.pins.contains(where: pins.contains) else {
+      throw CommandFailure(
+        "this machine has joined a cluster with another CA. To move it, remove \(state.directory).")
+    }
+    var plan = plan
+    try state.restoreSettings(to: &plan)
+    return plan
   }
 
   private func join(_ token: BootstrapToken, _ plan: NodePlan) async throws {

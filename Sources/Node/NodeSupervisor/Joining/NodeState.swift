@@ -22,12 +22,8 @@ package struct NodeState: Sendable {
 
   package var hasJoined: Bool { access(settingsFile, F_OK) == 0 }
 
-  /// The name in the node's certificate, or nil if it has none that is valid.
-  package var nodeName: String? {
-    guard let leaf = KeyPair.stored(at: certificateFile)?.leaf, Timestamp.now().seconds < leaf.notAfter else {
-      return nil
-    }
-    return String(leaf.subject.commonName.trimmingPrefix("system:node:"))
+  var hasValidCertificate: Bool {
+    KeyPair.stored(at: certificateFile).map { Timestamp.now().seconds < $0.leaf.notAfter } ?? false
   }
 
   /// The pins of the CAs that the node trusts.
@@ -35,6 +31,16 @@ package struct NodeState: Sendable {
 
   /// Completes the plan with what was stored. What the plan has already stays.
   package func complete(_ plan: inout NodePlan) throws(CommandFailure) {
+    try restoreSettings(to: &plan)
+    plan.kubeconfig = kubeconfigFile
+    plan.certificateDirectory = plan.certificateDirectory ?? directory
+    plan.clientCAFile = plan.clientCAFile ?? caFile
+    plan.rotatesCertificates = true
+    plan.nodeIP = plan.nodeIP ?? addressTowardServers?.text
+  }
+
+  /// Throws if the plan has another name than the one under which the machine has joined.
+  func restoreSettings(to plan: inout NodePlan) throws(CommandFailure) {
     let settings: JSONValue
     do {
       settings = try JSONValue.parse(SmallFile.read(settingsFile))
@@ -48,14 +54,10 @@ package struct NodeState: Sendable {
         status: .configuration)
     }
     plan.nodeName = joinedName
-    plan.kubeconfig = kubeconfigFile
-    plan.certificateDirectory = plan.certificateDirectory ?? directory
-    plan.clientCAFile = plan.clientCAFile ?? caFile
-    plan.rotatesCertificates = true
     plan.clusterDNS = plan.clusterDNS ?? settings["clusterDNS"]?.string
     plan.clusterDomain = plan.clusterDomain ?? settings["clusterDomain"]?.string
     plan.clusterCIDR = plan.clusterCIDR ?? settings["clusterCIDR"]?.string
-    plan.nodeIP = plan.nodeIP ?? settings["nodeIP"]?.string ?? addressTowardServers?.text
+    plan.nodeIP = plan.nodeIP ?? settings["nodeIP"]?.string
   }
 
   /// The API servers can reach the node at the address from which it reaches them.
