@@ -12,10 +12,10 @@ struct APIServerLayout: Sendable {
   init(_ api: KubernetesConfiguration, plan: AddressPlan?) {
     (listening, advertised) = (api.replicas, api.replicas)
     guard let plan else { return }
-    let port = api.replicas.first(where: Self.isLoopback)?.port
+    let port = api.replicas.first(where: \.isLoopback)?.port
     for (index, replica) in api.replicas.enumerated().prefix(AddressPlan.mostAPIServers) {
       let host = plan.apiServer(index).text
-      if let port, Self.isLoopback(replica) {
+      if let port, replica.isLoopback {
         listening[index] = Address(host: host, port: port)
         advertised[index] = listening[index]
       } else if replica.isWildcard {
@@ -23,8 +23,8 @@ struct APIServerLayout: Sendable {
       }
     }
   }
+}
 
-  private static func isLoopback(_ address: Address) -> Bool {
-    address.host == "localhost" || IPAddress(address.host)?.isLoopback == true
-  }
+extension Address {
+  var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
 }

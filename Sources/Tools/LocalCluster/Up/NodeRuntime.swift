@@ -32,6 +32,10 @@ enum NodeRuntime: Sendable {
       if nodes.count > mostAutomaticNodes {
         return .simulated(reason: "more than \(mostAutomaticNodes) real nodes need runtime = \"containerd\"")
       }
+      if let address = exposedAddress(of: configuration.members) {
+        return .simulated(
+          reason: "real pods could reach the store, which has no authentication, at \(address)")
+      }
       if let reason = obstacle(api, on: host) { return .simulated(reason: reason) }
       // Pods that have only been simulated should not begin to run unasked.
       let wasNeverReal = try host.savedPlan() == nil
@@ -44,10 +48,20 @@ enum NodeRuntime: Sendable {
         "cannot start the nodes: \(reason). With runtime = \"simulated\" they need none of that.")
     }
     guard !isRunningWithout else { throw change }
+    if let address = exposedAddress(of: configuration.members) {
+      StandardError.print(
+        "warning: the store has no authentication. Whoever reaches \(address), as every pod does, controls the "
+          + "cluster and is root on this machine. Give the members loopback addresses.")
+    }
     return .containerd(
       host,
       try host.createNetwork(
         nodes, apiServers: api.replicas.count, hasServices: access(credentials.accountKeyFile, F_OK) == 0))
+  }
+
+  /// Returns an address of the store that pods can reach.
+  static func exposedAddress(of members: [MemberConfiguration]) -> Address? {
+    members.flatMap { [$0.client, $0.peer] }.first { !$0.isLoopback }
   }
 
   private static func obstacle(_ api: KubernetesConfiguration, on host: NodeHost) -> String? {

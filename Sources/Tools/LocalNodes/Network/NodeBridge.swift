@@ -37,9 +37,10 @@ struct NodeBridge {
     // Packets for Services leave by a node's link, and their responses arrive by the bridge.
     try SystemFile.write("2", to: "/proc/sys/net/ipv4/conf/\(name)/rp_filter")
     guard masquerades else { return try stopMasquerading() }
-    try Executable("nft").run(["-f", "-"], input: deletion + rules(plan))
     let owners = try Self.forwardingOwners()
-    guard SystemFile.words(Self.forwardingFile) == ["0"] || !owners.isEmpty else { return }
+    let wasForwarding = SystemFile.words(Self.forwardingFile) != ["0"] && owners.isEmpty
+    try Executable("nft").run(["-f", "-"], input: deletion + rules(plan, wasForwarding: wasForwarding))
+    guard !wasForwarding else { return }
     try Executable.ip(["link set \(name) alias \(Self.forwardingAlias)"])
     try SystemFile.write("1", to: Self.forwardingFile)
   }
@@ -77,16 +78,25 @@ struct NodeBridge {
   /// Adding the table first makes its deletion succeed where there was none.
   private var deletion: String { "add table ip \(name)\ndelete table ip \(name)\n" }
 
-  private func rules(_ plan: AddressPlan) -> String {
+  /// A machine that was no router must not become one between its other links. The rules let all bridges pass,
+  /// because other clusters and container engines have theirs.
+  func rules(_ plan: AddressPlan, wasForwarding: Bool) -> String {
     """
     table ip \(name) {
       chain postrouting {
         type nat hook postrouting priority srcnat;
         ip saddr { \(plan.nodes.text), \(plan.pods.text) } ip daddr != \(plan.services.text) oifname != { "\(name)", "lo" } masquerade
       }
+      chain input {
+        type filter hook input priority filter;
+        iifname != { "\(name)", "lo" } ip daddr \(plan.nodes.text) ct state new drop
+      }
       chain forward {
         type filter hook forward priority filter;
         iifname != "\(name)" ip daddr { \(plan.nodes.text), \(plan.pods.text), \(plan.services.text) } ct state new drop
+        meta iifkind "bridge" accept
+        meta oifkind "bridge" accept
+        \(wasForwarding ? "accept" : "drop")
       }
     }
 
