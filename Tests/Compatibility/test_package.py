@@ -111,5 +111,17 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     assert ("libjemalloc2" in depends) == ("libjemalloc" in output("ldd", tern_binary()))
     conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
     services = ("apiserver", "cloud-controller-manager", "controller-manager", "master", "node", "scheduler")
-    assert sorted(conffiles) == sorted(["/etc/tern/cluster.conf", *(f"/etc/tern/{name}.env" for name in services)])
+    assert sorted(conffiles) == sorted(
+        ["/etc/tern/cluster.conf", *(f"/etc/tern/{name}.env" for name in services)]
+    )
     assert '\ndata-dir = "/var/lib/tern"\n' in (deb_prefix.parent / "etc/tern/cluster.conf").read_text()
+
+
+def test_the_deb_brings_no_container_runtime_and_touches_only_its_own_units(deb, deb_prefix):
+    # apt installs what a package recommends, and containerd would start.
+    assert output("dpkg-deb", "--field", deb, "Recommends").strip() == ""
+    for script in ("prerm", "postrm"):
+        text = output("dpkg-deb", "--info", deb, script)
+        assert "tern-*" not in text
+        for unit in (deb_prefix / "lib/systemd/system").glob("*.service"):
+            assert unit.stem.removeprefix("tern-") in text, (script, unit)
