@@ -2,17 +2,18 @@ package import HTTP2
 package import NIOCore
 internal import SwiftProtobuf
 
-/// A client of the Container Runtime Interface v1 on a Unix socket.
+/// A client of the Container Runtime Interface v1.
 package final class CRIClient: Sendable {
   private let channel: GRPCChannel
   private let timeout: Duration
 
   /// `timeout` bounds each call, beyond the time that the call itself allows, such as a grace period.
-  package init(socket: String, on eventLoop: any EventLoop, timeout: Duration = .seconds(120)) {
+  package init(_ address: GRPCChannel.Address, on eventLoop: any EventLoop, timeout: Duration = .seconds(120))
+  {
     var limits = ClientLimits()
     // containerd cuts each of the two outputs of ExecSync at 16 MiB.
     limits.maxMessageBytes = 33 << 20
-    channel = GRPCChannel(.unixSocket(socket), on: eventLoop, limits: limits)
+    channel = GRPCChannel(address, on: eventLoop, limits: limits)
     self.timeout = timeout
   }
 

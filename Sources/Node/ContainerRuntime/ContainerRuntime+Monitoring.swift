@@ -50,16 +50,34 @@ extension ContainerRuntime {
     } catch {
       logger.error("cannot set up the cgroups of pods", metadata: ["error": "\(error)"])
     }
-    for uid in try await changedPods() { try await refresh(uid) }
-    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
+    unreadPods = []
+    for uid in try await changedPods() where try await !succeeds(uid, refresh) { unreadPods.insert(uid) }
     publish(runtime.status(response))
-    let pods = Set(onDisk).union(records.keys).sorted().map { uid in
+    try await deliverPods()
+    logger.info("connected to \(runtime.name) \(runtime.version)", metadata: ["pods": "\(records.count)"])
+  }
+
+  /// A pod that the runtime cannot describe must not take the node down. Throws only if the runtime is gone.
+  private func succeeds(_ podUID: String, _ read: (String) async throws -> Void) async throws -> Bool {
+    do {
+      try await read(podUID)
+      return true
+    } catch let error as GRPCStatus where error.code != .unavailable {
+      logger.warning(
+        "cannot read a pod's state", metadata: ["uid": "\(podUID)", "error": "\(error.message)"])
+      return false
+    }
+  }
+
+  /// A pod that has not been read is left out, since the kubelet would take its containers for lost.
+  private func deliverPods() async throws {
+    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
+    let pods = Set(onDisk).union(records.keys).subtracting(unreadPods).sorted().map { uid in
       RuntimePod(
         uid: uid, namespace: records[uid]?.namespace ?? "", name: records[uid]?.name ?? "",
         state: takeState(of: uid))
     }
     deliver(.runtimePods(pods))
-    logger.info("connected to \(runtime.name) \(runtime.version)", metadata: ["pods": "\(pods.count)"])
   }
 
   /// Ends only by throwing.
@@ -129,13 +147,12 @@ extension ContainerRuntime {
 
   private func relist(every interval: Duration) async throws {
     while true {
-      for uid in try await changedPods() {
-        do {
-          try await report(uid)
-        } catch let error as GRPCStatus where error.code != .unavailable {
-          logger.warning(
-            "cannot read a pod's state", metadata: ["uid": "\(uid)", "error": "\(error.message)"])
-        }
+      var stillUnread: Set<String> = []
+      for uid in try await changedPods() where try await !succeeds(uid, report) { stillUnread.insert(uid) }
+      if !unreadPods.isSubset(of: stillUnread) {
+        // Only this list tells the kubelet of orphans.
+        unreadPods.formIntersection(stillUnread)
+        try await deliverPods()
       }
       try await Task.sleep(for: interval)
     }

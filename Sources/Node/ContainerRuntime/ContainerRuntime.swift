@@ -1,5 +1,5 @@
 internal import CRI
-package import KubeObject
+internal import KubeObject
 internal import KubeTypes
 package import Kubelet
 package import Logging
@@ -18,7 +18,7 @@ package actor ContainerRuntime {
     var task: Task<Void, Never>
   }
 
-  var settings: Settings
+  let settings: Settings
   let environment: PodEnvironment
   let eventLoop: any EventLoop
   nonisolated let logger: Logger
@@ -33,6 +33,8 @@ package actor ContainerRuntime {
   var runtime = RuntimeDescription()
   /// As last delivered.
   var status: RuntimeStatus?
+  /// The pods that could not be read when the runtime was connected, nor since.
+  var unreadPods: Set<String> = []
   private(set) var records: [String: PodRecord] = [:]
   /// The state that the kubelet has of each pod. One that is missing is empty.
   private var delivered: [String: PodRuntimeState] = [:]
@@ -45,12 +47,22 @@ package actor ContainerRuntime {
     _ settings: Settings, environment: PodEnvironment, on eventLoop: any EventLoop, logger: Logger,
     deliver: @escaping @Sendable (Kubelet.Input) -> Void
   ) {
+    let client = CRIClient(.unixSocket(settings.socketPath), on: eventLoop, timeout: settings.requestTimeout)
+    self.init(
+      settings, client: client, environment: environment, on: eventLoop, logger: logger, deliver: deliver)
+  }
+
+  init(
+    _ settings: Settings, client: CRIClient, environment: PodEnvironment, on eventLoop: any EventLoop,
+    logger: Logger,
+    deliver: @escaping @Sendable (Kubelet.Input) -> Void
+  ) {
     self.settings = settings
     self.environment = environment
     self.eventLoop = eventLoop
     self.logger = logger
     self.deliver = deliver
-    client = CRIClient(socket: settings.socketPath, on: eventLoop, timeout: settings.requestTimeout)
+    self.client = client
     cgroups = PodCgroups(tree: CgroupTree(mountPoint: settings.cgroupMountPoint), root: settings.cgroupRoot)
     node = MachineFeatures.read(cgroups: cgroups.tree)
     logs = LogFiles(settings)
@@ -85,8 +97,6 @@ package actor ContainerRuntime {
   package func usage(onlyCPUAndMemory: Bool) async -> ResourceUsage {
     await meter.measure(records, includingDisks: !onlyCPUAndMemory)
   }
-
-  package func setNodeIPs(_ addresses: [IPAddress]) { settings.nodeIPs = addresses }
 
   // MARK: Calls
 

@@ -45,7 +45,6 @@ extension PodEnvironment {
       if !container.terminationMessagePath.isEmpty {
         let path = try directory.createTerminationLog(container: container.name, attempt: attempt)
         inputs.mounts.append(ContainerMount(hostPath: path, containerPath: container.terminationMessagePath))
-        inputs.terminationLogPath = path
       }
       inputs.mounts = try directory.prepare(plans, container: container.name, adding: inputs.mounts)
       return inputs
@@ -69,6 +68,8 @@ extension PodEnvironment {
   package func pullCredentials(of pod: Pod, image: String) async -> [RegistryCredential] {
     var keyring = RegistryKeyring()
     for reference in pod.spec.imagePullSecrets where !reference.name.isEmpty {
+      // A pull is cancelled before its pod is torn down, and must not start the pod's watches again.
+      guard !Task.isCancelled else { break }
       track(pod)
       let key = ObjectKey(namespace: pod.namespace, name: reference.name)
       let secret = try? await waitingForWatches { () throws(PodEnvironmentError) in

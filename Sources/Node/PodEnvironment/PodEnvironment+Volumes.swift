@@ -21,7 +21,7 @@ extension PodEnvironment {
     try await performFileWork(directory.removeVolumes)
   }
 
-  /// Measures the pod's emptyDir volumes.
+  /// Measures the pod's emptyDir volumes. Those in memory count against its memory, and are left out.
   package func volumeUsage(podUID: String) async -> [VolumeUsage] {
     guard let directory = try? directory(of: podUID) else { return [] }
     return (try? await performFileWork { directory.emptyDirUsage() }) ?? []

@@ -1,6 +1,6 @@
 internal import ControllerRuntime
 package import KubeClient
-package import KubeObject
+internal import KubeObject
 internal import KubeTypes
 package import Logging
 package import NIOCore
@@ -25,7 +25,7 @@ package actor PodEnvironment {
 
   private typealias Report = (id: SubscriptionID, updates: [WatchUpdate])
 
-  var settings: Settings
+  let settings: Settings
   let source: any ObjectSource
   let logger: Logger
   /// How long a call waits for a watch, or for the node authorizer to learn of a new pod.
@@ -64,9 +64,6 @@ package actor PodEnvironment {
     }
     for uid in pods.keys.sorted() { forget(uid) }
   }
-
-  /// For addresses that a cloud provider assigns after the start.
-  package func setNodeIPs(_ addresses: [IPAddress]) { settings.nodeIPs = addresses }
 
   /// The pods that have a directory on the node.
   package func podUIDs() async -> [String] {

@@ -162,6 +162,25 @@ struct PodEnvironmentTests {
     }
   }
 
+  @Test func aCancelledPullStartsNoWatch() async throws {
+    try await running { environment in
+      let pod = try makePod("imagePullSecrets: [{name: keys}]")
+      let pull = Task {
+        withUnsafeCurrentTask { $0?.cancel() }
+        return await environment.pullCredentials(of: pod, image: "r.example/app")
+      }
+      #expect(await pull.value == [])
+      #expect(api.state.withLock { $0.watches.count } == 0)
+    }
+  }
+
+  @Test func aVolumeInMemoryTakesNoDiskSpace() async throws {
+    try await running { environment in
+      try await environment.setUpVolumes(of: makePod(volume: "emptyDir: {medium: Memory}"))
+      #expect(await environment.volumeUsage(podUID: "u1") == [])
+    }
+  }
+
   @Test func aMissingPullSecretIsSkipped() async throws {
     let login = #"{"r.example": {"username": "u", "password": "p"}}"#
     api.put(try makeSecret([".dockercfg": login], type: "kubernetes.io/dockercfg"))

@@ -150,9 +150,12 @@ extension PodTranslation {
     result.profileType = Self.profileType(profile.type)
     result.localhostRef = profile.localhostProfile ?? ""
     guard !node.hasAppArmor else { return result }
-    guard result.profileType != .localhost else {
+    guard result.profileType == .unconfined else {
+      // A debugging session must not end the pod that it is for.
+      let isEphemeral = pod.spec.ephemeralContainers.contains { $0.name == container.name }
       throw RuntimeFailure(
-        "Cannot enforce AppArmor: AppArmor is not enabled on the host", reason: .unsupported)
+        "Cannot enforce AppArmor: AppArmor is not enabled on the host",
+        reason: isEphemeral ? .createContainerConfigError : .unsupported)
     }
     return nil
   }

@@ -120,8 +120,9 @@ struct PodTranslation: Sendable {
     mount.hostPath = source.hostPath
     mount.containerPath = source.containerPath
     mount.readonly = source.isReadOnly
+    // Only what the kubelet has made for this pod. A hostPath may lead to the files of another.
     mount.selinuxRelabel =
-      node.hasSELinux && source.hostPath.hasPrefix("\(settings.rootDirectory)/pods/")
+      node.hasSELinux && source.hostPath.hasPrefix("\(settings.rootDirectory)/pods/\(pod.uid)/")
       && !source.hostPath.contains("/volume-subpaths/")
     mount.propagation =
       switch source.propagation {

@@ -107,16 +107,29 @@ actor ImageManager {
         images, containers: containers, sandboxImageID: sandboxImageID, at: now)
       guard wanted > 0 else { return }
       for image in candidates where wanted > 0 && !collector.isClaimed(image.id, at: now) {
-        try await client.removeImage(image.id)
-        byID[image.id] = nil
-        wanted -= Int(clamping: image.size)
-        logger.info("removed an unused image", metadata: ["image": "\(image.repoTags.first ?? image.id)"])
+        if try await remove(image) { wanted -= Int(clamping: image.size) }
       }
       if !candidates.isEmpty { try await list() }
     } catch {
       guard !Task.isCancelled else { return }
       logger.warning("cannot remove unused images", metadata: ["error": "\(RuntimeFailure(error))"])
     }
+  }
+
+  /// An image that the runtime refuses to remove stays the first candidate, so it must not hold up the others.
+  private func remove(_ image: CRIImage) async throws -> Bool {
+    let name = image.repoTags.first ?? image.id
+    do {
+      try await client.removeImage(image.id)
+    } catch {
+      guard !Task.isCancelled, error.code != .unavailable else { throw error }
+      logger.warning(
+        "cannot remove an unused image", metadata: ["image": "\(name)", "error": "\(error.message)"])
+      return false
+    }
+    byID[image.id] = nil
+    logger.info("removed an unused image", metadata: ["image": "\(name)"])
+    return true
   }
 
   private func bytesToFree() async throws -> Int {

@@ -9,7 +9,7 @@ actor UsageMeter {
   private static let runtimeTimeout = Duration.seconds(5)
 
   private let client: CRIClient
-  private let environment: PodEnvironment
+  private let volumes: VolumeMeter
   private let cgroups: PodCgroups
   private let logs: LogFiles
   private let rootDirectory: String
@@ -22,7 +22,13 @@ actor UsageMeter {
     memoryBytes: Int
   ) {
     self.client = client
-    self.environment = environment
+    volumes = VolumeMeter(patience: .seconds(1)) { uid in
+      var disks: VolumeMeter.Volumes = [:]
+      for volume in await environment.volumeUsage(podUID: uid) {
+        disks[volume.name] = ResourceUsage.Disk(bytes: Int(volume.usedBytes), inodes: Int(volume.usedInodes))
+      }
+      return disks
+    }
     self.cgroups = cgroups
     self.memoryBytes = memoryBytes
     logs = LogFiles(settings)
@@ -31,6 +37,7 @@ actor UsageMeter {
 
   func measure(_ records: [String: PodRecord], includingDisks: Bool) async -> ResourceUsage {
     let pods = records.filter { $0.value.sandboxes.last?.state == .ready }.sorted { $0.key < $1.key }
+    let disks = includingDisks ? await volumes.usage(of: pods.map(\.key)) : [:]
     let statistics = pods.isEmpty ? [:] : await containerStatistics()
     var usage = await node(includingDisks: includingDisks)
     usage.cpu = rates.complete(usage.cpu, key: "", start: nil)
@@ -44,10 +51,7 @@ actor UsageMeter {
         pod.containers.append(
           await self.container(container, statistics[container.id], includingDisks: includingDisks))
       }
-      for volume in includingDisks ? await environment.volumeUsage(podUID: uid) : [] {
-        pod.volumes[volume.name] = ResourceUsage.Disk(
-          bytes: Int(volume.usedBytes), inodes: Int(volume.usedInodes))
-      }
+      pod.volumes = disks[uid] ?? [:]
       usage.pods.append(pod)
     }
     rates.keep(only: keys)

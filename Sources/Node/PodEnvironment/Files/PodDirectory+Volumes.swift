@@ -71,10 +71,11 @@ extension PodDirectory {
       return []
     }
     return names.compactMap { name in
-      guard let directory = try? parent.open(name), let usage = try? directory.usage() else { return nil }
-      return VolumeUsage(
-        name: name, usedBytes: usage.bytes, usedInodes: usage.inodes,
-        isInMemory: mounter.isMemoryMounted(at: directory.path))
+      guard !mounter.isMemoryMounted(at: parent.path(of: name)), let usage = try? parent.open(name).usage()
+      else {
+        return nil
+      }
+      return VolumeUsage(name: name, usedBytes: usage.bytes, usedInodes: usage.inodes)
     }
   }
 

@@ -6,8 +6,6 @@ package struct ContainerInputs: Sendable, Equatable {
   package var args: [String] = []
   /// Includes /etc/hosts and the termination log.
   package var mounts: [ContainerMount] = []
-  /// The termination log's path on the node, if the container has one.
-  package var terminationLogPath: String?
 
   package init() {}
 }

@@ -83,16 +83,36 @@ import Testing
     #expect(failure?.description.contains(problem) == true && failure?.reason == .createContainerConfigError)
   }
 
-  @Test func `AppArmor is asked for only where there is one`() throws {
+  @Test func `an AppArmor profile that cannot be enforced fails the pod`() throws {
     let standard = "containers: [{name: a, securityContext: {appArmorProfile: {type: RuntimeDefault}}}]"
     let own =
       "securityContext: {appArmorProfile: {type: Localhost, localhostProfile: p}}, containers: [{name: a}]"
 
-    #expect(try !container(standard).linux.securityContext.hasApparmor)
-    #expect(throws: RuntimeFailure.self) { try container(own) }
+    let unconfined = "containers: [{name: a, securityContext: {appArmorProfile: {type: Unconfined}}}]"
+
+    #expect(try !container(unconfined).linux.securityContext.hasApparmor)
+    for spec in [standard, own] {
+      #expect(#expect(throws: RuntimeFailure.self) { try container(spec) }?.reason == .unsupported)
+    }
     #expect(
       try container(own, node: MachineFeatures(hasAppArmor: true)).linux.securityContext.apparmor.localhostRef
         == "p")
+  }
+
+  @Test func `an ephemeral container's AppArmor profile fails only that container`() throws {
+    let spec = "ephemeralContainers: [{name: a, securityContext: {appArmorProfile: {type: RuntimeDefault}}}]"
+    let failure = #expect(throws: RuntimeFailure.self) { try container(spec) }
+    #expect(failure?.reason == .createContainerConfigError)
+  }
+
+  @Test func `only the pod's own files are relabelled`() throws {
+    var context = PodTranslation.ContainerContext()
+    context.inputs.mounts = ["u1/etc-hosts", "u2/etc-hosts", ""].map {
+      ContainerMount(hostPath: "/var/lib/kubelet/pods/" + $0, containerPath: "/a")
+    }
+    let config = try container(
+      "containers: [{name: a}]", node: MachineFeatures(hasSELinux: true), context: context)
+    #expect(config.mounts.map(\.selinuxRelabel) == [true, false, false])
   }
 
   @Test func `a recursively read-only mount needs the runtime's support`() throws {

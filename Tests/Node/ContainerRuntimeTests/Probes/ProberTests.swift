@@ -17,7 +17,7 @@ import Testing
 
   private func prober(port: Int) throws -> Prober {
     Prober(
-      client: CRIClient(socket: "/nonexistent/cri.sock", on: group.next()), eventLoop: group.next(),
+      client: CRIClient(.unixSocket("/nonexistent/cri.sock"), on: group.next()), eventLoop: group.next(),
       userAgent: "kube-probe/1.36", container: try parse("{ports: [{name: web, containerPort: \(port)}]}"),
       containerID: "c", podIP: IPAddress("127.0.0.1"))
   }

@@ -19,6 +19,20 @@ import Testing
       ])
   }
 
+  @Test func `volumes that are slow to measure hold nothing up`() async {
+    let (release, releaser) = AsyncStream<Void>.makeStream()
+    let figures = ["v": ResourceUsage.Disk(bytes: 1, inodes: 1)]
+    let meter = VolumeMeter(patience: .milliseconds(1)) { _ in
+      for await _ in release {}
+      return figures
+    }
+
+    #expect(await meter.usage(of: ["u1"]).isEmpty)
+    releaser.finish()
+    while await meter.usage(of: ["u1"]).isEmpty { await Task.yield() }
+    #expect(await meter.usage(of: ["u1"])["u1"]?["v"]?.bytes == 1)
+  }
+
   @Test func `the machine has a capacity, also before the root directory exists`() throws {
     let info = try MachineInfo.read(rootDirectory: "/tmp/no/such/directory")
 
