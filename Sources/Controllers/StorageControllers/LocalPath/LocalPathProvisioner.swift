@@ -12,6 +12,7 @@ struct LocalPathProvisioner: Reconciler {
   static let finalizer = ProtectionFinalizer(name: "external-provisioner.volume.kubernetes.io/finalizer")
   private static let classKey = ObjectKey(namespace: "class", name: "local-path")
   private static let retrySeconds: Int64 = 10
+  private static let creationTimeoutSeconds: Int64 = 120
 
   let name = "local-path-provisioner-controller"
   let serviceAccount = "local-path-provisioner"
@@ -59,7 +60,7 @@ struct LocalPathProvisioner: Reconciler {
         !pod.isDeleting,
         helper?.job != job || helper?.nodeName != pod.spec.nodeName
       else { continue }
-      plan.send(.delete(pod), ignoring: { $0.code == 404 })
+      Self.delete(pod, doing: job, &plan)
     }
     return plan
   }
@@ -84,7 +85,7 @@ struct LocalPathProvisioner: Reconciler {
 
   enum Progress {
     case waiting, succeeded
-    /// The failed pod is being deleted, and another will follow.
+    /// The pod has failed or timed out. It is being deleted, and another will follow.
     case retrying
   }
 
@@ -101,15 +102,30 @@ struct LocalPathProvisioner: Reconciler {
       return .waiting
     }
     guard pod.spec.nodeName == helper.nodeName, !pod.isDeleting else { return .waiting }
-    guard pod.status.phase == .failed else { return pod.status.phase == .succeeded ? .succeeded : .waiting }
-    plan.event(subject, .warning, reason: failureReason, message: LocalPathHelper.failure(of: pod))
+    guard pod.status.phase != .succeeded else { return .succeeded }
+    let hasFailed = pod.status.phase == .failed
+    // A deletion may take any time, and no other node could do it.
+    guard hasFailed || helper.job == .create else { return .waiting }
     let age = context.now.seconds - (pod.metadata.creationTimestamp ?? context.now).seconds
-    guard age >= Self.retrySeconds else {
-      plan.requeue(after: .seconds(Self.retrySeconds - max(age, 0)))
+    let limit = hasFailed ? Self.retrySeconds : Self.creationTimeoutSeconds
+    if hasFailed {
+      plan.event(subject, .warning, reason: failureReason, message: LocalPathHelper.failure(of: pod))
+    } else if age >= limit {
+      plan.event(
+        subject, .warning, reason: failureReason,
+        message: "pod \(pod.key) did not finish within \(limit) s on node \(helper.nodeName)")
+    }
+    guard age >= limit else {
+      plan.requeue(after: .seconds(limit - max(age, 0)))
       return .waiting
     }
-    plan.send(.delete(pod), ignoring: { $0.code == 404 })
+    Self.delete(pod, doing: helper.job, &plan)
     return .retrying
+  }
+
+  /// A creation is harmless if it runs on. Waiting for a dead node would keep its name from the next helper.
+  private static func delete(_ pod: Pod, doing job: LocalPathHelper.Job, _ plan: inout Plan) {
+    plan.send(.delete(pod, gracePeriodSeconds: job == .create ? 0 : nil), ignoring: { $0.code == 404 })
   }
 }
 

@@ -130,6 +130,17 @@ struct LocalPathTests {
     #expect(cluster.claim("data")?.selectedNode == nil && helpers.isEmpty && volumes.isEmpty)
   }
 
+  @Test func aNodeThatNeverRunsTheHelperLosesTheClaim() throws {
+    try schedule()
+    try cluster.advance(by: .seconds(100))
+    #expect(cluster.claim("data")?.selectedNode == "n1")
+
+    try cluster.advance(by: .seconds(21))
+
+    #expect(cluster.takeEvents().contains { $0.message.hasSuffix("did not finish within 120 s on node n1") })
+    #expect(cluster.claim("data")?.selectedNode == nil && cluster.list(Pod.self).isEmpty)
+  }
+
   @Test func aClaimForManyNodesIsRefused() throws {
     try schedule(modes: "ReadWriteMany")
     #expect(cluster.takeEvents().contains { $0.message.contains("use the access mode ReadWriteOnce") })
