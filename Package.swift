@@ -102,6 +102,7 @@ let modules: [Target] = [
   library("PlantedBugs", in: .base),
   library("Programs", in: .base, [subprocess, system]),
 
+  library("Datagrams", in: .network, [nio]),
   library(
     "HTTP", in: .network,
     ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
@@ -255,8 +256,8 @@ let modules: [Target] = [
   library(
     "ClusterDNS", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeObject", "KubeSchema", "KubeTypes",
-      logging, nio, nioPosix,
+      "ComponentHost", "ControllerRuntime", "Datagrams", "Host", "HostNetworking", "KubeObject", "KubeSchema",
+      "KubeTypes", logging, nio, nioPosix,
     ]),
   library(
     "ContainerRuntime", in: .node,
@@ -267,8 +268,8 @@ let modules: [Target] = [
   library(
     "KubeProxy", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes",
-      "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", logging, nio, nioPosix,
+      "ComponentHost", "ControllerRuntime", "Datagrams", "HTTP", "Host", "KubeObject", "KubeSchema",
+      "KubeTypes", "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", logging, nio, nioPosix,
     ]),
   library(
     "Kubelet", in: .node,
@@ -423,6 +424,8 @@ let moduleTests: [Target] = [
   tests("Bytes", in: .base),
   tests("Host", in: .base, [logging]),
   tests("Metrics", in: .base),
+  tests("Programs", in: .base),
+  tests("Datagrams", in: .network, [nio, nioPosix]),
   tests("HTTP2", in: .network, [nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),

@@ -1,4 +1,4 @@
-internal import Glibc
+internal import Datagrams
 internal import KubeObject
 internal import NIOCore
 
@@ -15,17 +15,8 @@ final class UDPHandler: ChannelInboundHandler, Sendable {
     let sender = envelope.remoteAddress
     guard let client = IPAddress(of: sender) else { return }
     server.answer(Array(envelope.data.readableBytesView), from: client, over: .udp) { response in
-      if let response { Self.send(response, to: sender, on: channel) }
-    }
-  }
-
-  /// Drops a response that cannot be sent at once, since the client asks again. It bypasses the channel, which
-  /// closes for good on most errors, as when there is no route to one client or a packet filter drops the datagram.
-  static func send(_ bytes: [UInt8], to client: SocketAddress, on channel: any Channel) {
-    guard channel.isActive else { return }
-    _ = try? channel.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
-      descriptor in
-      client.withSockAddr { sendto(descriptor, bytes, bytes.count, 0, $0, socklen_t($1)) }
+      // A client asks again, so nothing queues up behind a full socket.
+      if let response { channel.sendDatagram(ByteBuffer(bytes: response), to: sender) }
     }
   }
 

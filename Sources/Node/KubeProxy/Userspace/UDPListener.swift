@@ -1,3 +1,4 @@
+internal import Datagrams
 internal import KubeObject
 internal import NIOCore
 internal import NIOPosix
@@ -97,8 +98,7 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
 
   /// Drops the datagram if the socket is backed up.
   private static func send(_ data: ByteBuffer, to address: SocketAddress?, on socket: any Channel) {
-    guard let address, socket.isWritable else { return }
-    socket.writeAndFlush(AddressedEnvelope(remoteAddress: address, data: data), promise: nil)
+    if let address { socket.sendDatagram(data, to: address) }
   }
 
   private static func bootstrap(

@@ -1,10 +1,9 @@
+import Datagrams
 import NIOCore
 import NIOPosix
 import Testing
 
-@testable import ClusterDNS
-
-@Suite struct UDPHandlerTests {
+@Suite struct DatagramsTests {
   @Test func `a response that cannot be sent does not keep the next one from its client`() async throws {
     let bootstrap = { DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton) }
     let server = try await bootstrap().bind(host: "127.0.0.1", port: 0).get()
@@ -24,7 +23,7 @@ import Testing
     ]
 
     try await server.eventLoop.submit {
-      for address in addresses { UDPHandler.send([1, 2], to: address, on: server) }
+      for address in addresses { server.sendDatagram(ByteBuffer(bytes: [1, 2]), to: address) }
     }.get()
 
     let received = try await client.executeThenClose { inbound, _ in try await inbound.first { _ in true } }
