@@ -6,39 +6,43 @@ internal import Logging
 internal import PodEnvironment
 
 extension ContainerRuntime {
-  /// A restart of the runtime that is quicker than this leaves the node ready, as its pods run on.
-  private static let toleratedOutage = Duration.seconds(30)
   private static let relistInterval = Duration.seconds(10)
   private static let relistIntervalWithoutEvents = Duration.seconds(1)
 
-  /// Connects, follows the runtime until it goes away, and begins again.
+  /// Connects, follows the runtime until it goes away, and begins again. An outage is reported at once: the
+  /// kubelet decides for how long the node stays ready.
   func monitor() async {
-    var outageStart: ContinuousClock.Instant?
+    var isDown = false
     var delay = Duration.zero
     while (try? await Task.sleep(for: delay)) != nil {
       do {
         try await connect()
-        outageStart = nil
+        isDown = false
         let connected = ContinuousClock.now
         // A runtime that fails right after each connection is not asked at full speed.
         defer { if ContinuousClock.now - connected > .seconds(5) { delay = .zero } }
         try await follow()
       } catch {
         guard !Task.isCancelled else { return }
-        let problem = "container runtime is down: \(RuntimeFailure(error))"
-        if outageStart == nil {
-          logger.warning("\(problem); trying again", metadata: ["socket": "\(settings.socketPath)"])
+        let problem = Self.problem(error)
+        if !isDown {
+          logger.warning(
+            "container runtime is down: \(problem); trying again",
+            metadata: ["socket": "\(settings.socketPath)"])
         }
-        let start = outageStart ?? .now
-        outageStart = start
-        if status == nil || ContinuousClock.now - start >= Self.toleratedOutage {
-          var down = status ?? RuntimeStatus(name: runtime.name, version: runtime.version)
-          down.runtimeProblem = problem
-          publish(down)
-        }
+        isDown = true
+        var down = status ?? RuntimeStatus(name: runtime.name, version: runtime.version)
+        down.runtimeProblem = problem
+        publish(down)
         delay = min(delay + .milliseconds(20), .seconds(1))
       }
     }
+  }
+
+  private static func problem(_ error: any Error) -> String {
+    guard (error as? GRPCStatus)?.code == .unimplemented else { return RuntimeFailure(error).description }
+    return "it does not serve CRI v1 (\(RuntimeFailure(error))). Docker's containerd has \"cri\" among the "
+      + "disabled_plugins in /etc/containerd/config.toml: remove it there, and restart containerd"
   }
 
   private func connect() async throws {

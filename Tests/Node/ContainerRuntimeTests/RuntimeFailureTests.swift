@@ -54,6 +54,41 @@ import Testing
     }
   }
 
+  @Test func `a runtime that stops serving CRI is reported at once, with the remedy`() async throws {
+    let isServing = Mutex(true)
+    let fake = FakeRuntime { method, _ throws(GRPCStatus) in
+      guard method != "Subscribe", isServing.withLock({ $0 }) else {
+        throw GRPCStatus(.unimplemented, "unknown service")
+      }
+      return []
+    }
+    let scratch = try Scratch()
+    var settings = ContainerRuntime.Settings()
+    (settings.rootDirectory, settings.cgroupMountPoint) = (scratch.path, scratch.path)
+    settings.podLogsDirectory = scratch.path + "/logs"
+    var own = PodEnvironment.Settings(nodeName: "node")
+    own.rootDirectory = scratch.path
+    let loop = MultiThreadedEventLoopGroup.singleton.next()
+    let environment = PodEnvironment(settings: own, client: nil, on: loop, logger: logger)
+    let (problems, reporter) = AsyncStream<String?>.makeStream()
+
+    try await fake.serve { client in
+      let runtime = ContainerRuntime(
+        settings, client: client, environment: environment, on: loop, logger: logger
+      ) {
+        guard case .runtimeStatus(let status) = $0 else { return }
+        isServing.withLock { $0 = false }
+        reporter.yield(status.runtimeProblem)
+      }
+      let running = Task { await runtime.run() }
+      var seen: [Bool] = []
+      for await problem in problems.prefix(2) { seen.append(problem?.contains("disabled_plugins") == true) }
+      running.cancel()
+      await running.value
+      #expect(seen == [false, true])
+    }
+  }
+
   @Test func `an image that cannot be removed does not protect the others`() async throws {
     let removed = Mutex(0)
     let fake = FakeRuntime { method, request throws(GRPCStatus) in

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import KubeObject
 internal import Kubelet
 
@@ -78,16 +79,33 @@ struct CgroupTree: Sendable {
       String(min(max(sum, range.lowerBound), range.upperBound)), to: file(weightFile, of: cgroup))
   }
 
-  /// Fails while the cgroup has a process.
+  /// Kills the processes that are left in the cgroup and below it. Fails if they take more than a moment to end.
   func remove(_ cgroup: String) throws(RuntimeFailure) {
-    func remove(directory: String) throws(RuntimeFailure) {
-      for child in Files.entries(of: directory) where child.isDirectory { try remove(directory: child.path) }
-      try Files.removeDirectory(directory)
-    }
     let hierarchies = isV2 ? [mountPoint] : Files.entries(of: mountPoint).filter(\.isDirectory).map(\.path)
-    for hierarchy in hierarchies where Files.exists(hierarchy + cgroup) {
-      try remove(directory: hierarchy + cgroup)
+    for attemptsLeft in (0..<10).reversed() {
+      let directories = hierarchies.map { $0 + cgroup }.filter(Files.exists).flatMap(Self.subtree)
+      do {
+        for directory in directories { try Files.removeDirectory(directory) }
+        return
+      } catch {
+        guard attemptsLeft > 0 else { throw error }
+        directories.forEach(Self.killProcesses)
+        usleep(10_000)
+      }
     }
+  }
+
+  /// Children come before their parents.
+  private static func subtree(_ directory: String) -> [String] {
+    Files.entries(of: directory).filter(\.isDirectory).flatMap { subtree($0.path) } + [directory]
+  }
+
+  private static func killProcesses(in directory: String) {
+    // This also catches processes that fork. It needs v2 and Linux 5.14.
+    guard (try? Files.write("1", to: directory + "/cgroup.kill")) == nil else { return }
+    let listed = Files.text(directory + "/cgroup.procs")?.split(separator: "\n") ?? []
+    // A process of another PID namespace shows as 0.
+    for process in listed.compactMap({ Int32($0) }) where process > 0 { kill(process, SIGKILL) }
   }
 
   // MARK: Reading

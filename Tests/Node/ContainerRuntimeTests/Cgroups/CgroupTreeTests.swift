@@ -1,3 +1,4 @@
+import Foundation
 import KubeObject
 import Kubelet
 import Testing
@@ -53,5 +54,34 @@ import Testing
 
     #expect(tree.memory(of: "", at: Timestamp(seconds: 0))?.workingSetBytes == 800)
     #expect(tree.cpuNanoseconds(of: "") == 5000 && scratch.names(in: "").contains("cpu.stat"))
+  }
+
+  /// Plain files keep their directory from being removed, as a process that does not end would.
+  @Test func `a cgroup that stays busy has its processes killed, and is reported`() throws {
+    let scratch = try unified()
+    try scratch.write("", to: pod + "/stray/cgroup.kill")
+    try scratch.write("", to: "kubepods/burstable/podu2/cgroup.kill")
+
+    #expect(throws: RuntimeFailure.self) { try CgroupTree(mountPoint: scratch.path).remove(pod) }
+
+    #expect(scratch.text(pod + "/stray/cgroup.kill") == "1")
+    #expect(scratch.text("kubepods/burstable/podu2/cgroup.kill") == "")
+  }
+
+  @Test(
+    .enabled(if: access("/sys/fs/cgroup/pids", W_OK) == 0 || access("/sys/fs/cgroup/cgroup.procs", W_OK) == 0)
+  )
+  func `a stray process does not keep one of the machine's cgroups`() throws {
+    let tree = CgroupTree(mountPoint: "/sys/fs/cgroup")
+    let cgroup = "/tern-stray-" + UUID().uuidString.prefix(8)
+    let directory = tree.mountPoint + (tree.isV2 ? "" : "/pids") + cgroup
+    try Files.createDirectories(directory + "/child")
+    let stray = try Process.run(URL(fileURLWithPath: "/bin/sleep"), arguments: ["60"])
+    try Files.write("\(stray.processIdentifier)", to: directory + "/child/cgroup.procs")
+
+    // On a busy machine the process may need longer than one call waits.
+    let isRemoved = (0..<100).contains { _ in (try? tree.remove(cgroup)) != nil }
+
+    #expect(isRemoved && !Files.exists(directory))
   }
 }
