@@ -83,11 +83,14 @@ package struct NodeHost: Sendable {
       throw CommandFailure("\(error)")
     }
     try bridge.create(plan, apiServers: apiServers, masquerades: nodes.masquerades)
-    if let table = NodeBridge.droppingChain() {
+    do {
+      try BridgeFilter.load()
+    } catch {
       StandardError.print(
-        "warning: the firewall (\(table)) drops forwarded packets by default, which may cut the nodes off. "
-          + "Let it accept those from and to \(name).")
+        "warning: without the kernel module br_netfilter, pods reach no Service on their own node: \(error)")
     }
+    let chains = (try? Executable("nft").run(["list", "chains"])) ?? ""
+    for warning in bridge.firewallWarnings(chains: chains) { StandardError.print("warning: " + warning) }
     return plan
   }
 

@@ -51,4 +51,48 @@ struct MachineFilesTests {
     #expect(NodeLink.podRanges(inCNIConfiguration: Array(text.utf8)).map(\.text) == ["10.128.1.0/24"])
     #expect(NodeLink.podRanges(inCNIConfiguration: Array("{".utf8)).isEmpty)
   }
+
+  @Test("given chains that drop by default, then each of IPv4 gets a warning with its remedy")
+  func firewall() {
+    let chains = """
+      table ip filter {
+        chain INPUT {
+          type filter hook input priority filter; policy drop;
+        }
+        chain FORWARD {
+          type filter hook forward priority filter; policy drop;
+        }
+      }
+      table ip6 filter {
+        chain INPUT {
+          type filter hook input priority filter; policy drop;
+        }
+      }
+      table inet filter {
+        chain input {
+          type filter hook input priority filter; policy accept;
+        }
+      }
+      """
+
+    let warnings = NodeBridge(name: "b").firewallWarnings(chains: chains)
+
+    #expect(
+      warnings.map { $0.split(separator: "`").last } == [
+        "iptables -I INPUT -i b -j ACCEPT",
+        "iptables -I FORWARD -i b -j ACCEPT; iptables -I FORWARD -o b -j ACCEPT",
+      ])
+  }
+
+  @Test("given a snapshotter other than the default, then containerd is told to unpack for it")
+  func unpacking() {
+    let texts = ["overlayfs", "native"].map {
+      ContainerdConfiguration(cniDirectory: "/cni", snapshotter: $0).text
+    }
+
+    #expect(
+      texts.map { $0.contains("\n[[plugins.\"io.containerd.transfer.v1.local\".unpack_config]]") } == [
+        false, true,
+      ])
+  }
 }

@@ -169,6 +169,7 @@ struct RealNodeOptions: ParsableArguments {
     }
     let lock = try DirectoryLock(runDir)
     defer { withExtendedLifetime(lock) {} }
+    await NodePreparation.prepare(&plan, logger: logger)
     var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
     try supervisor.run()
   }

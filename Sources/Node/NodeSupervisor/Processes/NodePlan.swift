@@ -23,6 +23,8 @@ package struct NodePlan: Sendable {
   package var rotatesCertificates = false
   package var cloudProvider: String?
   package var runtimeEndpoint: String?
+  /// The resolv.conf for pods, unless the kubelet has a configuration file, which a flag would override.
+  var podResolvConf: String?
   package var logLevel = "info"
   package var logFormat = "text"
   /// They come last, so they override the others.
@@ -48,6 +50,9 @@ package struct NodePlan: Sendable {
   private var kubeletFlags: [(name: String, value: String?)] {
     let labels = (components.contains(.dns) ? [Self.dnsLabel] : []) + labels
     let rotates = rotatesCertificates ? "true" : nil
+    let hasFile = extraArguments[.kubelet, default: []].contains {
+      $0 == "--config" || $0.hasPrefix("--config=")
+    }
     return [
       ("node-ip", nodeIP), ("node-labels", labels.isEmpty ? nil : labels.joined(separator: ",")),
       ("cluster-dns", clusterDNS),
@@ -56,6 +61,7 @@ package struct NodePlan: Sendable {
       ("client-ca-file", clientCAFile), ("rotate-certificates", rotates),
       ("rotate-server-certificates", rotates),
       ("cloud-provider", cloudProvider), ("container-runtime-endpoint", runtimeEndpoint),
+      ("resolv-conf", hasFile ? nil : podResolvConf),
     ]
   }
 }

@@ -8,6 +8,7 @@ struct ContainerdConfiguration {
   var cniDirectory: String
   var snapshotter: String
 
+  /// Version 2 of the format serves containerd 1 and 2.
   var text: String {
     // A JSON string is also a TOML string.
     let plugins = String(decoding: JSONValue.string(cniDirectory).encoded(), as: UTF8.self)
@@ -27,6 +28,17 @@ struct ContainerdConfiguration {
       [plugins."io.containerd.grpc.v1.cri".cni]
         bin_dir = \(plugins)
         conf_dir = "/etc/cni/net.d"
+
+      """ + unpacking
+  }
+
+  /// containerd 2 imports images through its transfer service, which by default unpacks only for overlayfs.
+  private var unpacking: String {
+    guard snapshotter != "overlayfs" else { return "" }
+    return """
+      [[plugins."io.containerd.transfer.v1.local".unpack_config]]
+        platform = "linux"
+        snapshotter = "\(snapshotter)"
 
       """
   }

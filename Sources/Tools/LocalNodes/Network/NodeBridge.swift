@@ -51,15 +51,24 @@ struct NodeBridge {
     try Executable.ip(["link delete \(name)"])
   }
 
-  /// The name of a chain that drops forwarded packets unless a rule accepts them. No table of ours can overrule it.
-  static func droppingChain() -> String? {
-    let lines = ((try? Executable("nft").run(["list", "chains"])) ?? "").split(separator: "\n")
+  /// Finds, in the output of `nft list chains`, those that drop packets unless a rule accepts them. No table of
+  /// ours can overrule them. Docker and ufw make such chains, in the table of iptables.
+  func firewallWarnings(chains: String) -> [String] {
     var table = ""
-    for words in lines.map({ $0.split(whereSeparator: \.isWhitespace) }) {
+    var warnings: [String] = []
+    for words in chains.split(separator: "\n").map({ $0.split(whereSeparator: \.isWhitespace) }) {
       if words.first == "table" { table = words.dropLast().joined(separator: " ") }
-      if words.contains("forward"), words.last == "drop;", !table.hasPrefix("table ip6") { return table }
+      guard words.last == "drop;", !table.hasPrefix("table ip6"),
+        let hook = words.first(where: { $0 == "forward" || $0 == "input" })
+      else { continue }
+      let (packets, directions) = hook == "input" ? ("incoming", ["-i"]) : ("forwarded", ["-i", "-o"])
+      let commands = directions.map { "iptables -I \(hook.uppercased()) \($0) \(name) -j ACCEPT" }
+      let remedy = table == "table ip filter" ? ": `\(commands.joined(separator: "; "))`" : "."
+      warnings.append(
+        "the firewall (\(table)) drops \(packets) packets by default, which may cut the nodes off. "
+          + "Let it accept those of \(name)\(remedy)")
     }
-    return nil
+    return warnings
   }
 
   private func stopMasquerading() throws(CommandFailure) {

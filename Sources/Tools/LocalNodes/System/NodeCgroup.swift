@@ -31,9 +31,11 @@ struct NodeCgroup {
   /// Makes controllers of cgroup v2 available to the children of a cgroup.
   static func delegate(_ controllers: [String], in directory: String) throws(CommandFailure) {
     let file = directory + "/cgroup.subtree_control"
-    for controller in controllers where !SystemFile.words(file).contains(controller) {
-      try SystemFile.write("+" + controller, to: file)
-    }
+    let missing = controllers.filter { !SystemFile.words(file).contains($0) }
+    guard !missing.isEmpty else { return }
+    // One write enables all or none. A container's root has processes, so it refuses `memory`, but `cpu` alone
+    // would make it the root of a threaded subtree, whose children take no processes.
+    try SystemFile.write(missing.map { "+" + $0 }.joined(separator: " "), to: file)
   }
 
   /// Kills the processes in the recorded cgroups and below them, and removes them all.
