@@ -17,9 +17,9 @@ import time
 from pathlib import Path
 
 HOSTS, PACKAGING = Path(os.environ["HOSTS"]), Path(os.environ["PACKAGING"])
-# A file of each package. They have to be installed on the real machine.
+# A file of each package. The real machine has it installed, or scripts/setup has unpacked it.
 PACKAGES = {
-    "busybox-static": "/bin/busybox",
+    "busybox-static": "busybox",
     "containerd": "containerd",
     "containernetworking-plugins": "/usr/lib/cni/bridge",
     "iproute2": "ip",

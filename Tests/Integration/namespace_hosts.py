@@ -18,6 +18,7 @@ from typing import Self
 from cluster import ROOT, tern_binary
 from kube import KUBECTL
 
+UNPACKED = ROOT / ".build-tools/usr"
 TOOLS = Path(__file__).with_name("host_tools.py")
 
 # Process 1 of a host. Arguments: its directory, its name, and the mounts of the cgroup hierarchies.
@@ -34,6 +35,7 @@ for tool in apt ssh sudo systemctl; do
   printf '#!/bin/sh\\nexec "$PYTHON" "$HOST_TOOLS" %s "$@"\\n' $tool >/run/bin/$tool && chmod +x /run/bin/$tool
 done
 mount -t overlay -o lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work overlay /etc
+[ -d /usr/lib/cni ] || mount -t overlay -o "lowerdir=$UNPACKED/lib:/usr/lib" overlay /usr/lib
 rm -f /etc/resolv.conf /etc/cni/net.d/*
 touch /etc/resolv.conf
 mount --bind lib /var/lib
@@ -82,7 +84,8 @@ class Hosts:
     def __init__(self, addresses: Mapping[str, str]) -> None:
         self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), addresses
         self.environment = {
-            "PATH": "/run/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "PATH": f"/run/bin:{UNPACKED}/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+            "UNPACKED": str(UNPACKED),
             "HOSTS": str(self.directory),
             "PYTHON": sys.executable,
             "HOST_TOOLS": str(TOOLS),

@@ -17,11 +17,12 @@ from pathlib import Path
 
 import pytest
 
-from cluster import tern_binary
+from cluster import ROOT, tern_binary
 from control_plane import ControlPlane, has_condition, until
 from proxy_node import Namespace
 
-CNI = Path("/usr/lib/cni")
+UNPACKED_CNI = ROOT / ".build-tools/usr/lib/cni"
+CNI = UNPACKED_CNI if UNPACKED_CNI.exists() else Path("/usr/lib/cni")
 HUB = "192.0.2.1"
 PATH = f"{os.environ['PATH']}:/usr/sbin:/sbin"
 IS_POSSIBLE = (

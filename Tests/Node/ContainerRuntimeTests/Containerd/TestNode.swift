@@ -15,8 +15,11 @@ import Testing
 /// A `ContainerRuntime` on a real containerd, which has its own network, mounts and processes, and a registry on its
 /// loopback. The namespaces end when their shell's standard input does, so nothing outlives the test.
 final class TestNode: Sendable {
+  private static let pluginDirectory = ProgramDirectories.all.map { $0 + "/../lib/cni" }.first {
+    Files.exists($0 + "/bridge")
+  }
   static let isPossible =
-    getuid() == 0 && Files.exists("/usr/lib/cni/bridge")
+    getuid() == 0 && pluginDirectory != nil
     && ["containerd", "ctr", "runc", "busybox", "unshare", "ip"].allSatisfy {
       ProgramDirectories.path(of: $0) != nil
     }
@@ -189,7 +192,7 @@ final class TestNode: Sendable {
     [plugins."io.containerd.grpc.v1.cri"]
     sandbox_image = "\(BuiltInImages.pause)"
     restrict_oom_score_adj = true
-    cni = {bin_dir = "/usr/lib/cni", conf_dir = "\(path)/cni"}
+    cni = {bin_dir = "\(TestNode.pluginDirectory ?? "")", conf_dir = "\(path)/cni"}
     """
   }
 
