@@ -24,8 +24,7 @@ package enum NodeRequirements {
     }
     guard components.contains(.nodeNetwork) else { return problems }
     if !pluginDirectories.contains(where: { path in plugins.allSatisfy { access("\(path)/\($0)", X_OK) == 0 }
-      })
-    {
+    }) {
       problems.append(
         "the CNI plugins \(plugins.joined(separator: ", ")) are in none of "
           + "\(pluginDirectories.joined(separator: ", ")): install the package containernetworking-plugins")
