@@ -97,7 +97,10 @@ def test_a_killed_node_gets_no_traffic_and_its_pods_run_elsewhere(web):
         wait_for(has_moved)
         moved = time.monotonic()
 
-    assert max((request.start - killed for request in failures(requests)), default=0) < 5
+    late = [
+        (each.start - killed, each.url, each.error) for each in failures(requests) if each.start > killed + 5
+    ]
+    assert late == [], f"{victim} was killed, and these requests failed: {late}\n{cluster.logs()}"
     assert moved - killed < 20
 
     cluster.up()

@@ -37,6 +37,27 @@ def response(cluster):
     return wait_for(lambda: cluster.fetch(f"http://{cluster.get('services/web')['spec']['clusterIP']}:8080"))
 
 
+def test_an_init_sees_its_own_proc_before_it_has_a_link(cluster):
+    """With the host's /proc, libdispatch trapped in an init that had to wait."""
+    spy = cluster.directory / "bin/ip"
+    spy.parent.mkdir()
+    spy.write_text(f"""#!/bin/sh
+        init={cluster.data}/node-1/init.pid
+        if [ -s $init ] && [ ! -e {cluster.directory}/seen ]; then
+          for _ in $(seq 300); do grep -q init /proc/$(cat $init)/cmdline && break; sleep 0.1; done
+          cat /proc/$(cat $init)/root/proc/1/comm >{cluster.directory}/seen
+        fi
+        PATH='{cluster.environment["PATH"]}' exec ip "$@"
+    """)
+    spy.chmod(0o755)
+
+    cluster.output(
+        "env", f"PATH={spy.parent}:{cluster.environment['PATH']}", cluster.binary, "up", "--detach"
+    )
+
+    assert (cluster.directory / "seen").read_text() == "tern\n"
+
+
 def test_auto_simulates_without_the_capabilities_and_containerd_then_replaces_those_nodes(cluster):
     limited = ["setpriv", "--bounding-set=-sys_admin", cluster.binary, "up", "--detach"]
     assert "real nodes need namespaces" in cluster.run(*limited).stderr

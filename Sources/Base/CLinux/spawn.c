@@ -6,6 +6,7 @@
 #include <sched.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/mount.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -32,6 +33,17 @@ static void keep_only(const int files[], int count, const char *path) {
     closefrom(count);
 }
 
+// The program needs a /proc of its own PID namespace from its start: libdispatch looks its threads up there every
+// second, and traps if one is missing.
+static void mount_proc(const char *path) {
+    // Nothing that is mounted from here on may reach the machine.
+    if (mount("none", "/", NULL, MS_REC | MS_SLAVE, NULL) != 0) fail("cannot separate the mounts of ", path);
+    umount2("/proc", MNT_DETACH);
+    if (mount("proc", "/proc", "proc", MS_NOSUID | MS_NODEV | MS_NOEXEC, NULL) != 0) {
+        fail("cannot mount /proc for ", path);
+    }
+}
+
 int tern_spawn(
     const char *path, char *const arguments[], char *const environment[], const int files[], int file_count,
     const int cgroups[], int cgroup_count, _Bool isolated) {
@@ -53,6 +65,7 @@ int tern_spawn(
     }
     keep_only(files, file_count, path);
     if (isolated && unshare(CLONE_NEWCGROUP) != 0) fail("cannot create a cgroup namespace for ", path);
+    if (isolated) mount_proc(path);
     for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
     sigemptyset(&signals);
     sigprocmask(SIG_SETMASK, &signals, NULL);

@@ -20,10 +20,8 @@ struct NodeFileSystem {
     // Nothing that is mounted from here on may reach the machine.
     try mount("none", at: "/", flags: MS_REC | MS_SLAVE)
     try check(chdir(node.directory), "enter \(node.directory)")
-    for (type, path) in [("proc", "/proc"), ("sysfs", "/sys")] {
-      umount2(path, Int32(MNT_DETACH))
-      try mount(type, at: path, flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
-    }
+    umount2("/sys", Int32(MNT_DETACH))
+    try mount("sysfs", at: "/sys", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
     try mountCgroups(hierarchies)
     try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
     try bind(".", at: Self.nodeDirectory)
