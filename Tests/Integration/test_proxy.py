@@ -5,6 +5,7 @@ import os
 import shutil
 import signal
 import socket
+import struct
 import threading
 
 import pytest
@@ -169,6 +170,31 @@ def test_a_udp_flow_leaves_an_endpoint_that_is_gone(net):
         for flow in (inner, outer):
             flow.settimeout(BRIEFLY)
             net.until(lambda: exchange(flow)[0] == "host", "the flow moves")
+
+
+@systems("nftables")
+def test_a_port_that_a_dead_endpoint_never_answered_reaches_the_next_endpoint(net):
+    address = net.create("dead", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+
+    def ask_from_one_port():
+        with net.a.socket(address, "TCP") as connection:
+            connection.settimeout(BRIEFLY)
+            # A reset frees the port at once.
+            connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+            connection.bind(("", 20_000))
+            error = connection.connect_ex((address, 80))
+            return SILENT if error else exchange(connection)[0]
+
+    with net.a.connect(address, 80, "TCP") as established:
+        # A link takes its packets, so that the kernel keeps the flow, and nothing answers.
+        net.set_endpoints("dead", {"addresses": ["10.244.2.99"], "nodeName": "other"})
+        net.until(lambda: ask_from_one_port() == SILENT, "the port reaches the dead endpoint")
+
+        net.set_endpoints("dead", "host")
+
+        net.until(lambda: ask_from_one_port() == "host", "the port reaches the new endpoint", 20)
+        assert exchange(established)[0] == "b"
 
 
 @everywhere

@@ -6,9 +6,11 @@ struct Conntrack {
   private enum Attribute {
     static let original: UInt16 = 1
     static let reply: UInt16 = 2
+    static let status: UInt16 = 3
     static let id: UInt16 = 12
     static let zone: UInt16 = 18
     static let filter: UInt16 = 25
+    static let statusMask: UInt16 = 26
   }
 
   private enum Tuple {
@@ -20,21 +22,26 @@ struct Conntrack {
   private static let subsystem: UInt16 = 1
   private static let (getRequest, deleteRequest): (UInt16, UInt16) = (1, 2)
   private static let filterByProtocol: UInt32 = 1 << 3
+  private static let hasSeenReply: UInt32 = 1 << 1
 
   let socket: NetlinkSocket
 
   /// Returns how many flows were deleted.
   func delete(_ stale: StaleFlows) throws(NetlinkError) -> Int {
-    let families = stale.families
-    guard !families.isEmpty else { return 0 }
+    let tables = [TransportProtocol.udp, .tcp].flatMap { transport in
+      stale.families(of: transport).map { (transport, $0) }
+    }
+    guard !tables.isEmpty else { return 0 }
     let nodeAddresses = Set(try InterfaceAddresses().list().compactMap(\.ip).filter { !$0.isLoopback })
     var deletions: [NetlinkMessage] = []
-    for family in families {
-      try socket.dump(Self.listRequest(family)) { message in
+    for (transport, family) in tables {
+      try socket.dump(Self.listRequest(transport, family)) { message in
         let flow = message.netfilterAttributes
-        guard let target = Self.udpEnd(flow.nested(Attribute.original), source: false),
-          let actual = Self.udpEnd(flow.nested(Attribute.reply), source: true),
-          stale.contains(target: target, actual: actual, nodeAddresses: nodeAddresses)
+        let status: UInt32 = flow.bigEndian(Attribute.status) ?? Self.hasSeenReply
+        guard transport == .udp || status & Self.hasSeenReply == 0,
+          let target = Self.end(of: flow.nested(Attribute.original), transport, source: false),
+          let actual = Self.end(of: flow.nested(Attribute.reply), transport, source: true),
+          stale.contains(transport, target: target, actual: actual, nodeAddresses: nodeAddresses)
         else { return }
         deletions.append(Self.deletion(of: flow, family))
       }
@@ -53,13 +60,19 @@ struct Conntrack {
     NetlinkMessage(subsystem: subsystem, request: type, family: family == .v4 ? 2 : 10)
   }
 
-  /// Linux ignores the filter before 5.8.
-  private static func listRequest(_ family: IPAddress.Family) -> NetlinkMessage {
+  /// Linux ignores the protocol before 5.8, and the status before 5.15.
+  private static func listRequest(_ transport: TransportProtocol, _ family: IPAddress.Family)
+    -> NetlinkMessage
+  {
     var message = request(getRequest, family)
     message.nest(Attribute.original) {
-      $0.nest(Tuple.transport) { $0.add(Tuple.protocolNumber, [TransportProtocol.udp.rawValue]) }
+      $0.nest(Tuple.transport) { $0.add(Tuple.protocolNumber, [transport.rawValue]) }
     }
     message.nest(Attribute.filter) { $0.add(1, filterByProtocol.hostBytes) }
+    if transport == .tcp {
+      message.add(Attribute.status, UInt32(0).hostBytes)
+      message.add(Attribute.statusMask, hasSeenReply.bigEndian.hostBytes)
+    }
     return message
   }
 
@@ -75,9 +88,11 @@ struct Conntrack {
     return message
   }
 
-  private static func udpEnd(_ tuple: NetlinkAttributes, source: Bool) -> Destination? {
+  private static func end(of tuple: NetlinkAttributes, _ wanted: TransportProtocol, source: Bool)
+    -> Destination?
+  {
     let (addresses, transport) = (tuple.nested(Tuple.addresses), tuple.nested(Tuple.transport))
-    guard transport[Tuple.protocolNumber]?.first == TransportProtocol.udp.rawValue,
+    guard transport[Tuple.protocolNumber]?.first == wanted.rawValue,
       let bytes = addresses[source ? 1 : 2] ?? addresses[source ? 3 : 4],
       let address = IPAddress(bytes: Array(bytes)), let port: UInt16 = transport.bigEndian(source ? 2 : 3)
     else { return nil }

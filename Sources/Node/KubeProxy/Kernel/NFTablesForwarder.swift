@@ -45,7 +45,7 @@ final class NFTablesForwarder: Forwarder {
       metrics.deletedFlows.add(try Conntrack(socket: table.socket).delete(update.staleFlows))
     } catch {
       logger.warning(
-        "cannot delete stale conntrack entries, so some UDP clients may get no response: \(error)")
+        "cannot delete stale conntrack entries, so some clients may get no response: \(error)")
     }
   }
 

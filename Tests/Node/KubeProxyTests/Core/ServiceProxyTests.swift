@@ -63,13 +63,14 @@ import Testing
     let udp = "port: 8080, protocol: UDP"
     let dns = try service(port: "port: 53, nodePort: 30053, protocol: UDP")
     var harness = try ProxyHarness(services: [dns], slices: [slice("1", port: udp)])
-    #expect(harness.change(.put(try slice("1", "2", port: udp)), .slices)?.staleFlows.families == [])
+    #expect(
+      harness.change(.put(try slice("1", "2", port: udp)), .slices)?.staleFlows.families(of: .udp) == [])
 
     let update = harness.change(.put(try slice("2", port: udp)), .slices)
     let stale = try #require(update).staleFlows
     func isStale(_ target: String, _ port: UInt16, _ actual: String) throws -> Bool {
       stale.contains(
-        target: Destination(address: try ip(target), port: port),
+        .udp, target: Destination(address: try ip(target), port: port),
         actual: Destination(address: try ip(actual), port: 8080), nodeAddresses: [try ip("192.168.0.1")])
     }
     #expect(try isStale("10.96.0.1", 53, "10.244.0.1"))

@@ -81,7 +81,7 @@ struct Route: Equatable, Sendable {
   var sourceRanges: [CIDR] = []
   /// The addresses of the endpoints that may be on this node, and so may be sent their own connections.
   var hairpinAddresses: [IPAddress] = []
-  /// For UDP, the endpoints to which an existing flow may go on. Traffic policies only place new flows.
+  /// The endpoints to which an existing flow may go on. Traffic policies only place new flows.
   var servingEndpoints: [Destination] = []
   /// False if the cluster has not given the frontend to this Service, as with an external IP.
   var isAllocated = true

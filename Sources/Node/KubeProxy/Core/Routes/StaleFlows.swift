@@ -1,17 +1,24 @@
 internal import KubeObject
 
-/// Tells which UDP flows must be forgotten. UDP has no end of a connection, so a client that keeps its port would
+/// Tells which flows must be forgotten. UDP has no end of a connection, so a client that keeps its port would
 /// keep the endpoint that its first datagram got, or the lack of one, for as long as it sends.
+///
+/// A TCP flow is stale only while its endpoint has never answered. The kernel keeps such an attempt for two
+/// minutes, and would send a new connection from the same port to the dead endpoint again.
 struct StaleFlows: Equatable, Sendable {
   /// The endpoints that each frontend's flows may have, or nil if the frontend is gone.
   private var allowed: [Frontend: Set<Destination>?] = [:]
 
-  var families: [IPAddress.Family] {
-    [.v4, .v6].filter { family in allowed.keys.contains { $0.address.family == family } }
+  /// The families in which flows of this protocol may be stale.
+  func families(of transport: TransportProtocol) -> [IPAddress.Family] {
+    [.v4, .v6].filter { family in
+      allowed.keys.contains { $0.transport == transport && $0.address.family == family }
+    }
   }
 
   mutating func note(_ change: RouteChange) {
-    guard change.frontend.transport == .udp else { return }
+    let transport = change.frontend.transport
+    guard transport == .udp || (transport == .tcp && change.old != nil) else { return }
     let serving = change.new.map { Set($0.servingEndpoints) }
     // Looking through the kernel's flows is costly, and an added endpoint makes none of them stale.
     if let old = change.old, serving?.isSuperset(of: old.servingEndpoints) == true,
@@ -22,9 +29,11 @@ struct StaleFlows: Equatable, Sendable {
     allowed.updateValue(serving, forKey: change.frontend)
   }
 
-  /// `target` is where the client sends, and `actual` is where its datagrams go.
-  func contains(target: Destination, actual: Destination, nodeAddresses: Set<IPAddress>) -> Bool {
-    let frontend = Frontend(address: target.address, transport: .udp, port: target.port)
+  /// `target` is where the client sends, and `actual` is where its packets go.
+  func contains(
+    _ transport: TransportProtocol, target: Destination, actual: Destination, nodeAddresses: Set<IPAddress>
+  ) -> Bool {
+    let frontend = Frontend(address: target.address, transport: transport, port: target.port)
     let nodePort = nodeAddresses.contains(target.address) ? allowed[frontend.asNodePort] : nil
     guard let entry = allowed[frontend] ?? nodePort else { return false }
     guard let endpoints = entry else { return actual != target }

@@ -25,7 +25,7 @@ struct EndpointSelection {
     let readyOnNode = onNode.filter(\.member.isReady)
     cluster = Self.destinations(ready.isEmpty ? candidates : Self.hinted(ready, zone: zone))
     local = Self.destinations(readyOnNode.isEmpty ? onNode : readyOnNode)
-    serving = port.transport == .udp ? Self.destinations(candidates) : []
+    serving = Self.destinations(candidates)
     hairpinAddresses = Set(candidates.filter { $0.member.location != .otherNode }.map(\.member.address))
       .sorted()
   }
