@@ -105,6 +105,7 @@ def kubelet(kube):
 def node(api, name, address, port, type="InternalIP"):
     api.create("/api/v1/nodes", name, status={
         "addresses": [{"type": type, "address": address}],
+        "declaredFeatures": ["ExtendWebSocketsToKubelet"],
         "daemonEndpoints": {"kubeletEndpoint": {"Port": port}}})
 
 
