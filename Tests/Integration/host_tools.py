@@ -1,4 +1,6 @@
-"""Stand-ins for apt, ssh, sudo and systemctl on the hosts of namespace_hosts.py: `host_tools.py TOOL ARGUMENT...`.
+"""Stand-ins for apt, ssh, sudo and systemctl on the hosts of namespace_hosts.py.
+
+Usage: host_tools.py TOOL ARGUMENT...
 
 systemctl starts the real units of packaging/systemd with their user, environment files and command line. It
 applies neither their sandbox nor their restart policy.
@@ -76,7 +78,8 @@ def apt(verb: str, *packages: str) -> None:
     for package in packages:
         if package.endswith(".deb"):
             shutil.copytree(PACKAGING / "etc", "/etc/tern", dirs_exist_ok=True)
-            script = "id tern || useradd --system --no-log-init tern; install -d -o tern -g tern -m 700 /var/lib/tern"
+            script = "id tern || useradd --system --no-log-init tern; "
+            script += "install -d -o tern -g tern -m 700 /var/lib/tern"
             subprocess.run(script, shell=True, check=True, capture_output=True)
         else:
             assert shutil.which(PACKAGES[package]), f"install {package} on this machine"

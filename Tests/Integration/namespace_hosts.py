@@ -32,7 +32,8 @@ for program in tern kubectl; do
   touch /run/bin/$program && mount --bind "$(readlink -f ../$program)" /run/bin/$program
 done
 for tool in apt ssh sudo systemctl; do
-  printf '#!/bin/sh\\nexec "$PYTHON" "$HOST_TOOLS" %s "$@"\\n' $tool >/run/bin/$tool && chmod +x /run/bin/$tool
+  printf '#!/bin/sh\\nexec "$PYTHON" "$HOST_TOOLS" %s "$@"\\n' $tool >/run/bin/$tool
+  chmod +x /run/bin/$tool
 done
 mount -t overlay -o lowerdir=/etc,upperdir=/run/etc/upper,workdir=/run/etc/work overlay /etc
 [ -d /usr/lib/cni ] || mount -t overlay -o "lowerdir=$UNPACKED/lib:/usr/lib" overlay /usr/lib

@@ -3,8 +3,8 @@
     outside ---- node ---- bridge ---- pods a and b
     172.30.0.2   172.30.0.1            10.244.1.2 and 10.244.1.3
 
-`outside` is a client beyond the cluster, and also holds the endpoint `remote`, which stands for another node's pod.
-The API server listens on the node's loopback interface.
+`outside` is a client beyond the cluster, and also holds the endpoint `remote`, which stands for another
+node's pod. The API server listens on the node's loopback interface.
 """
 
 import contextlib
@@ -100,7 +100,7 @@ class Namespace:
         return connection
 
     def ask(self, address, port=80, protocol="TCP", source=None, timeout=5):
-        """The endpoint that answers a new connection and the client that it sees, or REFUSED or SILENT and None."""
+        """Who answers a new connection and which client it sees, or REFUSED or SILENT and None."""
         try:
             with self.connect(address, port, protocol, source, timeout) as connection:
                 return exchange(connection)

@@ -37,8 +37,8 @@ KUBERNETES_BIN = Path(os.environ.get("KUBERNETES_BIN", TOOLS / "kubernetes/bin")
 UPSTREAM_NODE = Path(__file__).with_name("upstream-node.sh").read_text()
 LIBC = ctypes.CDLL(None, use_errno=True)
 
-# Process 1 of the host. It reaps orphans, and when the test has ended in any way it stops the cluster, because
-# cgroups outlive namespaces.
+# Process 1 of the host. It reaps orphans, and when the test has ended in any way it stops the cluster,
+# because cgroups outlive namespaces.
 HOST_INIT = """
 import signal, subprocess, sys
 subprocess.run("ip link set lo up && mount --bind /dev/null /etc/resolv.conf", shell=True, check=True)
@@ -163,7 +163,8 @@ class RealCluster:
         )
         replicas = json.dumps([f"127.0.0.1:{16443 + index}" for index in range(self.api_servers)])
         (self.directory / "cluster.conf").write_text(
-            f'cluster = "test"\ndata-dir = "data"\n{RELAXED_TIMING}\nlimits.log-segment-bytes = "4MiB"\n{members}'
+            f'cluster = "test"\ndata-dir = "data"\n{RELAXED_TIMING}\n'
+            f'limits.log-segment-bytes = "4MiB"\n{members}'
             f'[kubernetes]\naddress = "127.0.0.1:6443"\nreplicas = {replicas}\n'
             f'[nodes]\ncount = {self.count}\nruntime = "containerd"\n{self.settings}\n'
         )
@@ -255,7 +256,7 @@ class RealCluster:
         return self.output(self.binary, *arguments)
 
     def kill(self, *servers: str, signal: str = "KILL") -> None:
-        """Signals servers of `tern up`, such as a, apiserver-1 or node-1. For a node, KILL is a power loss."""
+        """Signals servers of `tern up`, such as a or node-1. For a node, KILL is a power loss."""
         processes = [(self.data / name / "tern.pid").read_text().strip() for name in servers]
         self.output("sh", "-c", f"kill -{signal} {' '.join(processes)}")
 
@@ -282,7 +283,7 @@ class RealCluster:
         return self.kubectl("apply", "--validate=false", "-f", "-", input=manifest)
 
     def api(self, method: str, path: str, body: object = None) -> tuple[int, Any]:
-        """Status and body of a request as the administrator. Much cheaper than kubectl. PATCH is a merge patch."""
+        """Status and body of a request as the administrator, without kubectl. PATCH is a merge patch."""
         connection = http.client.HTTPSConnection(
             "127.0.0.1", 6443, timeout=30, context=administrator(self.credentials)
         )

@@ -36,10 +36,11 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
         # The server that the nodes were told first is gone, and they restart without a token.
         hosts.run(
             ["master-1"],
-            'tern token list --output json | grep -o \'"id" : ".*"\' | cut -d\'"\' -f4 | xargs tern token delete',
+            'tern token list --output json | grep -o \'"id" : ".*"\' | cut -d\'"\' -f4'
+            " | xargs tern token delete",
         )
-        units = "tern-apiserver tern-scheduler tern-controller-manager tern-cloud-controller-manager tern-master@master-1"
-        hosts.run(["master-1"], f"systemctl stop {units}")
+        units = "tern-apiserver tern-scheduler tern-controller-manager tern-cloud-controller-manager"
+        hosts.run(["master-1"], f"systemctl stop {units} tern-master@master-1")
         hosts.run(list(NODES), "systemctl restart tern-node")
         script = """
             export KUBECONFIG=/var/lib/tern/kubernetes/admin.conf

@@ -153,7 +153,9 @@ def test_exec_has_a_terminal_that_follows_the_window(cluster, transport):
     terminal, device = pty.openpty()
     termios.tcsetwinsize(terminal, (30, 100))
     script = """
-        for size in "30 100" "40 120"; do until [ "$(stty size)" = "$size" ]; do sleep 0.05; done; echo $size; done
+        for size in "30 100" "40 120"; do
+          until [ "$(stty size)" = "$size" ]; do sleep 0.05; done; echo $size
+        done
         read code; exit $code"""
     with streaming(
         cluster,

@@ -1,7 +1,7 @@
 """`tern node-network`, `tern dns` and `tern cloud-controller-manager`, with real packets.
 
-The tests have a network namespace without a way out. Its bridge joins two nodes, each with one pod. The tests stand
-in for the kubelets, and there is no proxy.
+The tests have a network namespace without a way out. Its bridge joins two nodes, each with one pod. The
+tests stand in for the kubelets, and there is no proxy.
 """
 
 import contextlib

@@ -169,7 +169,7 @@ def test_a_udp_flow_leaves_an_endpoint_that_is_gone(net):
         net.set_endpoints("flow", "host")
         for flow in (inner, outer):
             flow.settimeout(BRIEFLY)
-            net.until(lambda: exchange(flow)[0] == "host", "the flow moves")
+            net.until(lambda flow=flow: exchange(flow)[0] == "host", "the flow moves")
 
 
 @systems("nftables")

@@ -136,7 +136,8 @@ def test_our_nodes_work_on_kube_apiserver():
             --service-account-key-file={keys}/sa.key --service-account-signing-key-file={keys}/sa.key
             --service-account-issuer=https://kubernetes.default.svc.cluster.local
             --kubelet-client-certificate={keys}/apiserver-kubelet-client.crt
-            --kubelet-client-key={keys}/apiserver-kubelet-client.key --kubelet-certificate-authority={keys}/ca.crt
+            --kubelet-client-key={keys}/apiserver-kubelet-client.key
+            --kubelet-certificate-authority={keys}/ca.crt
             --kubelet-preferred-address-types=InternalIP
         """
         cluster.kill("apiserver-1")

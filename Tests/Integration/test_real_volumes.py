@@ -27,7 +27,8 @@ spec:
     volumeMounts: [
       {{name: config, mountPath: /config}}, {{name: keys, mountPath: /config/keys}},
       {{name: config, mountPath: /first, subPath: a}}, {{name: self, mountPath: /self}},
-      {{name: scratch, mountPath: /scratch}}, {{name: scratch, mountPath: /own, subPathExpr: "logs/$(POD)"}}]}}
+      {{name: scratch, mountPath: /scratch}},
+      {{name: scratch, mountPath: /own, subPathExpr: "logs/$(POD)"}}]}}
   volumes:
   - {{name: config, configMap: {{name: config}}}}
   - {{name: keys, secret: {{secretName: keys, defaultMode: 256}}}}

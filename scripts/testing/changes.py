@@ -28,7 +28,7 @@ SUBJECTS = {
     "test_guarded_writes.py": f"{SERVER} APIServer/Admission APIServer/KubeAccess",
     "test_helm.py": "APIServer/KubeDiscovery Kubernetes/KubePatch",
     "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
-    "test_joining.py": f"{SERVER} APIServer/KubeAccess APIServer/ResourceMetrics Kubernetes/* Node/* Tools/JoinTokens",
+    "test_joining.py": "APIServer/* Kubernetes/* Node/* Tools/JoinTokens",
     "test_kill.py": "Store/Raft Store/WriteAheadLog Store/Keyspace Store/LMDB Store/Member",
     "test_kubectl.py": "APIServer/KubeDiscovery APIServer/Printers Controllers/*",
     "test_kubelet_api.py": "Node/* Network/* Kubernetes/RemoteCommand APIServer/Forwarding",

@@ -73,7 +73,7 @@ def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
 def integration_tests(
     arguments: Sequence[str], markers: str, is_filtered: bool
 ) -> tuple[Stage, Stage, Stage]:
-    """The tests that may run beside each other, those with containers, and those with the 100 ms election timeout."""
+    """The tests that may run beside each other, those with containers, and those marked `failover`."""
     # By file, because the tests of a file share a cluster and some depend on their order.
     parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)), 4)), "--dist", "loadfile"]
     relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and not real_nodes and ({markers})"]
