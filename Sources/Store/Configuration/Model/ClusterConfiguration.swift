@@ -1,11 +1,12 @@
 /// What `cluster.conf` says, validated. One file serves every member of the cluster.
 ///
 /// Invariants, checked by `ClusterConfiguration.read`, the only gateway from outside:
-/// - there is an odd number of members, at least one, with distinct names and IDs;
+/// - there is at least one member, and names and IDs are distinct;
 /// - no two members (nor two roles of one member) share an address;
 /// - `electionTimeout` is at least five heartbeats, and every limit is within its range.
 package struct ClusterConfiguration: Hashable, Sendable {
-  /// Names the cluster; members of clusters with different names refuse to talk to each other.
+  /// Names the cluster; members of clusters with different names refuse to talk to each other. This is
+  /// etcd's cluster token.
   package var name: String
   /// In the file's order.
   package var members: [MemberConfiguration]
@@ -24,6 +25,21 @@ package struct ClusterConfiguration: Hashable, Sendable {
   package var nodes: NodeConfiguration?
   /// nil: no snapshots are scheduled.
   package var snapshots: SnapshotConfiguration?
+  /// Paths may hold a placeholder for the member's name: see `TLSConfiguration.resolved(for:)`.
+  package var tls = TLSConfiguration()
+  package var auth = AuthConfiguration()
+  /// The size of the keyspace at which writes are refused with NOSPACE; nil for no quota.
+  package var quotaBytes: Int?
+  package var autoCompaction: AutoCompaction?
+  /// How often an idle watch that asked for progress notifications gets one; nil for the server's default.
+  package var progressNotifyInterval: Duration?
+  /// How often members compare their hashes; nil for the monitor's default.
+  package var hashCheckInterval: Duration?
+  /// Whether a change of membership that would lose the quorum is refused.
+  package var checksReconfigurationStrictly = true
+  /// Whether `name` and `members` count only for an empty data directory, as etcd's `--initial-*` flags do.
+  /// Then the cluster ID, the member ID and the members in the data directory win, whatever is said here.
+  package var isOnlyInitial = false
 
   package init(
     name: String, members: [MemberConfiguration], dataDirectory: String = "data", timing: Timing = Timing(),
@@ -42,6 +58,9 @@ package struct ClusterConfiguration: Hashable, Sendable {
     self.kubernetes = kubernetes
     self.snapshots = snapshots
   }
+
+  /// The voters with which the cluster is founded.
+  package var founders: [MemberConfiguration] { members.filter { $0.initialClusterState == .new } }
 
   /// So many members are a majority.
   package var quorum: Int { members.count / 2 + 1 }

@@ -8,9 +8,9 @@ extension TableReader {
       name: name("name", &findings) ?? "",
       client: address("client", &findings) ?? placeholder,
       peer: address("peer", &findings) ?? placeholder,
-      metrics: address("metrics", &findings) ?? placeholder)
-    member.advertisedClient = address("advertise-client", isRequired: false, &findings)
-    member.advertisedPeer = address("advertise-peer", isRequired: false, &findings)
+      metrics: address("metrics", &findings) ?? placeholder,
+      advertisedClient: address("advertise-client", isRequired: false, &findings),
+      advertisedPeer: address("advertise-peer", isRequired: false, &findings))
     member.priority = integer("priority", within: 0...100, &findings) ?? 0
     member.dataDirectory = directory("data-dir", &findings)
     reportUnknownKeys(&findings)
