@@ -29,7 +29,7 @@ package enum Quarantine {
       if case .corrupt = error { true } else { false }
     case let error as KeyspaceError:
       if case .corrupt = error { true } else { false }
-    case is CorruptFile, is LostData, is LostEntries, is RecordedCorruption: true
+    case is CorruptFile, is LostData, is LostEntries, is RecordedCorruption, is Divergence: true
     default: false
     }
   }

@@ -1,0 +1,56 @@
+import HTTP2
+import Keyspace
+import Member
+import NIOCore
+import Synchronization
+
+/// The limit on the size of a member's keyspace file. Each member checks its own file before it proposes.
+final class Quota: Sendable {
+  /// Measuring takes system calls, so requests within this time share a measurement.
+  private static let measurementLifetime = TimeAmount.milliseconds(10)
+
+  /// Nil if there is no limit.
+  let bytes: Int?
+  private let size = Atomic(0)
+  private let measurementExpiry = Atomic<UInt64>(0)
+
+  init(bytes: Int?) {
+    self.bytes = bytes
+  }
+
+  /// Returns whether `command` may be proposed. If not, it raises NOSPACE and fails the call.
+  func admit(_ command: Command, for call: UnaryCall) -> Bool {
+    guard let bytes else { return true }
+    let cost = Self.cost(of: command)
+    guard cost > 0 else { return true }
+    let now = call.eventLoop.now
+    let isFresh = now.uptimeNanoseconds < measurementExpiry.load(ordering: .relaxed)
+    if isFresh, size.load(ordering: .relaxed) + cost < bytes { return true }
+    measurementExpiry.store((now + Self.measurementLifetime).uptimeNanoseconds, ordering: .relaxed)
+    // A store that cannot be measured fails the command itself, with the real cause.
+    guard let measured = try? call.context.keyspace.store.sizes().file else { return true }
+    size.store(measured, ordering: .relaxed)
+    if measured + cost < bytes { return true }
+    call.fail(GRPCStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded"))
+    return false
+  }
+
+  /// Estimates by how many bytes a command can grow the file.
+  private static func cost(of command: Command) -> Int {
+    switch command {
+    case .put(let put): cost(of: .put(put) as TxnRequest.Operation)
+    case .txn(let txn): cost(of: .txn(txn) as TxnRequest.Operation)
+    case .leaseGrant: 64
+    default: 0
+    }
+  }
+
+  private static func cost(of operation: TxnRequest.Operation) -> Int {
+    switch operation {
+    case .put(let put): 256 + put.key.count + put.value.count
+    case .txn(let txn):
+      max(txn.success.reduce(0) { $0 + cost(of: $1) }, txn.failure.reduce(0) { $0 + cost(of: $1) })
+    case .range, .delete: 0
+    }
+  }
+}
