@@ -44,6 +44,18 @@ public enum PlantedBug: String, CaseIterable, Sendable {
   case readsLocally = "reads-locally"
   case trustsNewDirectory = "trusts-new-directory"
   case snapshotSkipsCheckpoint = "snapshot-skips-checkpoint"
+  // Membership.
+  case removalIgnoresQuorum = "removal-ignores-quorum"
+  case rejoinsUnderVotedID = "rejoins-under-voted-id"
+  case learnerCountsInQuorum = "learner-counts-in-quorum"
+  case levelRaisedEarly = "level-raised-early"
+  // Authentication.
+  case nestedTxnSkipsPermission = "nested-txn-skips-permission"
+  case previousSkipsPermission = "previous-skips-permission"
+  case readSkipsPermission = "read-skips-permission"
+  case authorizesBeforeConfirm = "authorizes-before-confirm"
+  case watchOutlivesRevocation = "watch-outlives-revocation"
+  case checkpointForgetsAuth = "checkpoint-forgets-auth"
 }
 
 public enum Planted {
