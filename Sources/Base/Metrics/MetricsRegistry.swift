@@ -44,6 +44,22 @@ package final class MetricsRegistry: Sendable {
       })
   }
 
+  /// A histogram of several series; `read` gives labels (without braces) and their histograms.
+  package func register(
+    _ name: String, _ help: String,
+    histograms read: @escaping @Sendable () -> [(labels: String, histogram: Histogram)]
+  ) {
+    add(
+      Family(name: name, help: help, kind: .histogram) { text in
+        for series in read() { series.histogram.write(name, labels: series.labels, into: &text) }
+      })
+  }
+
+  /// Drops all metrics, and with them what their closures keep alive.
+  package func removeAll() {
+    families.withLock { $0 = [] }
+  }
+
   private func add(_ family: Family) {
     families.withLock { $0.append(family) }
   }

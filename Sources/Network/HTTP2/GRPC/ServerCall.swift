@@ -51,10 +51,16 @@ package protocol CallRouter: Sendable {
   func handler(for call: any ServerCall) -> (any CallHandler)?
   /// Whether a service is known, to say of a path without a handler what of it is unknown.
   func serves(_ service: String) -> Bool
+  /// Takes a request that is not gRPC. If it returns nil without responding, the request is for a page.
+  func handler(for exchange: any PlainExchange) -> (any CallHandler)?
+  /// Where the server counts its clients' bytes.
+  var traffic: ClientTraffic? { get }
 }
 
 extension CallRouter {
   package func serves(_ service: String) -> Bool { false }
+  package func handler(for exchange: any PlainExchange) -> (any CallHandler)? { nil }
+  package var traffic: ClientTraffic? { nil }
 }
 
 /// A gRPC status (https://grpc.github.io/grpc/core/md_doc_statuscodes.html).

@@ -1,6 +1,6 @@
 package import NIOCore
 
-/// The head of an HTTP/1.1 request without a body.
+/// The head of a request that is not gRPC.
 package struct PlainRequest: Hashable, Sendable {
   package var method: String
   /// Without the query.
@@ -14,6 +14,13 @@ package struct PlainRequest: Hashable, Sendable {
     self.path = path
     self.query = query
     self.headers = headers
+  }
+
+  init(method: String, target: String, headers: Headers) {
+    let parts = target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
+    self.init(
+      method: method, path: String(parts[0]), query: parts.count > 1 ? String(parts[1]) : nil,
+      headers: headers)
   }
 }
 

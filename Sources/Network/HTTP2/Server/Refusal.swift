@@ -8,7 +8,6 @@ extension ServerConnection {
 
   static func refusal(of head: MessageHead) -> Refusal? {
     guard head.method == "POST" else { return .http(405) }
-    guard head.isGRPC else { return .http(415) }
     if case .failure(let error) = head.timeout {
       return .grpc(GRPCStatus(.internalError, "malformed \(error.reason)"))
     }

@@ -1,6 +1,7 @@
 internal import DequeModule
 internal import NIOCore
 internal import Sockets
+internal import Synchronization
 
 #if canImport(Glibc)
   internal import Glibc
@@ -18,6 +19,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   private let router: any CallRouter
   private let plainHTTP: PlainHTTPResponder?
   private let slot: ConnectionSlot?
+  private let traffic: ClientTraffic?
 
   var http2: HTTP2Connection<ServerStream>
   private var context: ChannelHandlerContext?
@@ -49,6 +51,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     self.limits = limits
     self.plainHTTP = plainHTTP
     self.slot = slot
+    traffic = router.traffic
     let now = NIODeadline.now()
     lastHeard = now
     inflater = MessageInflater(
@@ -82,6 +85,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     lastHeard = NIODeadline.now()
     guard !isClosing else { return }
     var input = unwrapInboundIn(data)
+    traffic?.received.wrappingAdd(input.readableBytes, ordering: .relaxed)
     isReading = true
     if var earlier = unread.take() {
       earlier.writeBuffer(&input)
@@ -168,7 +172,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
       case .notHTTP2:
         isClosing = true
         timer?.cancel()
-        if let context { PlainHTTPHandler(responder: plainHTTP, slot: slot).replace(context, input: input) }
+        let handler = PlainHTTPHandler(responder: plainHTTP, router: router, slot: slot)
+        if let context { handler.replace(context, input: input) }
         return
       case .failed(let error):
         fail(error)
@@ -179,12 +184,13 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   private func begin(_ slot: Int, _ id: StreamID, _ head: MessageHead, endStream: Bool) {
     var deadline: NIODeadline?
-    if case .success(let timeout) = head.timeout { deadline = lastHeard + timeout }
+    if head.isGRPC, case .success(let timeout) = head.timeout { deadline = lastHeard + timeout }
     let call = ServerStream(
       connection: self, slot: slot, id: id, head: head, deadline: deadline,
       maxMessageBytes: limits.maxMessageBytes)
     http2.attach(call, to: slot)
     if hasReceivedMessage { self.slot?.markBusy() }
+    guard head.isGRPC else { return beginPlain(call, endStream: endStream) }
     if let refusal = Self.refusal(of: head) {
       refuse(call, refusal)
       return
@@ -197,6 +203,19 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     }
     if let deadline, !call.isEnded { setTimer(deadline) }
     if endStream { receiveEnd(of: call) }
+  }
+
+  private func beginPlain(_ call: ServerStream, endStream: Bool) {
+    let exchange = HTTP2Exchange(call)
+    guard call.path.utf8.first == UInt8(ascii: "/") else { return refuse(call, .http(400)) }
+    guard http2.queuedBytes <= limits.connectionOutboundBytes else { return refuse(call, .http(503)) }
+    hasReceivedMessage = true
+    slot?.markBusy()
+    let handler = router.handler(for: exchange)
+    guard !call.isEnded else { return }
+    guard let handler else { return exchange.servePage(from: plainHTTP, hasBody: !endStream) }
+    call.handler = handler
+    if endStream { handler.receivedEnd() }
   }
 
   private func start(_ call: ServerStream) {
@@ -217,6 +236,11 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   private func receive(_ bytes: ByteBuffer, on call: ServerStream, endStream: Bool) {
     guard !call.isEnded else { return }
+    guard call.head.isGRPC else {
+      call.handler?.received(bytes)
+      if endStream { receiveEnd(of: call) }
+      return
+    }
     call.reader.append(bytes)
     partialMessageBytes += bytes.readableBytes
     do throws(GRPCStatus) {
@@ -314,7 +338,20 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     scheduleFlush()
   }
 
+  /// Frames a part of a response that is not gRPC.
+  func sendPlain(
+    on call: ServerStream, finishing: Bool = false, _ frame: (inout HTTP2Connection<ServerStream>) -> Void
+  ) {
+    guard !call.isEnded else { return }
+    if finishing { _ = endCall(call) }
+    frame(&http2)
+    scheduleFlush()
+  }
+
   func finish(_ status: GRPCStatus, on call: ServerStream) {
+    guard call.head.isGRPC else {
+      return sendPlain(on: call, finishing: true) { $0.reset(call.slot, .cancel) }
+    }
     _ = endCall(call)
     http2.sendEnd(call.slot, .trailers(ResponseTemplates.trailers(status, withHead: !call.hasSentHead)))
     scheduleFlush()
@@ -346,6 +383,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     while http2.outbound.readableBytes > 0 {
       // The channel may tell of its writability within the write, and then more is framed.
       var frames = http2.takeOutbound()
+      traffic?.sent.wrappingAdd(frames.readableBytes, ordering: .relaxed)
       context.writeAndFlush(wrapOutboundOut(frames), promise: nil)
       http2.recycle(&frames)
       http2.pump()

@@ -20,9 +20,10 @@ struct PlainHTTPHandlerTests {
     let channel = try channel()
     for bytes in reads { channel.pipeline.fireChannelRead(ByteBuffer(bytes: bytes)) }
     channel.embeddedEventLoop.run()
-    let response = try channel.readOutbound(as: ByteBuffer.self)
+    var response = ""
+    while let bytes = try channel.readOutbound(as: ByteBuffer.self) { response += String(buffer: bytes) }
     _ = try channel.finish(acceptAlreadyClosed: true)
-    return response.map { String(buffer: $0) } ?? ""
+    return response
   }
 
   @Test func `a GET is read byte by byte, with its raw query`() throws {
@@ -38,7 +39,7 @@ struct PlainHTTPHandlerTests {
     ("POST / HTTP/1.1\r\n\r\n", 405),
     ("GET / HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 413),
     ("GET / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", 413),
-    ("GET / HTTP/1.1\r\nTransfer-Encoding: gzip\r\n\r\n", 413),
+    ("GET / HTTP/1.1\r\nTransfer-Encoding: gzip\r\n\r\n", 501),
     ("GET / HTTP/2.0\r\n\r\n", 400),
     ("GET  / HTTP/1.1\r\n\r\n", 400),
     ("GET * HTTP/1.1\r\n\r\n", 400),
