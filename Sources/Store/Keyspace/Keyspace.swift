@@ -16,6 +16,10 @@ package final class Keyspace: Sendable {
 
   /// Where the last applied batch left the keyspace.
   package var position: StorePosition { store.position }
+  /// The system state after the last applied batch. Within `store.read` it matches what the reader sees.
+  package var system: SystemState { store.system }
+  /// Equals `system.auth.isEnabled`, and takes no lock.
+  package var isAuthEnabled: Bool { store.isAuthEnabled }
 
   /// Applies committed entries in order, with their index and term in the same write as their data. Throws
   /// only when this member is damaged and must stop. The events carry the versions before when
@@ -24,7 +28,10 @@ package final class Keyspace: Sendable {
     _ entries: [CommittedEntry], collectsPrevious: Bool = true
   ) throws(KeyspaceError) -> AppliedBatch {
     try store.write { (writer) throws(KeyspaceError) in
-      try Apply.apply(entries, to: &writer, collectsPrevious: collectsPrevious)
+      let batch = try Apply.apply(
+        entries, to: &writer, system: writer.system, collectsPrevious: collectsPrevious)
+      if let system = batch.system { writer.setSystem(system) }
+      return batch
     }
   }
 

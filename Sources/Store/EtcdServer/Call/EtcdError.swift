@@ -67,7 +67,14 @@ extension GRPCStatus {
     case .duplicateKey: self = EtcdError.duplicateKey
     case .tooManyOperations: self = EtcdError.tooManyOperations
     case .responseTooLarge: self = EtcdError.responseTooLarge
-    case .corrupt, .unreadable: self = EtcdError.corrupt
+    case .corrupt, .unreadable, .corruptAlarm: self = EtcdError.corrupt
+    case .auth(let error): self.init(.permissionDenied, "etcdserver: \(error)")
+    case .members(let error): self.init(.failedPrecondition, "etcdserver: \(error)")
+    case .noSpace: self.init(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
+    case .tooManyAlarms: self.init(.resourceExhausted, "etcdserver: too many alarms; disarm some first")
+    case .levelTooLow: self.init(.failedPrecondition, "etcdserver: not capable")
+    case .levelInUse(let part):
+      self.init(.failedPrecondition, "etcdserver: the previous release cannot hold this cluster's \(part)")
     }
   }
 

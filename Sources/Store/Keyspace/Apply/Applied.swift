@@ -5,6 +5,10 @@ package struct Applied: Sendable {
   package var events: RevisionEvents?
   /// What it did to leases, for the leader's `LeaseClock`.
   package var leaseChanges: [LeaseChange]
+  /// The new system state, or nil if the command did not change it.
+  package var system: SystemState? {
+    if case .success(.system(let state, changed: true)) = result { state } else { nil }
+  }
   /// What the events' versions before take.
   package var previousBytes = 0
 

@@ -34,18 +34,23 @@ package struct AppliedBatch: Sendable {
   package var leaseChanges: [LeaseChange] = []
   /// Where the batch left the keyspace.
   package var position: StorePosition
+  /// The system state at `position`, or nil if no entry of the batch changed it.
+  package var system: SystemState?
 }
 
 extension Apply {
   /// Applies committed entries and moves the writer's applied index and term with the data they are about
   /// (AppliedIndexAtomic). Throws `corrupt` when an entry does not decode: only `CommandCodec` writes
-  /// entries, so the log is damaged or newer than this build, and the member must stop.
+  /// entries, so the log is damaged or newer than this build, and the member must stop. `system` is the
+  /// state before the batch, and the caller stores the batch's new one in the same write.
   package static func apply(
-    _ entries: [CommittedEntry], to writer: inout some VersionWriting, collectsPrevious: Bool
+    _ entries: [CommittedEntry], to writer: inout some VersionWriting, system: SystemState = SystemState(),
+    collectsPrevious: Bool
   ) throws(KeyspaceError) -> AppliedBatch {
     var batch = AppliedBatch(position: writer.position)
     batch.outcomes.reserveCapacity(entries.count)
     var previousBytes = 0
+    var system = system
     for entry in entries {
       precondition(
         entry.index == writer.position.appliedIndex &+ 1,
@@ -54,17 +59,23 @@ extension Apply {
         without gaps
         """)
       var result: Result<CommandResult, KeyspaceError>?
+      var position = writer.position
       if entry.start < entry.payload.count {
         let command = try CommandCodec.decode(entry.payload, from: entry.start)
         let applied = try apply(
-          command, to: &writer,
+          command, to: &writer, system: system,
           collectsPrevious: collectsPrevious && previousBytes < WriteRun.maxPreviousBytes)
         previousBytes += applied.previousBytes
         result = applied.result
         if let events = applied.events { batch.changes.append(events) }
         batch.leaseChanges.append(contentsOf: applied.leaseChanges)
+        position = writer.position
+        if let changed = applied.system {
+          system = changed
+          batch.system = changed
+          position.rollingHash = RollingHash.continued(position.rollingHash, system: changed)
+        }
       }
-      var position = writer.position
       position.appliedIndex = entry.index
       position.appliedTerm = entry.term
       position.rollingHash = RollingHash.continued(

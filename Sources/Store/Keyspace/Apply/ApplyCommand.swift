@@ -1,3 +1,4 @@
+internal import Auth
 internal import PlantedBugs
 
 /// Commands as etcd applies them. A command is all or nothing: everything that can refuse it is checked
@@ -9,12 +10,15 @@ package enum Apply {
 
   /// Applies `command` and moves the writer's revision if it changed a key. A refusal is part of `Applied`
   /// and the same on every member; only damage of this member's store is thrown. With `collectsPrevious` the
-  /// events carry the versions before, up to `WriteRun.maxPreviousBytes`.
+  /// events carry the versions before, up to `WriteRun.maxPreviousBytes`. The default `system`
+  /// restricts nothing.
   package static func apply(
-    _ command: Command, to writer: inout some VersionWriting, collectsPrevious: Bool
+    _ command: Command, to writer: inout some VersionWriting, system: SystemState = SystemState(),
+    collectsPrevious: Bool
   ) throws(KeyspaceError) -> Applied {
     do throws(KeyspaceError) {
-      return try perform(command, on: &writer, collectsPrevious: collectsPrevious)
+      try system.admit(command, in: writer)
+      return try perform(command, by: .anonymous, on: &writer, system, collectsPrevious: collectsPrevious)
     } catch {
       switch error {
       case .corrupt, .unreadable: throw error
@@ -24,7 +28,8 @@ package enum Apply {
   }
 
   private static func perform<Writer: VersionWriting>(
-    _ command: Command, on writer: inout Writer, collectsPrevious: Bool
+    _ command: Command, by caller: Caller, on writer: inout Writer, _ system: SystemState,
+    collectsPrevious: Bool
   ) throws(KeyspaceError) -> Applied {
     switch command {
     case .put(let put):
@@ -52,7 +57,26 @@ package enum Apply {
       return try revoke(id, in: &writer, collectsPrevious)
     case .leaseCheckpoint(let leases):
       return try checkpoint(leases, in: &writer)
+    case .auth(let command):
+      return try changing(system) { (system) throws(KeyspaceError) in try system.apply(command, by: caller) }
+    case .alarm(let action, let alarm):
+      return try changing(system) { (system) throws(KeyspaceError) in try system.apply(action, to: alarm) }
+    case .members(let change):
+      return try changing(system) { (system) throws(KeyspaceError) in try system.apply(change) }
+    case .setLevel(let level):
+      return try changing(system) { (system) throws(KeyspaceError) in try system.setLevel(level) }
+    case .asUser(let caller, let command):
+      return try perform(command, by: caller, on: &writer, system, collectsPrevious: collectsPrevious)
     }
+  }
+
+  /// Changes a copy, so that a refusal leaves nothing behind.
+  private static func changing(
+    _ system: SystemState, _ change: (inout SystemState) throws(KeyspaceError) -> Void
+  ) throws(KeyspaceError) -> Applied {
+    var next = system
+    try change(&next)
+    return Applied(result: .success(.system(next, changed: next != system)))
   }
 
   /// A plain put looks for its lease first; one in a transaction for its key (`TxnBranch`), as in etcd.

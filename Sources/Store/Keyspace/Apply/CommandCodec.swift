@@ -1,46 +1,69 @@
+internal import Auth
 internal import Bytes
+internal import MemberTable
 
 /// `Command` as the replicated log holds it: one byte of format version, one of kind, then the fields in the
 /// order of their declaration. The same command always gives the same bytes, on every member and build; a
-/// change of the format needs a new version byte, and old ones stay readable.
+/// change of the format needs a new version byte, and old ones stay readable. Each kind keeps the format that
+/// introduced it, so the previous release can read every command of level `.v1`.
 package enum CommandCodec {
-  static let format: UInt8 = 1
   /// How deep transactions may stand within one another; more than a protobuf message can nest.
   package static let maxDepth = 64
 
   /// Throws `tooManyOperations` for transactions nested deeper than `maxDepth`.
   package static func encode(_ command: Command) throws(KeyspaceError) -> [UInt8] {
     var writer = ByteWriter(capacity: sizeHint(command))
-    writer.fixed(format)
+    try encode(command, to: &writer)
+    return writer.bytes
+  }
+
+  private static func encode(_ command: Command, to writer: inout ByteWriter) throws(KeyspaceError) {
     switch command {
     case .put(let put):
-      writer.fixed(Kind.put.rawValue)
+      writer.begin(.put)
       writer.put(put)
     case .delete(let delete):
-      writer.fixed(Kind.delete.rawValue)
+      writer.begin(.delete)
       writer.delete(delete)
     case .txn(let txn):
-      writer.fixed(Kind.txn.rawValue)
+      writer.begin(.txn)
       try writer.txn(txn, depth: 1)
     case .compact(let revision):
-      writer.fixed(Kind.compact.rawValue)
+      writer.begin(.compact)
       writer.signedVarint(revision)
     case .leaseGrant(let id, let ttl):
-      writer.fixed(Kind.leaseGrant.rawValue)
+      writer.begin(.leaseGrant)
       writer.fixed(id)
       writer.signedVarint(ttl)
     case .leaseRevoke(let id):
-      writer.fixed(Kind.leaseRevoke.rawValue)
+      writer.begin(.leaseRevoke)
       writer.fixed(id)
     case .leaseCheckpoint(let leases):
-      writer.fixed(Kind.leaseCheckpoint.rawValue)
+      writer.begin(.leaseCheckpoint)
       writer.varint(UInt64(leases.count))
       for lease in leases {
         writer.fixed(lease.id)
         writer.signedVarint(lease.seconds)
       }
+    case .auth(let command):
+      writer.begin(.auth)
+      command.encode(to: &writer)
+    case .alarm(let action, let alarm):
+      writer.begin(.alarm)
+      writer.fixed(action.rawValue)
+      alarm.encode(to: &writer)
+    case .members(let change):
+      writer.begin(.members)
+      change.write(to: &writer)
+    case .setLevel(let level):
+      writer.begin(.setLevel)
+      writer.fixed(level.rawValue)
+    case .asUser(let caller, let command):
+      if case .asUser = command { preconditionFailure("a command has two callers") }
+      writer.begin(.asUser)
+      caller.encode(to: &writer)
+      try encode(command, to: &writer)
     }
-    return writer.bytes
   }
 
   /// Throws `unreadable` for bytes that `encode` cannot have written; never traps. The log's checksums cover them, so
@@ -61,6 +84,7 @@ package enum CommandCodec {
     switch command {
     case .put(let put): 40 + put.key.count + put.value.count
     case .txn: 512
+    case .asUser(_, let command): 64 + sizeHint(command)
     default: 64
     }
   }
@@ -73,6 +97,13 @@ package enum CommandCodec {
     case leaseGrant = 5
     case leaseRevoke = 6
     case leaseCheckpoint = 7
+    case auth = 8
+    case alarm = 9
+    case members = 10
+    case setLevel = 11
+    case asUser = 12
+
+    var format: UInt8 { rawValue <= Kind.leaseCheckpoint.rawValue ? 1 : 2 }
   }
 
   enum OperationKind: UInt8 {
@@ -100,6 +131,11 @@ package enum CommandCodec {
 }
 
 extension ByteWriter {
+  fileprivate mutating func begin(_ kind: CommandCodec.Kind) {
+    fixed(kind.format)
+    fixed(kind.rawValue)
+  }
+
   fileprivate mutating func put(_ put: PutRequest) {
     var flags: UInt8 = 0
     if put.wantsPrevious { flags |= CommandCodec.PutFlag.wantsPrevious }

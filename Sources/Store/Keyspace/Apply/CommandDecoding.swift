@@ -1,11 +1,15 @@
+internal import Auth
 internal import Bytes
+internal import MemberTable
 
 extension ByteReader {
-  mutating func command() throws(ByteReaderError) -> Command {
+  mutating func command(hasCaller: Bool = false) throws(ByteReaderError) -> Command {
     let format = try fixed(UInt8.self)
-    guard format == CommandCodec.format else { throw .invalid("unknown command format \(format)") }
-    let kind = try fixed(UInt8.self)
-    switch CommandCodec.Kind(rawValue: kind) {
+    let number = try fixed(UInt8.self)
+    guard let kind = CommandCodec.Kind(rawValue: number), kind.format == format else {
+      throw .invalid("unknown command type \(number) in format \(format)")
+    }
+    switch kind {
     case .put: return .put(try put())
     case .delete: return .delete(try delete())
     case .txn: return .txn(try txn(depth: 1))
@@ -13,7 +17,13 @@ extension ByteReader {
     case .leaseGrant: return .leaseGrant(id: try fixed(), ttl: try signedVarint())
     case .leaseRevoke: return .leaseRevoke(id: try fixed())
     case .leaseCheckpoint: return .leaseCheckpoint(try leases())
-    case nil: throw .invalid("unknown command type \(kind)")
+    case .auth: return .auth(try AuthCommand(from: &self))
+    case .alarm: return .alarm(try enumeration("alarm action"), try Alarm(from: &self))
+    case .members: return .members(try MemberTableChange(from: &self))
+    case .setLevel: return .setLevel(try enumeration("feature level"))
+    case .asUser:
+      guard !hasCaller else { throw .invalid("a command has two callers") }
+      return .asUser(try Caller(from: &self), try command(hasCaller: true))
     }
   }
 

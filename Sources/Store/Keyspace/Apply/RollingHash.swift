@@ -16,6 +16,12 @@ enum RollingHash {
     return mix(sum ^ (accepted ? 1 : 2))
   }
 
+  /// Adds a changed system state. No entry that a member of level `.v1` can decode changes it, so the hash is
+  /// the same as the previous release's for as long as that can run.
+  static func continued(_ hash: UInt64, system: SystemState) -> UInt64 {
+    mix(hash ^ UInt64(CRC32C.sum(system.encoded)))
+  }
+
   /// A bijection of 64 bits in which each bit of the input moves about half of the output's: two rounds of
   /// multiplying by an odd number and folding the upper half down.
   private static func mix(_ value: UInt64) -> UInt64 {

@@ -1,3 +1,6 @@
+package import Auth
+package import MemberTable
+
 /// What the log replicates: every change of the keyspace, and nothing that a clock or a random number of one
 /// member's has a say in.
 package enum Command: Hashable, Sendable {
@@ -10,6 +13,26 @@ package enum Command: Hashable, Sendable {
   case leaseRevoke(id: LeaseID)
   /// Remaining seconds of leases as the leader sees them, so that a change of leader does not renew them.
   case leaseCheckpoint([LeaseRemaining])
+  indirect case auth(AuthCommand)
+  case alarm(Alarm.Action, Alarm)
+  indirect case members(MemberTableChange)
+  case setLevel(FeatureLevel)
+  /// A command with the caller whose permissions apply checks. The inner command is never wrapped itself.
+  indirect case asUser(Caller, Command)
+
+  /// The level below which apply refuses the command. `setLevel` applies at any level, but only members that
+  /// understand `.v2` can decode it.
+  package var requiredLevel: FeatureLevel {
+    switch self {
+    case .put, .delete, .txn, .compact, .leaseGrant, .leaseRevoke, .leaseCheckpoint, .setLevel: .v1
+    case .auth, .alarm, .members, .asUser: .v2
+    }
+  }
+
+  /// The command without its caller.
+  package var unwrapped: Command {
+    if case .asUser(_, let command) = self { command } else { self }
+  }
 }
 
 package struct LeaseRemaining: Hashable, Sendable {
@@ -30,6 +53,9 @@ package enum CommandResult: Hashable, Sendable {
   case leaseGrant(id: LeaseID, ttl: Int64)
   case leaseRevoke
   case leaseCheckpoint
+  /// The result of `auth`, `alarm`, `members` and `setLevel`: the state right after the command, and whether
+  /// the command changed it.
+  indirect case system(SystemState, changed: Bool)
 }
 
 package struct TxnResult: Hashable, Sendable {
@@ -67,6 +93,18 @@ package enum KeyspaceError: Error, Hashable, Sendable {
   case tooManyOperations
   /// The answer would take more than `RangeScan.maxResponseBytes`.
   case responseTooLarge
+  case auth(AuthError)
+  case members(MemberTableError)
+  /// A NOSPACE alarm is active, and the command could add data.
+  case noSpace
+  /// A CORRUPT alarm is active.
+  case corruptAlarm
+  /// `Alarm.maxCount` alarms are active already.
+  case tooManyAlarms
+  /// The command's `requiredLevel` is above the cluster's level.
+  case levelTooLow
+  /// The level cannot be lowered, because the lower one cannot hold this part of the state.
+  case levelInUse(SystemState.Part)
   /// Stored bytes fail their checksum or do not decode: this member must stop serving.
   case corrupt(String)
   /// The disk, or the operating system, refused to give what is stored, or it is another version's: this member

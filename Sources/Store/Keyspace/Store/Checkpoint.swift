@@ -24,6 +24,9 @@ extension VersionStore {
     let position = checkpoint.position
     var next = meta
     next.position = position
+    var system = checkpoint.system
+    if Planted.has(.checkpointForgetsAuth), system.level > .v1 { system.auth = storedSystem.auth }
+    next.level = system.level
     if Planted.has(.appliedIndexAhead), position.appliedIndex > 3 { next.position.appliedIndex += 1 }
     let tally = try writing { (transaction, databases) throws(LMDBError) in
       let tally = ContentTally(meta.content, scan: scan, defragmentation: defragmentation)
@@ -32,6 +35,7 @@ extension VersionStore {
       for (name, bytes) in checkpoint.blobs {
         try BlobRecord.write(name, bytes, transaction, databases, tally)
       }
+      if system != storedSystem { try SystemRecord.write(system, transaction, databases, tally) }
       next.content = tally.checksums
       try next.write(transaction, databases.meta)
       if let code = Failpoints.failure(at: .checkpointBeforeCommit) {
@@ -40,6 +44,7 @@ extension VersionStore {
       return tally
     }
     Failpoints.reach(.checkpointCommitted)
+    storedSystem = system
     thaw(next)
     scan = tally.scan
     begun = nil
@@ -51,8 +56,11 @@ extension VersionStore {
     lock.lockAlone()
     defer { lock.unlock() }
     precondition(core.frozen == nil, "a checkpoint started before the previous one finished")
-    if core.active.isEmpty, core.position == meta.position, blobs == nil { return }
-    begun = BegunCheckpoint(frozen: core.active, position: core.position, blobs: blobs?() ?? [:])
+    if core.active.isEmpty, core.position == meta.position, core.system == storedSystem, blobs == nil {
+      return
+    }
+    begun = BegunCheckpoint(
+      frozen: core.active, position: core.position, system: core.system, blobs: blobs?() ?? [:])
     core.frozen = core.active
     core.active = Generation()
     publish()
@@ -71,6 +79,7 @@ extension VersionStore {
 struct BegunCheckpoint {
   let frozen: Generation
   let position: StorePosition
+  let system: SystemState
   let blobs: [String: [UInt8]]
 }
 

@@ -90,6 +90,7 @@ extension VersionStore {
       scan = nil
       defragmentation = nil
       (core, meta) = try VersionStore.openCore(directory: directory, options: options)
+      storedSystem = core.system
       publish()
       Failpoints.reach(.installReopened)
       return position

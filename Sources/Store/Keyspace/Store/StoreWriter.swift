@@ -10,10 +10,13 @@ package struct StoreWriter: VersionWriting {
   }
 
   package private(set) var position: StorePosition
+  package private(set) var system: SystemState
+  private(set) var hasSetSystem = false
   private let below: StoreReader
   private let memory = Memory()
 
-  init(_ below: StoreReader) {
+  init(_ below: StoreReader, system: SystemState) {
+    self.system = system
     self.below = below
     position = below.position
   }
@@ -76,6 +79,12 @@ package struct StoreWriter: VersionWriting {
 
   package mutating func removeLease(_ id: LeaseID) throws(KeyspaceError) {
     below.active.remove(id)
+  }
+
+  package mutating func setSystem(_ system: SystemState) {
+    precondition(system.isValid, "the system state breaks its invariants")
+    self.system = system
+    hasSetSystem = true
   }
 
   package mutating func setPosition(_ position: StorePosition) {

@@ -1,3 +1,4 @@
+internal import Auth
 internal import LMDB
 internal import Synchronization
 
@@ -17,7 +18,7 @@ internal import Synchronization
 ///   wait for each other.
 ///
 /// `@unchecked Sendable`: `lock` guards `core` (changed while it is held alone), `maintenance` guards `meta`,
-/// `begun`, `scan`, `defragmentation`, `isFullForTrial` and `poison`; the rest is constant or guards itself.
+/// `storedSystem`, `begun`, `scan`, `defragmentation`, `isFullForTrial` and `poison`; the rest is constant or guards itself.
 package final class VersionStore: @unchecked Sendable {
   struct Core {
     var environment: Environment
@@ -26,6 +27,7 @@ package final class VersionStore: @unchecked Sendable {
     /// What a checkpoint is writing; never changed again.
     var frozen: Generation?
     var position: StorePosition
+    var system: SystemState
   }
 
   private struct Published {
@@ -34,6 +36,8 @@ package final class VersionStore: @unchecked Sendable {
     var activeBytes = 0
     var frozenBytes = 0
     var compactedBefore: Int64
+    var system: SystemState
+    var checkpointLevel: FeatureLevel
   }
 
   package let directory: String
@@ -44,6 +48,8 @@ package final class VersionStore: @unchecked Sendable {
   /// Held alone by whoever writes LMDB or replaces it.
   let maintenance = ReaderWriterLock()
   var meta: MetaRecord
+  /// The system state of the last checkpoint.
+  var storedSystem: SystemState
   /// A checkpoint under way; between two calls only one that found no space.
   var begun: BegunCheckpoint?
   /// The one under way.
@@ -57,6 +63,7 @@ package final class VersionStore: @unchecked Sendable {
   private(set) var poison: String?
   private let corruption = CorruptionReport()
   private let published: Mutex<Published>
+  private let publishedAuthEnabled: Atomic<Bool>
   private let sessions = Mutex<[ReadSession]>([])
 
   private init(directory: String, options: StoreOptions, core: Core, meta: MetaRecord) {
@@ -64,9 +71,12 @@ package final class VersionStore: @unchecked Sendable {
     self.options = options
     self.core = core
     self.meta = meta
+    storedSystem = core.system
+    publishedAuthEnabled = Atomic(core.system.auth.isEnabled)
     published = Mutex(
       Published(
-        position: meta.position, checkpoint: meta.position, compactedBefore: meta.compactedBefore.main))
+        position: meta.position, checkpoint: meta.position, compactedBefore: meta.compactedBefore.main,
+        system: core.system, checkpointLevel: meta.level))
   }
 
   /// Opens the store in `directory`, which is made when it is missing. Takes no time that grows with the
@@ -113,7 +123,12 @@ package final class VersionStore: @unchecked Sendable {
       try fresh.write(transaction, databases.meta)
       return fresh
     }
-    return (Core(environment: environment, databases: databases, position: meta.position), meta)
+    let system = try environment.read { (transaction) throws(LMDBError) in
+      try SystemRecord.read(at: meta.level, transaction.handle, databases)
+    }
+    return (
+      Core(environment: environment, databases: databases, position: meta.position, system: system), meta
+    )
   }
 
   // MARK: State
@@ -122,6 +137,11 @@ package final class VersionStore: @unchecked Sendable {
   package var position: StorePosition { published.withLock { $0.position } }
   /// What a crash leaves: the position of the last durable checkpoint.
   package var checkpointPosition: StorePosition { published.withLock { $0.checkpoint } }
+  /// The system state that the last `write` left.
+  package var system: SystemState { published.withLock { $0.system } }
+  package var isAuthEnabled: Bool { publishedAuthEnabled.load(ordering: .acquiring) }
+  /// The level of the last durable checkpoint, which decides the format of the file and of its snapshots.
+  package var checkpointLevel: FeatureLevel { published.withLock { $0.checkpointLevel } }
   /// Returns whether the versions that a compaction at `revision` made unreadable are gone from the file.
   package func hasFinishedCompaction(at revision: Int64) -> Bool {
     published.withLock { $0.compactedBefore >= revision }
@@ -129,8 +149,10 @@ package final class VersionStore: @unchecked Sendable {
 
   /// Bytes in memory that no checkpoint holds yet.
   package var deltaBytes: Int { published.withLock { $0.activeBytes + $0.frozenBytes } }
-  /// Whether the active generation has grown to half of `deltaLimit`.
-  package var wantsCheckpoint: Bool { published.withLock { $0.activeBytes >= options.deltaLimit / 2 } }
+  /// Whether the active generation has grown to half of `deltaLimit`, or the file has another level's format.
+  package var wantsCheckpoint: Bool {
+    published.withLock { $0.activeBytes >= options.deltaLimit / 2 || $0.system.level != $0.checkpointLevel }
+  }
   /// Whether `deltaLimit` is reached: proposals should wait for a checkpoint.
   package var isDeltaFull: Bool { deltaBytes >= options.deltaLimit }
 
@@ -142,6 +164,9 @@ package final class VersionStore: @unchecked Sendable {
       $0.compactedBefore = meta.compactedBefore.main
       $0.activeBytes = core.active.bytes
       $0.frozenBytes = core.frozen?.bytes ?? 0
+      $0.system = core.system
+      $0.checkpointLevel = meta.level
+      publishedAuthEnabled.store(core.system.auth.isEnabled, ordering: .releasing)
     }
   }
 
@@ -164,10 +189,11 @@ package final class VersionStore: @unchecked Sendable {
     defer { lock.unlock() }
     let session = takeSession()
     defer { giveBack(session) }
-    var writer = StoreWriter(reader(session))
+    var writer = StoreWriter(reader(session), system: core.system)
     defer {
       core.position = writer.position
-      publishWrite()
+      if writer.hasSetSystem { core.system = writer.system }
+      publishWrite(withSystem: writer.hasSetSystem)
     }
     return try corruption.watch { () throws(KeyspaceError) in try body(&writer) }
   }
@@ -176,10 +202,13 @@ package final class VersionStore: @unchecked Sendable {
     StoreReader(position: core.position, active: core.active, frozen: core.frozen, session: session)
   }
 
-  private func publishWrite() {
+  private func publishWrite(withSystem: Bool) {
     published.withLock {
       $0.position = core.position
       $0.activeBytes = core.active.bytes
+      guard withSystem else { return }
+      $0.system = core.system
+      publishedAuthEnabled.store(core.system.auth.isEnabled, ordering: .releasing)
     }
   }
 

@@ -119,7 +119,9 @@ extension CallResult {
     case .leaseTTLTooLarge: self = .answered(.refused(.leaseTTLTooLarge))
     case .valueProvided, .leaseProvided, .emptyKey, .duplicateKey, .tooManyOperations, .responseTooLarge:
       self = .answered(.refused(.invalid))
-    case .corrupt, .unreadable: self = .failed(GRPCStatus(error))
+    case .corrupt, .unreadable, .auth, .members, .noSpace, .corruptAlarm, .tooManyAlarms, .levelTooLow,
+      .levelInUse:
+      self = .failed(GRPCStatus(error))
     }
   }
 }

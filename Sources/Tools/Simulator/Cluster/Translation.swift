@@ -121,6 +121,7 @@ extension History.Body {
     case .leaseGrant(let id, let ttl): self = .leaseGrant(id: id, ttl: ttl)
     case .leaseRevoke: self = .leaseRevoke
     case .leaseCheckpoint: preconditionFailure("clients cannot propose a lease checkpoint")
+    case .system: preconditionFailure("a history has no system commands")
     }
   }
 }

@@ -66,6 +66,10 @@ struct NaiveKeyspace {
     case .leaseCheckpoint(let list):
       for item in list { leases[item.id]?.remaining = item.seconds }
       return .leaseCheckpoint
+    case .auth, .alarm, .members, .setLevel:
+      return .system(SystemState(), changed: false)
+    case .asUser(_, let command):
+      return try perform(command, &draft)
     }
   }
 

@@ -53,7 +53,7 @@ import Testing
     let position = Array("position".utf8)
     var record = ByteWriter()
     record.fixed(UInt32(0x4E52_4554))
-    record.fixed(MetaRecord.format + 1)
+    record.fixed(UInt32(4))
     RecordChecksum.append(key: position, to: &record)
     do {
       let environment = try Environment(

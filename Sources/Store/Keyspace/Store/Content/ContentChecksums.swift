@@ -13,7 +13,7 @@ enum ContentPart: Int, CaseIterable, Sendable {
     case .revisions: "the history"
     case .leases: "the lease table"
     case .leaseKeys: "the lease key table"
-    case .blobs: "the membership"
+    case .blobs: "the membership and system state"
     }
   }
 }

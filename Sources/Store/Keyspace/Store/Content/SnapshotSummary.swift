@@ -33,6 +33,9 @@ package struct SnapshotSummary: Hashable, Sendable {
           for _ in 0..<Self.scanStepsPerMap { try scan.step(handle, databases, expecting: meta.content) }
         }
       }
+      try Self.read(path) { (handle, databases) throws(LMDBError) in
+        _ = try SystemRecord.read(at: meta.level, handle, databases)
+      }
       self.init(
         revision: meta.position.revision, compactRevision: meta.position.compactRevision,
         keys: try Self.countKeys(path), leases: Int64(clamping: meta.content[.leases].count))

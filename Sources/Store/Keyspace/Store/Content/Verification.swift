@@ -6,6 +6,7 @@ package struct CheckedStore: Sendable {
   package var records: UInt64
   /// What was stored under "membership"; nil: nothing.
   package var membership: [UInt8]?
+  package var system: SystemState
 }
 
 extension VersionStore {
@@ -39,7 +40,8 @@ extension VersionStore {
         let databases = try Databases(transaction)
         return CheckedStore(
           position: meta.position, records: meta.content.parts.reduce(0) { $0 &+ $1.count },
-          membership: try BlobRecord.read("membership", transaction.handle, databases.meta))
+          membership: try BlobRecord.read("membership", transaction.handle, databases.meta),
+          system: try SystemRecord.read(at: meta.level, transaction.handle, databases))
       }
     }
   }
@@ -52,6 +54,7 @@ extension ContentScan {
     let meta = try MetaRecord.written(transaction.handle, databases.meta)
     var scan = ContentScan()
     while !scan.isDone { try scan.step(transaction.handle, databases, expecting: meta.content) }
+    _ = try SystemRecord.read(at: meta.level, transaction.handle, databases)
     return meta
   }
 }

@@ -4,10 +4,12 @@ internal import LMDB
 /// The one record that says what the rest of the file stands for. It is written in the transaction of the
 /// data that it speaks of (AppliedIndexAtomic).
 struct MetaRecord: Equatable {
-  static let format: UInt32 = 2
   private static let key = Array("position".utf8)
   private static let magic: UInt32 = 0x4E52_4554
 
+  /// Stored as the file's format version. The previous release must refuse a file with a system state, since it
+  /// would serve the keys without authentication.
+  var level = FeatureLevel.v1
   var position = StorePosition()
   /// The first revision that background compaction has not treated yet.
   var compactedBefore = Revision(main: 0)
@@ -20,10 +22,9 @@ struct MetaRecord: Equatable {
       let body = try RecordChecksum.verified(key: key, record: record, "the metadata record")
       var reader = ByteReader([UInt8](body))
       do throws(ByteReaderError) {
-        try checkFormat(&reader)
         return try MetaRecord(&reader)
       } catch .invalid(otherFormat) {
-        throw .incompatible("unsupported file format: expected version \(MetaRecord.format)")
+        throw .incompatible("unsupported file format: expected version 2 or 3")
       } catch {
         throw .corrupt("cannot decode the metadata record: \(error)")
       }
@@ -40,12 +41,24 @@ struct MetaRecord: Equatable {
 
   private static let otherFormat = "unsupported format"
 
-  private static func checkFormat(_ reader: inout ByteReader) throws(ByteReaderError) {
+  private static func level(_ reader: inout ByteReader) throws(ByteReaderError) -> FeatureLevel {
     guard try reader.fixed(UInt32.self) == magic else { throw .invalid("not a Tern keyspace") }
-    guard try reader.fixed(UInt32.self) == format else { throw .invalid(otherFormat) }
+    switch try reader.fixed(UInt32.self) {
+    case 2: return .v1
+    case 3: return .v2
+    default: throw .invalid(otherFormat)
+    }
+  }
+
+  private var format: UInt32 {
+    switch level {
+    case .v1: 2
+    case .v2: 3
+    }
   }
 
   private init(_ reader: inout ByteReader) throws(ByteReaderError) {
+    level = try Self.level(&reader)
     position.revision = try reader.fixed()
     position.compactRevision = try reader.fixed()
     position.appliedIndex = try reader.fixed()
@@ -68,7 +81,7 @@ struct MetaRecord: Equatable {
     precondition(position.compactRevision <= position.revision, "compacted beyond the newest revision")
     var body = ByteWriter(capacity: 192)
     body.fixed(MetaRecord.magic)
-    body.fixed(MetaRecord.format)
+    body.fixed(format)
     body.fixed(position.revision)
     body.fixed(position.compactRevision)
     body.fixed(position.appliedIndex)
@@ -111,6 +124,12 @@ enum BlobRecord {
     body.raw(bytes)
     RecordChecksum.append(key: key, to: &body)
     try tally.put(key, body.bytes, into: .blobs, transaction, databases)
+  }
+
+  static func remove(
+    _ name: String, _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
+  ) throws(LMDBError) {
+    try tally.remove(key(name), from: .blobs, transaction, databases)
   }
 }
 
