@@ -14,9 +14,8 @@ package struct ConfigurationIssue: Hashable, Sendable {
     case duplicateName
     case duplicateAddress
     case noMembers
-    case evenMemberCount
     case electionTooShort
-    case notSupported
+    case contradiction
     case unknownMember
   }
 

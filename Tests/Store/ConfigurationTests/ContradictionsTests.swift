@@ -54,7 +54,7 @@ struct ContradictionsTests {
       (
         "peer = \"127.0.0.1:22380\"", "peer = \"http://127.0.0.1:22380/raft\"", .badAddress, "members[1].peer"
       ),
-      ("peer = \"127.0.0.1:22380\"", "peer = \"https://127.0.0.1:22380\"", .notSupported, "members[1].peer"),
+      ("peer = \"127.0.0.1:22380\"", "peer = \"https://127.0.0.1:22380\"", .contradiction, "members[1].peer"),
       ("peer = \"127.0.0.1:22380\"", "peer = \"127.0.0.1:99999\"", .badAddress, "members[1].peer"),
       ("peer = \"127.0.0.1:22380\"", "peer = 22380", .wrongType, "members[1].peer"),
       ("#priority", "priority = 101", .outOfRange, "members[0].priority"),
@@ -64,7 +64,7 @@ struct ContradictionsTests {
       ("level", "level = \"loud\"", .outOfRange, "log.level"),
       ("cluster", "", .missingKey, "cluster"),
       ("cluster", "cluster = \"\"", .badName, "cluster"),
-      ("format", "tls = true", .notSupported, "log.tls"),
+      ("format", "tls = true", .unknownKey, "log.tls"),
     ] as [(String, String, ConfigurationIssue.Kind, String)])
   func oneMistake(old: String, new: String, kind: ConfigurationIssue.Kind, key: String) throws {
     let found = issues(replacing: old, with: new)
@@ -82,31 +82,6 @@ struct ContradictionsTests {
     let found = issues(replacing: "delta-bytes", with: "delta-byte = 1")
 
     #expect(found.map(\.remedy) == ["Did you mean 'delta-bytes'?"])
-  }
-
-  @Test("TLS sections are refused in plain words")
-  func tls() {
-    let found = issues(in: ClusterConfiguration.exampleText + "\n[tls]\ncert-file = \"x\"\n")
-
-    #expect(found.map(\.kind) == [.notSupported])
-    #expect(found.first?.problem == "TLS is not supported yet")
-  }
-
-  @Test("An even number of members is refused", arguments: [2, 4])
-  func evenCount(count: Int) {
-    let members = (0..<count).map { index in
-      """
-      [[members]]
-      name = "m\(index)"
-      client = "127.0.0.1:\(1000 + index)"
-      peer = "127.0.0.1:\(2000 + index)"
-      metrics = "127.0.0.1:\(3000 + index)"
-      """
-    }
-    let found = issues(in: "cluster = \"x\"\n" + members.joined(separator: "\n"))
-
-    #expect(found.map(\.kind) == [.evenMemberCount])
-    #expect(found.first?.line == 2)
   }
 
   @Test("Members whose IDs could not be told apart by their slots are refused")

@@ -100,18 +100,6 @@ struct ReadClusterTests {
     #expect(error?.description.hasPrefix("/nonexistent/cluster.conf: cannot be read: No such file") == true)
   }
 
-  @Test("The commented [snapshots] section shows the defaults")
-  func snapshots() throws {
-    let text = ["[snapshots]", "directory =", "interval =", "keep ="].reduce(ClusterConfiguration.exampleText)
-    {
-      $0.replacing("#" + $1, with: $1)
-    }
-
-    #expect(try ClusterConfiguration.parse(ClusterConfiguration.exampleText).snapshots == nil)
-    #expect(
-      try ClusterConfiguration.parse(text).snapshots == SnapshotConfiguration(directory: "/var/backups/tern"))
-  }
-
   @Test("Paths, durations, sizes and addresses are read as people type them")
   func typedByPeople() throws {
     let home = try #require(ProcessInfo.processInfo.environment["HOME"])

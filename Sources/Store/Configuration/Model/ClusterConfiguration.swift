@@ -28,6 +28,7 @@ package struct ClusterConfiguration: Hashable, Sendable {
   /// Paths may hold a placeholder for the member's name: see `TLSConfiguration.resolved(for:)`.
   package var tls = TLSConfiguration()
   package var auth = AuthConfiguration()
+  package var gateway = GatewayConfiguration()
   /// The size of the keyspace at which writes are refused with NOSPACE; nil for no quota.
   package var quotaBytes: Int?
   package var autoCompaction: AutoCompaction?

@@ -11,7 +11,7 @@ extension ClusterConfiguration {
     #      the same ports.
     #   2. Set data-dir to a directory on a local, durable disk with fast fdatasync.
     #   3. Copy the same file to all three machines, and run `tern master --name ...` on each.
-    # Members do not support TLS yet: keep their addresses on a trusted network.
+    #   4. Unless you trust everyone on the network, run `tern certs` and enable the [tls] section below.
 
     # The cluster name. Members of clusters with different names reject each other's connections. Member IDs are
     # derived from the name, so it cannot be changed once there is data.
@@ -41,11 +41,21 @@ extension ClusterConfiguration {
     # also after each start. A member that detects corruption exits immediately.
     check-interval = "6h"
 
-    # One section per member; use an odd number. A majority must be running to serve: two of three, three of five.
+    # How often members compare the hashes of their data. A member that differs stops serving, and is repaired.
+    #hash-check-interval = "10s"
+
+    # How often an idle watch that asked for progress notifications gets one.
+    #progress-notify-interval = "10m"
+
+    # Whether `tern member` refuses a change after which no majority would be running.
+    #strict-reconfig-check = true
+
+    # One section per member, best an odd number. A majority must be running to serve: two of three, three of five.
     [[members]]
     # The member name, used by --name and for the data directory. Like the cluster name, it cannot be changed later.
     name = "a"
-    # Listen addresses for clients (the etcd v3 API), for peers, and for /health, /version and /metrics.
+    # Listen addresses for clients (the etcd v3 API), for peers, and for /health, /version and /metrics. Each
+    # may be a list. With [tls], the first two use TLS, and the third does if it starts with https://.
     client = "127.0.0.1:2379"
     peer = "127.0.0.1:2380"
     metrics = "127.0.0.1:2381"
@@ -56,6 +66,8 @@ extension ClusterConfiguration {
     #priority = 0
     # This member's data directory, instead of data-dir/NAME.
     #data-dir = "/var/lib/tern/a"
+    # "existing" for a member that is added to a running cluster with `tern member add`. "new" members found it.
+    #initial-cluster-state = "new"
 
     [[members]]
     name = "b"
@@ -107,6 +119,62 @@ extension ClusterConfiguration {
     #interval = "1h"
     #keep = 24
 
+    # TLS for clients and peers. Without this section there is none. The files are read again when they change.
+    #[tls]
+    # What `tern certs` writes: ca.crt, NAME.crt and NAME-peer.crt for each member, client.crt, and their keys.
+    #directory = "certs"
+    # To move a running cluster to TLS, restart its members one by one with each of these in turn:
+    #   "optional" accepts both and advertises http, "preferred" accepts both and advertises https, and "required".
+    #mode = "required"
+    #min-version = "1.2"
+    #max-version = "1.3"
+    # For TLS 1.2, by their IANA names.
+    #cipher-suites = ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"]
+
+    # What differs for client ports. [tls.peer] has the same keys, and also client-cert-file and client-key-file for
+    # the connections that a member opens. In these paths, {name} is the member's name.
+    #[tls.client]
+    # One of the three modes, or "off".
+    #mode = "required"
+    #cert-file = "certs/{name}.crt"
+    #key-file = "certs/{name}.key"
+    #ca-file = "certs/ca.crt"
+    # Whether a client needs a certificate of that CA. With authentication enabled, its common name is the user.
+    #client-cert-auth = true
+    # Certificates that are refused, and the only names that are accepted.
+    #crl-file = "certs/ca.crl"
+    #allowed-common-names = ["root"]
+    #allowed-hostnames = ["api.example.org"]
+
+    # What Tern's own clients use: the API servers of `tern up`, `tern status`, `tern snapshot save` and so on.
+    #[tls.tools]
+    #ca-file = "certs/ca.crt"
+    #cert-file = "certs/client.crt"
+    #key-file = "certs/client.key"
+
+    # Tokens and passwords, once authentication has been turned on with `etcdctl auth enable`.
+    #[auth]
+    # "simple" or "jwt". A JWT needs a method and a key, the same on all members.
+    #token = "jwt"
+    #jwt-method = "ES256"
+    #jwt-private-key-file = "jwt.key"
+    #jwt-public-key-file = "jwt.pub"
+    #token-ttl = "5m"
+    #bcrypt-cost = 10
+
+    # The JSON form of the API, under /v3/ on the client port.
+    #[gateway]
+    #enabled = true
+    # The web pages that may call it. Without this key none may.
+    #allowed-origins = ["https://console.example.org"]
+    # The Host headers that are accepted without TLS. Without this key all are.
+    #allowed-hosts = ["localhost"]
+
+    # Automatic compaction. Without this section history stays until a client compacts it, as API servers do.
+    #[compaction]
+    # The history to retain: a time or, with keep-revisions = 100000 instead, a number of revisions.
+    #keep = "1h"
+
     # Members log to standard error.
     [log]
     # Minimum log level: trace, debug, info, notice, warning, error or critical.
@@ -117,6 +185,8 @@ extension ClusterConfiguration {
     # All keys below are optional; the values shown are the defaults. Sizes are numbers of bytes, or strings with KiB,
     # MiB or GiB (powers of 1024) or with kB, MB or GB (powers of 1000). All members should use the same limits.
     [limits]
+    # The size of the data at which the NOSPACE alarm is raised and writes are refused. Without this key there is none.
+    #quota-bytes = "8GiB"
     # Maximum size of a client request, and therefore of a value.
     max-request-bytes = "1536KiB"
     # Maximum number of operations in one branch of a transaction.

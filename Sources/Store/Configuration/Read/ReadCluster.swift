@@ -58,9 +58,23 @@ struct ClusterReader {
     if let interval = root.duration("check-interval", from: "1s", to: "720h", &findings) {
       configuration.checkInterval = interval
     }
-    configuration.members = members(&root, &findings)
-    if let limits = root.table("limits", &findings) {
-      configuration.limits = LimitsReader.read(limits, &findings)
+    configuration.hashCheckInterval = root.duration(
+      "hash-check-interval", from: "100ms", to: "720h", &findings)
+    configuration.progressNotifyInterval = root.duration(
+      "progress-notify-interval", from: "100ms", to: "24h", &findings)
+    configuration.checksReconfigurationStrictly = root.boolean("strict-reconfig-check", &findings) ?? true
+    let tls = TLSReader(root.table("tls", &findings), &findings)
+    configuration.tls = tls.configuration
+    configuration.members = members(&root, tls: tls, &findings)
+    configuration.auth = AuthReader.read(root.section("auth", &findings), &findings)
+    configuration.gateway = gateway(root.section("gateway", &findings), &findings)
+    if let table = root.table("compaction", &findings) {
+      configuration.autoCompaction = compaction(table, &findings)
+    }
+    if var limits = root.table("limits", &findings) {
+      configuration.limits = LimitsReader.read(&limits, &findings)
+      configuration.quotaBytes = limits.size("quota-bytes", within: (64 << 10)...(1 << 50), &findings)
+      limits.reportUnknownKeys(&findings)
     }
     if let log = root.table("log", &findings) {
       configuration.logging = logging(log, &findings)
@@ -83,6 +97,29 @@ struct ClusterReader {
     return configuration
   }
 
+  private func gateway(_ table: TableReader, _ findings: inout Findings) -> GatewayConfiguration {
+    var table = table
+    var gateway = GatewayConfiguration()
+    gateway.isEnabled = table.boolean("enabled", &findings) ?? true
+    gateway.allowedOrigins = table.strings("allowed-origins", &findings)
+    gateway.allowedHosts = table.strings("allowed-hosts", &findings)
+    table.reportUnknownKeys(&findings)
+    return gateway
+  }
+
+  private func compaction(_ table: TableReader, _ findings: inout Findings) -> AutoCompaction? {
+    var table = table
+    let time = table.duration("keep", from: "1s", to: "3650d", &findings)
+    let revisions = table.integer("keep-revisions", within: 1...(1 << 40), &findings)
+    if (table.value("keep") == nil) == (table.value("keep-revisions") == nil) {
+      findings.add(
+        .contradiction, table.path, "needs exactly one of keep and keep-revisions",
+        "Write either keep = \"1h\" or keep-revisions = 100000.")
+    }
+    table.reportUnknownKeys(&findings)
+    return time.map { .periodic($0) } ?? revisions.map { .revision(Int64($0)) }
+  }
+
   private func snapshots(_ table: TableReader, _ findings: inout Findings) -> SnapshotConfiguration {
     var table = table
     if table.value("directory") == nil {
@@ -101,14 +138,16 @@ struct ClusterReader {
 
   private func apiServers(_ table: TableReader, _ findings: inout Findings) -> KubernetesConfiguration? {
     var table = table
-    let address = table.address("address", servesTLS: true, &findings)
+    let address = table.address("address", &findings)
     let replicas = table.addresses("replicas", &findings)
     table.reportUnknownKeys(&findings)
     guard let address, !replicas.isEmpty else { return nil }
     return KubernetesConfiguration(address: address, replicas: replicas)
   }
 
-  private func members(_ root: inout TableReader, _ findings: inout Findings) -> [MemberConfiguration] {
+  private func members(_ root: inout TableReader, tls: TLSReader, _ findings: inout Findings)
+    -> [MemberConfiguration]
+  {
     guard let value = root.value("members") else {
       findings.add(
         .noMembers, "members", "no members are defined",
@@ -135,7 +174,7 @@ struct ClusterReader {
         continue
       }
       var table = TableReader(values, at: path)
-      members.append(table.member(&findings))
+      members.append(table.member(tls: tls, &findings))
     }
     return members
   }

@@ -24,8 +24,7 @@ enum LimitsReader {
     Row(key: "snapshot-chunk-bytes", field: \.snapshotChunkBytes, range: 4096...(8 << 20), isSize: true),
   ]
 
-  static func read(_ table: TableReader, _ findings: inout Findings) -> Limits {
-    var table = table
+  static func read(_ table: inout TableReader, _ findings: inout Findings) -> Limits {
     var limits = Limits()
     for row in rows {
       let number =
@@ -34,7 +33,6 @@ enum LimitsReader {
         : table.integer(row.key, within: row.range, &findings)
       if let number { limits[keyPath: row.field] = number }
     }
-    table.reportUnknownKeys(&findings)
     return limits
   }
 }

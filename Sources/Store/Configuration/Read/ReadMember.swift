@@ -2,15 +2,15 @@ import Host
 
 extension TableReader {
   /// One `[[members]]` section. Placeholders stand in for what can't be read; it has been reported then.
-  mutating func member(_ findings: inout Findings) -> MemberConfiguration {
-    let placeholder = Address(host: "", port: 0)
+  mutating func member(tls: TLSReader, _ findings: inout Findings) -> MemberConfiguration {
+    let client = urls("client", mode: tls.clientMode, &findings)
+    let peer = urls("peer", mode: tls.peerMode, &findings)
     var member = MemberConfiguration(
-      name: name("name", &findings) ?? "",
-      client: address("client", &findings) ?? placeholder,
-      peer: address("peer", &findings) ?? placeholder,
-      metrics: address("metrics", &findings) ?? placeholder,
-      advertisedClient: address("advertise-client", isRequired: false, &findings),
-      advertisedPeer: address("advertise-peer", isRequired: false, &findings))
+      name: name("name", &findings) ?? "", listenClientURLs: client.listen, listenPeerURLs: peer.listen)
+    member.listenMetricsURLs = metricsURLs(clientMode: tls.clientMode, &findings)
+    member.advertisedClientURLs = client.advertised
+    member.advertisedPeerURLs = peer.advertised
+    member.initialClusterState = choice("initial-cluster-state", &findings) ?? .new
     member.priority = integer("priority", within: 0...100, &findings) ?? 0
     member.dataDirectory = directory("data-dir", &findings)
     reportUnknownKeys(&findings)
@@ -37,12 +37,20 @@ extension TableReader {
     return name
   }
 
-  /// An optional path, in which `~` stands for the home directory.
   mutating func directory(_ key: String, _ findings: inout Findings) -> String? {
+    location(key, ifEmpty: "Name a directory, or write \".\" for the working directory.", &findings)
+  }
+
+  mutating func file(_ key: String, _ findings: inout Findings) -> String? {
+    location(key, ifEmpty: "Name a file, or remove the key.", &findings)
+  }
+
+  /// An optional path, in which `~` stands for the home directory.
+  private mutating func location(_ key: String, ifEmpty remedy: String, _ findings: inout Findings) -> String?
+  {
     guard let text = string(key, &findings) else { return nil }
     guard !text.isEmpty else {
-      findings.add(
-        .badName, path(of: key), "is empty", "Name a directory, or write \".\" for the working directory.")
+      findings.add(.badName, path(of: key), "is empty", remedy)
       return nil
     }
     guard let expanded = HomeDirectory.expand(text) else {
@@ -54,18 +62,13 @@ extension TableReader {
   }
 
   /// `host:port`, or a URL of that form.
-  mutating func address(
-    _ key: String, isRequired: Bool = true, servesTLS: Bool = false, _ findings: inout Findings
-  ) -> Address? {
+  mutating func address(_ key: String, _ findings: inout Findings) -> Address? {
+    let text = required(key, "Add a line such as \(key) = \"127.0.0.1:2379\".", &findings)
+    return text.flatMap { address($0, at: key, &findings) }
+  }
+
+  func address(_ text: String, at key: String, _ findings: inout Findings) -> Address? {
     let example = "\(key) = \"127.0.0.1:2379\""
-    let text =
-      isRequired ? required(key, "Add a line such as \(example).", &findings) : string(key, &findings)
-    guard let text else { return nil }
-    if !servesTLS, text.lowercased().drop(while: \.isWhitespace).hasPrefix("https://") {
-      findings.add(
-        .notSupported, path(of: key), "TLS is not supported yet", "Write the address as host:port.")
-      return nil
-    }
     guard let address = Address(url: text) else {
       findings.add(
         .badAddress, path(of: key), "'\(text)' is not host:port",

@@ -1,7 +1,7 @@
 /// The known word that a misspelt one was most likely meant to be.
-enum Suggestion {
+package enum Suggestion {
   /// Nil when nothing is near: more than a third of the letters would have to change.
-  static func nearest(to word: String, among candidates: [String]) -> String? {
+  package static func nearest(to word: String, among candidates: [String]) -> String? {
     let ranked = candidates.map { (distance: distance(word, $0), candidate: $0) }
     guard let best = ranked.min(by: { ($0.distance, $0.candidate) < ($1.distance, $1.candidate) }),
       best.distance <= max(2, word.count / 3)

@@ -28,6 +28,18 @@ struct TableReader {
     return text
   }
 
+  /// One string, or a list of them. An empty list is an error: it could mean "none" as well as "any".
+  mutating func strings(_ key: String, _ findings: inout Findings) -> [String] {
+    guard case .array(let elements)? = value(key) else { return string(key, &findings).map { [$0] } ?? [] }
+    let texts = elements.compactMap { if case .string(let text) = $0 { text } else { nil } }
+    if texts.isEmpty || texts.count < elements.count {
+      findings.add(
+        .wrongType, path(of: key), "must be a list of one or more strings",
+        "Write it as \(key) = [\"…\", \"…\"].")
+    }
+    return texts
+  }
+
   mutating func boolean(_ key: String, _ findings: inout Findings) -> Bool? {
     guard let value = value(key) else { return nil }
     guard case .boolean(let isOn) = value else {
@@ -50,25 +62,26 @@ struct TableReader {
     return TableReader(values, at: path(of: key))
   }
 
+  /// A section that is missing reads as an empty one.
+  mutating func section(_ key: String, _ findings: inout Findings) -> TableReader {
+    table(key, &findings) ?? TableReader([:], at: path(of: key))
+  }
+
+  func requireTogether(_ one: String, _ other: String, _ findings: inout Findings) {
+    for (given, missing) in [(one, other), (other, one)] where values[given] != nil && values[missing] == nil
+    {
+      findings.add(.missingKey, path(of: missing), "is missing", "Add it, or remove \(given).")
+    }
+  }
+
   /// What stands in the table and was never asked for. Called once, when all known keys have been.
   func reportUnknownKeys(_ findings: inout Findings) {
     for key in values.keys where !known.contains(key) {
-      if Self.isAboutTLS(key) {
-        findings.add(
-          .notSupported, path(of: key), "TLS is not supported yet",
-          "Remove the key, and keep the members' addresses on a network that you trust.")
-        continue
-      }
       let remedy =
         Suggestion.nearest(to: key, among: known.sorted()).map { "Did you mean '\($0)'?" }
         ?? "Remove it; the valid keys here are: \(known.sorted().joined(separator: ", "))."
       findings.add(.unknownKey, path(of: key), "is not a known key", remedy)
     }
-  }
-
-  private static func isAboutTLS(_ key: String) -> Bool {
-    key == "tls" || key.hasPrefix("tls-") || key.hasPrefix("cert") || key.hasSuffix("cert-file")
-      || key.hasSuffix("key-file") || key.hasSuffix("ca-file")
   }
 }
 

@@ -1,7 +1,6 @@
 extension ClusterConfiguration {
   /// What is wrong although every single value is readable.
   func reportContradictions(_ findings: inout Findings) {
-    reportMemberCount(&findings)
     reportDuplicateNames(&findings)
     reportReservedNames(&findings)
     reportSlotCollisions(&findings)
@@ -9,16 +8,6 @@ extension ClusterConfiguration {
     reportDuplicateAddresses(&findings)
     reportTiming(&findings)
     reportLimits(&findings)
-  }
-
-  private func reportMemberCount(_ findings: inout Findings) {
-    guard !members.isEmpty, members.count.isMultiple(of: 2) else { return }
-    findings.add(
-      .evenMemberCount, "members", "the number of members, \(members.count), is even",
-      """
-      Use \(members.count - 1) or \(members.count + 1): an even number of members needs a larger quorum \
-      than one member fewer, and tolerates no more failures.
-      """)
   }
 
   private func reportDuplicateNames(_ findings: inout Findings) {
@@ -68,13 +57,13 @@ extension ClusterConfiguration {
   /// 0.0.0.0 is where one can listen, not where others can connect to.
   private func reportUnreachable(_ findings: inout Findings) {
     for (index, member) in members.enumerated() {
-      if member.peer.isWildcard, member.advertisedPeer == nil, members.count > 1 {
+      if Self.lacksAdvertised(member.listenPeerURLs, member.peerURLs), members.count > 1 {
         findings.add(
           .missingKey, "members[\(index)].advertise-peer",
           "is required when peer listens on all addresses, so that other members know where to connect",
           "Add advertise-peer = \"HOST:\(member.peer.port)\" with this member's host name or address.")
       }
-      if member.client.isWildcard, member.advertisedClient == nil {
+      if Self.lacksAdvertised(member.listenClientURLs, member.clientURLs) {
         findings.add(
           .missingKey, "members[\(index)].advertise-client",
           "is required when client listens on all addresses, so that clients know where to connect",
@@ -83,16 +72,28 @@ extension ClusterConfiguration {
     }
   }
 
+  private static func lacksAdvertised(_ listen: [MemberURL], _ reached: [MemberURL]) -> Bool {
+    listen.map(\.address) == reached.map(\.address) && listen.contains(where: \.address.isWildcard)
+  }
+
   /// Two members may listen on the same wildcard address, on machines of their own; what they are reached at
   /// must differ all the same.
   private func reportDuplicateAddresses(_ findings: inout Findings) {
     var reached: [(key: String, address: Address)] = []
     for (index, member) in members.enumerated() {
-      let roles: [(key: String, listen: Address, reached: Address)] = [
-        ("members[\(index)].client", member.client, member.advertisedClient ?? member.client),
-        ("members[\(index)].peer", member.peer, member.advertisedPeer ?? member.peer),
-        ("members[\(index)].metrics", member.metrics, member.metrics),
-      ].filter { $0.listen.port != 0 }
+      let lists = [
+        ("client", member.listenClientURLs, member.clientURLs),
+        ("peer", member.listenPeerURLs, member.peerURLs),
+        ("metrics", member.listenMetricsURLs, member.listenMetricsURLs),
+      ]
+      let roles = lists.flatMap { name, listen, reached in
+        listen.enumerated().map { position, url in
+          (
+            key: "members[\(index)].\(name)", listen: url.address,
+            reached: (reached.dropFirst(position).first ?? url).address
+          )
+        }
+      }.filter { $0.listen.port != 0 }
       for (position, role) in roles.enumerated() {
         let clash =
           roles[..<position].first { $0.listen.clashes(with: role.listen) }?.key
@@ -144,6 +145,13 @@ extension ClusterConfiguration {
 extension Address {
   /// Listens on every address of the machine.
   package var isWildcard: Bool { host == "0.0.0.0" || host == "::" }
+
+  /// Whether only this machine can reach it.
+  package var isLoopback: Bool {
+    let parts = host.split(separator: ".")
+    return host == "localhost" || host == "::1"
+      || (parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil })
+  }
 
   /// Whether one machine can't listen on both.
   func clashes(with other: Address) -> Bool {
