@@ -15,6 +15,7 @@ protocol MemberMonitor: AnyObject {
 
 /// What a `MemberMonitor` may do with its member, on the consensus loop's event loop.
 protocol MonitoredMember: AnyObject {
+  var myself: MemberID { get }
   /// The status as last published.
   var monitoredStatus: MemberStatus { get }
   /// Sends and flushes a report frame to every connected peer that understands it.
