@@ -11,8 +11,8 @@ package struct MemberRecord: Hashable, Sendable {
   package var isLearner: Bool
   /// Whether the cluster was bootstrapped with this member.
   package var isInitial: Bool
-  /// The incarnation of the data directory that may use `id`. It is nil for an initial member, and for an
-  /// added member that no directory has claimed yet.
+  /// The incarnation of the data directory that may use `id`. It is nil for an added member that no
+  /// directory has claimed yet, and for an initial member whose first directory the leader did not know.
   package var incarnation: UInt64?
 
   package init(

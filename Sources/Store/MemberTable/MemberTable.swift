@@ -1,7 +1,7 @@
 /// The members that the cluster should have. It is replicated state, and the leader makes Raft's membership
 /// follow it. The table is empty until a leader bootstraps it; the configuration then stands in for it.
 ///
-/// Invariants: `members` and `removed` are sorted by ID, and no two of their IDs share a slot; no two members
+/// Invariants: the lists are sorted by ID, and no two of their IDs share a slot; no two of `members`
 /// share a peer URL; a table that is not empty has a voter.
 package struct MemberTable: Hashable, Sendable {
   /// The bits of an ID that all data directories of one member share.
@@ -14,17 +14,17 @@ package struct MemberTable: Hashable, Sendable {
   static let maxTextBytes = 512
 
   package internal(set) var members: [MemberRecord] = []
+  /// Removed members that Raft's membership may still contain. They keep voting until it does not.
+  package internal(set) var leaving: [MemberRecord] = []
   /// The IDs of removed members, whose slots are never used again.
   package internal(set) var removed: [UInt64] = []
-  /// Counts the changes, so that the newer of two copies can be told.
-  package internal(set) var version: UInt64 = 0
 
   package init() {}
 
   package var isEmpty: Bool { members.isEmpty }
 
   /// Whether a configuration file alone can describe these members, as feature level 1 requires.
-  package var isInitial: Bool { removed.isEmpty && members.allSatisfy(\.isInitial) }
+  package var isInitial: Bool { removed.isEmpty && leaving.isEmpty && members.allSatisfy(\.isInitial) }
 
   package static func isSameSlot(_ one: UInt64, _ other: UInt64) -> Bool { (one ^ other) & slotMask == 0 }
 
@@ -39,23 +39,11 @@ package struct MemberTable: Hashable, Sendable {
   package mutating func apply(_ change: MemberTableChange) throws(MemberTableError) {
     var next = self
     try next.perform(change)
-    guard next != self else { return }
     next.members.sort { $0.id < $1.id }
+    next.leaving.sort { $0.id < $1.id }
     next.removed.sort()
     try next.validate()
-    next.version &+= 1
     self = next
-  }
-
-  /// Returns the table of a cluster that is forced to continue with one member.
-  package func keepingOnly(_ id: UInt64) -> MemberTable {
-    guard var survivor = member(holding: id) else { return self }
-    survivor.isLearner = false
-    var next = self
-    next.removed = (removed + members.map(\.id).filter { $0 != survivor.id }).sorted()
-    next.members = [survivor]
-    next.version &+= 1
-    return next
   }
 
   private mutating func perform(_ change: MemberTableChange) throws(MemberTableError) {
@@ -68,7 +56,17 @@ package struct MemberTable: Hashable, Sendable {
       guard !isLearner || members.count(where: \.isLearner) < Self.maxLearners else { throw .tooManyLearners }
       members.append(MemberRecord(id: id, peerURLs: peerURLs, isLearner: isLearner))
     case .remove(let id):
-      removed.append(members.remove(at: try position(of: id)).id)
+      leaving.append(members.remove(at: try position(of: id)))
+    case .forget(let id):
+      guard let at = leaving.firstIndex(where: { $0.id == id }) else { throw .notFound }
+      removed.append(leaving.remove(at: at).id)
+    case .keepOnly(let id):
+      let all = members + leaving
+      guard var survivor = all.first(where: { Self.isSameSlot($0.id, id) }) else { throw .notFound }
+      survivor.isLearner = false
+      removed += all.map(\.id).filter { $0 != survivor.id }
+      members = [survivor]
+      leaving = []
     case .update(let id, let peerURLs):
       members[try position(of: id)].peerURLs = peerURLs
     case .promote(let id):
@@ -96,9 +94,11 @@ package struct MemberTable: Hashable, Sendable {
 
   /// Checks the invariants of a table that has been bootstrapped.
   func validate() throws(MemberTableError) {
-    guard members.count <= Self.maxMembers, removed.count <= Self.maxRemoved else { throw .tooManyMembers }
+    guard members.count + leaving.count <= Self.maxMembers, removed.count <= Self.maxRemoved else {
+      throw .tooManyMembers
+    }
     guard members.contains(where: { !$0.isLearner }) else { throw .notEnoughStarted }
-    let slots = (members.map(\.id) + removed).map { $0 & Self.slotMask }
+    let slots = ((members + leaving).map(\.id) + removed).map { $0 & Self.slotMask }
     guard Set(slots).count == slots.count else { throw .idExists }
     for member in members {
       let texts = member.peerURLs + member.clientURLs + [member.name]

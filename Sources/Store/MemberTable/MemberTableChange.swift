@@ -4,6 +4,10 @@ package enum MemberTableChange: Hashable, Sendable {
   case bootstrap([MemberRecord])
   case add(id: UInt64, peerURLs: [String], isLearner: Bool)
   case remove(id: UInt64)
+  /// Ends a removal, once Raft's membership no longer contains the member.
+  case forget(id: UInt64)
+  /// Removes all other members at once, when a new cluster is forced.
+  case keepOnly(id: UInt64)
   case update(id: UInt64, peerURLs: [String])
   case promote(id: UInt64)
   /// A member announces its own settings. Nil peer URLs stay as they are.

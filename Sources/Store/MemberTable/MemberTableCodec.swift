@@ -16,16 +16,16 @@ extension MemberTable {
   }
 
   package func write(to writer: inout ByteWriter) {
-    writer.varint(version)
     writer.records(members)
+    writer.records(leaving)
     writer.varint(UInt64(removed.count))
     for id in removed { writer.fixed(id) }
   }
 
   package init(from reader: inout ByteReader) throws(ByteReaderError) {
     self.init()
-    version = try reader.varint()
     members = try reader.records().sorted { $0.id < $1.id }
+    leaving = try reader.records().sorted { $0.id < $1.id }
     for _ in 0..<(try reader.count(limit: Self.maxRemoved)) { removed.append(try reader.fixed()) }
     removed.sort()
     guard self != MemberTable() else { return }
@@ -73,6 +73,8 @@ extension MemberTableChange {
     case .claim(let id, let incarnation):
       begin(7, id)
       writer.fixed(incarnation)
+    case .forget(let id): begin(8, id)
+    case .keepOnly(let id): begin(9, id)
     }
   }
 
@@ -90,6 +92,8 @@ extension MemberTableChange {
         id: id, name: try reader.text(), clientURLs: try reader.texts(),
         peerURLs: try reader.flag() ? try reader.texts() : nil)
     case 7: self = .claim(id: id, incarnation: try reader.fixed())
+    case 8: self = .forget(id: id)
+    case 9: self = .keepOnly(id: id)
     default: throw .invalid("unknown member table change \(tag)")
     }
   }
