@@ -24,6 +24,8 @@ package final class Member: ServingMember {
     package var knownCorruption: String?
     /// See `ForcedCluster`.
     package var forcesNewCluster: Bool
+    /// Below `.v2`, the member announces and speaks only what the previous release did.
+    package var maxLevel = FeatureLevel.latest
     /// For snapshots that peers send.
     package var inspectSnapshot: SnapshotInspection
     /// Called once, on any thread, when the member can no longer keep its promises. The process must end: no
@@ -244,6 +246,7 @@ package final class Member: ServingMember {
     loopReference.set(nil)
     applierReference.set(nil)
     loop.abandon()
+    feeds.removeAll()
   }
 
   private func deadline(after timeout: TimeAmount) -> NIODeadline {
@@ -252,6 +255,9 @@ package final class Member: ServingMember {
 
   /// Whether enough peers know its data directory; on the event loop.
   package var mayVote: Bool { loop.core != nil }
+
+  /// The membership that is in force in Raft, or nil while the member may not vote; on the event loop.
+  package var membership: Membership? { loop.core?.raft.membership }
 
   /// The log's first and last index and the terms of its entries, for who checks them; on the event loop. Not
   /// called while the member may not vote yet.

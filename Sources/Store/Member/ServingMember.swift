@@ -1,4 +1,6 @@
+package import Auth
 package import Keyspace
+package import MemberTable
 package import NIOCore
 package import Raft
 
@@ -49,6 +51,37 @@ package protocol ServingMember: AnyObject, Sendable {
 
   /// Asks for a checkpoint without waiting for one to be due.
   func checkpointNow()
+
+  /// Changes the members, and completes once the change is in force. A refusal is `.keyspace(.members(_))`.
+  func changeMembers(
+    _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void)
+
+  var peerTraffic: PeerTraffic? { get }
+}
+
+/// The defaults are those of a member that has no peers and never gets any.
+extension ServingMember {
+  package func changeMembers(
+    _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
+  ) {
+    eventLoop.execute { completion(.failure(.keyspace(.levelTooLow))) }
+  }
+
+  package var peerTraffic: PeerTraffic? { nil }
+}
+
+package struct MemberChangeOutcome: Sendable {
+  /// All members after the change.
+  package var members: [MemberStatus.Peer]
+  /// The new member, if one was added.
+  package var added: MemberStatus.Peer?
+
+  package init(members: [MemberStatus.Peer], added: MemberStatus.Peer? = nil) {
+    self.members = members
+    self.added = added
+  }
 }
 
 package struct MemberIdentity: Hashable, Sendable {
@@ -69,8 +102,13 @@ package struct AppliedChanges: Sendable {
   /// The keyspace's revision after the batch; progress may be announced up to here once `changes` are out.
   package var revision: Int64
   package var compactRevision: Int64
+  /// The system state after the batch, or nil if the batch did not change it.
+  package var system: SystemState?
 
-  package init(changes: [RevisionEvents], revision: Int64, compactRevision: Int64) {
+  package init(
+    changes: [RevisionEvents], revision: Int64, compactRevision: Int64, system: SystemState? = nil
+  ) {
+    self.system = system
     self.changes = changes
     self.revision = revision
     self.compactRevision = compactRevision
@@ -114,23 +152,41 @@ package enum RequestError: Error, Hashable, Sendable {
 
 package struct MemberStatus: Sendable {
   package struct Peer: Sendable {
+    /// The Raft ID of the member's present data directory.
     package var id: MemberID
+    /// Empty for an added member that has not started yet.
     package var name: String
-    package var peerURL: String
-    package var clientURL: String
+    package var peerURLs: [String]
+    package var clientURLs: [String]
+    /// False for a member that was added as a voter, even while Raft still has it as a learner.
     package var isLearner: Bool
     package var isConnected: Bool
+    /// The highest level that the member understands, or nil while it is not connected.
+    package var level: FeatureLevel?
+
+    package init(
+      id: MemberID, name: String, peerURLs: [String], clientURLs: [String], isLearner: Bool,
+      isConnected: Bool, level: FeatureLevel? = nil
+    ) {
+      self.id = id
+      self.name = name
+      self.peerURLs = peerURLs
+      self.clientURLs = clientURLs
+      self.isLearner = isLearner
+      self.isConnected = isConnected
+      self.level = level
+    }
 
     package init(
       id: MemberID, name: String, peerURL: String, clientURL: String, isLearner: Bool, isConnected: Bool
     ) {
-      self.id = id
-      self.name = name
-      self.peerURL = peerURL
-      self.clientURL = clientURL
-      self.isLearner = isLearner
-      self.isConnected = isConnected
+      self.init(
+        id: id, name: name, peerURLs: [peerURL], clientURLs: [clientURL], isLearner: isLearner,
+        isConnected: isConnected)
     }
+
+    package var peerURL: String { peerURLs.first ?? "" }
+    package var clientURL: String { clientURLs.first ?? "" }
   }
 
   package var raft: Status

@@ -141,7 +141,7 @@ package final class Applier: Sendable {
       Failpoints.reach(.applyAfterBatch)
       platform.applied(entries, batch)
       var completions = CompletionBatch()
-      feeds.publish(batch.changes, position: batch.position, into: &completions)
+      feeds.publish(batch.changes, position: batch.position, system: batch.system, into: &completions)
       respond(origins, batch.outcomes, into: &completions)
       Failpoints.reach(.applyBeforeAnswers)
       completions.dispatch()
@@ -173,7 +173,7 @@ package final class Applier: Sendable {
       try sinks.whilePaused { _ = try keyspace.store.installSnapshot(from: path) }
       owner?.appliedMembership.withLock { $0 = (descriptor.membership, descriptor.position.index) }
       var completions = CompletionBatch()
-      feeds.publish([], position: keyspace.position, into: &completions)
+      feeds.publish([], position: keyspace.position, system: keyspace.system, into: &completions)
       completions.dispatch()
     }
   }

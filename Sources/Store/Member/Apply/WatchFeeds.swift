@@ -40,8 +40,15 @@ final class WatchFeeds: Sendable {
     }
   }
 
+  /// Lets go of the feeds, which may hold the member.
+  func removeAll() {
+    let feeds = state.withLock { exchange(&$0.feeds, with: []) }
+    withExtendedLifetime(feeds) {}
+  }
+
   func publish(
-    _ changes: [RevisionEvents], position: StorePosition, into completions: inout CompletionBatch
+    _ changes: [RevisionEvents], position: StorePosition, system: SystemState?,
+    into completions: inout CompletionBatch
   ) {
     let feeds = state.withLock { state in
       state.revision = position.revision
@@ -49,7 +56,8 @@ final class WatchFeeds: Sendable {
     }
     guard !feeds.isEmpty else { return }
     let applied = AppliedChanges(
-      changes: changes, revision: position.revision, compactRevision: position.compactRevision)
+      changes: changes, revision: position.revision, compactRevision: position.compactRevision,
+      system: system)
     for feed in feeds {
       completions.add(feed.eventLoop) { feed.body(applied) }
     }

@@ -66,7 +66,8 @@ extension ConsensusLoop {
     snapshotPins[peer] = (parts.checkpointIndex(), nil)
     parts.snapshots.send(
       SnapshotOrder(
-        target: member.peerTarget, hello: hello(to: peer, .snapshot), term: status.term, name: newRequestID(),
+        target: member.peerTarget, usesTLS: member.peerURLs[0].usesTLS, hello: hello(to: peer, .snapshot),
+        term: status.term, name: newRequestID(),
         membership: { applier.appliedMembership.withLock { $0.membership } }),
       completion: { [weak self] in self?.post(.snapshotStreamEnded(to: peer, delivered: $0)) })
   }

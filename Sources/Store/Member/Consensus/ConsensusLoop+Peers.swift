@@ -17,16 +17,20 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     for member in parts.configuration.members where member.name != parts.member.name {
       let slot = parts.configuration.slot(of: member)
       links[slot] = PeerLink(
-        slot: slot, target: member.peerTarget, network: parts.platform.network, eventLoop: eventLoop,
+        slot: slot, target: member.peerTarget,
+        network: parts.platform.network.transport(usingTLS: member.peerURLs[0].usesTLS), eventLoop: eventLoop,
         logger: logger, owner: self)
     }
     publishMembers()
-    return listener.listen(on: parts.member.peer, of: parts.platform.network)
-      .map { _ in
-        for link in self.links.values { link.dial() }
-        self.startVotingIfAdmitted()
-        self.warnIfNoLeader()
-      }
+    return listener.listen(
+      on: parts.member.peer,
+      of: parts.platform.network.transport(usingTLS: parts.member.listenPeerURLs[0].usesTLS)
+    )
+    .map { _ in
+      for link in self.links.values { link.dial() }
+      self.startVotingIfAdmitted()
+      self.warnIfNoLeader()
+    }
   }
 
   func hello(to peer: MemberID, _ purpose: Hello.Purpose) -> Hello {

@@ -15,6 +15,14 @@ package protocol PeerNetwork: Sendable {
     _ address: Address, on eventLoop: any EventLoop,
     accept: @escaping (any PeerConnection) -> (any PeerReceiver)?
   ) -> EventLoopFuture<any PeerAcceptor>
+
+  /// Returns the network that reaches and listens on `https` URLs, or on `http` ones.
+  func transport(usingTLS: Bool) -> any PeerNetwork
+}
+
+extension PeerNetwork {
+  /// A network that is not made of sockets treats both schemes alike.
+  package func transport(usingTLS: Bool) -> any PeerNetwork { self }
 }
 
 package protocol PeerConnection: AnyObject {

@@ -17,6 +17,7 @@ package struct SnapshotOrder: Sendable {
   /// Before another connection is tried.
   package static let pauseMilliseconds: UInt32 = 200
   package var target: Address
+  package var usesTLS = false
   package var hello: Hello
   /// The sender's.
   package var term: Term

@@ -6,7 +6,9 @@ extension Raft {
   mutating func advanceCommit() {
     guard case .leader(let leader) = state else { return }
     let own = durability.index
-    let index = log.membership.quorumIndex { member in
+    let quorum =
+      Planted.has(.learnerCountsInQuorum) ? Membership(voters: log.membership.all) : log.membership
+    let index = quorum.quorumIndex { member in
       if member == id { return own }
       return leader.position(of: member).map { leader.peers[$0].match } ?? 0
     }
