@@ -44,7 +44,7 @@ final class OpenStreams: Sendable {
   func endThoseRequiringLeader(_ status: GRPCStatus) {
     let ends = state.withLock { state in
       defer { state.requiringLeader = [] }
-      return state.requiringLeader.compactMap { state.ends[$0] }
+      return state.requiringLeader.sorted().compactMap { state.ends[$0] }
     }
     for end in ends { end(status) }
   }
@@ -54,7 +54,7 @@ final class OpenStreams: Sendable {
     let ends = state.withLock { state in
       state.isEnded = true
       defer { state.ends = [:] }
-      return Array(state.ends.values)
+      return state.ends.sorted { $0.key < $1.key }.map(\.value)
     }
     for end in ends { end(status) }
   }

@@ -1,3 +1,5 @@
+import Auth
+package import Authentication
 import HTTP2
 package import Keyspace
 package import Logging
@@ -15,11 +17,13 @@ package final class ServiceContext: Sendable {
   /// As `Status` and `/version` tell it.
   package let version: String
   package let pools: WorkerPools
+  let authenticator: Authenticator
+  let quota: Quota
   let streams = OpenStreams()
 
   package init(
     member: any ServingMember, limits: ServiceLimits, metrics: ServerMetrics, logger: Logger, version: String,
-    pools: WorkerPools
+    pools: WorkerPools, authenticator: Authenticator = Authenticator()
   ) {
     self.member = member
     self.limits = limits
@@ -27,6 +31,8 @@ package final class ServiceContext: Sendable {
     self.logger = logger
     self.version = version
     self.pools = pools
+    self.authenticator = authenticator
+    quota = Quota(bytes: limits.quotaBytes)
     keyspace = member.keyspace
   }
 
@@ -45,5 +51,7 @@ package final class ServiceContext: Sendable {
     header(revision: keyspace.position.revision)
   }
 
+  var authState: AuthState { AuthState() }
+  var isLearner: Bool { false }
   var hasLeader: Bool { member.status.raft.leader != nil }
 }

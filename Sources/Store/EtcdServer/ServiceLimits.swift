@@ -5,6 +5,8 @@ package import NIOCore
 package struct ServiceLimits: Sendable {
   /// Bytes of one request that goes into the log. Reads are limited by the transport alone, as in etcd.
   package var maxRequestBytes = 3 << 19
+  /// The size of the keyspace file at which writes raise NOSPACE, or nil for no limit.
+  package var quotaBytes: Int?
   package var maxTxnOperations = 128
   /// Compares and operations above which a txn is not even read; room for txns within txns, whose shape is
   /// checked later.
@@ -14,6 +16,7 @@ package struct ServiceLimits: Sendable {
   /// Seconds; shorter leases are granted this long: one and a half election timeouts, rounded up.
   package var minLeaseTTL: Int64 = 2
   package var maxLeaseTTL: Int64 = 9_000_000_000
+  /// How often an idle watch that asks for it is told the revision.
   package var progressInterval: TimeAmount = .minutes(10)
   /// How long without a leader ends streams that ask for one (`hasleader`): three election timeouts.
   package var leaderLossTolerance: TimeAmount = .seconds(3)
@@ -31,6 +34,8 @@ package struct ServiceLimits: Sendable {
   package var keepAliveBatch = 256
   /// Ranges of more than one page that run at the same time; more are refused.
   package var maxLargeReads = 256
+  /// Passwords that wait to be hashed or verified; more are refused.
+  package var maxWaitingPasswords = 1024
   /// Bytes of one message of a snapshot stream.
   package var snapshotChunkBytes = 256 << 10
   /// Snapshot streams at the same time; each has a thread that copies.

@@ -32,6 +32,7 @@ package enum EtcdError {
   package static let leaseTTLTooLarge = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
   package static let authNotEnabled = GRPCStatus(
     .failedPrecondition, "etcdserver: authentication is not enabled")
+  package static let notForLearner = GRPCStatus(.failedPrecondition, "etcdserver: rpc not supported for learner")
   package static let noLeader = GRPCStatus(.unavailable, "etcdserver: no leader")
   package static let notLeader = GRPCStatus(.failedPrecondition, "etcdserver: not leader")
   package static let badTransferTarget = GRPCStatus(

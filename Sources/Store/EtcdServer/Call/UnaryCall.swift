@@ -1,3 +1,4 @@
+import Auth
 import Failpoints
 import HTTP2
 import Keyspace
@@ -19,16 +20,20 @@ final class UnaryCall: CallHandler {
   private var body: UnaryBody?
   private var requestBytes = 0
   private let counters: MethodCounters
+  private var authorization: Authorization
 
-  init(
-    _ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters, _ body: @escaping UnaryBody
-  ) {
-    self.call = call
-    self.context = context
-    self.counters = counters
+  init(_ incoming: IncomingCall, _ body: @escaping UnaryBody) {
+    call = incoming.call
+    context = incoming.context
+    counters = incoming.counters
+    authorization = incoming.authorization
+    eventLoop = incoming.call.eventLoop
     self.body = body
-    eventLoop = call.eventLoop
   }
+
+  /// Anonymous while authentication is disabled.
+  var caller: Caller { authorization.caller }
+  var remoteAddress: SocketAddress? { call?.remoteAddress }
 
   func received(_ message: ByteBuffer) {
     guard let body else {
@@ -60,6 +65,7 @@ final class UnaryCall: CallHandler {
   var isOpen: Bool { call != nil }
 
   func respond(_ message: ByteBuffer) {
+    if let refusal = authorization.refusal { return fail(refusal) }
     guard let call else { return }
     self.call = nil
     counters.count(.ok)
@@ -79,7 +85,7 @@ final class UnaryCall: CallHandler {
   var timeout: TimeAmount {
     let limit = context.limits.requestTimeout
     guard let deadline = call?.deadline else { return limit }
-    return max(.nanoseconds(1), min(limit, deadline - .now()))
+    return max(.nanoseconds(1), min(limit, deadline - eventLoop.now))
   }
 }
 
@@ -99,6 +105,8 @@ extension UnaryCall {
     applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
   ) {
     guard requestBytes <= context.limits.maxRequestBytes else { return fail(EtcdError.requestTooLarge) }
+    if let refusal = authorization.refusal { return fail(refusal) }
+    guard context.quota.admit(command, for: self) else { return }
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     context.member.propose(command, timeout: timeout, on: eventLoop) { outcome in
       let call = bound.value
@@ -123,6 +131,7 @@ extension UnaryCall {
   func confirmRead(
     serializable: Bool = false, _ read: @escaping @Sendable (UnaryCall) throws(GRPCStatus) -> Void
   ) throws(GRPCStatus) {
+    if let refusal = authorization.refusal { throw refusal }
     if serializable { return try read(self) }
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     context.member.confirmRead(timeout: timeout, on: eventLoop) { result in
@@ -133,6 +142,7 @@ extension UnaryCall {
       case .success:
         Failpoints.reach(.readConfirmed)
         do throws(GRPCStatus) {
+          if let refusal = call.authorization.update(call.context) { throw refusal }
           try read(call)
         } catch {
           call.fail(error)
@@ -143,7 +153,7 @@ extension UnaryCall {
 
   /// Runs `work`, which may block, on `pool` (nil: that of large reads), and answers with what it gives.
   func respondFromPool(
-    _ pool: NIOThreadPool? = nil, work: @escaping @Sendable () -> Result<ByteBuffer, GRPCStatus>
+    _ pool: (any BlockingPool)? = nil, work: @escaping @Sendable () -> Result<ByteBuffer, GRPCStatus>
   ) {
     let metrics = context.metrics
     guard metrics.largeReads.enter(limit: context.limits.maxLargeReads) else {

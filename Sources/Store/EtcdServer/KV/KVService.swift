@@ -1,10 +1,19 @@
 import Bytes
+import EtcdAPI
 import HTTP2
 import Keyspace
 import NIOCore
 
 /// The KV service: a file for each method.
 enum KVService {
+  static let routes: [Route] = [
+    .unary(RPC.KV.range, .keys, onLearner: true, range),
+    .unary(RPC.KV.put, .keys, put),
+    .unary(RPC.KV.deleteRange, .keys, deleteRange),
+    .unary(RPC.KV.txn, .keys, txn),
+    .unary(RPC.KV.compact, .admin, compact),
+  ]
+
   /// Throws what `TxnValidation` found.
   static func refuse(_ error: KeyspaceError?) throws(GRPCStatus) {
     if let error { throw GRPCStatus(error) }

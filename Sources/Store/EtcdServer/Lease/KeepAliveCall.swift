@@ -21,10 +21,11 @@ final class KeepAliveCall: EndableStream {
   private var results: [LeaseID: Result<Int64, RequestError>] = [:]
   private var clientIsDone = false
 
-  init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters) {
+  init(_ incoming: IncomingCall) {
+    let call = incoming.call
     self.call = call
-    self.context = context
-    self.counters = counters
+    context = incoming.context
+    counters = incoming.counters
     eventLoop = call.eventLoop
     openID = context.streams.enter(self, on: eventLoop, requiresLeader: call.requiresLeader)
   }

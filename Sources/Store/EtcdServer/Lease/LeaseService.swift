@@ -1,3 +1,4 @@
+import Authentication
 import Bytes
 import EtcdAPI
 import Failpoints
@@ -8,11 +9,19 @@ import NIOCore
 
 /// The Lease service; `LeaseKeepAlive`, a stream, is `KeepAliveCall`.
 enum LeaseService {
+  static let routes: [Route] = [
+    .unary(RPC.Lease.leaseGrant, .user, grant),
+    .unary(RPC.Lease.leaseRevoke, .user, revoke),
+    .unary(RPC.Lease.leaseTimeToLive, .user, timeToLive),
+    .unary(RPC.Lease.leaseLeases, .user, leases),
+    .stream(RPC.Lease.leaseKeepAlive, .user) { KeepAliveCall($0) },
+  ]
+
   static let grant: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_LeaseGrantRequest = try parse(message)
     let limits = call.context.limits
     guard request.ttl <= limits.maxLeaseTTL else { throw EtcdError.leaseTTLTooLarge }
-    let id = request.id != 0 ? request.id : Int64.random(in: 1...Int64.max)
+    let id = request.id != 0 ? request.id : newID(call.context)
     call.propose(.leaseGrant(id: id, ttl: max(request.ttl, limits.minLeaseTTL))) {
       result, header throws(GRPCStatus) in
       guard case .leaseGrant(let id, let ttl) = result else { throw UnaryCall.mismatch(result) }
@@ -23,6 +32,10 @@ enum LeaseService {
       response.ttl = ttl
       return try serialize(response)
     }
+  }
+
+  private static func newID(_ context: ServiceContext) -> LeaseID {
+    max(1, context.authenticator.options.randomBytes(8).reduce(0) { $0 << 8 | LeaseID($1) } & .max)
   }
 
   static let revoke: UnaryBody = { call, message throws(GRPCStatus) in

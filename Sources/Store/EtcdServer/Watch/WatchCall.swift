@@ -13,10 +13,11 @@ final class WatchCall: EndableStream {
   private var openID: UInt64 = 0
   private var stream: WatchStreamID?
 
-  init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters, _ hub: WatchHub) {
+  init(_ incoming: IncomingCall, _ hub: WatchHub) {
+    let call = incoming.call
     self.call = call
-    self.context = context
-    self.counters = counters
+    context = incoming.context
+    counters = incoming.counters
     watches = hub.watches(on: call.eventLoop)
     openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }

@@ -68,7 +68,7 @@ final class WatchLoop {
   }
 
   func endStreams(_ status: GRPCStatus) {
-    for call in Array(calls.values) { call.end(status) }
+    for stream in calls.keys.sorted() { calls[stream]?.end(status) }
   }
 
   private func changeWatches(_ change: (inout WatchShard) -> Void) {
@@ -107,7 +107,7 @@ final class WatchLoop {
         touched.insert(output.stream)
       }
       encoder.endBatch()
-      for stream in touched {
+      for stream in touched.sorted() {
         if let call = calls[stream] { shard.setStreamCapacity(stream, bytes: call.capacity) }
       }
     }

@@ -1,0 +1,85 @@
+import HTTP2
+import Member
+import NIOCore
+
+/// A call that this member's auth state refuses. The state may lag behind the token or the grant that the client
+/// relies on, so the call waits for the member to catch up, and is then decided for good.
+final class DeferredCall: CallHandler {
+  /// Flow control bounds the bytes that wait, but not the number of empty messages.
+  private static let maxMessages = 10_000
+
+  private enum State {
+    case waiting(IncomingCall, messages: [ByteBuffer] = [], isEnded: Bool = false)
+    case admitted(any CallHandler)
+    case ended
+  }
+
+  private var state: State
+
+  init(_ incoming: IncomingCall, _ route: Route) {
+    state = .waiting(incoming)
+    let (context, loop) = (incoming.context, incoming.call.eventLoop)
+    let bound = NIOLoopBound(self, eventLoop: loop)
+    // A call must not end before the transport has its handler.
+    loop.execute {
+      context.member.confirmRead(timeout: context.limits.requestTimeout, on: loop) { result in
+        switch result {
+        case .success: bound.value.decide(route)
+        case .failure(let error): bound.value.end(GRPCStatus(error))
+        }
+      }
+    }
+  }
+
+  private func decide(_ route: Route) {
+    guard case .waiting(var incoming, let messages, let isEnded) = state else { return }
+    if let refusal = incoming.authorization.update(incoming.context), route.access != .keys { return end(refusal) }
+    incoming.call.setReceivingPaused(false)
+    let handler = route.makeHandler(incoming)
+    state = .admitted(handler)
+    for message in messages where !incoming.call.isEnded { handler.received(message) }
+    if isEnded, !incoming.call.isEnded { handler.receivedEnd() }
+  }
+
+  private func end(_ status: GRPCStatus) {
+    guard case .waiting(let incoming, _, _) = state else { return }
+    state = .ended
+    incoming.counters.count(status.code)
+    incoming.call.finish(status)
+  }
+
+  func received(_ message: ByteBuffer) {
+    switch state {
+    case .waiting(let incoming, var messages, _):
+      guard messages.count < Self.maxMessages else { return end(EtcdError.tooManyRequests) }
+      // Releases the state's reference to the array, which could otherwise not grow in place.
+      state = .ended
+      messages.append(message)
+      state = .waiting(incoming, messages: messages)
+      incoming.call.setReceivingPaused(true)
+    case .admitted(let handler): handler.received(message)
+    case .ended: break
+    }
+  }
+
+  func receivedEnd() {
+    switch state {
+    case .waiting(let incoming, let messages, _): state = .waiting(incoming, messages: messages, isEnded: true)
+    case .admitted(let handler): handler.receivedEnd()
+    case .ended: break
+    }
+  }
+
+  func writable() {
+    if case .admitted(let handler) = state { handler.writable() }
+  }
+
+  func cancelled() {
+    switch state {
+    case .waiting(let incoming, _, _): incoming.counters.count(.cancelled)
+    case .admitted(let handler): handler.cancelled()
+    case .ended: break
+    }
+    state = .ended
+  }
+}

@@ -1,0 +1,3 @@
+enum ConcurrencyService {
+  static let routes: [Route] = []
+}

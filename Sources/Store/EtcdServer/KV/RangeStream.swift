@@ -1,0 +1,3 @@
+enum RangeStream {
+  static let routes: [Route] = []
+}

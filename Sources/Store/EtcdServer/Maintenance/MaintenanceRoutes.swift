@@ -1,0 +1,14 @@
+import EtcdAPI
+
+extension MaintenanceService {
+  static let routes: [Route] = [
+    .unary(RPC.Maintenance.status, .user, onLearner: true, status),
+    .unary(RPC.Maintenance.alarm, .user, alarm),
+    .unary(RPC.Maintenance.defragment, .admin, defragment),
+    .unary(RPC.Maintenance.hash, .admin, hash),
+    .unary(RPC.Maintenance.hashKV, .admin, hashKV),
+    .unary(RPC.Maintenance.moveLeader, .admin, moveLeader),
+    .unary(RPC.Maintenance.downgrade, .admin, downgrade),
+    .stream(RPC.Maintenance.snapshot, .admin, onLearner: true) { SnapshotCall($0.call, $0.context, $0.counters) },
+  ]
+}

@@ -1,0 +1,3 @@
+enum ReflectionService {
+  static let routes: [Route] = []
+}
