@@ -4,6 +4,7 @@ import HTTP2
 package import Keyspace
 package import Logging
 package import Member
+import MemberTable
 import NIOCore
 import Raft
 
@@ -19,6 +20,7 @@ package final class ServiceContext: Sendable {
   package let pools: WorkerPools
   let authenticator: Authenticator
   let quota: Quota
+  let passwords = PasswordQueue()
   let streams = OpenStreams()
 
   package init(
@@ -51,7 +53,17 @@ package final class ServiceContext: Sendable {
     header(revision: keyspace.position.revision)
   }
 
-  var authState: AuthState { AuthState() }
-  var isLearner: Bool { false }
+  /// The state that requests are checked against. While authentication is disabled it is empty and takes no lock.
+  var authState: AuthState { keyspace.isAuthEnabled ? keyspace.system.auth : AuthState() }
+
+  /// Checks by the newest state. To cover a read, call it during `store.read` or after it.
+  func permissions(of caller: Caller) -> Permissions { Permissions(authState, caller: caller) }
+
+  /// Whether this member was added as a learner. One that is only catching up, to become a voter, serves all calls.
+  var isLearner: Bool {
+    member.status.raft.role == .learner
+      && keyspace.system.members.member(holding: member.identity.memberID.rawValue)?.isLearner == true
+  }
+
   var hasLeader: Bool { member.status.raft.leader != nil }
 }

@@ -18,7 +18,7 @@ package final class Services: CallRouter {
   /// `loops` are the event loops on which calls will come.
   package init(
     member: any ServingMember, loops: any EventLoopGroup, limits: ServiceLimits = ServiceLimits(),
-    logger: Logger, version: String = "3.6.0", pools: WorkerPools,
+    logger: Logger, version: String = "3.7.0", pools: WorkerPools,
     registry: MetricsRegistry = MetricsRegistry(), authenticator: Authenticator = Authenticator()
   ) {
     let metrics = ServerMetrics(registry)
@@ -53,7 +53,13 @@ package final class Services: CallRouter {
     if call.requiresLeader && !context.hasLeader { return RefusedCall(call, counters, EtcdError.noLeader) }
     let authorization = Authorization(credentials, route.access, context)
     let incoming = IncomingCall(call: call, services: self, counters: counters, authorization: authorization)
-    return authorization.refusal == nil ? route.makeHandler(incoming) : DeferredCall(incoming, route)
+    var mayLag = authorization.refusal != nil
+    // A token that is ignored suggests that this member has yet to learn that authentication is enabled. A stream
+    // would be ended when it does, before it has the token's key.
+    if case .token = credentials, !route.isUnary, route.access != .anyone, incoming.caller == .anonymous {
+      mayLag = true
+    }
+    return mayLag ? DeferredCall(incoming, route) : route.makeHandler(incoming)
   }
 
   package func serves(_ service: String) -> Bool {
@@ -76,7 +82,8 @@ package final class Services: CallRouter {
   private static func routes(_ watches: WatchHub) -> [Route] {
     let watch = Route.stream(RPC.Watch.watch, .keys) { WatchCall($0, watches) }
     return [
-      KVService.routes, RangeStream.routes, [watch], LeaseService.routes, AuthService.routes, ClusterService.routes,
+      KVService.routes, RangeStream.routes, [watch], LeaseService.routes, AuthService.routes,
+      ClusterService.routes,
       MaintenanceService.routes, ConcurrencyService.routes, HealthService.routes, ReflectionService.routes,
     ].flatMap { $0 }
   }

@@ -33,7 +33,9 @@ final class DeferredCall: CallHandler {
 
   private func decide(_ route: Route) {
     guard case .waiting(var incoming, let messages, let isEnded) = state else { return }
-    if let refusal = incoming.authorization.update(incoming.context), route.access != .keys { return end(refusal) }
+    if let refusal = incoming.authorization.update(incoming.context), route.access != .keys {
+      return end(refusal)
+    }
     incoming.call.setReceivingPaused(false)
     let handler = route.makeHandler(incoming)
     state = .admitted(handler)
@@ -64,7 +66,8 @@ final class DeferredCall: CallHandler {
 
   func receivedEnd() {
     switch state {
-    case .waiting(let incoming, let messages, _): state = .waiting(incoming, messages: messages, isEnded: true)
+    case .waiting(let incoming, let messages, _):
+      state = .waiting(incoming, messages: messages, isEnded: true)
     case .admitted(let handler): handler.receivedEnd()
     case .ended: break
     }

@@ -2,6 +2,7 @@ package import Bytes
 package import HTTP2
 package import Keyspace
 package import Member
+import MemberTable
 
 /// etcd's errors as clients recognise them: its codes, and texts that their libraries compare.
 package enum EtcdError {
@@ -30,9 +31,8 @@ package enum EtcdError {
   package static let leaseNotFound = GRPCStatus(.notFound, "etcdserver: requested lease not found")
   package static let leaseExists = GRPCStatus(.failedPrecondition, "etcdserver: lease already exists")
   package static let leaseTTLTooLarge = GRPCStatus(.outOfRange, "etcdserver: too large lease TTL")
-  package static let authNotEnabled = GRPCStatus(
-    .failedPrecondition, "etcdserver: authentication is not enabled")
-  package static let notForLearner = GRPCStatus(.failedPrecondition, "etcdserver: rpc not supported for learner")
+  package static let notForLearner = GRPCStatus(
+    .failedPrecondition, "etcdserver: rpc not supported for learner")
   package static let noLeader = GRPCStatus(.unavailable, "etcdserver: no leader")
   package static let notLeader = GRPCStatus(.failedPrecondition, "etcdserver: not leader")
   package static let badTransferTarget = GRPCStatus(
@@ -69,14 +69,33 @@ extension GRPCStatus {
     case .tooManyOperations: self = EtcdError.tooManyOperations
     case .responseTooLarge: self = EtcdError.responseTooLarge
     case .corrupt, .unreadable, .corruptAlarm: self = EtcdError.corrupt
-    case .auth(let error): self.init(.permissionDenied, "etcdserver: \(error)")
-    case .members(let error): self.init(.failedPrecondition, "etcdserver: \(error)")
+    case .auth(let error): self.init(error)
+    case .members(let error): self.init(error)
     case .noSpace: self.init(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
     case .tooManyAlarms: self.init(.resourceExhausted, "etcdserver: too many alarms; disarm some first")
     case .levelTooLow: self.init(.failedPrecondition, "etcdserver: not capable")
     case .levelInUse(let part):
       self.init(.failedPrecondition, "etcdserver: the previous release cannot hold this cluster's \(part)")
     }
+  }
+
+  private init(_ error: MemberTableError) {
+    let (code, text): (Code, String) =
+      switch error {
+      case .notFound: (.notFound, "member not found")
+      case .idExists: (.failedPrecondition, "member ID already exist")
+      case .peerURLExists: (.failedPrecondition, "Peer URLs already exists")
+      case .invalidURLs: (.invalidArgument, "given member URLs are invalid")
+      case .notLearner: (.failedPrecondition, "can only promote a learner member")
+      case .tooManyLearners: (.failedPrecondition, "too many learner members in cluster")
+      case .tooManyMembers: (.failedPrecondition, "too many members in cluster; remove one first")
+      case .learnerNotReady:
+        (.failedPrecondition, "can only promote a learner member which is in sync with leader")
+      // etcd sends this one without its code.
+      case .notEnoughStarted: (.unknown, "re-configuration failed due to not enough started members")
+      case .unhealthy: (.unavailable, "unhealthy cluster")
+      }
+    self.init(code, "etcdserver: \(text)")
   }
 
   package init(_ error: RequestError) {

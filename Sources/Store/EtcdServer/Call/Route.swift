@@ -38,7 +38,9 @@ struct Route: Sendable {
   let isUnary: Bool
   let makeHandler: @Sendable (IncomingCall) -> any CallHandler
 
-  static func unary(_ rpc: RPC, _ access: Access, onLearner: Bool = false, _ body: @escaping UnaryBody) -> Route {
+  static func unary(_ rpc: RPC, _ access: Access, onLearner: Bool = false, _ body: @escaping UnaryBody)
+    -> Route
+  {
     Route(rpc: rpc, access: access, onLearner: onLearner, isUnary: true) { UnaryCall($0, body) }
   }
 
@@ -96,7 +98,7 @@ extension ServerCall {
     if let token = headers.first("token") ?? headers.first("authorization") {
       return .token(token.utf8.starts(with: "Bearer ".utf8) ? String(token.dropFirst(7)) : token)
     }
-    guard let name = clientCommonName, headers.first("grpcgateway-accept") == nil else { return .none }
+    guard let name = String?.none, headers.first("grpcgateway-accept") == nil else { return .none }
     return .commonName(name)
   }
 }

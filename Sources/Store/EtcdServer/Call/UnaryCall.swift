@@ -33,6 +33,7 @@ final class UnaryCall: CallHandler {
 
   /// Anonymous while authentication is disabled.
   var caller: Caller { authorization.caller }
+  var deadline: NIODeadline? { call?.deadline }
   var remoteAddress: SocketAddress? { call?.remoteAddress }
 
   func received(_ message: ByteBuffer) {
@@ -84,7 +85,7 @@ final class UnaryCall: CallHandler {
   /// The time that is left for it.
   var timeout: TimeAmount {
     let limit = context.limits.requestTimeout
-    guard let deadline = call?.deadline else { return limit }
+    guard let deadline else { return limit }
     return max(.nanoseconds(1), min(limit, deadline - eventLoop.now))
   }
 }
@@ -107,6 +108,15 @@ extension UnaryCall {
     guard requestBytes <= context.limits.maxRequestBytes else { return fail(EtcdError.requestTooLarge) }
     if let refusal = authorization.refusal { return fail(refusal) }
     guard context.quota.admit(command, for: self) else { return }
+    let isAnonymous = caller == .anonymous
+    replicate(isAnonymous ? command : .asUser(caller, command), retriesAsUser: isAnonymous, applied: applied)
+  }
+
+  /// Proposes `command` as it is, without the checks of `submit`.
+  func replicate(
+    _ command: Command, retriesAsUser: Bool = false,
+    applied: @escaping @Sendable (UnaryCall, CommandResult, Header) throws(GRPCStatus) -> Void
+  ) {
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     context.member.propose(command, timeout: timeout, on: eventLoop) { outcome in
       let call = bound.value
@@ -115,6 +125,11 @@ extension UnaryCall {
       case .success(let outcome):
         do throws(GRPCStatus) {
           switch outcome.result {
+          case .failure(.auth(.userEmpty)) where retriesAsUser && call.isOpen:
+            // Authentication may have been enabled after this member ignored the call's credentials.
+            if let refusal = call.authorization.update(call.context) { throw refusal }
+            guard call.caller != .anonymous else { throw GRPCStatus(AuthError.userEmpty) }
+            call.submit(command, applied: applied)
           case .failure(let error): throw GRPCStatus(error)
           case .success(let result):
             try applied(call, result, call.context.header(revision: outcome.revision))
@@ -176,7 +191,7 @@ extension UnaryCall {
 
   /// An outcome of another command than the one proposed: a fault of ours.
   static func mismatch(_ result: CommandResult) -> GRPCStatus {
-    GRPCStatus(.internalError, "the keyspace returned a result for a different command: \(result)")
+    GRPCStatus(.internalError, "the keyspace returned a result for a different command")
   }
 }
 

@@ -1,9 +1,11 @@
+import Auth
 import Bytes
 import Failpoints
 import HTTP2
 import Keyspace
 import Metrics
 import NIOCore
+import PlantedBugs
 
 extension KVService {
   /// `KV/Range`: linearizable, unless the client asks for this member's own view.
@@ -11,19 +13,25 @@ extension KVService {
     var fields = RangeFields()
     try decode(message) { (reader) throws(WireError) in try fields.merge(&reader) }
     let query = try fields.query()
+    guard fields.serializable || !call.context.isLearner else { throw EtcdError.notForLearner }
     try refuse(TxnValidation.check(query))
+    let stale = Planted.has(.authorizesBeforeConfirm) ? call.context.permissions(of: call.caller) : nil
     try call.confirmRead(serializable: fields.serializable) { call throws(GRPCStatus) in
-      try read(query, for: call)
+      try read(query, for: call, stale)
     }
   }
 
   /// The first page on the event loop; what is longer is read and encoded on the pool.
-  private static func read(_ query: RangeQuery, for call: UnaryCall) throws(GRPCStatus) {
-    let context = call.context
+  private static func read(_ query: RangeQuery, for call: UnaryCall, _ stale: Permissions?) throws(GRPCStatus)
+  {
+    let (context, caller) = (call.context, call.caller)
     context.metrics.ranges.add()
     let first: (scan: RangeScan, isDone: Bool, revision: Int64)
     do throws(KeyspaceError) {
       first = try context.keyspace.store.read { (reader) throws(KeyspaceError) in
+        let checked =
+          Planted.has(.readSkipsPermission) ? KeyRange(start: query.range.start, end: .single) : query.range
+        try (stale ?? context.permissions(of: caller)).check(.read, checked)
         let position = reader.position
         var scan = try RangeScan(query, at: position)
         let isDone = try scan.step(reader, .page)
@@ -35,11 +43,12 @@ extension KVService {
     if first.isDone {
       return call.respond(KVEncoding.range(context.header(revision: first.revision), first.scan.result))
     }
-    call.respondFromPool { continueReading(query, first, context) }
+    call.respondFromPool { continueReading(query, first, caller, context) }
   }
 
   private static func continueReading(
-    _ query: RangeQuery, _ first: (scan: RangeScan, isDone: Bool, revision: Int64), _ context: ServiceContext
+    _ query: RangeQuery, _ first: (scan: RangeScan, isDone: Bool, revision: Int64), _ caller: Caller,
+    _ context: ServiceContext
   ) -> Result<ByteBuffer, GRPCStatus> {
     let keyspace = context.keyspace
     do throws(KeyspaceError) {
@@ -53,6 +62,7 @@ extension KVService {
       } catch .compacted where query.revision <= 0 {
         // A compaction overtook the scan; a newer moment is as good an answer.
         let (result, revision) = try keyspace.range(query)
+        try context.permissions(of: caller).check(query)
         return .success(KVEncoding.range(context.header(revision: revision), result))
       }
     } catch {

@@ -1,15 +1,22 @@
+import Auth
 import Keyspace
 
 /// A txn without writes, decided by the code that applies those with them, over a reader of the store.
 enum ReadOnlyTxn {
   /// In one look at the store, or, when it goes over ranges, at one revision a page at a time.
   static func evaluate(
-    _ request: TxnRequest, in keyspace: Keyspace
+    _ request: TxnRequest, for caller: Caller, _ context: ServiceContext
   ) throws(KeyspaceError) -> (result: TxnResult, revision: Int64) {
-    if request.readsSingleKeysOnly {
-      return try keyspace.store.read { (reader) throws(KeyspaceError) in try evaluate(request, in: reader) }
+    // The reader's revision is fixed by now, so the permissions are at least as new as what it reads.
+    func checked(in reader: some VersionReading) throws(KeyspaceError) -> (result: TxnResult, revision: Int64)
+    {
+      try context.permissions(of: caller).check(request, in: reader)
+      return try evaluate(request, in: reader)
     }
-    return try keyspace.atOneRevision { (reader) throws(KeyspaceError) in try evaluate(request, in: reader) }
+    if request.readsSingleKeysOnly {
+      return try context.keyspace.store.read { (reader) throws(KeyspaceError) in try checked(in: reader) }
+    }
+    return try context.keyspace.atOneRevision { (reader) throws(KeyspaceError) in try checked(in: reader) }
   }
 
   private static func evaluate(

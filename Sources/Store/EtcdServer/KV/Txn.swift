@@ -1,3 +1,4 @@
+import Auth
 import Bytes
 import HTTP2
 import Keyspace
@@ -22,10 +23,10 @@ extension KVService {
       }
     }
     try call.confirmRead(serializable: fields.isSerializable) { call throws(GRPCStatus) in
-      let context = call.context
+      let (context, caller) = (call.context, call.caller)
       let read: @Sendable () -> Result<ByteBuffer, GRPCStatus> = {
         do throws(KeyspaceError) {
-          let (result, revision) = try ReadOnlyTxn.evaluate(request, in: context.keyspace)
+          let (result, revision) = try ReadOnlyTxn.evaluate(request, for: caller, context)
           return .success(KVEncoding.txn(context.header(revision: revision), result))
         } catch {
           return .failure(GRPCStatus(error))

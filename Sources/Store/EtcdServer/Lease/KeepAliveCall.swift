@@ -1,3 +1,5 @@
+import Auth
+import Authentication
 import Bytes
 import Failpoints
 import HTTP2
@@ -13,6 +15,7 @@ final class KeepAliveCall: EndableStream {
   private let context: ServiceContext
   private let counters: MethodCounters
   private let eventLoop: any EventLoop
+  private let credentials: CallCredentials
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
   private var waiting = CircularBuffer<LeaseID>()
@@ -26,6 +29,7 @@ final class KeepAliveCall: EndableStream {
     self.call = call
     context = incoming.context
     counters = incoming.counters
+    credentials = incoming.authorization.credentials
     eventLoop = call.eventLoop
     openID = context.streams.enter(self, on: eventLoop, requiresLeader: call.requiresLeader)
   }
@@ -93,7 +97,16 @@ final class KeepAliveCall: EndableStream {
     let header = context.header()
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     var asked: Set<LeaseID> = []
+    let state = context.authState
+    let permissions = Permissions(state, caller: context.authenticator.caller(for: credentials, in: state))
     for id in batch where asked.insert(id).inserted {
+      do {
+        if state.isEnabled {
+          try permissions.check(.write, lease: id, in: PagedReader(context.keyspace.store))
+        }
+      } catch {
+        return renewed(id, .failure(.keyspace(error)), header)
+      }
       context.member.renewLease(id, timeout: context.limits.requestTimeout, on: eventLoop) { result in
         bound.value.renewed(id, result, header)
       }

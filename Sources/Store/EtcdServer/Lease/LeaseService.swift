@@ -1,3 +1,4 @@
+import Auth
 import Authentication
 import Bytes
 import EtcdAPI
@@ -52,9 +53,11 @@ enum LeaseService {
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.context.member.leaseTimeToLive(request.id, timeout: call.timeout, on: call.eventLoop) { result in
       let call = bound.value
-      let context = call.context
+      let (context, caller) = (call.context, call.caller)
       let read: @Sendable () -> Result<ByteBuffer, GRPCStatus> = {
-        do throws(GRPCStatus) { return .success(try timeToLiveResponse(request, result, context)) } catch {
+        do throws(GRPCStatus) {
+          return .success(try timeToLiveResponse(request, result, caller, context))
+        } catch {
           return .failure(error)
         }
       }
@@ -70,7 +73,7 @@ enum LeaseService {
   /// A lease that isn't there has a TTL of -1, and is no error.
   private static func timeToLiveResponse(
     _ request: Etcdserverpb_LeaseTimeToLiveRequest, _ result: Result<LeaseTime, RequestError>,
-    _ context: ServiceContext
+    _ caller: Caller, _ context: ServiceContext
   ) throws(GRPCStatus) -> ByteBuffer {
     var remaining: Int64 = -1
     var granted: Int64 = 0
@@ -79,7 +82,11 @@ enum LeaseService {
     case .success(let time):
       (remaining, granted) = (time.remaining, time.granted)
       if request.keys {
-        do throws(KeyspaceError) { keys = try context.keyspace.keys(of: request.id) } catch {
+        do throws(KeyspaceError) {
+          keys = try context.keyspace.keys(of: request.id)
+          let permissions = context.permissions(of: caller)
+          for key in keys { try permissions.check(.read, KeyRange(start: key, end: .single)) }
+        } catch {
           throw GRPCStatus(error)
         }
       }
@@ -106,18 +113,27 @@ enum LeaseService {
   static let leases: UnaryBody = { call, message throws(GRPCStatus) in
     let _: Etcdserverpb_LeaseLeasesRequest = try parse(message)
     try call.confirmRead { call throws(GRPCStatus) in
-      let context = call.context
+      let (context, caller) = (call.context, call.caller)
       call.respondFromPool {
-        do throws(GRPCStatus) { return .success(try leasesResponse(context)) } catch {
+        do throws(GRPCStatus) { return .success(try leasesResponse(caller, context)) } catch {
           return .failure(error)
         }
       }
     }
   }
 
-  private static func leasesResponse(_ context: ServiceContext) throws(GRPCStatus) -> ByteBuffer {
+  /// As in etcd, only a caller who may read the keys of all leases may list them.
+  private static func leasesResponse(_ caller: Caller, _ context: ServiceContext) throws(GRPCStatus)
+    -> ByteBuffer
+  {
     let stored: [StoredLease]
-    do throws(KeyspaceError) { stored = try context.keyspace.leases() } catch { throw GRPCStatus(error) }
+    do throws(KeyspaceError) {
+      stored = try context.keyspace.leases()
+      let (permissions, reader) = (context.permissions(of: caller), PagedReader(context.keyspace.store))
+      for lease in stored { try permissions.check(.read, lease: lease.id, in: reader) }
+    } catch {
+      throw GRPCStatus(error)
+    }
     var response = Etcdserverpb_LeaseLeasesResponse()
     response.header = context.header().message
     response.leases = stored.map { lease in

@@ -9,6 +9,8 @@ extension MaintenanceService {
     .unary(RPC.Maintenance.hashKV, .admin, hashKV),
     .unary(RPC.Maintenance.moveLeader, .admin, moveLeader),
     .unary(RPC.Maintenance.downgrade, .admin, downgrade),
-    .stream(RPC.Maintenance.snapshot, .admin, onLearner: true) { SnapshotCall($0.call, $0.context, $0.counters) },
+    .stream(RPC.Maintenance.snapshot, .admin, onLearner: true) {
+      SnapshotCall($0.call, $0.context, $0.counters)
+    },
   ]
 }

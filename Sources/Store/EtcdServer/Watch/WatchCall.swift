@@ -12,12 +12,14 @@ final class WatchCall: EndableStream {
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
   private var stream: WatchStreamID?
+  var permissions: WatchPermissions
 
   init(_ incoming: IncomingCall, _ hub: WatchHub) {
     let call = incoming.call
     self.call = call
     context = incoming.context
     counters = incoming.counters
+    permissions = WatchPermissions(incoming.authorization.credentials)
     watches = hub.watches(on: call.eventLoop)
     openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }

@@ -1,3 +1,4 @@
+import Auth
 import Failpoints
 import HTTP2
 import Keyspace
@@ -6,6 +7,7 @@ import Member
 import Metrics
 import NIOCore
 import NIOPosix
+import PlantedBugs
 import Raft
 
 /// The watches of one event loop: a `WatchShard`, the calls that its streams are, and the timers and reads
@@ -19,6 +21,8 @@ final class WatchLoop {
   private var nextStream: WatchStreamID = 1
   private var isReading = false
   private var isDelivering = false
+  /// The auth revision by which all open watches are permitted, or nil while authentication is disabled.
+  private var checkedAuthRevision: UInt64?
 
   init(_ context: ServiceContext, loop: any EventLoop, revision: Int64) {
     self.context = context
@@ -48,7 +52,15 @@ final class WatchLoop {
 
   func create(_ stream: WatchStreamID, _ request: WatchRequest) {
     let current = context.keyspace.position.revision
-    changeWatches { $0.create(stream, request, currentRevision: current) }
+    changeWatches { shard in
+      // A negative revision is refused for that first, as in etcd.
+      if request.startRevision >= 0,
+        let reason = calls[stream]?.permissions.refusal(ofNew: request.range, context)
+      {
+        return shard.refuse(stream, reason: reason, currentRevision: current)
+      }
+      shard.create(stream, request, currentRevision: current)
+    }
     if request.startRevision > 0 { Failpoints.reach(.watchResumed) }
   }
 
@@ -73,12 +85,24 @@ final class WatchLoop {
 
   private func changeWatches(_ change: (inout WatchShard) -> Void) {
     let (watches, previous) = (shard.watchCount, shard.previousCount)
+    endForbiddenWatches()
     change(&shard)
     if shard.watchCount != watches { context.metrics.watchers.add(Int64(shard.watchCount - watches)) }
     if shard.previousCount != previous {
       context.member.changePreviousWanted(by: shard.previousCount - previous)
     }
     deliver()
+  }
+
+  /// Runs before the shard is given any event. The events were applied before the state is read here, so none that
+  /// followed a revocation can leave.
+  private func endForbiddenWatches() {
+    let state = context.authState
+    let revision = state.isEnabled ? state.revision : nil
+    guard revision != checkedAuthRevision, !Planted.has(.watchOutlivesRevocation) else { return }
+    checkedAuthRevision = revision
+    shard.endWatches { stream, range in calls[stream]?.permissions.refusal(ofOpen: range, in: state, context)
+    }
   }
 
   // MARK: Changes

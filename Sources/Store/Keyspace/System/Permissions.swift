@@ -6,7 +6,7 @@ internal import PlantedBugs
 ///
 /// A txn needs the permissions of both branches at every depth, so that a refusal reveals nothing about its
 /// compares. A lease is as private as its keys: whoever could revoke it could delete them.
-package struct Permissions {
+package struct Permissions: Sendable {
   private let auth: AuthState
   private let caller: Caller
 
