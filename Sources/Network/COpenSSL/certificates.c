@@ -98,6 +98,14 @@ X509 *tern_certificate_from_der(const void *der, size_t length) {
 
 void tern_certificate_free(X509 *certificate) { X509_free(certificate); }
 
+void tern_certificate_retain(X509 *certificate) { X509_up_ref(certificate); }
+
+tern_bytes tern_certificate_der(X509 *certificate) {
+  unsigned char *der = NULL;
+  int length = i2d_X509(certificate, &der);
+  return written(der, length);
+}
+
 static int64_t seconds_of(const ASN1_TIME *time) {
   struct tm parts;
   memset(&parts, 0, sizeof parts);
@@ -123,14 +131,18 @@ tern_certificate_facts tern_certificate_facts_of(X509 *certificate) {
   return facts;
 }
 
-tern_bytes tern_certificate_serial(X509 *certificate) {
-  BIGNUM *number = ASN1_INTEGER_to_BN(X509_get0_serialNumber(certificate), NULL);
+static tern_bytes magnitude(const ASN1_INTEGER *integer) {
+  BIGNUM *number = ASN1_INTEGER_to_BN(integer, NULL);
   if (number == NULL) return written(NULL, -1);
   int length = BN_num_bytes(number);
   unsigned char *bytes = OPENSSL_malloc(length > 0 ? (size_t)length : 1);
   if (bytes != NULL) BN_bn2bin(number, bytes);
   BN_free(number);
   return written(bytes, length);
+}
+
+tern_bytes tern_certificate_serial(X509 *certificate) {
+  return magnitude(X509_get0_serialNumber(certificate));
 }
 
 const X509_NAME *tern_certificate_subject(const X509 *certificate) {
@@ -341,5 +353,60 @@ tern_bytes tern_csr_make(EVP_PKEY *key, const X509_NAME *subject, tern_sans *san
   if (good && X509_REQ_sign(csr, key, tern_key_digest(key)) > 0) length = i2d_X509_REQ(csr, &der);
   sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
   X509_REQ_free(csr);
+  return written(der, length);
+}
+
+/// Revocation lists
+
+X509_CRL *tern_crl_from_der(const void *der, size_t length) {
+  if (length > INT32_MAX) return NULL;
+  const unsigned char *place = der;
+  X509_CRL *crl = d2i_X509_CRL(NULL, &place, (long)length);
+  ERR_clear_error();
+  return crl;
+}
+
+X509_CRL *tern_crl_new(void) { return X509_CRL_new(); }
+
+void tern_crl_free(X509_CRL *crl) { X509_CRL_free(crl); }
+
+int tern_crl_count(X509_CRL *crl) {
+  int count = sk_X509_REVOKED_num(X509_CRL_get_REVOKED(crl));
+  return count > 0 ? count : 0;
+}
+
+tern_bytes tern_crl_serial(X509_CRL *crl, int index) {
+  return magnitude(X509_REVOKED_get0_serialNumber(sk_X509_REVOKED_value(X509_CRL_get_REVOKED(crl), index)));
+}
+
+int tern_crl_add(X509_CRL *crl, const void *serial, size_t length, int64_t now) {
+  if (length > 1024) return 0;
+  X509_REVOKED *entry = X509_REVOKED_new();
+  BIGNUM *number = BN_bin2bn(serial, (int)length, NULL);
+  ASN1_INTEGER *integer = number != NULL ? BN_to_ASN1_INTEGER(number, NULL) : NULL;
+  ASN1_TIME *date = ASN1_TIME_set(NULL, (time_t)now);
+  int good = entry != NULL && integer != NULL && date != NULL
+             && X509_REVOKED_set_serialNumber(entry, integer) == 1
+             && X509_REVOKED_set_revocationDate(entry, date) == 1 && X509_CRL_add0_revoked(crl, entry) == 1;
+  if (!good) X509_REVOKED_free(entry);
+  ASN1_TIME_free(date);
+  ASN1_INTEGER_free(integer);
+  BN_free(number);
+  ERR_clear_error();
+  return good;
+}
+
+tern_bytes tern_crl_sign(X509_CRL *crl, X509 *issuer, EVP_PKEY *key, int64_t now, int64_t next_update) {
+  ASN1_TIME *from = ASN1_TIME_set(NULL, (time_t)now);
+  ASN1_TIME *until = ASN1_TIME_set(NULL, (time_t)next_update);
+  unsigned char *der = NULL;
+  int length = -1;
+  if (from != NULL && until != NULL && X509_CRL_set_version(crl, 1) == 1
+      && X509_CRL_set_issuer_name(crl, X509_get_subject_name(issuer)) == 1
+      && X509_CRL_set1_lastUpdate(crl, from) == 1 && X509_CRL_set1_nextUpdate(crl, until) == 1
+      && X509_CRL_sign(crl, key, tern_key_digest(key)) > 0)
+    length = i2d_X509_CRL(crl, &der);
+  ASN1_TIME_free(from);
+  ASN1_TIME_free(until);
   return written(der, length);
 }

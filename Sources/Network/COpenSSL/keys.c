@@ -45,11 +45,18 @@ void tern_sha256(const void *bytes, size_t length, unsigned char out[32]) {
   if (EVP_Digest(bytes, length, out, &size, EVP_sha256(), NULL) != 1) memset(out, 0, 32);
 }
 
-int tern_hmac_sha256(
-  const void *key, size_t key_length, const void *bytes, size_t length, unsigned char out[32]) {
-  unsigned size = 32;
+static const EVP_MD *sha2(int bits) {
+  return bits == 512 ? EVP_sha512() : bits == 384 ? EVP_sha384() : EVP_sha256();
+}
+
+int tern_hmac(
+  int bits, const void *key, size_t key_length, const void *bytes, size_t length, unsigned char *out) {
   if (key_length > INT32_MAX) return 0;
-  return HMAC(EVP_sha256(), key, (int)key_length, bytes, length, out, &size) != NULL;
+  return HMAC(sha2(bits), key, (int)key_length, bytes, length, out, NULL) != NULL;
+}
+
+int tern_equal(const void *left, const void *right, size_t length) {
+  return CRYPTO_memcmp(left, right, length) == 0;
 }
 
 EVP_PKEY *tern_key_p256(void) {
@@ -173,12 +180,19 @@ EVP_PKEY *tern_key_rsa_public(const void *n, size_t n_length, const void *e, siz
   return key;
 }
 
-tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length) {
+static int use_pss(EVP_PKEY_CTX *parameters, int salt_length) {
+  return EVP_PKEY_CTX_set_rsa_padding(parameters, RSA_PKCS1_PSS_PADDING) == 1
+         && EVP_PKEY_CTX_set_rsa_pss_saltlen(parameters, salt_length) == 1;
+}
+
+tern_bytes tern_key_sign(EVP_PKEY *key, int bits, int pss, const void *bytes, size_t length) {
   EVP_MD_CTX *context = EVP_MD_CTX_new();
-  const EVP_MD *digest = tern_key_digest(key);
+  EVP_PKEY_CTX *parameters = NULL;
+  const EVP_MD *digest = bits != 0 ? sha2(bits) : tern_key_digest(key);
   size_t size = 0;
   tern_bytes signature = no_bytes;
-  if (context != NULL && EVP_DigestSignInit(context, NULL, digest, NULL, key) == 1
+  if (context != NULL && EVP_DigestSignInit(context, &parameters, digest, NULL, key) == 1
+      && (!pss || use_pss(parameters, RSA_PSS_SALTLEN_DIGEST))
       && EVP_DigestSign(context, NULL, &size, bytes, length) == 1) {
     signature.data = OPENSSL_malloc(size);
     if (signature.data != NULL && EVP_DigestSign(context, signature.data, &size, bytes, length) == 1) {
@@ -194,10 +208,13 @@ tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length) {
 }
 
 int tern_key_verify(
-  EVP_PKEY *key, const void *bytes, size_t length, const void *signature, size_t signature_length) {
+  EVP_PKEY *key, int bits, int pss, const void *bytes, size_t length, const void *signature,
+  size_t signature_length) {
   EVP_MD_CTX *context = EVP_MD_CTX_new();
-  const EVP_MD *digest = tern_key_digest(key);
-  int good = context != NULL && EVP_DigestVerifyInit(context, NULL, digest, NULL, key) == 1
+  EVP_PKEY_CTX *parameters = NULL;
+  const EVP_MD *digest = bits != 0 ? sha2(bits) : tern_key_digest(key);
+  int good = context != NULL && EVP_DigestVerifyInit(context, &parameters, digest, NULL, key) == 1
+             && (!pss || use_pss(parameters, RSA_PSS_SALTLEN_AUTO))
              && EVP_DigestVerify(context, signature, signature_length, bytes, length) == 1;
   EVP_MD_CTX_free(context);
   ERR_clear_error();

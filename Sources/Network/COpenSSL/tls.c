@@ -1,7 +1,6 @@
 #include "COpenSSL.h"
 
 #include <openssl/bio.h>
-#include <openssl/buffer.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
@@ -74,6 +73,42 @@ void tern_tls_verify_server(SSL_CTX *context, int verify) {
   SSL_CTX_set_verify(context, verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
 }
 
+static int check_peer(int verified, X509_STORE_CTX *context) {
+  SSL *tls = X509_STORE_CTX_get_ex_data(context, SSL_get_ex_data_X509_STORE_CTX_idx());
+  const tern_tls_owner *owner = BIO_get_data(SSL_get_rbio(tls));
+  X509 *certificate = X509_STORE_CTX_get_current_cert(context);
+  if (certificate == NULL) return verified;
+  const char *problem = verified ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(context));
+  int result = owner->check(owner->owner, certificate, X509_STORE_CTX_get_error_depth(context), problem);
+  if (!verified || result == TERN_CHECK_PASSED) return verified;
+  // The error selects the alert that the peer gets.
+  X509_STORE_CTX_set_error(
+    context, result == TERN_CHECK_REVOKED ? X509_V_ERR_CERT_REVOKED : X509_V_ERR_CERT_REJECTED);
+  return 0;
+}
+
+void tern_tls_verify_peer(SSL_CTX *context, int required) {
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), check_peer);
+}
+
+int tern_tls_restrict(SSL_CTX *context, int minimum, int maximum, const char *ciphers) {
+  // Otherwise every handshake would verify our own certificate, to send its CA along.
+  SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
+  // AES-128 is the fastest, and Go's first choice too.
+  const char *suites = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+  int good = SSL_CTX_set_min_proto_version(context, minimum) == 1
+             && SSL_CTX_set_max_proto_version(context, maximum) == 1
+             && SSL_CTX_set_cipher_list(context, ciphers) == 1
+             && SSL_CTX_set_ciphersuites(context, suites) == 1;
+  ERR_clear_error();
+  return good;
+}
+
+const char *tern_tls_cipher_name(const char *standard) {
+  const char *name = OPENSSL_cipher_name(standard);
+  return strcmp(name, "(NONE)") == 0 ? NULL : name;
+}
+
 int tern_tls_alpn_offer(SSL_CTX *context, const unsigned char *protocols, size_t length) {
   /// This one function gives 0 for success.
   return SSL_CTX_set_alpn_protos(context, protocols, (unsigned)length) == 0;
@@ -96,11 +131,14 @@ static int select_protocol(
 }
 
 static unsigned char both_protocols[] = {12, 2, 'h', '2', 8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
+static unsigned char http1_first[] = {12, 8, 'h', 't', 't', 'p', '/', '1', '.', '1', 2, 'h', '2'};
 static unsigned char http1_protocol[] = {9, 8, 'h', 't', 't', 'p', '/', '1', '.', '1'};
 
-int tern_tls_alpn_accept(SSL_CTX *context, int http2) {
-  SSL_CTX_set_alpn_select_cb(context, select_protocol, http2 ? both_protocols : http1_protocol);
-  return 1;
+void tern_tls_alpn_accept(SSL_CTX *context, int choice) {
+  unsigned char *own = choice == TERN_ALPN_HTTP2_FIRST   ? both_protocols
+                       : choice == TERN_ALPN_HTTP1_FIRST ? http1_first
+                                                         : http1_protocol;
+  SSL_CTX_set_alpn_select_cb(context, select_protocol, own);
 }
 
 /// Names, and the contexts that answer for them: a list that hangs on the context and is freed with it.
@@ -168,20 +206,61 @@ int tern_tls_sni_add(SSL_CTX *context, const char *name, SSL_CTX *other) {
 
 /// Connections
 
-SSL *tern_tls_new(SSL_CTX *context, int is_server) {
+/// A BIO that reads from and writes to the owner's buffers. A memory BIO would copy every byte once more.
+
+static int owner_read(BIO *bio, char *out, size_t capacity, size_t *count) {
+  const tern_tls_owner *owner = BIO_get_data(bio);
+  BIO_clear_retry_flags(bio);
+  *count = owner->read(owner->owner, out, capacity);
+  if (*count == 0) BIO_set_retry_read(bio);
+  return *count > 0;
+}
+
+static int owner_write(BIO *bio, const char *bytes, size_t length, size_t *count) {
+  const tern_tls_owner *owner = BIO_get_data(bio);
+  owner->write(owner->owner, bytes, length);
+  *count = length;
+  return 1;
+}
+
+static long owner_control(BIO *bio, int command, long number, void *pointer) {
+  (void)bio, (void)number, (void)pointer;
+  return command == BIO_CTRL_FLUSH;
+}
+
+static int owner_destroy(BIO *bio) {
+  free(BIO_get_data(bio));
+  return 1;
+}
+
+static BIO_METHOD *owner_method;
+static CRYPTO_ONCE owner_once = CRYPTO_ONCE_STATIC_INIT;
+
+static void make_owner_method(void) {
+  owner_method = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "tern");
+  if (owner_method == NULL) return;
+  BIO_meth_set_read_ex(owner_method, owner_read);
+  BIO_meth_set_write_ex(owner_method, owner_write);
+  BIO_meth_set_ctrl(owner_method, owner_control);
+  BIO_meth_set_destroy(owner_method, owner_destroy);
+}
+
+SSL *tern_tls_new(SSL_CTX *context, int is_server, tern_tls_owner owner) {
+  if (CRYPTO_THREAD_run_once(&owner_once, make_owner_method) != 1 || owner_method == NULL) return NULL;
   SSL *tls = SSL_new(context);
-  BIO *in = BIO_new(BIO_s_mem());
-  BIO *out = BIO_new(BIO_s_mem());
-  if (tls == NULL || in == NULL || out == NULL) {
+  BIO *bio = BIO_new(owner_method);
+  tern_tls_owner *kept = malloc(sizeof *kept);
+  if (tls == NULL || bio == NULL || kept == NULL) {
     SSL_free(tls);
-    BIO_free(in);
-    BIO_free(out);
+    BIO_free(bio);
+    free(kept);
     ERR_clear_error();
     return NULL;
   }
-  BIO_set_mem_eof_return(in, -1);
-  BIO_set_mem_eof_return(out, -1);
-  SSL_set_bio(tls, in, out);
+  *kept = owner;
+  BIO_set_data(bio, kept);
+  BIO_set_init(bio, 1);
+  SSL_set_bio(tls, bio, bio);
   if (is_server) SSL_set_accept_state(tls);
   else SSL_set_connect_state(tls);
   return tls;
@@ -208,45 +287,12 @@ int tern_tls_offer_http1(SSL *tls) {
   return SSL_set_alpn_protos(tls, http1_protocol + 1, sizeof http1_protocol - 1) == 0;
 }
 
-int tern_tls_feed(SSL *tls, const void *bytes, size_t length) {
-  const unsigned char *place = bytes;
-  while (length > 0) {
-    int part = length > (1 << 20) ? (1 << 20) : (int)length;
-    int taken = BIO_write(SSL_get_rbio(tls), place, part);
-    if (taken <= 0) return 0;
-    place += taken;
-    length -= (size_t)taken;
-  }
-  return 1;
-}
-
-/// A memory BIO keeps the most it ever held; one that is empty and large gives way to a new one.
-static BIO *smaller(BIO *bio) {
-  BUF_MEM *held = NULL;
-  if (BIO_ctrl_pending(bio) > 0 || BIO_get_mem_ptr(bio, &held) <= 0 || held == NULL || held->max <= 32768)
-    return NULL;
-  BIO *made = BIO_new(BIO_s_mem());
-  if (made != NULL) BIO_set_mem_eof_return(made, -1);
-  return made;
-}
-
-void tern_tls_trim(SSL *tls) {
-  if (!SSL_is_init_finished(tls)) return;
-  BIO *in = smaller(SSL_get_rbio(tls));
-  if (in != NULL) SSL_set0_rbio(tls, in);
-  BIO *out = smaller(SSL_get_wbio(tls));
-  if (out != NULL) SSL_set0_wbio(tls, out);
-}
-
-size_t tern_tls_pending_out(SSL *tls) { return BIO_ctrl_pending(SSL_get_wbio(tls)); }
-
-size_t tern_tls_take(SSL *tls, void *out, size_t capacity) {
-  int part = capacity > (1 << 20) ? (1 << 20) : (int)capacity;
-  int taken = BIO_read(SSL_get_wbio(tls), out, part);
-  return taken > 0 ? (size_t)taken : 0;
-}
-
 static _Thread_local char reason[256];
+
+/// SSL_get_error needs an empty queue. Looking at it costs less than clearing it.
+static void clear_errors(void) {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
 
 static int outcome(SSL *tls, int result) {
   switch (SSL_get_error(tls, result)) {
@@ -274,13 +320,13 @@ int tern_tls_handshake(SSL *tls) {
 
 int tern_tls_read(SSL *tls, void *out, size_t capacity, size_t *count) {
   *count = 0;
-  ERR_clear_error();
+  clear_errors();
   return outcome(tls, SSL_read_ex(tls, out, capacity, count));
 }
 
 int tern_tls_write(SSL *tls, const void *bytes, size_t length, size_t *count) {
   *count = 0;
-  ERR_clear_error();
+  clear_errors();
   return outcome(tls, SSL_write_ex(tls, bytes, length, count));
 }
 

@@ -57,6 +57,19 @@ package struct Certificate: Sendable {
     guard let handle = CertificateHandle(tern_certificate_from_der(der, der.count)) else {
       throw PKIError("x509: malformed certificate")
     }
+    self.init(handle, der: der)
+  }
+
+  /// Shares an `X509` that OpenSSL has parsed already, as in a handshake.
+  package init?(retaining pointer: OpaquePointer) {
+    tern_certificate_retain(pointer)
+    guard let handle = CertificateHandle(pointer), let der = taken(tern_certificate_der(pointer)) else {
+      return nil
+    }
+    self.init(handle, der: der)
+  }
+
+  private init(_ handle: CertificateHandle, der: [UInt8]) {
     self.handle = handle
     self.der = der
     let facts = tern_certificate_facts_of(handle.pointer)

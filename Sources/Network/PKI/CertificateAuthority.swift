@@ -56,6 +56,10 @@ package struct CertificateTemplate: Sendable {
     self.forClient = forClient
   }
 
+  package func selfSigned(with key: PrivateKey) throws(PKIError) -> Certificate {
+    try sign(for: key.publicKey, issuer: nil, issuerKey: key)
+  }
+
   func sign(
     for key: PublicKey, issuer: Certificate?, issuerKey: PrivateKey
   ) throws(PKIError) -> Certificate {

@@ -36,7 +36,7 @@ package enum SHA256 {
 
   package static func hmac(_ bytes: [UInt8], key: [UInt8]) -> [UInt8] {
     var digest = [UInt8](repeating: 0, count: 32)
-    _ = tern_hmac_sha256(key, key.count, bytes, bytes.count, &digest)
+    _ = tern_hmac(256, key, key.count, bytes, bytes.count, &digest)
     return digest
   }
 }

@@ -38,20 +38,42 @@ package enum JWT {
     var header = "{\"alg\":\"\(algorithm)\""
     if let keyID { header += ",\"kid\":\"\(escaped(keyID))\"" }
     header += "}"
+    return try encode(header: header, claims: claims) { signature(of: $0, key: key) }
+  }
+
+  /// The compact form (RFC 7515, 7.1).
+  static func encode(
+    header: String, claims: [UInt8], sign: ([UInt8]) -> [UInt8]?
+  ) throws(PKIError) -> String {
     var text: [UInt8] = []
     Base64.encode(header.utf8, .url, into: &text)
     text.append(UInt8(ascii: "."))
     Base64.encode(claims, .url, into: &text)
-    var signature = try key.sign(text)
-    if let curve = curve(of: key.kind) {
-      guard let raw = taken(tern_ecdsa_raw(signature, signature.count, curve.width)) else {
-        throw PKIError("signing with the key failed")
-      }
-      signature = raw
-    }
+    guard let signature = sign(text) else { throw PKIError("signing with the key failed") }
     text.append(UInt8(ascii: "."))
     Base64.encode(signature, .url, into: &text)
     return String(decoding: text, as: UTF8.self)
+  }
+
+  /// `bits` selects the SHA-2 digest; 0 stands for the key's own.
+  static func signature(of text: [UInt8], key: PrivateKey, bits: Int32 = 0, isPSS: Bool = false) -> [UInt8]? {
+    let signature = key.withPointer { taken(tern_key_sign($0, bits, isPSS ? 1 : 0, text, text.count)) }
+    guard let signature, let curve = curve(of: key.kind) else { return signature }
+    return taken(tern_ecdsa_raw(signature, signature.count, curve.width))
+  }
+
+  static func isSigned(_ token: Token, by key: PublicKey, bits: Int32 = 0, isPSS: Bool = false) -> Bool {
+    var signature = token.signature
+    if let curve = curve(of: key.kind) {
+      guard signature.count == 2 * curve.width, let der = taken(tern_ecdsa_der(signature, signature.count))
+      else { return false }
+      signature = der
+    }
+    return withExtendedLifetime(key) {
+      tern_key_verify(
+        key.handle.pointer, bits, isPSS ? 1 : 0, token.signed, token.signed.count, signature, signature.count)
+        == 1
+    }
   }
 
   /// nil for what isn't three parts of base64.
@@ -67,13 +89,7 @@ package enum JWT {
 
   /// Whether `key` signed it by `algorithm`, which must be the key's own: a token doesn't choose.
   package static func verify(_ token: Token, key: PublicKey, algorithm: String) -> Bool {
-    let kind = key.kind
-    guard Self.algorithm(of: kind) == algorithm else { return false }
-    guard let curve = curve(of: kind) else { return key.verify(token.signed, signature: token.signature) }
-    guard token.signature.count == 2 * curve.width,
-      let der = taken(tern_ecdsa_der(token.signature, token.signature.count))
-    else { return false }
-    return key.verify(token.signed, signature: der)
+    Self.algorithm(of: key.kind) == algorithm && isSigned(token, by: key)
   }
 
   /// Upstream's key id: the hash of the SubjectPublicKeyInfo.

@@ -86,7 +86,7 @@ package struct PublicKey: Sendable {
 
   /// The digest is SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is in DER.
   package func verify(_ bytes: [UInt8], signature: [UInt8]) -> Bool {
-    tern_key_verify(handle.pointer, bytes, bytes.count, signature, signature.count) == 1
+    tern_key_verify(handle.pointer, 0, 0, bytes, bytes.count, signature, signature.count) == 1
   }
 }
 
@@ -139,7 +139,7 @@ package struct PrivateKey: Sendable {
 
   /// The digest is SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is in DER.
   package func sign(_ bytes: [UInt8]) throws(PKIError) -> [UInt8] {
-    guard let signature = taken(tern_key_sign(handle.pointer, bytes, bytes.count)) else {
+    guard let signature = taken(tern_key_sign(handle.pointer, 0, 0, bytes, bytes.count)) else {
       throw PKIError("signing with the key failed")
     }
     return signature

@@ -1,4 +1,5 @@
 internal import COpenSSL
+internal import Glibc
 
 /// A distinguished name, as far as Kubernetes reads one.
 package struct DistinguishedName: Hashable, Sendable {
@@ -67,6 +68,34 @@ package struct AlternativeNames: Hashable, Sendable {
     self.addresses = addresses
     self.emails = emails
     self.uris = uris
+  }
+
+  /// Sorts hosts into IP addresses and DNS names, without duplicates.
+  package init(hosts: [String]) {
+    var names = AlternativeNames()
+    for host in hosts {
+      var bytes = [UInt8](repeating: 0, count: 16)
+      if inet_pton(AF_INET, host, &bytes) == 1 {
+        names.addresses.append(Array(bytes.prefix(4)))
+      } else if inet_pton(AF_INET6, host, &bytes) == 1 {
+        names.addresses.append(bytes)
+      } else {
+        names.dns.append(host)
+      }
+    }
+    self = AlternativeNames().union(names)
+  }
+
+  /// The DNS names, and the IP addresses as text.
+  package var hosts: [String] {
+    dns
+      + addresses.compactMap { bytes in
+        var text = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
+        guard bytes.count == 4 || bytes.count == 16,
+          inet_ntop(bytes.count == 4 ? AF_INET : AF_INET6, bytes, &text, socklen_t(text.count)) != nil
+        else { return nil }
+        return String(decoding: text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)
+      }
   }
 
   /// Takes the names over.

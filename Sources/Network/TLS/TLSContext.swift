@@ -16,7 +16,7 @@ final class TLSContextHandle: @unchecked Sendable {
     tern_tls_context_free(pointer)
   }
 
-  fileprivate func use(_ chain: [Certificate], _ key: PrivateKey) throws(TLSError) {
+  func use(_ chain: [Certificate], _ key: PrivateKey) throws(TLSError) {
     guard chain.first?.matches(key: key) == true else {
       throw TLSError("the private key does not match the certificate")
     }
@@ -125,7 +125,8 @@ package final class TLSServerContext: Sendable {
   private static func make(_ identity: TLSIdentity, _ state: State) throws(TLSError) -> TLSContextHandle {
     guard let handle = TLSContextHandle(isServer: true) else { throw TLSError("cannot create a TLS context") }
     try handle.use(identity.chain, identity.key)
-    _ = tern_tls_alpn_accept(handle.pointer, state.offersHTTP2 ? 1 : 0)
+    tern_tls_alpn_accept(
+      handle.pointer, Int32(state.offersHTTP2 ? TERN_ALPN_HTTP2_FIRST : TERN_ALPN_HTTP1_ONLY))
     if let caBundle = state.clientCAs {
       let asked = Certificate.withPointers(caBundle) {
         tern_tls_request_client_certificate(

@@ -11,7 +11,7 @@ import Testing
     #expect(try Endpoint(parsing: text).description == expected)
   }
 
-  @Test(arguments: ["", ":2379", "a:0", "a:65536", "a:b", "::1", "https://a:1", "unix://x", "a b:1", "a/b"])
+  @Test(arguments: ["", ":2379", "a:0", "a:65536", "a:b", "::1", "ftp://a:1", "unix://x", "a b:1", "a/b"])
   func `What is no address is refused with what would be one`(text: String) {
     #expect(throws: EndpointError.self) { try Endpoint(parsing: text) }
   }

@@ -70,7 +70,7 @@ final class ServerComponents: Sendable {
     let issuers = [options.accountIssuer]
     let audiences = options.audiences.isEmpty ? issuers : options.audiences
     let keys = TokenKeys(credentials.accountKeys.value.verifying)
-    let rejections = RejectionLog(logger: logger)
+    let rejections = RejectionLog("unable to authenticate a request", logger: logger)
     authenticator = Authenticator(
       clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
       issuers: issuers, audiences: audiences, keys: keys, reader: reader,

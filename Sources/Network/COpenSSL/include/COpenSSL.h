@@ -27,8 +27,11 @@ EVP_MD_CTX *tern_sha256_new(void);
 int tern_sha256_update(EVP_MD_CTX *state, const void *bytes, size_t length);
 int tern_sha256_finish(const EVP_MD_CTX *state, unsigned char out[32]);
 void tern_sha256_free(EVP_MD_CTX *state);
-int tern_hmac_sha256(
-  const void *key, size_t key_length, const void *bytes, size_t length, unsigned char out[32]);
+/// With SHA-2 of `bits` bits; `out` takes `bits / 8` bytes.
+int tern_hmac(
+  int bits, const void *key, size_t key_length, const void *bytes, size_t length, unsigned char *out);
+/// 1 if the bytes are equal. It takes the same time wherever they differ.
+int tern_equal(const void *left, const void *right, size_t length);
 
 /// Keys
 enum { TERN_KEY_OTHER = 0, TERN_KEY_P256, TERN_KEY_P384, TERN_KEY_P521, TERN_KEY_RSA, TERN_KEY_ED25519 };
@@ -52,10 +55,12 @@ tern_bytes tern_key_public_der(const EVP_PKEY *key);
 /// "n", "e" of RSA; "qx", "qy" of an elliptic curve.
 tern_bytes tern_key_number(const EVP_PKEY *key, const char *name);
 EVP_PKEY *tern_key_rsa_public(const void *n, size_t n_length, const void *e, size_t e_length);
-/// With SHA-384 for P-384, SHA-512 for P-521, and else SHA-256. An ECDSA signature is a DER sequence.
-tern_bytes tern_key_sign(EVP_PKEY *key, const void *bytes, size_t length);
+/// With SHA-2 of `bits` bits, or with the key's own digest for 0. `pss` selects RSASSA-PSS. An ECDSA signature
+/// is a DER sequence.
+tern_bytes tern_key_sign(EVP_PKEY *key, int bits, int pss, const void *bytes, size_t length);
 int tern_key_verify(
-  EVP_PKEY *key, const void *bytes, size_t length, const void *signature, size_t signature_length);
+  EVP_PKEY *key, int bits, int pss, const void *bytes, size_t length, const void *signature,
+  size_t signature_length);
 /// Between the DER sequence of an ECDSA signature and r || s, each `width` bytes (RFC 7518, 3.4).
 tern_bytes tern_ecdsa_raw(const void *der, size_t length, size_t width);
 tern_bytes tern_ecdsa_der(const void *raw, size_t length);
@@ -93,6 +98,8 @@ typedef struct {
 
 X509 *tern_certificate_from_der(const void *der, size_t length);
 void tern_certificate_free(X509 *certificate);
+void tern_certificate_retain(X509 *certificate);
+tern_bytes tern_certificate_der(X509 *certificate);
 tern_certificate_facts tern_certificate_facts_of(X509 *certificate);
 tern_bytes tern_certificate_serial(X509 *certificate);
 const X509_NAME *tern_certificate_subject(const X509 *certificate);
@@ -152,6 +159,16 @@ int tern_csr_verify(X509_REQ *csr);
 EVP_PKEY *tern_csr_key(X509_REQ *csr);
 tern_bytes tern_csr_make(EVP_PKEY *key, const X509_NAME *subject, tern_sans *sans);
 
+/// Revocation lists
+X509_CRL *tern_crl_from_der(const void *der, size_t length);
+X509_CRL *tern_crl_new(void);
+void tern_crl_free(X509_CRL *crl);
+int tern_crl_count(X509_CRL *crl);
+tern_bytes tern_crl_serial(X509_CRL *crl, int index);
+int tern_crl_add(X509_CRL *crl, const void *serial, size_t length, int64_t now);
+/// Returns the list in DER.
+tern_bytes tern_crl_sign(X509_CRL *crl, X509 *issuer, EVP_PKEY *key, int64_t now, int64_t next_update);
+
 /// TLS
 SSL_CTX *tern_tls_context(int is_server);
 void tern_tls_context_free(SSL_CTX *context);
@@ -164,27 +181,42 @@ int tern_tls_request_client_certificate(
 /// A client's: `roots` instead of the system's; with none given, the system's.
 int tern_tls_trust(SSL_CTX *context, X509 *const *roots, size_t count, int system);
 void tern_tls_verify_server(SSL_CTX *context, int verify);
+/// Verifies the peer's certificate, and then asks the connection's `check`. A server with `required` refuses
+/// clients without a certificate.
+void tern_tls_verify_peer(SSL_CTX *context, int required);
+/// Versions as on the wire, 0 for no maximum. `ciphers` is a list for TLS 1.2 as in ciphers(1).
+int tern_tls_restrict(SSL_CTX *context, int minimum, int maximum, const char *ciphers);
+/// OpenSSL's name for a cipher suite of the IANA registry; NULL if it has none.
+const char *tern_tls_cipher_name(const char *standard);
 /// Protocols in ALPN's form (length-prefixed names), most wanted first.
 int tern_tls_alpn_offer(SSL_CTX *context, const unsigned char *protocols, size_t length);
-/// A server's: HTTP/2, where it is wanted, before HTTP/1.1.
-int tern_tls_alpn_accept(SSL_CTX *context, int http2);
+/// A server's: what it chooses from a client's offer.
+enum { TERN_ALPN_HTTP1_ONLY = 0, TERN_ALPN_HTTP2_FIRST, TERN_ALPN_HTTP1_FIRST };
+void tern_tls_alpn_accept(SSL_CTX *context, int choice);
 
 /// A server's: `other` answers clients that name a host that `name` is ("a.b", or "*.b" for one label more).
 /// `context` holds a reference to it.
 int tern_tls_sni_add(SSL_CTX *context, const char *name, SSL_CTX *other);
 
-/// One connection, between two memory BIOs.
-SSL *tern_tls_new(SSL_CTX *context, int is_server);
+/// How a connection reaches its owner, who carries the bytes.
+typedef struct {
+  void *owner;
+  /// Copies bytes that came from the network, and returns their number: 0 if there are none now.
+  size_t (*read)(void *owner, void *out, size_t capacity);
+  /// Takes bytes for the network.
+  void (*write)(void *owner, const void *bytes, size_t length);
+  /// Judges each certificate of the peer's chain; the leaf has depth 0. `problem` is OpenSSL's objection, or
+  /// NULL. The result can only add an objection.
+  int (*check)(void *owner, X509 *certificate, int depth, const char *problem);
+} tern_tls_owner;
+enum { TERN_CHECK_PASSED = 0, TERN_CHECK_REVOKED, TERN_CHECK_REJECTED };
+
+/// One connection.
+SSL *tern_tls_new(SSL_CTX *context, int is_server, tern_tls_owner owner);
 void tern_tls_free(SSL *tls);
 int tern_tls_set_host(SSL *tls, const char *host, int is_ip, int verify);
 /// A client's that wants HTTP/1.1 and nothing else: only that has upgrades.
 int tern_tls_offer_http1(SSL *tls);
-/// Bytes that came from the network.
-int tern_tls_feed(SSL *tls, const void *bytes, size_t length);
-/// Gives back memory that a burst took; between calls.
-void tern_tls_trim(SSL *tls);
-size_t tern_tls_pending_out(SSL *tls);
-size_t tern_tls_take(SSL *tls, void *out, size_t capacity);
 enum { TERN_TLS_DONE = 1, TERN_TLS_WANT = 0, TERN_TLS_CLOSED = -1, TERN_TLS_FAILED = -2 };
 int tern_tls_handshake(SSL *tls);
 int tern_tls_read(SSL *tls, void *out, size_t capacity, size_t *count);

@@ -1,7 +1,8 @@
 internal import DequeModule
 package import NIOCore
+internal import TLS
 
-/// A client's connection: the only handler in its channel's pipeline.
+/// A client's connection: the only handler behind TLS.
 ///
 /// `@unchecked Sendable`: only the reference may cross threads; every member is for its event loop, which the
 /// entries check.
@@ -20,6 +21,9 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   package var onClose: ((GRPCStatus) -> Void)?
   let limits: ClientLimits
   private let address: String
+  private let usesTLS: Bool
+  /// Succeeds with the server's first SETTINGS.
+  private var ready: EventLoopPromise<Void>?
   private let templates: RequestTemplates
   var http2: HTTP2Connection<ClientStream>
   private var phase = Phase.open
@@ -35,11 +39,13 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private var pings: [UInt64: (sent: NIODeadline, done: (Result<TimeAmount, GRPCStatus>) -> Void)] = [:]
   private var nextPing: UInt64 = 1
 
-  init(eventLoop: any EventLoop, authority: String, limits: ClientLimits) {
+  init(eventLoop: any EventLoop, authority: String, limits: ClientLimits, usesTLS: Bool = false) {
     self.eventLoop = eventLoop
     self.limits = limits
     address = authority
-    templates = RequestTemplates(authority: authority, userAgent: limits.userAgent)
+    self.usesTLS = usesTLS
+    templates = RequestTemplates(
+      scheme: usesTLS ? "https" : "http", authority: authority, userAgent: limits.userAgent)
     http2 = HTTP2Connection(limits.configuration, now: .now())
   }
 
@@ -48,6 +54,24 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package var openCalls: Int { http2.streams.count + waiting.count }
+
+  /// Waits for the server's first SETTINGS. Only they show that it speaks HTTP/2 and, in TLS 1.3, that it has
+  /// accepted this client's certificate. Call this before the channel reads.
+  func whenReady(by deadline: NIODeadline) -> EventLoopFuture<Void> {
+    let promise = eventLoop.makePromise(of: Void.self)
+    ready = promise
+    let timer = eventLoop.scheduleTask(deadline: deadline) {
+      self.refuse(.unavailable, "it accepted the connection, but did not respond in time")
+    }
+    return promise.futureResult.always { _ in timer.cancel() }
+  }
+
+  /// Ends a connection that never became ready.
+  private func refuse(_ code: GRPCStatus.Code, _ reason: String) {
+    guard ready != nil else { return }
+    ended(GRPCStatus(code, "cannot connect to \(address): \(reason)", isUnprocessed: true))
+    context?.close(promise: nil)
+  }
 
   // MARK: Calls
 
@@ -169,11 +193,15 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package func channelInactive(context: ChannelHandlerContext) {
+    refuse(.unavailable, "it closed the connection\(plainHint)")
     ended(GRPCStatus(.unavailable, "the connection to \(address) was closed"))
   }
 
   package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     var input = unwrapInboundIn(data)
+    if ready != nil, !usesTLS, TLSError.isResponseToPlainText(input.readableBytesView) {
+      return refuse(.failedPrecondition, "it requires TLS; use https:// and name its CA certificate")
+    }
     isReading = true
     lastHeard = NIODeadline.now()
     if var earlier = unread.take() {
@@ -203,9 +231,16 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    if let error = error as? TLSError {
+      refuse(error.isLasting ? .failedPrecondition : .unavailable, error.description)
+    } else {
+      refuse(.unavailable, "\(error)\(plainHint)")
+    }
     ended(GRPCStatus(.unavailable, "the connection to \(address) failed: \(error)"))
     context.close(promise: nil)
   }
+
+  private var plainHint: String { usesTLS ? "" : "; if it serves TLS, use https://" }
 
   private func receive(_ input: inout ByteBuffer) {
     while true {
@@ -222,7 +257,8 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
         end(call, status)
       case .pong(let payload): pong(payload)
       case .goAway(let last, let code, let reason): goAway(last, code, reason)
-      case .settingsChanged, .request, .notHTTP2: break
+      case .settingsChanged: ready.take()?.succeed(())
+      case .request, .notHTTP2: break
       case .failed(let error):
         flush()
         ended(GRPCStatus(.unavailable, "HTTP/2 protocol violation by \(address): \(error.reason)"))
@@ -321,6 +357,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   private func ended(_ status: GRPCStatus) {
     if case .closed = phase { return }
     phase = .closed(status)
+    ready.take()?.fail(GRPCStatus(status.code, status.message, isUnprocessed: true))
     http2.stop(ConnectionError(.noError, ""))
     deadlineTimer.cancel()
     keepalive?.cancel()

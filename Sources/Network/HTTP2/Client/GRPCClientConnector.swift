@@ -1,5 +1,6 @@
 package import NIOCore
 internal import NIOPosix
+package import TLS
 
 /// What a client bounds on one connection.
 package struct ClientLimits: Sendable {
@@ -19,17 +20,35 @@ package struct ClientLimits: Sendable {
 }
 
 package enum GRPCClientConnector {
-  /// Connects and says the preface; calls may start as soon as the future succeeds, which is on `eventLoop`.
-  /// Fails with a `GRPCStatus` of UNAVAILABLE that names the address.
+  /// Connects and waits for the server's preface; calls may start as soon as the future succeeds, which is on
+  /// `eventLoop`. Fails with a `GRPCStatus` that names the address: FAILED_PRECONDITION if the TLS settings of the
+  /// two sides do not fit, else UNAVAILABLE.
   package static func connect(
     host: String, port: Int, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
-    limits: ClientLimits = ClientLimits()
+    limits: ClientLimits = ClientLimits(), tls: ClientTLS? = nil
   ) -> EventLoopFuture<GRPCClientConnection> {
     let address = "\(host.contains(":") ? "[\(host)]" : host):\(port)"
-    let connecting = bootstrap(authority: address, on: eventLoop, timeout: timeout, limits: limits)
+    let deadline = NIODeadline.now() + timeout
+    // A name may have several addresses, each with a channel of its own. Only the one that wins gets handlers.
+    return bootstrap(on: eventLoop, timeout: timeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
+      .channelOption(.autoRead, value: false)
       .connect(host: host, port: port)
-    return connection(of: connecting, to: address)
+      .flatMap { channel in
+        let connection = GRPCClientConnection(
+          eventLoop: eventLoop, authority: address, limits: limits, usesTLS: tls != nil)
+        let ready = connection.whenReady(by: deadline)
+        do {
+          try tls?.secure(channel, host: host)
+          try channel.pipeline.syncOperations.addHandler(connection)
+          try channel.syncOptions?.setOption(.autoRead, value: true)
+        } catch {
+          channel.close(promise: nil)
+          return eventLoop.makeFailedFuture(error)
+        }
+        return ready.map { connection }
+      }
+      .flatMapErrorThrowing { throw refusal($0, by: address) }
   }
 
   /// Connects to a Unix socket. The authority is `localhost`, as other gRPC clients have it.
@@ -37,37 +56,28 @@ package enum GRPCClientConnector {
     unixSocket path: String, on eventLoop: any EventLoop, timeout: TimeAmount = .seconds(5),
     limits: ClientLimits = ClientLimits()
   ) -> EventLoopFuture<GRPCClientConnection> {
-    let connecting = bootstrap(authority: "localhost", on: eventLoop, timeout: timeout, limits: limits)
+    bootstrap(on: eventLoop, timeout: timeout)
+      .channelInitializer { channel in
+        channel.eventLoop.makeCompletedFuture {
+          try channel.pipeline.syncOperations.addHandler(
+            GRPCClientConnection(eventLoop: eventLoop, authority: "localhost", limits: limits))
+        }
+      }
       .connect(unixDomainSocketPath: path)
-    return connection(of: connecting, to: path)
+      .flatMapThrowing { try $0.pipeline.syncOperations.handler(type: GRPCClientConnection.self) }
+      .flatMapErrorThrowing { throw refusal($0, by: path) }
   }
 
-  private static func bootstrap(
-    authority: String, on eventLoop: any EventLoop, timeout: TimeAmount, limits: ClientLimits
-  ) -> ClientBootstrap {
+  private static func bootstrap(on eventLoop: any EventLoop, timeout: TimeAmount) -> ClientBootstrap {
     ClientBootstrap(group: eventLoop)
       .connectTimeout(timeout)
       .channelOption(
         .recvAllocator, value: AdaptiveRecvByteBufferAllocator(minimum: 2048, initial: 8192, maximum: 262_144)
       )
-      .channelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture {
-          let connection = GRPCClientConnection(
-            eventLoop: channel.eventLoop, authority: authority, limits: limits)
-          try channel.pipeline.syncOperations.addHandler(connection)
-        }
-      }
   }
 
-  private static func connection(
-    of channel: EventLoopFuture<any Channel>, to address: String
-  ) -> EventLoopFuture<GRPCClientConnection> {
-    channel
-      .flatMapThrowing { channel in
-        try channel.pipeline.syncOperations.handler(type: GRPCClientConnection.self)
-      }
-      .flatMapErrorThrowing { error in
-        throw GRPCStatus(.unavailable, "cannot connect to \(address): \(error)", isUnprocessed: true)
-      }
+  private static func refusal(_ error: any Error, by address: String) -> GRPCStatus {
+    error as? GRPCStatus
+      ?? GRPCStatus(.unavailable, "cannot connect to \(address): \(error)", isUnprocessed: true)
   }
 }

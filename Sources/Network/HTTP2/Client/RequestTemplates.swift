@@ -2,11 +2,13 @@
 final class RequestTemplates {
   private static let most = 64
 
+  private let scheme: String
   private let authority: String
   private let userAgent: String
   private var known: [String: HeaderTemplate] = [:]
 
-  init(authority: String, userAgent: String) {
+  init(scheme: String, authority: String, userAgent: String) {
+    self.scheme = scheme
     self.authority = authority
     self.userAgent = userAgent
   }
@@ -15,7 +17,7 @@ final class RequestTemplates {
     if let template = known[path] { return template }
     let isReused = known.count < Self.most
     let fields = [
-      (":method", "POST"), (":scheme", "http"), (":path", path), (":authority", authority),
+      (":method", "POST"), (":scheme", scheme), (":path", path), (":authority", authority),
       ("content-type", "application/grpc"), ("te", "trailers"), ("user-agent", userAgent),
     ]
     let template = HeaderTemplate(

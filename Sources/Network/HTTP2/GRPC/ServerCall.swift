@@ -13,6 +13,8 @@ package protocol ServerCall: AnyObject {
   /// From `grpc-timeout`, counted from when the headers came.
   var deadline: NIODeadline? { get }
   var remoteAddress: SocketAddress? { get }
+  /// The common name of the client's certificate, if a trusted CA has issued it.
+  var clientCommonName: String? { get }
   var isEnded: Bool { get }
   /// Bytes of this call that wait for the client's flow control or its socket. A handler that streams stops
   /// above its own bound and goes on at `writable`.
@@ -29,6 +31,7 @@ package protocol ServerCall: AnyObject {
 }
 
 extension ServerCall {
+  package var clientCommonName: String? { nil }
   package func setReceivingPaused(_ isPaused: Bool) {}
 }
 

@@ -16,8 +16,8 @@ final class HTTP2Exchange: PlainExchange {
 
   var eventLoop: any EventLoop { stream.eventLoop }
   var remoteAddress: SocketAddress? { stream.remoteAddress }
-  var usesTLS: Bool { false }
-  var clientCommonName: String? { nil }
+  var usesTLS: Bool { stream.connection.usesTLS }
+  var clientCommonName: String? { stream.clientCommonName }
   var bufferedBytes: Int { stream.bufferedBytes }
 
   func sendHead(status: Int, contentType: String, length: Int?) {

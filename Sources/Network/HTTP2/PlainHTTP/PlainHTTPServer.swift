@@ -1,5 +1,6 @@
 package import NIOCore
 package import Sockets
+package import TLS
 
 /// A listening socket that answers HTTP/1.1 GET and HEAD only: metrics, health, version.
 package struct PlainHTTPServer: Sendable {
@@ -10,11 +11,13 @@ package struct PlainHTTPServer: Sendable {
   /// Listens on `host:port` (port 0: any free one) and answers on the loops of `group`.
   package static func bind(
     host: String, port: Int, group: any EventLoopGroup,
-    limit: ConnectionLimit = ConnectionLimit(maximum: 128),
+    limit: ConnectionLimit = ConnectionLimit(maximum: 128), tls: ServerTLS? = nil,
     responder: @escaping PlainHTTPResponder
   ) -> EventLoopFuture<PlainHTTPServer> {
-    Listener.bind(host: host, port: port, group: group, limit: limit) {
-      PlainHTTPHandler(responder: responder, slot: limit.slot(of: $0))
+    Listener.bind(host: host, port: port, group: group, limit: limit, tls: tls) {
+      PlainHTTPHandler(
+        responder: responder, slot: limit.slot(of: $0), usesTLS: $0.usesTLS,
+        clientCommonName: $0.clientCommonName)
     }.map { PlainHTTPServer(listener: $0) }
   }
 

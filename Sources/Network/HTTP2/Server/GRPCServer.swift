@@ -1,6 +1,7 @@
 package import NIOCore
 internal import NIOPosix
 package import Sockets
+package import TLS
 
 /// A listening socket that serves gRPC over HTTP/2, and plain HTTP/1.1 GET beside it.
 package struct GRPCServer: Sendable {
@@ -15,10 +16,10 @@ package struct GRPCServer: Sendable {
   package static func bind(
     host: String, port: Int, group: any EventLoopGroup, router: any CallRouter,
     limits: ServerLimits = ServerLimits(), connections: ConnectionLimit = ConnectionLimit(maximum: 512),
-    plainHTTP: PlainHTTPResponder? = nil
+    plainHTTP: PlainHTTPResponder? = nil, tls: ServerTLS? = nil
   ) -> EventLoopFuture<GRPCServer> {
     Listener.bind(
-      host: host, port: port, group: group, limit: connections,
+      host: host, port: port, group: group, limit: connections, tls: tls,
       options: { bootstrap in
         bootstrap
           .serverChannelOption(.backlog, value: 1024)

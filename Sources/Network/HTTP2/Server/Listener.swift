@@ -2,6 +2,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import Sockets
 internal import Synchronization
+internal import TLS
 
 /// A listening socket and the connections that came by it: what a server is beside its handler.
 struct Listener: Sendable {
@@ -13,9 +14,10 @@ struct Listener: Sendable {
   var connectionCount: Int { connections.count }
 
   /// Listens on `host:port` (port 0: any free one) with `options`; `handler` is made for each connection, on
-  /// its loop, and understands `ShutdownEvent`. It tells its slot in `limit` when it is busy.
+  /// its loop and after the TLS handshake, and understands `ShutdownEvent`. It tells its slot in `limit` when
+  /// it is busy.
   static func bind(
-    host: String, port: Int, group: any EventLoopGroup, limit: ConnectionLimit,
+    host: String, port: Int, group: any EventLoopGroup, limit: ConnectionLimit, tls: ServerTLS? = nil,
     options: (ServerBootstrap) -> ServerBootstrap = { $0 },
     handler: @escaping @Sendable (any Channel) -> any ChannelHandler
   ) -> EventLoopFuture<Listener> {
@@ -26,7 +28,8 @@ struct Listener: Sendable {
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(handler(channel))
+          let serve = { try channel.pipeline.syncOperations.addHandler(handler(channel)) }
+          if let tls { try tls.accept(channel, then: serve) } else { try serve() }
           connections.add(channel)
         }
       }

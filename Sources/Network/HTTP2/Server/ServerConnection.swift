@@ -2,12 +2,13 @@ internal import DequeModule
 internal import NIOCore
 internal import Sockets
 internal import Synchronization
+internal import TLS
 
 #if canImport(Glibc)
   internal import Glibc
 #endif
 
-/// The handler of one client's connection: the only one in its pipeline. All of it runs on the channel's loop.
+/// The handler of one client's connection: the only one behind TLS. All of it runs on the channel's loop.
 final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   typealias InboundIn = ByteBuffer
   typealias OutboundIn = Never
@@ -15,6 +16,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
 
   let eventLoop: any EventLoop
   let remoteAddress: SocketAddress?
+  let usesTLS: Bool
+  let clientCommonName: String?
   let limits: ServerLimits
   private let router: any CallRouter
   private let plainHTTP: PlainHTTPResponder?
@@ -47,6 +50,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   ) {
     eventLoop = channel.eventLoop
     remoteAddress = channel.remoteAddress
+    usesTLS = channel.usesTLS
+    clientCommonName = channel.clientCommonName
     self.router = router
     self.limits = limits
     self.plainHTTP = plainHTTP
@@ -172,7 +177,9 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
       case .notHTTP2:
         isClosing = true
         timer?.cancel()
-        let handler = PlainHTTPHandler(responder: plainHTTP, router: router, slot: slot)
+        let handler = PlainHTTPHandler(
+          responder: plainHTTP, router: router, slot: slot, usesTLS: usesTLS,
+          clientCommonName: clientCommonName)
         if let context { handler.replace(context, input: input) }
         return
       case .failed(let error):

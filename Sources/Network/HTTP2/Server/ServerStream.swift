@@ -33,6 +33,7 @@ final class ServerStream: ServerCall {
   var path: String { head.path }
   var headers: Headers { head.headers }
   var remoteAddress: SocketAddress? { connection.remoteAddress }
+  var clientCommonName: String? { connection.clientCommonName }
   var bufferedBytes: Int { isEnded ? 0 : connection.bufferedBytes(of: self) }
 
   func send(_ message: ByteBuffer) {

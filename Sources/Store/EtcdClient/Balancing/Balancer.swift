@@ -126,6 +126,18 @@ package struct Balancer: Sendable {
     if cursor == index { cursor = (index + 1) % links.count }
   }
 
+  /// Lets a connected endpoint rest, unless all others rest too. Returns whether it does.
+  package mutating func skip(_ index: Int, at now: NIODeadline) -> Bool {
+    let link = links[index]
+    links[index] = .resting(until: now + Self.maxBackoff, refusals: 0)
+    guard !isExhausted(at: now) else {
+      links[index] = link
+      return false
+    }
+    if cursor == index { cursor = (index + 1) % links.count }
+    return true
+  }
+
   /// When an endpoint that rests may be tried again.
   package func earliestRetry(after now: NIODeadline) -> NIODeadline {
     var earliest: NIODeadline?

@@ -4,20 +4,26 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
   package let host: String
   /// 1…65535.
   package let port: Int
+  /// True for `https://` and false for `http://`. Without a scheme, a client with TLS files uses TLS.
+  package let usesTLS: Bool?
 
-  package init(host: String, port: Int) {
+  package init(host: String, port: Int, usesTLS: Bool? = nil) {
     self.host = host
     self.port = port
+    self.usesTLS = usesTLS
   }
 
-  /// `host:port`, `http://host:port`, or either without a port for 2379; IPv6 hosts stand in brackets.
+  /// `host:port` with `http://`, `https://` or no scheme. The port defaults to 2379; IPv6 hosts stand in brackets.
   package init(parsing text: some StringProtocol) throws(EndpointError) {
     var rest = Substring(text).trimmingSpaces()
-    if let scheme = rest.firstRange(of: "://") {
-      guard rest[..<scheme.lowerBound] == "http" else {
-        throw EndpointError(text: String(text), reason: .scheme(String(rest[..<scheme.lowerBound])))
+    var usesTLS: Bool?
+    if let separator = rest.firstRange(of: "://") {
+      let scheme = String(rest[..<separator.lowerBound])
+      guard scheme == "http" || scheme == "https" else {
+        throw EndpointError(text: String(text), reason: .scheme(scheme))
       }
-      rest = rest[scheme.upperBound...]
+      usesTLS = scheme == "https"
+      rest = rest[separator.upperBound...]
     }
     if rest.hasSuffix("/") { rest.removeLast() }
     var port = Self.defaultPort
@@ -37,7 +43,7 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     guard !rest.isEmpty, !rest.contains("/"), !rest.contains(" ") else {
       throw EndpointError(text: String(text), reason: .host)
     }
-    self.init(host: String(rest), port: port)
+    self.init(host: String(rest), port: port, usesTLS: usesTLS)
   }
 
   /// A comma-separated list, as `--endpoints` takes it; at least one.
@@ -55,6 +61,16 @@ package struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
   }
 
+  /// The scheme says how to reach a member, not which one it is.
+  package static func == (left: Endpoint, right: Endpoint) -> Bool {
+    left.host == right.host && left.port == right.port
+  }
+
+  package func hash(into hasher: inout Hasher) {
+    hasher.combine(host)
+    hasher.combine(port)
+  }
+
   private static let defaultPort = 2379
 }
 
@@ -70,7 +86,7 @@ package struct EndpointError: Error, Hashable, Sendable, CustomStringConvertible
   package var description: String {
     switch reason {
     case .scheme(let scheme):
-      "endpoint \"\(text)\": \(scheme):// is not supported; write http://host:port or host:port"
+      "endpoint \"\(text)\": \(scheme):// is not supported; write host:port, http://host:port or https://host:port"
     case .port: "endpoint \"\(text)\": the port must be a number from 1 to 65535, as in 127.0.0.1:2379"
     case .host: "endpoint \"\(text)\": write host:port, as in 127.0.0.1:2379"
     case .bareIPv6: "endpoint \"\(text)\": put the IPv6 address in brackets, as in [::1]:2379"

@@ -1,5 +1,6 @@
 package import HTTP2
 package import NIOCore
+package import TLS
 
 package struct ClientOptions: Sendable {
   package var strategy = Balancer.Strategy.roundRobin
@@ -17,6 +18,9 @@ package struct ClientOptions: Sendable {
   /// Where jitter comes from.
   package var seed: UInt64 = 1
   package var limits: ClientLimits
+  /// For all endpoints but those with `http://`. Without it, `https://` trusts the CAs of the operating system.
+  package var tls: ClientTLS?
+  package var credentials: Credentials?
 
   package init() {
     limits = ClientLimits()
@@ -25,4 +29,20 @@ package struct ClientOptions: Sendable {
     limits.keepaliveInterval = .seconds(6)
     limits.keepaliveTimeout = .seconds(3)
   }
+
+  /// Opens one connection with these options' TLS, limits and timeout. It does not authenticate.
+  package func connect(
+    to endpoint: Endpoint, on eventLoop: any EventLoop
+  ) -> EventLoopFuture<GRPCClientConnection> {
+    let usesTLS = endpoint.usesTLS ?? (tls != nil)
+    do {
+      return GRPCClientConnector.connect(
+        host: endpoint.host, port: endpoint.port, on: eventLoop, timeout: connectTimeout, limits: limits,
+        tls: usesTLS ? try tls ?? Self.systemTLS.get() : nil)
+    } catch {
+      return eventLoop.makeFailedFuture(GRPCStatus(.failedPrecondition, "\(error)", isUnprocessed: true))
+    }
+  }
+
+  private static let systemTLS = Result { try ClientTLS(ClientTLS.Options()) }
 }

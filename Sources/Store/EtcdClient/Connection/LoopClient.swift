@@ -32,6 +32,9 @@ package final class LoopClient {
   private var balancer: Balancer
   private var connections: [(any ClientConnection)?]
   private var waiting: [any ConnectionSeeker] = []
+  /// Why each endpoint is not connected, if the TLS settings of the two sides do not fit.
+  private var mismatches: [GRPCStatus?]
+  private let login: Login?
   private var reconnection: Scheduled<Void>?
   package private(set) var isShutDown = false
   let deadlines: Deadlines
@@ -49,6 +52,8 @@ package final class LoopClient {
       endpoints: endpoints.count, strategy: options.strategy, startingAt: options.firstEndpoint,
       seed: options.seed)
     self.connections = Array(repeating: nil, count: endpoints.count)
+    self.mismatches = Array(repeating: nil, count: endpoints.count)
+    self.login = options.credentials.map(Login.init)
     self.deadlines = Deadlines(eventLoop)
     self.unaryMetadata = options.requiresLeader ? Self.withLeader : Headers()
   }
@@ -80,7 +85,7 @@ package final class LoopClient {
     isShutDown = true
     reconnection?.cancel()
     deadlines.stop()
-    let seekers = waiting
+    let seekers = waiting + (login?.takeWaiting() ?? [])
     waiting = []
     for seeker in seekers { _ = seeker.waits(after: Self.shutDownFailure) }
     for connection in connections { connection?.closeGracefully() }
@@ -96,6 +101,7 @@ package final class LoopClient {
       _ = seeker.waits(after: Self.shutDownFailure)
       return
     }
+    if let login, login.holds(seeker, of: self) { return }
     // Each round without a connection takes a link out of `ready`, so that there are few.
     while true {
       switch balancer.choose(at: .now(), avoiding: seeker.avoidedEndpoint, spreading: seeker.isSpread) {
@@ -104,7 +110,7 @@ package final class LoopClient {
           lose(index)
           continue
         }
-        seeker.begin(on: connection, endpoint: index)
+        seeker.begin(on: login?.authorizing(connection, for: seeker) ?? connection, endpoint: index)
         return
       case .connect(let indices):
         waiting.append(seeker)
@@ -124,6 +130,18 @@ package final class LoopClient {
   /// A seeker that gave up waiting.
   package func forget(_ seeker: any ConnectionSeeker) {
     waiting.removeAll { $0 === seeker }
+    login?.forget(seeker)
+  }
+
+  /// Leaves an endpoint alone for a while if it has refused a call as a learner, or as a removed or fenced
+  /// member, and there is another one to try. Its open calls go on.
+  package func skip(_ index: Int?, after status: GRPCStatus) {
+    guard let index, RetryPolicy.isUnfitMember(status), let connection = connections[index],
+      balancer.skip(index, at: .now())
+    else { return }
+    connections[index] = nil
+    connection.closeGracefully()
+    keepConnected()
   }
 
   private func open(_ index: Int) {
@@ -141,6 +159,7 @@ package final class LoopClient {
 
   private func opened(_ index: Int, _ connection: any ClientConnection) {
     connections[index] = connection
+    mismatches[index] = nil
     balancer.connected(index)
     connection.onClose = { [weak self, weak connection] _ in
       guard let self, let connection, self.connections[index] === connection else { return }
@@ -153,7 +172,11 @@ package final class LoopClient {
     let now = NIODeadline.now()
     balancer.refused(index, at: now)
     let isExhausted = balancer.isExhausted(at: now)
-    let failure = CallFailure(status, isSurelyUndone: true)
+    mismatches[index] = status.code == .failedPrecondition ? status : nil
+    // A mismatch is the more useful message, but calls only give up at once if every endpoint has one.
+    var reported = mismatches.lazy.compactMap { $0 }.first ?? status
+    if mismatches.contains(nil) { reported.code = .unavailable }
+    let failure = CallFailure(reported, isSurelyUndone: true)
     let seekers = waiting
     waiting = []
     for seeker in seekers {
@@ -195,10 +218,7 @@ package final class LoopClient {
 
   private static func connectGRPC(_ options: ClientOptions) -> Connect {
     { endpoint, eventLoop, completion in
-      GRPCClientConnector.connect(
-        host: endpoint.host, port: endpoint.port, on: eventLoop, timeout: options.connectTimeout,
-        limits: options.limits
-      ).assumeIsolated().whenComplete { result in
+      options.connect(to: endpoint, on: eventLoop).assumeIsolated().whenComplete { result in
         switch result {
         case .success(let connection): completion(.success(connection))
         case .failure(let error):

@@ -5,11 +5,12 @@ import NIOCore
 /// One unary call over all its tries.
 final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private let client: LoopClient
-  private let rpc: RPC
+  let rpc: RPC
   private let message: ByteBuffer
   private let kind: RetryPolicy.Kind
   private var done: ((Result<ByteBuffer, CallFailure>) -> Void)?
   private var tries = 0
+  private var corruptRefusals = 0
   private var response: ByteBuffer?
   private var call: (any ClientCall)?
   private var endpoint: Int?
@@ -85,6 +86,10 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
     lastFailure = failure
     avoidedEndpoint = endpoint
     response = nil
+    client.skip(endpoint, after: failure.status)
+    // One member may be fenced. If they all say so, the alarm holds for the cluster.
+    if failure.status.code == .dataLoss { corruptRefusals += 1 }
+    guard corruptRefusals < client.endpoints.count else { return finish(.failure(failure)) }
     switch client.options.retries.decide(failure, kind: kind, tries: tries) {
     case .fail:
       finish(.failure(failure))

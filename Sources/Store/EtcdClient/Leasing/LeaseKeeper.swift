@@ -57,6 +57,7 @@ package final class LeaseKeeper: ConnectionSeeker, CallReceiver {
     call = nil
     if isStopped { return }
     avoidedEndpoint = endpoint
+    client.skip(endpoint, after: status)
     client.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(20)) {
       if !self.isStopped { self.client.dispatch(self) }
     }

@@ -61,8 +61,18 @@ package struct RetryPolicy: Hashable, Sendable {
     // A member of a cluster without a leader says so under several codes.
     case .unknown, .failedPrecondition, .internalError:
       saysUndone(status.message) || status.message.hasPrefix("etcdserver: leader changed")
+    case .dataLoss: isUnfitMember(status)
     default: false
     }
+  }
+
+  /// Whether the member refuses calls for some time, because it is a learner, removed or fenced.
+  static func isUnfitMember(_ status: GRPCStatus) -> Bool { saysUnfit(status.message) }
+
+  private static func saysUnfit(_ message: String) -> Bool {
+    message.hasPrefix("etcdserver: rpc not supported for learner")
+      || message.hasPrefix("etcdserver: corrupt cluster")
+      || message.hasPrefix("etcdserver: the member has been permanently removed")
   }
 
   /// Whether the one who ended the call with this status surely did nothing of it.
@@ -76,7 +86,7 @@ package struct RetryPolicy: Hashable, Sendable {
   static func saysUndone(_ message: String) -> Bool {
     message.hasPrefix("etcdserver: no leader") || message.hasPrefix("etcdserver: not leader")
       || message.hasPrefix("etcdserver: stopping")
-      || message.hasPrefix("etcdserver: rpc not supported for learner")
+      || saysUnfit(message)
       || message.hasPrefix("raft proposal dropped")
       || message.hasPrefix("etcdserver: too many requests")
   }

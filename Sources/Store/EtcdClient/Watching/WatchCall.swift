@@ -48,7 +48,7 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
   }
 
   package func waits(after failure: CallFailure) -> Bool {
-    if client.isShutDown, !watch.isEnded {
+    if client.isShutDown || Self.isFinal(failure.status.code), !watch.isEnded {
       watch.end()
       deliver(.cancelled(reason: failure.description))
     }
@@ -75,6 +75,7 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
       return
     }
     avoidedEndpoint = endpoint
+    client.skip(endpoint, after: status)
     failures += 1
     let pause = TimeAmount.milliseconds(failures == 1 ? 0 : min(5 << min(failures, 10), 1_000))
     client.eventLoop.assumeIsolated().scheduleTask(in: pause) {

@@ -1,19 +1,24 @@
 internal import CScheduling
-internal import Keyspace
-internal import NIOCore
+package import Keyspace
+package import Logging
+package import NIOCore
 internal import NIOPosix
-internal import Raft
-internal import WriteAheadLog
+package import Raft
+package import WriteAheadLog
 
 /// The threads, sockets, disk and clock of this process.
-final class ProcessPlatform: Platform {
+package final class ProcessPlatform: Platform {
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
   /// Of their own, since a peer that takes a snapshot slowly keeps its thread.
   private let snapshotPool = NIOThreadPool(numberOfThreads: 2)
-  let eventLoop: any EventLoop
-  let network: any PeerNetwork = SocketNetwork()
+  package let eventLoop: any EventLoop
+  package let network: any PeerNetwork
+  private let peerTLS: PeerTLS?
 
-  init() {
+  /// `logger` hears of peers that cannot be dialed because only one side uses TLS.
+  package init(peerTLS: PeerTLS? = nil, logger: Logger? = nil) {
+    self.peerTLS = peerTLS
+    network = SocketNetwork(tls: peerTLS, logger: logger)
     eventLoop = group.next()
     eventLoop.execute {
       SignalStack.install()
@@ -24,35 +29,35 @@ final class ProcessPlatform: Platform {
     snapshotPool.start()
   }
 
-  func startWorker<Job: Sendable>(
+  package func startWorker<Job: Sendable>(
     _ name: String, handle: @escaping ([Job]) -> WorkerPause?
   ) -> any Worker<Job> {
     BatchWorker(name: name, handle: handle)
   }
 
-  func openLog(
+  package func openLog(
     directory: String, options: LogOptions
   ) throws(LogError) -> (log: WriteAheadLog, recovered: RecoveredLog) {
     try WriteAheadLog.open(directory: directory, options: options)
   }
 
-  func moveLog(_ directory: String, to target: String) throws {
+  package func moveLog(_ directory: String, to target: String) throws {
     try Quarantine.move(directory, to: target)
   }
 
-  func makeCheckpointer(_ checkpointing: Checkpointing) -> any Checkpointer {
+  package func makeCheckpointer(_ checkpointing: Checkpointing) -> any Checkpointer {
     CheckpointThread(checkpointing)
   }
 
-  func makeSnapshotSender(_ source: SnapshotSource) -> any SnapshotSender {
-    SnapshotExchange(source, pool: snapshotPool)
+  package func makeSnapshotSender(_ source: SnapshotSource) -> any SnapshotSender {
+    SnapshotExchange(source, pool: snapshotPool, tls: peerTLS)
   }
 
-  func applied(_ entries: [Entry], _ batch: AppliedBatch) {}
+  package func applied(_ entries: [Entry], _ batch: AppliedBatch) {}
 
-  func sends(_ message: Message, to peer: MemberID) {}
+  package func sends(_ message: Message, to peer: MemberID) {}
 
-  func shutDown() async {
+  package func shutDown() async {
     try? await snapshotPool.shutdownGracefully()
     try? await group.shutdownGracefully()
   }

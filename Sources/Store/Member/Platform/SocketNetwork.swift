@@ -1,9 +1,11 @@
 internal import Configuration
+internal import Logging
 internal import NIOCore
 internal import NIOPosix
 internal import Sockets
+internal import TLS
 
-/// The peers' connections over TCP.
+/// The peers' connections over TCP, with or without TLS.
 struct SocketNetwork: PeerNetwork {
   /// TCP_USER_TIMEOUT (18 on Linux): a connection whose bytes nobody acknowledges for so many milliseconds is
   /// over. Without it a healed network is noticed only by the kernel's next retransmission, minutes later.
@@ -11,38 +13,70 @@ struct SocketNetwork: PeerNetwork {
     level: .tcp, name: NIOBSDSocket.Option(rawValue: 18))
   private static let userTimeout: SocketOptionValue = 2000
 
+  private let tls: PeerTLS?
+  private let rejections: RejectionLog?
+  private var usesTLS = false
+
+  init(tls: PeerTLS?, logger: Logger?) {
+    self.tls = tls
+    rejections = logger.map { .handshakes("cannot connect to a peer", logger: $0) }
+  }
+
+  func transport(usingTLS: Bool) -> any PeerNetwork {
+    var network = self
+    network.usesTLS = usingTLS
+    return network
+  }
+
   func dial(
     _ target: Address, on eventLoop: any EventLoop, receiver: any PeerReceiver,
     completion: @escaping (Result<any PeerConnection, any Error>) -> Void
   ) {
-    let bound = NIOLoopBound((receiver, completion), eventLoop: eventLoop)
     // A name may have several addresses, and each attempt has a channel of its own. Only the channel that wins
-    // gets the receiver, so that it does not hear of the others closing.
+    // gets handlers, so that the receiver does not hear of the others closing.
     ClientBootstrap(group: eventLoop)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
       .channelOption(Self.userTimeoutOption, value: Self.userTimeout)
+      .channelOption(.autoRead, value: false)
       .connectTimeout(.seconds(1))
-      .channelInitializer { channel in
-        channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(SocketConnection(slot: nil))
+      .connect(host: target.host, port: target.port)
+      .assumeIsolated()
+      .whenComplete { result in
+        completion(Result { try attach(receiver, to: result.get(), target: target) })
+      }
+  }
+
+  /// What is written before the TLS handshake is complete waits for it. A failed handshake closes the connection.
+  private func attach(
+    _ receiver: any PeerReceiver, to channel: any Channel, target: Address
+  ) throws -> SocketConnection {
+    let connection = SocketConnection(slot: nil)
+    do {
+      if usesTLS {
+        try PeerTLS.require(tls).client.secure(channel, host: target.host)
+      } else {
+        connection.onTLSRequired = {
+          rejections?.record("the peer requires TLS, but its URL here is http", remote: "\(target)")
         }
       }
-      .connect(host: target.host, port: target.port)
-      .whenComplete { result in
-        let (receiver, completion) = bound.value
-        completion(
-          Result {
-            let connection = try result.get().pipeline.syncOperations.handler(type: SocketConnection.self)
-            connection.receiver = receiver
-            return connection
-          })
-      }
+      try channel.pipeline.syncOperations.addHandler(connection)
+      try channel.syncOptions?.setOption(.autoRead, value: true)
+    } catch {
+      if let error = error as? TLSError { rejections?.record(error.reason, remote: "\(target)") }
+      channel.close(promise: nil)
+      throw error
+    }
+    connection.receiver = receiver
+    return connection
   }
 
   func listen(
     _ address: Address, on eventLoop: any EventLoop,
     accept: @escaping (any PeerConnection) -> (any PeerReceiver)?
   ) -> EventLoopFuture<any PeerAcceptor> {
+    if usesTLS, tls == nil { return eventLoop.makeFailedFuture(PeerTLS.missing) }
+    // A listener that accepts both kinds of connection does so whichever URL it advertises.
+    let server = usesTLS || tls?.server.options.acceptsPlain == true ? tls?.server : nil
     let bound = NIOLoopBound(accept, eventLoop: eventLoop)
     let limit = ConnectionLimit(maximum: DescriptorBudget.current.peerConnections)
     return ServerBootstrap(group: eventLoop)
@@ -54,10 +88,13 @@ struct SocketNetwork: PeerNetwork {
       .childChannelOption(Self.userTimeoutOption, value: Self.userTimeout)
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          let connection = SocketConnection(slot: limit.slot(of: channel))
-          try channel.pipeline.syncOperations.addHandler(connection)
-          guard let receiver = bound.value(connection) else { throw ChannelError.connectPending }
-          connection.receiver = receiver
+          let serve = {
+            let connection = SocketConnection(slot: limit.slot(of: channel))
+            try channel.pipeline.syncOperations.addHandler(connection)
+            guard let receiver = bound.value(connection) else { throw ChannelError.connectPending }
+            connection.receiver = receiver
+          }
+          if let server { try server.accept(channel, then: serve) } else { try serve() }
         }
       }
       .bind(host: address.host, port: address.port)
@@ -70,6 +107,8 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
   typealias InboundIn = ByteBuffer
 
   var receiver: (any PeerReceiver)?
+  /// Is called if the first bytes are those that a TLS listener sends to a plain client.
+  var onTLSRequired: (() -> Void)?
   private let slot: ConnectionSlot?
   private var context: ChannelHandlerContext?
 
@@ -111,7 +150,9 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    receiver?.received(unwrapInboundIn(data))
+    let bytes = unwrapInboundIn(data)
+    if let report = onTLSRequired.take(), TLSError.isResponseToPlainText(bytes.readableBytesView) { report() }
+    receiver?.received(bytes)
   }
 
   func channelReadComplete(context: ChannelHandlerContext) {

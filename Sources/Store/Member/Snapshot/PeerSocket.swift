@@ -1,4 +1,5 @@
 internal import NIOCore
+internal import TLS
 
 #if canImport(Glibc)
   internal import Glibc
@@ -12,10 +13,12 @@ final class PeerSocket {
   }
 
   private let descriptor: Int32
+  private let session: TLSSession?
   private var decoder = FrameDecoder()
 
   /// Connects to the first address of `host` that accepts. Each later call fails when the peer is silent for `timeoutSeconds`.
-  init(host: String, port: Int, timeoutSeconds: Int) throws {
+  init(host: String, port: Int, timeoutSeconds: Int, tls: ClientTLS? = nil) throws {
+    session = try tls?.makeSession(host: host)
     var hints = addrinfo()
     hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
     var list: UnsafeMutablePointer<addrinfo>?
@@ -28,6 +31,12 @@ final class PeerSocket {
     descriptor = try Self.connect(
       toFirstOf: addresses, named: "\(host):\(port)", timeoutSeconds: timeoutSeconds)
     Self.setTimeout(of: descriptor, seconds: timeoutSeconds)
+    guard let session else { return }
+    // The last flight of the handshake and the first frame are small writes in a row.
+    var isOn: Int32 = 1
+    setsockopt(descriptor, Int32(IPPROTO_TCP), TCP_NODELAY, &isOn, socklen_t(MemoryLayout<Int32>.size))
+    try advance(session) { () throws(TLSError) in try session.handshake() }
+    while !session.isEstablished { try read() }
   }
 
   private static func connect(
@@ -69,27 +78,49 @@ final class PeerSocket {
 
   func send(_ frame: PeerFrame) throws {
     let bytes = frame.encoded
+    guard let session else { return try bytes.withUnsafeBytes(write) }
+    try advance(session) { () throws(TLSError) in try session.send(ByteBuffer(bytes: bytes)) }
+  }
+
+  func receive() throws -> PeerFrame {
+    while true {
+      if let frame = try decoder.next() { return frame }
+      try read()
+    }
+  }
+
+  private func write(_ bytes: UnsafeRawBufferPointer) throws {
     var sent = 0
     while sent < bytes.count {
-      let count = bytes.withUnsafeBytes {
-        Glibc.send(descriptor, $0.baseAddress.map { $0 + sent }, bytes.count - sent, Int32(MSG_NOSIGNAL))
-      }
+      let rest = bytes.baseAddress.map { $0 + sent }
+      let count = Glibc.send(descriptor, rest, bytes.count - sent, Int32(MSG_NOSIGNAL))
       guard count > 0 else { throw Self.failure("send") }
       sent += count
     }
   }
 
-  func receive() throws -> PeerFrame {
+  private func read() throws {
     var chunk = [UInt8](repeating: 0, count: 4096)
-    while true {
-      if let frame = try decoder.next() { return frame }
-      let count = recv(descriptor, &chunk, chunk.count, 0)
-      guard count > 0 else {
-        throw count == 0 ? Failure(description: "connection closed by peer") : Self.failure("receive")
-      }
-      var bytes = ByteBuffer(bytes: chunk[..<count])
-      decoder.append(&bytes)
+    let count = recv(descriptor, &chunk, chunk.count, 0)
+    guard count > 0 else {
+      throw count == 0 ? Failure(description: "connection closed by peer") : Self.failure("receive")
     }
+    var bytes = ByteBuffer(bytes: chunk[..<count])
+    guard let session else { return decoder.append(&bytes) }
+    var plaintext = ByteBuffer()
+    try advance(session) { () throws(TLSError) in try session.receive(bytes, into: &plaintext) }
+    decoder.append(&plaintext)
+  }
+
+  /// Runs a step of the session, and sends what it has produced. After a failure that is the alert.
+  private func advance(_ session: TLSSession, _ step: () throws(TLSError) -> Void) throws {
+    do {
+      try step()
+    } catch {
+      try? session.takeOutbound()?.withUnsafeReadableBytes(write)
+      throw Failure(description: error.description)
+    }
+    try session.takeOutbound()?.withUnsafeReadableBytes(write)
   }
 
   private static func failure(_ action: String) -> Failure {

@@ -16,9 +16,11 @@ internal import Synchronization
 final class SnapshotExchange: SnapshotSender {
   private let source: SnapshotSource
   private let pool: NIOThreadPool
+  private let tls: PeerTLS?
   private let isStopped = Atomic(false)
 
-  init(_ source: SnapshotSource, pool: NIOThreadPool) {
+  init(_ source: SnapshotSource, pool: NIOThreadPool, tls: PeerTLS?) {
+    self.tls = tls
     self.source = source
     self.pool = pool
   }
@@ -35,7 +37,7 @@ final class SnapshotExchange: SnapshotSender {
         defer { stream.cancel() }
         Failpoints.reach(.snapshotOpened)
         var delivery = SnapshotDelivery(hello: order.hello, offer: offer, now: .now()) { try stream.next() }
-        try self.deliver(&delivery, to: order.target)
+        try self.deliver(&delivery, to: order.target, usingTLS: order.usesTLS)
         Failpoints.reach(.snapshotDelivered)
         self.logger.info("snapshot sent", metadata: ["index": "\(offer.position.index)"])
         completion(true)
@@ -50,11 +52,12 @@ final class SnapshotExchange: SnapshotSender {
     isStopped.store(true, ordering: .relaxed)
   }
 
-  private func deliver(_ delivery: inout SnapshotDelivery, to target: Address) throws {
+  private func deliver(_ delivery: inout SnapshotDelivery, to target: Address, usingTLS: Bool) throws {
     while !isStopped.load(ordering: .relaxed) {
       do {
         let socket = try PeerSocket(
-          host: target.host, port: target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds)
+          host: target.host, port: target.port, timeoutSeconds: SnapshotOrder.timeoutSeconds,
+          tls: usingTLS ? PeerTLS.require(tls).client : nil)
         return try converse(&delivery, over: socket)
       } catch let error where error is PeerSocket.Failure || error is SnapshotDelivery.Broken {
         logger.info("snapshot stream interrupted", metadata: ["error": "\(error)"])

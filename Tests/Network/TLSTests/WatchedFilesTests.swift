@@ -1,7 +1,6 @@
 import Glibc
+import TLS
 import Testing
-
-@testable import APIServer
 
 @Suite struct WatchedFilesTests {
   @Test func `a pipe is read once, and its end is not a change`() throws {

@@ -1,0 +1,48 @@
+internal import Glibc
+internal import PKI
+
+/// Whether a peer's certificate names the address that its connection comes from, by etcd's rules: a certificate
+/// without names passes, and a DNS name counts if it resolves to the address or the address resolves to it.
+struct AddressCheck: Sendable {
+  private let certificate: Certificate
+  private let address: String
+
+  init(_ certificate: Certificate, address: String) {
+    self.certificate = certificate
+    // A socket that serves both families reports IPv4 clients as mapped addresses.
+    let isMapped = address.hasPrefix("::ffff:") && address.contains(".")
+    self.address = isMapped ? String(address.dropFirst(7)) : address
+  }
+
+  var passesWithoutLookup: Bool {
+    let names = certificate.alternativeNames
+    return (names.dns.isEmpty && names.addresses.isEmpty) || certificate.matches(ip: address)
+  }
+
+  /// Blocks while the resolver works.
+  func passesWithLookup() -> Bool {
+    let names = certificate.alternativeNames.dns.filter { !$0.utf8.contains(0) }.map { $0.lowercased() }
+    guard !names.isEmpty else { return false }
+    let (wildcards, exact) = (names.filter { $0.hasPrefix("*.") }, names.filter { !$0.hasPrefix("*.") })
+    if exact.contains(where: { Self.lookUp($0, as: NI_NUMERICHOST).contains(address) }) { return true }
+    return Self.lookUp(address, as: NI_NAMEREQD).contains { name in
+      exact.contains(name) || wildcards.contains { name.hasSuffix($0.dropFirst()) }
+    }
+  }
+
+  /// Resolves `host`, and returns each of its addresses in the form that `flags` of getnameinfo selects.
+  private static func lookUp(_ host: String, as flags: Int32) -> [String] {
+    var hints = addrinfo()
+    hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
+    var list: UnsafeMutablePointer<addrinfo>?
+    guard getaddrinfo(host, nil, &hints, &list) == 0, let first = list else { return [] }
+    defer { freeaddrinfo(first) }
+    return sequence(first: first.pointee) { $0.ai_next?.pointee }.compactMap { entry in
+      var text = [CChar](repeating: 0, count: Int(NI_MAXHOST))
+      guard getnameinfo(entry.ai_addr, entry.ai_addrlen, &text, socklen_t(text.count), nil, 0, flags) == 0
+      else { return nil }
+      let bytes = text.prefix { $0 != 0 }.map(UInt8.init(bitPattern:))
+      return String(decoding: bytes, as: UTF8.self).lowercased()
+    }
+  }
+}
