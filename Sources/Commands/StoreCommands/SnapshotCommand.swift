@@ -64,7 +64,7 @@ struct SnapshotStatusCommand: ParsableCommand {
     abstract: "Verify a snapshot file and show what it contains.",
     discussion: """
       Checks the file's SHA-256 and every record, and does not modify it. Exits with 1 if the file is \
-      truncated, altered or not a snapshot of Tern, and with 74 if it cannot be read.
+      truncated, altered or not a snapshot of Tern or etcd 3.4 to 3.7, and with 74 if it cannot be read.
       """)
 
   @Argument(help: "The snapshot file.", completion: .file())
@@ -84,6 +84,9 @@ struct SnapshotRestoreCommand: ParsableCommand {
     commandName: "restore",
     abstract: "Create the data directories of a new cluster from a snapshot file.",
     discussion: """
+      The file is a snapshot of Tern or of etcd 3.4 to 3.7, or the member/snap/db of a stopped etcd. Keys, \
+      history, leases, users and roles are restored; members and alarms are not.
+
       The file is verified first, and nothing is written unless it is valid and the directories are empty. \
       The cluster gets a new ID, so members of the old one are rejected. The ID follows from the file, the \
       names in the configuration and the options: use the same ones on every machine. Each member's \

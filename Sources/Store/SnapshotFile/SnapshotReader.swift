@@ -25,28 +25,40 @@ package final class SnapshotReader {
 
   deinit { close(descriptor) }
 
+  /// Whether the file ends with a checksum. The database in a data directory of etcd has none.
+  package var hasChecksum: Bool { SnapshotChecksum.canEnd(fileOfLength: size) }
+  /// The length of the file without the checksum.
+  package var contentSize: Int { hasChecksum ? size - SnapshotChecksum.size : size }
+
+  /// Keeps etcd from opening the file while this reader exists. Returns false if etcd has it open.
+  package func lockShared() -> Bool {
+    flock(descriptor, LOCK_SH | LOCK_NB) == 0 || errno != EWOULDBLOCK
+  }
+
   /// Passes the keyspace to `consume` in pieces, and returns its checksum. The pieces are not to be trusted
   /// before this returns.
-  package func read(_ consume: (ArraySlice<UInt8>) throws -> Void) throws -> [UInt8] {
-    guard SnapshotChecksum.canEnd(fileOfLength: size) else {
+  package func read(requiresChecksum: Bool = true, _ consume: (ArraySlice<UInt8>) throws -> Void) throws
+    -> [UInt8]
+  {
+    guard hasChecksum || (!requiresChecksum && size % 512 == 0) else {
       throw SnapshotFileError.invalid(
         path: path, reason: "its \(size) bytes do not end with a checksum; it may be truncated")
     }
     let checksum = SnapshotChecksum()
-    let end = size - SnapshotChecksum.size
+    let end = contentSize
     for offset in stride(from: 0, to: end, by: Self.pieceBytes) {
       let piece = try bytes(at: offset, count: min(Self.pieceBytes, end - offset))[...]
       checksum.update(piece)
       try consume(piece)
     }
-    guard try bytes(at: end, count: SnapshotChecksum.size) == checksum.digest else {
+    guard try !hasChecksum || bytes(at: end, count: SnapshotChecksum.size) == checksum.digest else {
       throw SnapshotFileError.invalid(
         path: path, reason: "SHA-256 checksum mismatch; it was altered or truncated")
     }
     return checksum.digest
   }
 
-  private func bytes(at offset: Int, count: Int) throws(SnapshotFileError) -> [UInt8] {
+  package func bytes(at offset: Int, count: Int) throws(SnapshotFileError) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
     var filled = 0
     while filled < count {

@@ -1,11 +1,13 @@
 import Bytes
 package import ClusterControl
 import Configuration
+import EtcdSnapshot
 package import Host
+import Keyspace
 import Member
 import SnapshotFile
 
-/// `tern snapshot restore`: writes the data directories of a new cluster from a snapshot file.
+/// `tern snapshot restore`: writes the data directories of a new cluster from a snapshot of Tern or etcd.
 package struct SnapshotRestore {
   /// The property names are the keys of `--output json`.
   package struct Report: Encodable {
@@ -64,6 +66,13 @@ package struct SnapshotRestore {
     } catch {
       throw CommandFailure(reporting: error, advice: "\nNothing was written.")
     }
+    if !reader.hasChecksum {
+      StandardError.print(
+        """
+        warning: \(path) has no checksum, so an altered value would go unnoticed. Unless etcd stopped cleanly, \
+        its database also lacks the last writes. Prefer a file from `etcdctl snapshot save`.
+        """)
+    }
     let cluster = RestoredData.Cluster(
       configuration: configuration, entropy: entropy(status, configuration), revisionBump: revisionBump)
     try write(targets, of: cluster, from: reader, sha256: status.sha256)
@@ -103,9 +112,19 @@ package struct SnapshotRestore {
     var locks: [DirectoryLock] = []
     defer { withExtendedLifetime(locks) {} }
     do {
+      var keyspaces: [(member: String, path: String)] = []
       for (member, data) in targets {
         locks.append(try DirectoryLock(data.directory))
-        try copyKeyspace(from: reader, sha256: sha256, to: data.begin(), member: member.name)
+        keyspaces.append((member.name, try data.begin()))
+      }
+      if let source = try EtcdSource(reader) {
+        try convertKeyspace(from: source, sha256: sha256, to: keyspaces.map(\.path))
+      } else {
+        for (member, path) in keyspaces {
+          try copyKeyspace(from: reader, sha256: sha256, to: path, member: member)
+        }
+      }
+      for (member, data) in targets {
         try data.initialize(member, of: cluster, incarnation: .random(in: 0 ... .max))
       }
       // Only now, so that an interrupted restore can be repeated for all members.
@@ -127,10 +146,23 @@ package struct SnapshotRestore {
       try file.append(piece)
       progress.advance(by: piece.count)
     }
-    guard SnapshotStatus.hexadecimal(digest) == sha256 else {
-      throw SnapshotFileError.invalid(path: reader.path, reason: "it changed during the restore")
-    }
+    try checkUnchanged(digest, sha256: sha256)
     try file.commit()
     progress.finish()
+  }
+
+  /// Converts once, and copies the result for the other members.
+  private func convertKeyspace(from source: EtcdSource, sha256: String, to paths: [String]) throws {
+    guard let first = paths.first, let slash = first.lastIndex(of: "/") else { return }
+    let store = try VersionStore.open(directory: String(first[..<slash]))
+    try source.read(label: "converting") { try $0.convert(into: store) }
+    try checkUnchanged(source.digest(label: "verifying again"), sha256: sha256)
+    for path in paths.dropFirst() { _ = try store.copySnapshot(to: path, compacting: true) }
+  }
+
+  private func checkUnchanged(_ digest: [UInt8], sha256: String) throws {
+    guard SnapshotStatus.hexadecimal(digest) == sha256 else {
+      throw SnapshotFileError.invalid(path: path, reason: "it changed during the restore")
+    }
   }
 }
