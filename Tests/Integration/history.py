@@ -101,7 +101,7 @@ def lines(calls, watchers, before):
     for number, call in enumerate(sorted(calls, key=lambda call: call.start)):
         yield operation(number, call)
     if watchers:
-        yield from commits(watchers[0])
+        yield from commits(max(watchers, key=lambda watcher: watcher.next))
     for watcher in watchers:
         watch = {"t": "watch", "id": watcher.number, "client": 1000 + watcher.number, "k": "\0", "end": "\0"}
         watch["from"] = watcher.start_revision

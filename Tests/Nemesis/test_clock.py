@@ -7,7 +7,8 @@ import pytest
 
 import clocks
 from leases import Holders
-from load import Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import wait_for_progress
 from world import ROUNDS, World, need
 
 DAY = 86400
@@ -39,7 +40,7 @@ def test_monotonic_clocks_that_start_elsewhere(net, tell):
             start(member)
         world.wait_healthy()
         restarts, end = 0, time.monotonic() + SECONDS
-        with Load(world, clients=3, watchers=1) as load, Holders(load) as holders:
+        with CheckedLoad(world, clients=3, watchers=1) as load, Holders(load) as holders:
             while time.monotonic() < end:
                 time.sleep(1)
                 wait_for_progress(load)
@@ -65,7 +66,7 @@ def test_wall_clocks_that_jump(net, tell, tmp_path):
     turned = turn(world, clocks.build_library(tmp_path), tmp_path, [1, 1, 1])
     with world:
         jumps, restarts, end = 0, 0, time.monotonic() + SECONDS
-        with Load(world, clients=3, watchers=1) as load, Holders(load) as holders:
+        with CheckedLoad(world, clients=3, watchers=1) as load, Holders(load) as holders:
             while time.monotonic() < end:
                 time.sleep(0.2)
                 turned[rng.choice("abc")].set(rng.choice([0, 1, -1]) * rng.choice([1, 60, 3600, 3650 * DAY]))
@@ -90,7 +91,7 @@ def test_clocks_that_drift(net, tell, tmp_path):
     turn(world, clocks.build_library(tmp_path), tmp_path, [1.1, 1, 0.9])
     with world:
         restarts, end = 0, time.monotonic() + SECONDS
-        with Load(world, clients=3, watchers=1) as load, Holders(load, fastest=1.1) as holders:
+        with CheckedLoad(world, clients=3, watchers=1) as load, Holders(load, fastest=1.1) as holders:
             while time.monotonic() < end:
                 time.sleep(2.5)
                 wait_for_progress(load)
@@ -98,7 +99,7 @@ def test_clocks_that_drift(net, tell, tmp_path):
                 restarts += 1
                 load.next_registers()
             time.sleep(3)
-        load.check()
+        load.check(clock_drift=0.1)
         tell(f"{restarts} restarts, {load.writes} acknowledged writes, {holders.check()}")
 
 

@@ -6,7 +6,8 @@ import pytest
 
 import disk
 from cluster import eventually
-from load import Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import wait_for_progress
 from world import World, need
 
 # What a member says when its disk is the reason.
@@ -48,7 +49,7 @@ def said(member, start, words):
 @pytest.mark.parametrize("who", ["leader", "follower", "all"])
 def test_full_disk(world, tell, who):
     """It stops, or waits, and says so; once there is room, it goes on or can be started."""
-    with Load(world, watchers=1, padding=8000) as load:
+    with CheckedLoad(world, watchers=1, padding=8000) as load:
         wait_for_progress(load)
         members = world.members if who == "all" else [choose(world, who)]
         starts = {m.name: m.log.stat().st_size for m in members}
@@ -101,7 +102,7 @@ def wait_for_silence(load, timeout=60):
 @pytest.mark.parametrize("who", ["leader", "follower"])
 def test_slow_disk(world, tell, who):
     need(disk.missing_throttle())
-    with Load(world, watchers=1) as load:
+    with CheckedLoad(world, watchers=1) as load:
         wait_for_progress(load)
         usual = rate(load)
         member = choose(world, who)
@@ -121,7 +122,7 @@ def test_slow_disk(world, tell, who):
 
 @pytest.mark.parametrize("who", ["leader", "follower"])
 def test_hanging_disk(world, tell, who):
-    with Load(world, watchers=1) as load:
+    with CheckedLoad(world, watchers=1) as load:
         wait_for_progress(load)
         usual = rate(load)
         member = choose(world, who)
@@ -139,7 +140,7 @@ def test_hanging_disk(world, tell, who):
 @pytest.mark.parametrize("how", ["read-only", "dead"])
 def test_failing_disk(world, tell, how, who):
     """A failed sync is final: the member stops by itself, and says why."""
-    with Load(world, watchers=1, padding=1000) as load:
+    with CheckedLoad(world, watchers=1, padding=1000) as load:
         wait_for_progress(load)
         member = choose(world, who)
         start = member.log.stat().st_size

@@ -7,14 +7,15 @@ import time
 
 import pytest
 
-from load import Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import wait_for_progress
 from world import World
 
 pytestmark = pytest.mark.tern
 
 
 def test_a_fallen_member_can_be_started_again(net, tell):
-    with World() as world, Load(world, watchers=1) as load:
+    with World() as world, CheckedLoad(world, watchers=1) as load:
         wait_for_progress(load)
         member, start = world.leader(), time.monotonic_ns()
         member.signal(signal.SIGSEGV)

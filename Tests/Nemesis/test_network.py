@@ -14,7 +14,8 @@ import pytest
 
 import network
 from cluster import SYSTEM
-from load import Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import wait_for_progress
 from network import CLIENTS, links
 from world import ROUNDS, World, need
 
@@ -172,7 +173,7 @@ def endure(net, world, load, name):
 @pytest.mark.timeout(120 + 60 * ROUNDS)
 @pytest.mark.parametrize("name", FAULTS)
 def test_fault(filters, world, tell, name):
-    with Load(world, watchers=2, padding=1000) as load:
+    with CheckedLoad(world, watchers=2, padding=1000) as load:
         told = [endure(filters, world, load, name) for _ in range(ROUNDS)]
         load.stop()
         load.check()
@@ -184,7 +185,7 @@ def test_one_fault_after_the_other(filters, world, tell):
     """In a random order, with no pause between."""
     rng = random.Random(ROUNDS)
     done = []
-    with Load(world, watchers=3, padding=1000) as load:
+    with CheckedLoad(world, watchers=3, padding=1000) as load:
         for _ in range(4 * ROUNDS):
             done.append(rng.choice(list(FAULTS)))
             endure(filters, world, load, done[-1])

@@ -7,7 +7,8 @@ import signal
 import pytest
 
 import disk
-from load import Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import wait_for_progress
 from world import ROUNDS, World, need
 
 
@@ -32,7 +33,7 @@ def test_power_cuts(net, tell, kind, who):
     need(disk.missing(kind))
     rng = random.Random(f"{kind} {who}")
     rounds = 12 * ROUNDS
-    with World(kind) as world, Load(world, watchers=2, padding=1000) as load:
+    with World(kind) as world, CheckedLoad(world, watchers=2, padding=1000) as load:
         for _ in range(rounds):
             wait_for_progress(load, writes=rng.choice([20, 200]))
             members = world.members if who == "all" else [rng.choice([world.leader(), *world.members])]

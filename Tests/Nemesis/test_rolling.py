@@ -5,13 +5,14 @@ import time
 
 import pytest
 
-from load import BalancedClient, Load, wait_for_progress
+from checked_load import CheckedLoad
+from load import BalancedClient, wait_for_progress
 from world import ROUNDS, World
 
 
 @pytest.mark.timeout(60 + 60 * ROUNDS)
 def test_rolling_restarts(net, tell):
-    with World() as world, Load(world, clients=4, watchers=3, client=BalancedClient) as load:
+    with World() as world, CheckedLoad(world, clients=4, watchers=3, client=BalancedClient) as load:
         wait_for_progress(load)
         longest = 0.0
         for turn in range(10 * ROUNDS):

@@ -5,8 +5,8 @@ import MasterProcess
 struct CheckCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check",
-    abstract: "Verify stored data.",
-    subcommands: [CheckDataCommand.self])
+    abstract: "Verify stored data, or a history of requests.",
+    subcommands: [CheckDataCommand.self, CheckHistoryCommand.self])
 }
 
 struct CheckDataCommand: ParsableCommand {
