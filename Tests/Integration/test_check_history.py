@@ -40,10 +40,15 @@ def repeat_event(lines):
     lines.insert(lines.index(message), message)
 
 
-@pytest.mark.parametrize("doctor, checker", [
-    (read_nothing, "Linearizability."), (lose_write, "Linearizability."),
-    (skip_event, "Watch."), (repeat_event, "Watch.Unique"),
-])
+@pytest.mark.parametrize(
+    "doctor, checker",
+    [
+        (read_nothing, "Linearizability."),
+        (lose_write, "Linearizability."),
+        (skip_event, "Watch."),
+        (repeat_event, "Watch.Unique"),
+    ],
+)
 def test_a_doctored_history_is_rejected(recorded, tmp_path, doctor, checker):
     lines = [json.loads(line) for line in recorded.splitlines()]
     doctor(lines)

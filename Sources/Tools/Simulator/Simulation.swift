@@ -41,13 +41,15 @@ package enum Simulation {
     for member in world.members { member.start() }
     for client in world.clients { client.start() }
     for watcher in world.watchers { watcher.start() }
+    world.authAdministrator?.start()
+    world.memberAdministrator?.start()
     world.nemesis.start()
     Backups(world, directory: own + "/backup", seed: ~options.seed).start()
     run(world, for: UInt64(options.seconds) * second)
     if world.violations.isEmpty { Liveness.check(world) }
     let watches = Liveness.finish(world)
     if world.violations.isEmpty { judge(world, watches) }
-    defer { world.dismantle() }
+    world.dismantle()
     return SimulationOutcome(
       options: options, violations: world.violations.found.map(\.description),
       story: world.violations.isEmpty ? [] : story.last,

@@ -28,6 +28,8 @@ package struct SimulationOptions: Sendable, Hashable {
   package var maxMessageBytes: Int
   /// The share of values that are up to 3,000 bytes long.
   package var longValues: Double
+  /// Bytes of a stream that may be on their way to a client before the server holds back.
+  package var watchBufferBytes: Int
 
   /// Each seed has its own mix of faults and sizes: a run without one fault reaches what it would have hidden
   /// (swarm testing, Groce et al., 2012).
@@ -42,7 +44,9 @@ package struct SimulationOptions: Sendable, Hashable {
     seconds = pick([20, 40, 60])
     let share = pick([0.1, 0.3, 0.6])
     faults = []
-    for fault in Fault.allCases where random.chance(share) { faults.insert(fault) }
+    for fault in Fault.allCases where !Fault.administrative.contains(fault) && random.chance(share) {
+      faults.insert(fault)
+    }
     faultInterval = pick([300, 1000, 4000])
     maxFaults = nil
     thinkTime = pick([30, 300, 300, 1000, 1000, 2000])
@@ -59,7 +63,14 @@ package struct SimulationOptions: Sendable, Hashable {
     maxUncommittedBytes = limits.maxUncommittedBytes
     maxMessageBytes = pick([1, 512, 1 << 20])
     longValues = pick([0.02, 0.02, 0.3])
+    watchBufferBytes = pick([256, 1 << 20, 1 << 20])
+    if random.chance(0.25) { faults.insert(.membership) }
+    if random.chance(0.25) { faults.insert(.authentication) }
+    if random.chance(0.08) { faults.insert(.upgrade) }
   }
+
+  /// The machines that run a member, or stand by for one that is added.
+  var hosts: Int { members + (faults.contains(.membership) ? 2 : 0) }
 
   private static func drawLimits(_ random: inout SplitMix64) -> Limits {
     func pick<T>(_ choices: [T]) -> T { choices[random.below(choices.count)] }

@@ -101,6 +101,8 @@ package struct History: Sendable, Equatable {
     case leaseTTLTooLarge
     /// The request itself is wrong: no key, a key twice, too many operations, a value beside ignore_value.
     case invalid
+    /// The caller lacks a permission.
+    case denied
     /// Not taken on: overload, no leader, stopping. Only where it is certain that nothing was proposed.
     case unavailable
   }

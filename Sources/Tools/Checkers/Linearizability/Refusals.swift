@@ -11,7 +11,7 @@ extension RevisionChecker {
       case .compacted: checkCompactedRefusal(operation, begun.revision(before: returned))
       case .futureRevision: checkFutureRefusal(operation)
       case .keyNotFound: checkMissingRefusal(operation, returned)
-      case .leaseNotFound, .leaseExists, .leaseTTLTooLarge, .invalid, .unavailable: break
+      case .leaseNotFound, .leaseExists, .leaseTTLTooLarge, .invalid, .denied, .unavailable: break
       }
     }
     checkCompactionsOnce()

@@ -11,6 +11,7 @@ final class SimulatedClient {
   private unowned let world: World
   private let number: Int
   private let machine: Int
+  private let session: Session
   private var balancer: Balancer
   private let policy = RetryPolicy()
   private var workload: Workload
@@ -23,10 +24,11 @@ final class SimulatedClient {
     self.world = world
     self.number = number
     self.machine = machine
+    session = Session(world, user: AuthAdministrator.user(ofClient: number), machine: machine)
     self.random = random
     var random = random
     balancer = Balancer(
-      endpoints: options.members, strategy: random.chance(0.5) ? .roundRobin : .pinned,
+      endpoints: options.hosts, strategy: random.chance(0.5) ? .roundRobin : .pinned,
       startingAt: random.below(options.members), seed: random.next())
     workload = Workload(client: number, options: options, random: random.split())
     thinkTime = UInt64(options.thinkTime) * 1_000_000
@@ -101,7 +103,7 @@ final class SimulatedClient {
     let network = world.network
     let there = network.delay(machine, index)
     world.timeline.plan(after: there + network.delay(index, machine)) { [self] in
-      let member = world.members[index]
+      let member = world.hosts[index]
       let isReachable = !network.isCut(machine, index) && !network.isCut(index, machine)
       if isReachable && member.isServing {
         balancer.connected(index)
@@ -115,24 +117,39 @@ final class SimulatedClient {
     attempt.tries += 1
     attempt.generation += 1
     let generation = attempt.generation
-    world.calls.call(from: machine, to: index, attempt.request) { [self] result in
+    let (rpc, message) = attempt.request.wire
+    session.call(rpc, message, at: world.hosts[index]) { [self] reply in
       guard !attempt.isDone, attempt.generation == generation else { return }
-      switch result {
-      case .answered(let outcome): finish(attempt, outcome)
-      case .failed(let status): failed(attempt, status, at: index)
+      guard let outcome = outcome(of: attempt.request, reply) else {
+        return failed(attempt, reply.status, at: index)
       }
+      world.access.judge(attempt.request, outcome, reply.attempt)
+      finish(attempt, outcome)
     }
     // The other end may be gone without a word: a keepalive finds out.
     world.timeline.plan(after: 3_000_000_000) { [self] in
       guard !attempt.isDone, attempt.generation == generation else { return }
       let network = world.network
-      if network.isCut(index, machine) || network.isCut(machine, index) || !world.members[index].isRunning {
+      if network.isCut(index, machine) || network.isCut(machine, index) || !world.hosts[index].isRunning {
         failed(attempt, GRPCStatus(.unavailable, "keepalive failed"), at: index)
       }
     }
   }
 
+  /// Returns nil if the reply is not the store's verdict on the request.
+  private func outcome(of request: History.Request, _ reply: Session.Reply) -> History.Outcome? {
+    guard reply.status.code == .ok else { return History.Refusal(reply.status).map { .refused($0) } }
+    do {
+      return .ok(try request.response(reply.message))
+    } catch {
+      world.violated("WellFormedResponse", "\(request): \(error)")
+      return nil
+    }
+  }
+
   private func failed(_ attempt: Attempt, _ status: GRPCStatus, at index: Int) {
+    if status.code == .internalError { world.violated("WellFormedResponse", status.message) }
+    world.tell("client \(number)", "request \(attempt.operation) fails at \(index): \(status.message)")
     if !status.message.hasPrefix("etcdserver:") { balancer.lost(index) }
     let isUndone = RetryPolicy.isSurelyUndone(status)
     let failure = CallFailure(status, isSurelyUndone: isUndone)

@@ -1,29 +1,37 @@
 internal import Bytes
 internal import Checkers
-internal import Keyspace
+internal import EtcdAPI
+internal import EtcdClient
+internal import HTTP2
+internal import NIOCore
+internal import SwiftProtobuf
 
 /// A client that watches: over as many streams as it takes, resumed where the last one ended.
 final class Watcher {
   private unowned let world: World
   private let number: Int
-  private let machine: Int
+  private let session: Session
   private let options: SimulationOptions
   private var random: SplitMix64
   private(set) var history: [History.Watch] = []
   private var watch: History.Watch
   /// The lowest revision not yet delivered; 0 until a watch "from now on" knows what now is.
   private var nextRevision: Int64 = 0
-  private var partial: [History.Event] = []
   /// The stream that counts; what comes over earlier ones is not heard.
   private var generation = 0
-  private var service: WatchService?
-  private var stream: WatchStreamID?
+  private var stream: SimulatedCall?
+  /// Whom the stream's token stands for.
+  private var holder: Access.Holder?
+  private var isCreated = false
+  /// The member's revision when it created the watch. Events up to there come from history.
+  private var createdAt: Int64 = 0
+  private var needsToken = false
   private var isStopping = false
 
   init(_ world: World, number: Int, machine: Int, options: SimulationOptions, random: SplitMix64) {
     self.world = world
     self.number = number
-    self.machine = machine
+    session = Session(world, user: AuthAdministrator.user(ofClient: number + 1), machine: machine)
     self.options = options
     self.random = random
     watch = History.Watch(id: 0, client: 0, keys: .all)
@@ -62,7 +70,6 @@ final class Watcher {
     watch = History.Watch(
       id: id, client: Int32(number), keys: keys, startRevision: start, options: wanted)
     nextRevision = start
-    partial = []
     connect(isFirst: true)
   }
 
@@ -70,68 +77,55 @@ final class Watcher {
     guard !isStopping else { return }
     generation += 1
     let generation = generation
-    let index = random.below(options.members)
-    let network = world.network
+    let host = world.members[random.below(world.members.count)]
     if !isFirst {
       watch.messages.append(
         History.WatchMessage(at: Int64(world.now), revision: 0, .resumed(from: nextRevision)))
       world.tell("watch \(watch.id)", "resumes from revision \(nextRevision)")
     }
-    world.timeline.plan(after: network.delay(machine, index)) { [self] in
-      guard generation == self.generation else { return }
-      let member = world.members[index]
-      guard let service = member.watches, !network.isCut(machine, index), !network.isCut(index, machine)
-      else { return reconnect(generation, after: 50_000_000) }
-      world.timeline.plan(at: world.now, for: member.process) { [self] in open(service, generation) }
-      // No answer, no stream: the process may be paused or gone.
-      world.timeline.plan(after: 3_000_000_000) { [self] in
-        if generation == self.generation, stream == nil { reconnect(generation, after: 0) }
-      }
+    // The process may be paused or gone, and the path may be cut.
+    world.timeline.plan(after: 3_000_000_000) { [self] in
+      if !isCreated { reconnect(generation, after: 0) }
     }
+    guard needsToken else { return open(at: host, generation) }
+    needsToken = false
+    session.authenticate(at: host) { [self] in open(at: host, generation) }
   }
 
-  private func open(_ service: WatchService, _ generation: Int) {
+  private func open(at host: SimulatedMember, _ generation: Int) {
     guard generation == self.generation else { return }
-    let stream = WatchService.Stream(
-      machine: machine,
-      receive: { [weak self] in
-        guard let self, generation == self.generation else { return }
-        received($0)
-      },
-      ended: { [weak self] in self?.reconnect(generation, after: 1_000_000) })
-    let id = service.open(stream)
-    self.service = service
-    self.stream = id
-    var request = WatchRequest(range: KeyRange(watch.keys))
-    request.startRevision = nextRevision
-    request.skipsPuts = watch.options.contains(.skipsPuts)
-    request.skipsDeletes = watch.options.contains(.skipsDeletes)
-    request.wantsPrevious = watch.options.contains(.previous)
-    request.wantsProgress = watch.options.contains(.progress)
-    service.create(id, request)
+    holder = session.holder
+    stream = SimulatedCall(
+      RPC.Watch.watch, watch.createRequest(from: nextRevision), token: session.token, from: session.machine,
+      to: host, onMessage: { [unowned self] in received($0) },
+      onEnd: { [unowned self] _, status in
+        needsToken = Session.needsToken(status.message)
+        reconnect(generation, after: isCreated ? 1_000_000 : 50_000_000)
+      })
   }
 
   private func reconnect(_ generation: Int, after delay: UInt64) {
     guard generation == self.generation, !isStopping else { return }
-    self.generation += 1
     leave()
-    partial = []
     world.coverage.reach(.watchResumed)
     world.timeline.plan(after: delay + random.next() % 20_000_000) { [self] in connect(isFirst: false) }
   }
 
   private func leave() {
-    if let stream { service?.close(stream) }
+    generation += 1
+    stream?.cancel()
     stream = nil
-    service = nil
+    isCreated = false
   }
 
   /// Now and then it asks for progress, or goes to another member.
   private func disturb() {
     world.timeline.plan(after: random.next() % 4_000_000_000) { [self] in
       guard !isStopping else { return }
-      if let stream, let service {
-        if random.chance(0.6) { service.requestProgress(stream) } else { reconnect(generation, after: 0) }
+      if isCreated, random.chance(0.6) {
+        stream?.request(ProtobufBytes.encode(Etcdserverpb_WatchRequest.with { $0.progressRequest = .init() }))
+      } else if isCreated {
+        reconnect(generation, after: 0)
       }
       disturb()
     }
@@ -139,44 +133,48 @@ final class Watcher {
 
   // MARK: What it is sent
 
-  private func received(_ output: WatchOutput) {
-    func note(_ revision: Int64, _ kind: History.WatchMessage.Kind) {
-      watch.messages.append(History.WatchMessage(at: Int64(world.now), revision: revision, kind))
-      world.tell("watch \(watch.id)", "receives at revision \(revision): \(kind)")
+  private func received(_ message: ByteBuffer) {
+    guard let response = try? ProtobufBytes.decode(Etcdserverpb_WatchResponse.self, message) else {
+      return world.violated("WellFormedResponse", "watch \(watch.id) received an undecodable message")
     }
-    switch output {
-    case .created(_, _, let revision):
+    let revision = response.header.revision
+    let attempt = Access.Attempt(holder: holder, sent: 0, appliedAtArrival: stream?.appliedAtArrival ?? 0)
+    if response.canceled {
+      note(revision, .cancelled(compactRevision: response.compactRevision))
+      cancelled(response, attempt)
+    } else if response.created {
       note(revision, .created)
+      world.access.judge(watch, isAllowed: true, attempt)
+      (isCreated, createdAt) = (true, revision)
       if nextRevision == 0 { nextRevision = revision + 1 }
-    case .events(_, let events):
-      note(
-        events.revision,
-        .events(
-          events.events.map { History.Event($0, withPrevious: events.withPrevious) },
-          isFragment: events.isFragment))
-      partial += events.events.map { History.Event($0, withPrevious: false) }
-      guard !events.isFragment else { return }
-      if let last = partial.last { nextRevision = max(nextRevision, last.keyValue.mod + 1) }
-      partial = []
-    case .progress(_, _, let revision):
+    } else if let last = response.events.last {
+      note(revision, .events(response.events.map { History.Event($0) }, isFragment: response.fragment))
+      world.coverage.reach(.watchCaughtUp, when: response.events[0].kv.modRevision <= createdAt)
+      world.access.judge(watch, eventAt: last.kv.modRevision, attempt)
+      nextRevision = max(nextRevision, last.kv.modRevision + 1)
+    } else {
       note(revision, .progress)
       nextRevision = max(nextRevision, revision + 1)
-    case .compacted(_, _, let compactRevision, let revision):
-      note(revision, .cancelled(compactRevision: compactRevision))
-      world.coverage.reach(.watchCompacted)
-      restart()
-    case .refused(_, _, let revision), .cancelled(_, _, let revision), .ended(_, _, _, let revision):
-      note(revision, .cancelled(compactRevision: 0))
-      restart()
     }
   }
 
-  /// This watch is over; another one begins.
-  private func restart() {
-    generation += 1
+  private func note(_ revision: Int64, _ kind: History.WatchMessage.Kind) {
+    watch.messages.append(History.WatchMessage(at: Int64(world.now), revision: revision, kind))
+    world.tell("watch \(watch.id)", "receives at revision \(revision): \(kind)")
+  }
+
+  /// This watch is over, and another one begins.
+  private func cancelled(_ response: Etcdserverpb_WatchResponse, _ attempt: Access.Attempt) {
+    let isDenied = response.cancelReason.hasSuffix("permission denied")
+    if isDenied { world.access.judge(watch, isAllowed: false, attempt) }
+    world.coverage.reach(.watchRevoked, when: isDenied && isCreated)
+    world.coverage.reach(.watchCompacted, when: response.compactRevision > 0)
+    needsToken = isDenied || Session.needsToken(response.cancelReason)
     leave()
-    history.append(watch)
     guard !isStopping else { return }
-    world.timeline.plan(after: 10_000_000) { [self] in if !isStopping { begin() } }
+    history.append(watch)
+    // Until the next one begins, there is no watch that could be owed anything.
+    watch = History.Watch(id: -1, client: 0, keys: .all)
+    world.timeline.plan(after: needsToken ? 400_000_000 : 10_000_000) { [self] in if !isStopping { begin() } }
   }
 }

@@ -25,7 +25,8 @@ struct Workload {
     case 0..<34: .put(put())
     case 34..<52: .range(History.Range(History.Keys(key()), options: serializable()))
     case 52..<60: .range(prefix(knownRevision))
-    case 60..<74: .txn(compareAndPut())
+    case 60..<72: .txn(compareAndPut())
+    case 72..<74: .txn(compareAndRead())
     case 74..<80: .txn(several())
     case 80..<86:
       .deleteRange(
@@ -75,6 +76,7 @@ struct Workload {
 
   private mutating func prefix(_ knownRevision: Int64) -> History.Range {
     var range = History.Range(.prefix(Array("k/".utf8)), options: serializable())
+    if random.chance(0.3) { range.keys.key = key() }
     if random.chance(0.3) { range.limit = Int64(1 + random.below(4)) }
     if random.chance(0.2) { range.options.insert(.countOnly) }
     if random.chance(0.3) { range.revision = max(1, knownRevision - Int64(random.below(40))) }
@@ -89,11 +91,19 @@ struct Workload {
       success: [.put(History.Put(key, value()))], failure: [.range(History.Range(History.Keys(key)))])
   }
 
+  private mutating func compareAndRead() -> History.Txn {
+    History.Txn(
+      compares: [History.Compare(History.Keys(key()), .greater, .version(0))],
+      success: [.range(History.Range(History.Keys(key())))],
+      failure: [.range(History.Range(History.Keys(key(), end: key())))])
+  }
+
   private mutating func several() -> History.Txn {
     let (one, other) = (key(), key())
     var steps: [History.Txn.Step] = [.put(History.Put(one, value()))]
     if other != one { steps.append(.put(History.Put(other, value(), options: .previous))) }
     steps.append(.range(History.Range(.prefix(Array("k/".utf8)), options: .countOnly)))
+    if random.chance(0.3) { steps = [.txn(History.Txn(success: steps))] }
     return History.Txn(
       compares: [History.Compare(History.Keys(one), .greater, .version(Int64(random.below(3)) - 1))],
       success: steps, failure: [.deleteRange(History.DeleteRange(History.Keys(one), wantsPrevious: true))])

@@ -1,20 +1,43 @@
 internal import Bytes
 internal import Configuration
+internal import EtcdServer
 internal import Keyspace
 internal import Logging
 internal import Member
+internal import MemberTable
 internal import NIOCore
 internal import Raft
 internal import WriteAheadLog
 
-/// One master: the real `Member` on a simulated platform, through its lives.
+/// One master's machine: the real `Member` and its services on a simulated platform, through their lives.
 final class SimulatedMember {
+  enum Standing {
+    /// It has no data, and waits until a member is added at its address.
+    case spare
+    case member
+    /// It is down for good, but still in the member table.
+    case broken
+    /// It has left the member table, but may still run.
+    case removed
+  }
+
   unowned let world: World
   let process: SimulatedProcess
-  let configuration: MemberConfiguration
+  private(set) var configuration: MemberConfiguration
   let disk: MemberDisk
   private(set) var member: Member?
-  private(set) var watches: WatchService?
+  private var server: SimulatedServer?
+  /// The calls that it has taken and not ended, in the order of their arrival.
+  var calls: [SimulatedCall] = []
+  var standing: Standing
+  /// The ID in the member table of the member that it runs, or 0 for a spare.
+  private(set) var slot: UInt64
+  /// Whether a removal of its member was requested and not refused.
+  var mayBeRemoved = false
+  /// The IDs that it had when a fault may have cost it its data. It is out of danger when it votes under another.
+  var endangeredIDs: Set<MemberID> = []
+  /// Whether it runs as the previous release would.
+  private(set) var isOld = false
   private var platform: SimulatedPlatform?
   /// Faults that let it end by itself.
   var mayFail: Set<Fault> = []
@@ -37,13 +60,62 @@ final class SimulatedMember {
     self.disk = disk
     self.random = random
     settings = world.configuration
+    let isFounder = process.machine < world.options.members
+    standing = isFounder ? .member : .spare
+    slot = isFounder ? settings.memberID(of: configuration) : 0
     if world.options.faults.contains(.mixedConfiguration) { changeSettings() }
+    if isFounder, world.options.faults.contains(.upgrade) { planUpgrade() }
+  }
+
+  private func planUpgrade() {
+    isOld = true
+    world.timeline.plan(after: random.next() % (UInt64(world.options.seconds) * 500_000_000 + 1)) { [self] in
+      kill()
+      world.tell(name, "is upgraded")
+      isOld = false
+      start()
+    }
   }
 
   /// A file is changed on one machine after the other, and read at the next start.
   private func changeSettings() {
+    let members = settings.members
     settings = world.options.mixed(world.configuration, &random)
+    settings.members = members
   }
+
+  /// Lists the present members in its file. A founder's file may stay as it was while the founder has its data.
+  private func updateMembers() {
+    let table = world.truth.system.members
+    guard !table.isInitial, standing == .member else { return }
+    guard configuration.initialClusterState == .existing || isEndangered || random.chance(0.3) else { return }
+    configuration.initialClusterState = .existing
+    settings.members = world.hosts.filter { $0 === self || $0.record != nil }.map(\.configuration)
+  }
+
+  /// Makes a spare the member that was added at its address.
+  func provision(as id: UInt64) {
+    (standing, slot) = (.member, id)
+    configuration.initialClusterState = .existing
+    start()
+  }
+
+  /// Makes it a spare.
+  func retire() {
+    kill()
+    world.tell(name, "is retired")
+    loseData()
+    disk.repair()
+    (standing, slot, lastID) = (.spare, 0, MemberID(0))
+    (mayBeRemoved, endangeredIDs, mayFail) = (false, [], [])
+  }
+
+  func holds(_ id: MemberID) -> Bool { standing != .spare && MemberTable.isSameSlot(slot, id.rawValue) }
+
+  /// Its member in the newest table.
+  var record: MemberRecord? { standing == .spare ? nil : world.truth.system.members.member(holding: slot) }
+  var isEndangered: Bool { !endangeredIDs.isEmpty }
+  var services: Services? { server?.services }
 
   var electionTimeout: Duration { settings.timing.electionTimeout }
 
@@ -53,7 +125,7 @@ final class SimulatedMember {
   var isServing: Bool { isRunning && member != nil }
 
   func start() {
-    guard !process.isRunning else { return }
+    guard !process.isRunning, standing == .member || standing == .removed else { return }
     isPowered = true
     process.begin()
     let life = process.life
@@ -62,6 +134,7 @@ final class SimulatedMember {
       changeSettings()
       world.coverage.reach(.configurationChanged)
     }
+    updateMembers()
     world.tell(name, "starts")
     let platform = SimulatedPlatform(
       process, disk: disk, durations: world.durations, seed: random.next())
@@ -69,16 +142,17 @@ final class SimulatedMember {
     // A thread that copied a snapshot may still have the last life's LMDB open, and would, when it closes it,
     // clear this one's readers away: they are of one process.
     Files.remove(disk.directory + "/keyspace/lock.mdb")
-    open(
-      Member.Options(
-        configuration: settings, member: configuration, dataDirectory: disk.directory,
-        logger: world.logger(of: self), seed: random.next(),
-        onFatal: { error in
-          let owner = me.value
-          owner.world.timeline.plan(at: owner.world.now, for: owner.process, life: life) {
-            owner.failed(error)
-          }
-        }), on: platform)
+    var options = Member.Options(
+      configuration: settings, member: configuration, dataDirectory: disk.directory,
+      logger: world.logger(of: self), seed: random.next(),
+      onFatal: { error in
+        let owner = me.value
+        owner.world.timeline.plan(at: owner.world.now, for: owner.process, life: life) {
+          owner.failed(error)
+        }
+      })
+    if isOld { options.maxLevel = .v1 }
+    open(options, on: platform)
   }
 
   /// As `Member.start` does it.
@@ -91,7 +165,7 @@ final class SimulatedMember {
       world.invariants.started(self, made)
       if let recovered = platform.recovered { world.promises.restarted(self, made, recovered) }
       _ = made.startPeers()
-      watches = WatchService(world, self, made, platform.eventLoop)
+      server = SimulatedServer(self, made, options, random: random.split())
     } catch let corruption as PendingQuarantine {
       world.tell(name, "detected corruption, querying peers: \(corruption)")
       world.coverage.reach(.quarantineDeferred)
@@ -156,7 +230,7 @@ final class SimulatedMember {
 
   func loseData() {
     world.promises.forget(self)
-    disk.log.erase()
+    disk.erase()
     Files.remove(disk.directory)
   }
 
@@ -189,13 +263,18 @@ final class SimulatedMember {
 
   private func end(silently: Bool) {
     disk.log.fuse = nil
-    watches?.end()
-    watches = nil
+    for call in calls { call.serverDied(silently: silently) }
+    server?.end()
+    server = nil
     world.network.died(process, silently: silently)
     process.die()
     member?.abandon()
+    weak let ended = member
     member = nil
     platform = nil
-    world.memberEnded(self, silently: silently)
+    // The next life could not open LMDB beside this one, and thousands of seeds would use up the descriptors.
+    world.timeline.plan(at: world.now) { [self] in
+      if ended != nil { world.violated("NoLeak", "something still holds the ended member \(name)") }
+    }
   }
 }

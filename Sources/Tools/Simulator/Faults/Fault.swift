@@ -8,6 +8,10 @@ package enum Fault: String, CaseIterable, Sendable {
   case clockJump = "clock-jump", clockDrift = "clock-drift", mixedConfiguration = "mixed-configuration"
   case transfer
   case ambush
+  // An administrator's work, which a client must notice as little as a fault.
+  case membership, authentication, upgrade
+
+  static let administrative: [Fault] = [.membership, .authentication, .upgrade]
 
   /// After these, what a disk holds is not what was written there.
   static let corrupting: Set<Fault> = [.bitRot, .misdirectedWrite]

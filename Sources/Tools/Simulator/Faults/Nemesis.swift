@@ -11,9 +11,6 @@ final class Nemesis {
   private var random: SplitMix64
   private var injected = 0
   private var isStopped = false
-  /// Members whose data a fault may have cost, and the IDs that they had then; never more than a minority. They are
-  /// out of danger when the cluster counts on them under another ID.
-  private var endangered: [Int: Set<MemberID>] = [:]
   private(set) var counts: [Fault: Int] = [:]
   private(set) lazy var ambush = Ambush(world)
 
@@ -21,7 +18,7 @@ final class Nemesis {
     self.world = world
     self.options = options
     self.random = random
-    faults = Fault.allCases.filter(options.faults.contains)
+    faults = Fault.allCases.filter { options.faults.contains($0) && !Fault.administrative.contains($0) }
   }
 
   func start() {
@@ -47,7 +44,8 @@ final class Nemesis {
       world.network.options.bandwidth = 200_000
       counts[.narrowNetwork] = 1
     }
-    for fault in [Fault.clockDrift, .mixedConfiguration] where options.faults.contains(fault) {
+    for fault in [Fault.clockDrift, .mixedConfiguration] + Fault.administrative
+    where options.faults.contains(fault) {
       counts[fault] = 1
     }
   }
@@ -103,10 +101,11 @@ final class Nemesis {
       world.tell("network", "resets \(one)-\(other)")
       world.network.reset(one, other)
     case .slowPath:
-      let path = Network.Path(from: random.below(world.machines), to: random.below(world.members.count))
+      let path = Network.Path(from: random.below(world.machines), to: random.below(world.hosts.count))
       world.network.slow(path, by: UInt64(1 + random.below(300)) * 1_000_000)
       after(3 * Self.second, &random) { [world] in world.network.slow(path, by: 0) }
     case .lossyNetwork, .narrowNetwork, .clockDrift, .mixedConfiguration: return false
+    case .membership, .authentication, .upgrade: return false
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
     case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)
     case .diskFull: fillDisk(&random)
@@ -150,7 +149,7 @@ final class Nemesis {
 
   func partition(_ fault: Fault, _ random: inout SplitMix64) {
     world.coverage.reach(.partitioned)
-    let count = world.members.count
+    let count = world.hosts.count
     var paths: [Network.Path] = []
     func cut(_ one: Int, _ other: Int, bothWays: Bool = true) {
       paths.append(Network.Path(from: one, to: other))
@@ -194,11 +193,12 @@ final class Nemesis {
   }
 
   private func noteReplaced() {
-    for (index, before) in endangered {
-      let owner = world.members[index]
-      guard let id = owner.member?.identity.memberID, !before.contains(id), owner.isVoter else { continue }
+    for owner in world.members where owner.isEndangered {
+      guard let id = owner.member?.identity.memberID, !owner.endangeredIDs.contains(id), owner.isVoter else {
+        continue
+      }
       world.coverage.reach(.lostMemberReplaced)
-      endangered[index] = nil
+      owner.endangeredIDs = []
       owner.mayFail.subtract(Fault.corrupting.union([.loseData]))
     }
   }
@@ -207,12 +207,11 @@ final class Nemesis {
   private func corrupt(_ fault: Fault, _ random: inout SplitMix64) -> Bool {
     noteReplaced()
     let victim = member(&random)
-    let index = victim.process.machine
-    guard endangered[index] != nil || endangered.count < (world.members.count - 1) / 2 else { return false }
+    guard world.canLoseData(of: victim) else { return false }
     // A cluster is founded by all its members together: until then the loss of one is the loss of all.
-    guard fault == .syncFailure || world.members.allSatisfy(\.hasJoined) else { return false }
+    guard fault == .syncFailure || world.isFounded else { return false }
     // A directory that came in place of a damaged one may be damaged in its turn, and show it only later.
-    if fault != .syncFailure { endangered[index, default: []].insert(victim.lastID) }
+    if fault != .syncFailure { victim.endangeredIDs.insert(victim.lastID) }
     victim.mayFail.insert(fault)
     switch fault {
     case .syncFailure:

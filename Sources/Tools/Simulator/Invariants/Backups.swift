@@ -62,7 +62,7 @@ final class Backups {
     _ = try member.keyspace.store.copySnapshot(to: directory + "/data.mdb", compacting: true)
     let restored = Keyspace(store: try VersionStore.open(directory: directory))
     let (result, revision) = try restored.range(RangeQuery(range: KeyRange(start: [0], end: .unbounded)))
-    return (Set(result.keyValues.map(History.KeyValue.init)), revision)
+    return (Set(result.keyValues.map { History.KeyValue($0) }), revision)
   }
 
   private func violated(_ owner: SimulatedMember, _ message: String) {

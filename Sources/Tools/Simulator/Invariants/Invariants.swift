@@ -11,6 +11,7 @@ final class Invariants {
     var commit: LogIndex = 0
     var applied: LogIndex = 0
     var revision: Int64 = 0
+    var membership: Membership?
   }
 
   private unowned let world: World
@@ -23,6 +24,8 @@ final class Invariants {
   private var committedBy: [Term] = []
   /// The keyspace's rolling hash at each index that was the end of a batch somewhere.
   private var hashes: [LogIndex: UInt64] = [:]
+  /// The state beside the keys at the same indexes.
+  private var systems: [LogIndex: SystemState] = [:]
 
   init(_ world: World, members: Int) {
     self.world = world
@@ -38,7 +41,7 @@ final class Invariants {
     seen[index].commit = member.status.commitIndex
     let position = member.keyspace.position
     // AppliedIndexAtomic: what a checkpoint holds is what was applied up to the index that it names.
-    checkHash(position, owner)
+    checkState(of: member, at: position, owner)
     seen[index].revision = position.revision
     seen[index].applied = position.appliedIndex
     world.coverage.reach(.restartWithLog, when: member.status.commitIndex > position.appliedIndex)
@@ -57,7 +60,9 @@ final class Invariants {
     }
     if status.raft.role == .leader, status.commitIndex > seen[index].commit {
       checkCommit(owner, member, status)
+      checkQuorum(owner, member, status, before: seen[index].membership)
     }
+    if status.raft.role == .leader { seen[index].membership = member.membership }
     seen[index].commit = status.commitIndex
     let position = member.keyspace.position
     guard position.appliedIndex != seen[index].applied || position.revision != seen[index].revision else {
@@ -73,7 +78,7 @@ final class Invariants {
     }
     seen[index].applied = position.appliedIndex
     seen[index].revision = position.revision
-    checkHash(position, owner)
+    checkState(of: member, at: position, owner)
   }
 
   /// CommittedInOwnTerm: a leader counts only for entries of its own term (§5.4.2).
@@ -86,6 +91,40 @@ final class Invariants {
         \(owner.name), leader of term \(status.raft.term), committed index \(status.commitIndex) from \
         term \(term)
         """)
+    }
+  }
+
+  /// CommittedOnQuorum: a quorum of voters has acknowledged what a leader commits. One event may both commit and
+  /// change the membership, so the one before it counts too.
+  private func checkQuorum(
+    _ owner: SimulatedMember, _ member: Member, _ status: MemberStatus, before: Membership?
+  ) {
+    let leader = member.identity.memberID
+    func hasQuorum(_ membership: Membership?) -> Bool {
+      membership?.hasQuorum { id in
+        id == leader
+          || world.promises.mayHaveAcknowledged(id, index: status.commitIndex, term: status.raft.term)
+      } ?? false
+    }
+    guard !hasQuorum(member.membership), !hasQuorum(before) else { return }
+    world.violated(
+      "CommittedOnQuorum", "\(owner.name) committed index \(status.commitIndex) without a quorum of voters")
+  }
+
+  /// Checks a change of the state beside the keys, when the first member applies it.
+  func systemChanged(from old: SystemState, to new: SystemState) {
+    if new.members != old.members { world.tell("log", "member table: \(new.members)") }
+    if new.level > old.level {
+      world.coverage.reach(.levelRaisedAfterUpgrade, when: world.options.faults.contains(.upgrade))
+      if let behind = world.members.first(where: \.isOld) {
+        world.violated("LevelUnderstood", "the feature level was raised before \(behind.name) was upgraded")
+      }
+    }
+    for alarm in new.alarms where !old.alarms.contains(alarm) {
+      let isExplained = world.hosts.contains {
+        $0.holds(MemberID(alarm.member)) && !$0.mayFail.isDisjoint(with: Fault.corrupting)
+      }
+      if !isExplained { world.violated("NoFalseAlarm", "no injected fault explains \(alarm)") }
     }
   }
 
@@ -164,9 +203,14 @@ final class Invariants {
     }
   }
 
-  /// EqualHashAtEqualRevision.
-  private func checkHash(_ position: StorePosition, _ owner: SimulatedMember) {
+  /// EqualHashAtEqualRevision, and EqualSystemState for users, members, alarms and the feature level.
+  private func checkState(of member: Member, at position: StorePosition, _ owner: SimulatedMember) {
     guard position.appliedIndex > 0 else { return }
+    let system = member.keyspace.system
+    if let known = systems.updateValue(system, forKey: position.appliedIndex), known != system {
+      world.violated(
+        "EqualSystemState", "\(owner.name)'s system state differs at index \(position.appliedIndex)")
+    }
     if let known = hashes[position.appliedIndex] {
       if known != position.rollingHash {
         world.violated(

@@ -1,6 +1,8 @@
 internal import Checkers
 internal import Keyspace
 internal import Member
+internal import MemberTable
+internal import Raft
 
 /// Once the faults stop for a majority, it must serve again, and soon; what it was asked must end.
 enum Liveness {
@@ -11,12 +13,12 @@ enum Liveness {
     world.nemesis.stop()
     world.tell("nemesis", "stops")
     world.network.healAll()
-    for member in world.members {
-      member.process.resume()
-      member.disk.log.space = .max
-      member.disk.isKeyspaceFull = false
-      member.disk.log.failsNextSync = false
-      member.start()
+    world.authAdministrator?.stop()
+    world.memberAdministrator?.stop()
+    for host in world.hosts {
+      host.process.resume()
+      host.disk.repair()
+      host.start()
     }
     // A connection into a cut path gives up after two seconds, and a stalled disk has up to four to go.
     Simulation.run(world, for: 7 * second)
@@ -39,13 +41,13 @@ enum Liveness {
     converge(world)
   }
 
-  /// All have applied the same in the end, and are voters.
+  /// All have applied the same in the end, at the newest level, and Raft's membership is the table's.
   private static func converge(_ world: World) {
     let end = world.now + 60 * second
     func applied() -> Set<UInt64> {
       Set(world.members.map { $0.member?.keyspace.position.appliedIndex ?? 0 })
     }
-    func areTogether() -> Bool { applied().count == 1 && world.members.allSatisfy(\.isVoter) }
+    func areTogether() -> Bool { applied().count == 1 && disagreement(world) == nil }
     while world.violations.isEmpty, !areTogether() {
       // Damage may show only when what is damaged is read.
       for member in world.members where !member.isRunning { member.start() }
@@ -53,10 +55,22 @@ enum Liveness {
     }
     world.nemesis.stop()
     guard world.violations.isEmpty, !areTogether() else { return }
-    let outsiders = world.members.filter { !$0.isVoter }.map(\.name)
     world.violated(
       "Liveness",
-      "members did not converge: applied indexes \(applied().sorted()); non-voters \(outsiders)")
+      "members did not converge: applied indexes \(applied().sorted()); \(disagreement(world) ?? "")")
+  }
+
+  /// Says how the leader's membership differs from the table and from the members that run, if it does.
+  private static func disagreement(_ world: World) -> String? {
+    let (system, members) = (world.truth.system, world.members)
+    guard let membership = world.leader?.member?.membership else { return "there is no leader" }
+    guard !membership.isJoint, system.members.leaving.isEmpty, membership.all.count == members.count,
+      system.members.isEmpty || system.members.members.count == members.count
+    else { return "\(members.map(\.name)) should run, with \(membership) and \(system.members)" }
+    return members.first { host in
+      let due = host.record?.isLearner == true ? membership.learners : membership.voters
+      return host.member.map { !due.contains($0.identity.memberID) } ?? true
+    }.map { "\($0.name) does not have its place in \(membership)" }
   }
 
   static func finish(_ world: World) -> [History.Watch] {

@@ -9,6 +9,7 @@ internal import WriteAheadLog
 /// - OneDurableVotePerTerm: a member votes for one candidate a term, through all its lives, and knows it.
 /// - AcknowledgedIsDurable: what a follower has reported as durable to the leader of a term is in its log, unless
 ///   a later term has replaced it; the same for the log that a candidate told of.
+/// - OneDirectoryPerID: no two data directories ever vote or acknowledge under the same member ID.
 final class Promises {
   private struct Promised {
     var votes: [Term: MemberID] = [:]
@@ -20,6 +21,9 @@ final class Promises {
 
   private unowned let world: World
   private var promised: [Promised]
+  private var directories: [MemberID: (machine: Int, generation: Int)] = [:]
+  /// The latest acknowledgement under each ID. It counts for a leader even if the disk has failed since.
+  private var acknowledged: [MemberID: (term: Term, index: LogIndex)] = [:]
 
   init(_ world: World, members: Int) {
     self.world = world
@@ -28,15 +32,37 @@ final class Promises {
 
   func sent(_ message: Message, to peer: MemberID, by member: SimulatedMember) {
     switch message.content {
-    case .voteResponse(granted: true): votes(member, for: peer, term: message.term)
+    case .voteResponse(granted: true):
+      checkDirectory(of: member)
+      votes(member, for: peer, term: message.term)
     case .vote(let request): promised[place(member)].asked = (message.term, request.lastPosition)
     case .appendResponse(.accepted(_, let durable)) where durable > 0:
       let known = promised[place(member)].durable
       promised[place(member)].durable = (
         message.term, known.term == message.term ? max(known.index, durable) : durable
       )
+      guard let id = checkDirectory(of: member) else { return }
+      if !mayHaveAcknowledged(id, index: durable, term: message.term) {
+        acknowledged[id] = (message.term, durable)
+      }
     default: break
     }
+  }
+
+  /// Whether the member may have told the leader of `term` that it has the log up to `index`.
+  func mayHaveAcknowledged(_ id: MemberID, index: LogIndex, term: Term) -> Bool {
+    acknowledged[id].map { $0 >= (term, index) } ?? false
+  }
+
+  /// Returns the ID under which the member speaks.
+  @discardableResult
+  private func checkDirectory(of member: SimulatedMember) -> MemberID? {
+    guard let id = member.member?.identity.memberID else { return nil }
+    let directory = (place(member), member.disk.generation)
+    if let first = directories.updateValue(directory, forKey: id), first != directory {
+      world.violated("OneDirectoryPerID", "\(member.name) uses the ID \(id) of an earlier data directory")
+    }
+    return id
   }
 
   private func votes(_ member: SimulatedMember, for candidate: MemberID, term: Term) {

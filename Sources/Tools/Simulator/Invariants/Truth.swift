@@ -8,6 +8,11 @@ internal import Raft
 final class Truth {
   private unowned let world: World
   private(set) var commits: [History.Commit] = []
+  /// The state beside the keys, as of the highest index that any member has applied.
+  private(set) var system = SystemState()
+  /// Raft's membership as of that index; nil while it is the founding one.
+  private(set) var membership: Membership?
+  private var appliedIndex: LogIndex = 0
 
   init(_ world: World) {
     self.world = world
@@ -25,10 +30,11 @@ final class Truth {
   }
 
   func add(_ entries: [Entry], _ batch: AppliedBatch, from name: String) {
+    follow(entries, batch)
     for change in batch.changes {
       let known = lastRevision
       if change.revision == known + 1 {
-        let events = change.events.map { History.Event($0, withPrevious: false) }
+        let events = change.events.map { History.Event($0) }
         world.tell(name, "creates revision \(change.revision): \(events)")
         commits.append(
           History.Commit(
@@ -44,12 +50,41 @@ final class Truth {
     }
   }
 
+  func isVoter(_ host: SimulatedMember) -> Bool {
+    membership?.voters.contains(where: host.holds) ?? (host.process.machine < world.options.members)
+  }
+
+  /// Takes in what the entries that nobody has applied before do to members, users and alarms.
+  private func follow(_ entries: [Entry], _ batch: AppliedBatch) {
+    guard let last = entries.last, last.index > appliedIndex else { return }
+    for (entry, outcome) in zip(entries, batch.outcomes) where entry.index > appliedIndex {
+      if entry.kind == .membership, let next = try? Membership(decoding: entry.payload) {
+        membership = next
+        world.tell("log", "membership at index \(entry.index): \(next)")
+      } else if world.authAdministrator != nil, case .success = outcome.result,
+        case .auth(let change) = Self.command(of: entry)
+      {
+        world.access.apply(change, index: entry.index, revision: outcome.revision)
+      }
+    }
+    appliedIndex = last.index
+    guard let next = batch.system else { return }
+    world.invariants.systemChanged(from: system, to: next)
+    system = next
+  }
+
+  private static func command(of entry: Entry) -> Command? {
+    guard entry.kind == .command else { return nil }
+    let command = try? CommandCodec.decode(entry.payload, from: CommandEnvelope.headerLength)
+    if case .asUser(_, let inner) = command { return inner }
+    return command
+  }
+
   /// The lease whose revocation made the revision, if it was one.
   private func lease(endedAt revision: Int64, _ entries: [Entry], _ batch: AppliedBatch) -> Int64? {
     guard let place = batch.outcomes.firstIndex(where: { $0.revision == revision }),
       case .success(.leaseRevoke) = batch.outcomes[place].result,
-      let command = try? CommandCodec.decode(entries[place].payload, from: CommandEnvelope.headerLength),
-      case .leaseRevoke(let id) = command
+      case .leaseRevoke(let id) = Self.command(of: entries[place])
     else { return nil }
     world.coverage.reach(.leaseExpired)
     return id
@@ -58,7 +93,7 @@ final class Truth {
   private func compare(_ change: RevisionEvents, _ name: String) {
     let known = commits[Int(change.revision) - 2].events
     guard known.count == change.events.count,
-      zip(known, change.events).allSatisfy({ $0 == History.Event($1, withPrevious: false) })
+      zip(known, change.events).allSatisfy({ $0 == History.Event($1) })
     else {
       return world.violated(
         "StateMachineSafety",

@@ -77,7 +77,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
 
   func moveLog(_ directory: String, to target: String) throws {
     process.world.promises.forget(owner)
-    disk.log.erase()
+    disk.erase()
   }
 
   func makeCheckpointer(_ checkpointing: Checkpointing) -> any Checkpointer {
@@ -114,7 +114,7 @@ final class SimulatedPlatform: Platform, @unchecked Sendable {
 
   func shutDown() async {}
 
-  private var owner: SimulatedMember { process.world.members[process.machine] }
+  private var owner: SimulatedMember { process.world.hosts[process.machine] }
 
   /// What was under way on the disk happens up to some operation of it.
   func crash() {
@@ -136,10 +136,25 @@ final class MemberDisk {
   let directory: String
   /// No checkpoint finds room.
   var isKeyspaceFull = false
+  /// Counts the data directories that have been lost or quarantined.
+  private(set) var generation = 0
   private var stall: UInt64 = 0
 
   init(directory: String) {
     self.directory = directory
+  }
+
+  /// Ends the present data directory by erasing its log.
+  func erase() {
+    log.erase()
+    generation += 1
+  }
+
+  /// Ends the faults that last.
+  func repair() {
+    log.space = .max
+    log.failsNextSync = false
+    isKeyspaceFull = false
   }
 
   /// The next write takes so much longer.

@@ -14,15 +14,18 @@ final class World {
   let configuration: ClusterConfiguration
   var durations = SimulatedPlatform.Durations()
   private(set) lazy var network = Network(self, options: networkOptions, seed: networkSeed)
-  private(set) lazy var calls = Calls(self, members: options.members)
+  private(set) lazy var access = Access(self)
   private(set) lazy var truth = Truth(self)
-  private(set) lazy var invariants = Invariants(self, members: options.members)
-  private(set) lazy var promises = Promises(self, members: options.members)
+  private(set) lazy var invariants = Invariants(self, members: options.hosts)
+  private(set) lazy var promises = Promises(self, members: options.hosts)
   private(set) lazy var nemesis = Nemesis(self, options: options, random: nemesisRandom)
   private let networkOptions: Network.Options
   private let networkSeed: UInt64
   private let nemesisRandom: SplitMix64
-  private(set) var members: [SimulatedMember] = []
+  /// By machine: those of the founding members, then those that stand by.
+  private(set) var hosts: [SimulatedMember] = []
+  private(set) var authAdministrator: AuthAdministrator?
+  private(set) var memberAdministrator: MemberAdministrator?
   private(set) var clients: [SimulatedClient] = []
   private(set) var watchers: [Watcher] = []
   let recorder = Recorder()
@@ -37,8 +40,10 @@ final class World {
   private var eventsBefore: UInt64 = 0
 
   var now: UInt64 { timeline.now }
-  /// Members first, then clients.
-  var machines: Int { options.members + options.clients + options.watchers }
+  /// Hosts first, then clients, watchers and the administrators.
+  var machines: Int { options.hosts + options.clients + options.watchers + 1 }
+  /// The hosts that are to run a member now. There is always one.
+  var members: [SimulatedMember] { hosts.filter { $0.standing == .member } }
 
   init(_ options: SimulationOptions, folder: String, story: Story) throws {
     self.options = options
@@ -52,12 +57,13 @@ final class World {
     network.jitter = UInt64(options.latencyMicroseconds) * 1000
     networkOptions = network
     Files.make(folder)
-    for (index, member) in configuration.members.enumerated() {
+    for index in 0..<options.hosts {
+      let member = Self.member(on: index)
       let drift = options.faults.contains(.clockDrift) ? Int64(random.below(2001)) - 1000 : 0
       let process = SimulatedProcess(
         self, name: member.name, machine: index,
         clock: SimulatedClock(offset: 1_000_000_000 + random.next() % 1_000_000_000_000, drift: drift))
-      members.append(
+      hosts.append(
         SimulatedMember(
           self, process: process, configuration: member,
           disk: MemberDisk(directory: configuration.dataDirectory(of: member)), random: random.split()))
@@ -65,14 +71,28 @@ final class World {
     for index in 0..<options.clients {
       clients.append(
         SimulatedClient(
-          self, number: index, machine: options.members + index, options: options, random: random.split()))
+          self, number: index, machine: options.hosts + index, options: options, random: random.split()))
     }
     for index in 0..<options.watchers {
       watchers.append(
         Watcher(
-          self, number: index, machine: options.members + options.clients + index, options: options,
+          self, number: index, machine: options.hosts + options.clients + index, options: options,
           random: random.split()))
     }
+    if options.faults.contains(.authentication) {
+      authAdministrator = AuthAdministrator(self, random: random.split())
+    }
+    if options.faults.contains(.membership) {
+      memberAdministrator = MemberAdministrator(self, random: random.split())
+    }
+  }
+
+  private static func member(on machine: Int) -> MemberConfiguration {
+    let host = "10.0.0.\(machine + 1)"
+    return MemberConfiguration(
+      name: String(UnicodeScalar(UInt8(ascii: "a") + UInt8(machine))),
+      client: Address(host: host, port: 2379), peer: Address(host: host, port: 2380),
+      metrics: Address(host: host, port: 2381))
   }
 
   private static func configuration(_ options: SimulationOptions, folder: String) -> ClusterConfiguration {
@@ -81,13 +101,7 @@ final class World {
     limits.maxRequestBytes = 8 << 10
     var configuration = ClusterConfiguration(
       name: "simulated",
-      members: (0..<options.members).map { index in
-        let host = "10.0.0.\(index + 1)"
-        return MemberConfiguration(
-          name: String(UnicodeScalar(UInt8(ascii: "a") + UInt8(index))),
-          client: Address(host: host, port: 2379), peer: Address(host: host, port: 2380),
-          metrics: Address(host: host, port: 2381))
-      },
+      members: (0..<options.members).map(member(on:)),
       dataDirectory: folder,
       timing: Timing(
         heartbeatInterval: .milliseconds(options.heartbeatMilliseconds),
@@ -95,6 +109,7 @@ final class World {
       limits: limits)
     // What rots while it is in use is hardly ever read by chance within so short a run.
     if options.faults.contains(.bitRot) { configuration.checkInterval = .seconds(5) }
+    configuration.hashCheckInterval = .seconds(3)
     return configuration
   }
 
@@ -154,14 +169,10 @@ final class World {
   }
 
   func afterEvent(of process: SimulatedProcess) {
-    let owner = members[process.machine]
+    let owner = hosts[process.machine]
     guard let member = owner.member else { return }
     owner.noteJoining()
     invariants.check(owner, member)
-  }
-
-  func memberEnded(_ member: SimulatedMember, silently: Bool) {
-    calls.memberEnded(member.process.machine, silently: silently)
   }
 
   func noteOutcome(_ request: History.Request, _ outcome: History.Outcome) {
@@ -180,19 +191,32 @@ final class World {
 
   /// Ends what still lives, so that nothing keeps the files open.
   func dismantle() {
-    for member in members { member.dismantle() }
+    for host in hosts { host.dismantle() }
     timeline.removeAll()
   }
 
   // MARK: What the nemesis asks
 
   func isPowered(_ machine: Int) -> Bool {
-    machine >= members.count || members[machine].isPowered
+    machine >= hosts.count || hosts[machine].isPowered
+  }
+
+  /// Whether all founding members have met. Until then the loss of one is the loss of all.
+  var isFounded: Bool { hosts.prefix(options.members).allSatisfy(\.hasJoined) }
+
+  /// Whether a quorum remains if this member loses its data too, whichever of the requested removals happen.
+  func canLoseData(of victim: SimulatedMember) -> Bool {
+    victim.isEndangered || toleratesLoss(of: hosts.count(where: \.isEndangered) + 1)
+  }
+
+  /// Whether so many are a minority of the voters that are sure to stay.
+  func toleratesLoss(of count: Int) -> Bool {
+    count == 0 || 2 * count < hosts.count { !$0.mayBeRemoved && truth.isVoter($0) }
   }
 
   /// Who leads in the highest term.
   var leader: SimulatedMember? {
-    members.filter { $0.member?.status.raft.role == .leader }
+    hosts.filter { $0.member?.status.raft.role == .leader }
       .max { ($0.member?.status.raft.term ?? 0) < ($1.member?.status.raft.term ?? 0) }
   }
 
@@ -202,7 +226,7 @@ final class World {
     guard target !== leader else { return false }
     coverage.reach(.leadershipTransferred)
     tell(leader.name, "transfers leadership to \(target.name)")
-    let id = MemberID(configuration.memberID(of: target.configuration))
+    let id = target.lastID
     timeline.plan(at: now, for: leader.process) {
       member.transferLeadership(to: id, timeout: .seconds(2), on: member.eventLoop) { _ in }
     }

@@ -1,0 +1,64 @@
+internal import Auth
+internal import Authentication
+internal import Bytes
+internal import Configuration
+internal import EtcdServer
+internal import Member
+internal import Metrics
+internal import NIOCore
+internal import NIOPosix
+
+/// The real etcd services of one life of a member, with the simulation's time and randomness, and without threads.
+final class SimulatedServer {
+  let services: Services
+  private let registry = MetricsRegistry()
+
+  init(_ host: SimulatedMember, _ member: Member, _ options: Member.Options, random: SplitMix64) {
+    let pool = Pool(host.process, random: random)
+    var limits = ServiceLimits()
+    limits.allow(forElectionTimeout: options.configuration.timing.electionTimeout)
+    // Leases must be short enough to expire often, also during an election.
+    limits.minLeaseTTL = 1
+    limits.progressInterval = .seconds(1)
+    limits.watchBufferBytes = host.world.options.watchBufferBytes
+    var authentication = Authenticator.Options()
+    authentication.passwords = PlainPasswords()
+    authentication.tokenTTL = .seconds(20)
+    authentication.now = { Int64(pool.process.world.now / 1_000_000_000) }
+    authentication.randomBytes = { count in (0..<count).map { _ in UInt8(pool.random.below(256)) } }
+    services = Services(
+      member: member, loops: member.eventLoop, limits: limits, logger: options.logger,
+      pools: WorkerPools(all: pool), registry: registry, authenticator: Authenticator(authentication))
+    _ = services.start()
+  }
+
+  /// Lets go of the member, which the metrics hold.
+  func end() {
+    registry.removeAll()
+  }
+
+  private final class Pool: BlockingPool, @unchecked Sendable {
+    // Unchecked: used by the simulation's one thread.
+    let process: SimulatedProcess
+    var random: SplitMix64
+    private let life: Int
+
+    init(_ process: SimulatedProcess, random: SplitMix64) {
+      self.process = process
+      self.random = random
+      life = process.life
+    }
+
+    func submit(_ work: @escaping @Sendable (NIOThreadPool.WorkItemState) -> Void) {
+      // Now and then the disk is slow, or the threads are busy.
+      let delay = 300_000 + (random.chance(0.1) ? random.next() % 2_000_000_000 : 0)
+      process.world.timeline.plan(at: process.world.now + delay, for: process, life: life) { work(.active) }
+    }
+  }
+
+  /// bcrypt would take longer than all the rest of a run.
+  private struct PlainPasswords: PasswordHasher {
+    func hash(_ password: Secret) throws(PasswordError) -> Secret { password }
+    func verify(_ password: Secret, against hash: Secret) -> Bool { password == hash }
+  }
+}
