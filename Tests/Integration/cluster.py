@@ -12,10 +12,13 @@ import re
 import shutil
 import signal
 import socket
+import ssl
 import subprocess
 import tempfile
 import time
 import urllib.request
+
+from etcdctl import Etcdctl
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SYSTEM = os.environ.get("TERN_SUT", "tern")
@@ -84,6 +87,13 @@ class Member:
     def endpoint(self):
         return f"{self.address}:{self.client}"
 
+    @property
+    def url(self) -> str:
+        return f"{self.cluster.scheme}://{self.endpoint}"
+
+    def channel(self, options=(), user: str | None = None):
+        return self.cluster.channel(self.endpoint, options, user)
+
     def start(self):
         assert self.process is None or self.process.poll() is not None
         with open(self.log, "ab") as log:
@@ -135,9 +145,13 @@ FAILED = []
 
 
 class Cluster:
-    def __init__(self, size=3, system=None, config="", failover=False):
+    tls = False
+
+    def __init__(self, size=3, system=None, config="", failover=False, tls=False):
         """`config` is added to cluster.conf, below the top-level keys and above the members. Tests of `failover`
-        get Tern's default election timeout; in Tests/Integration they must be marked `failover`, to run alone."""
+        get Tern's default election timeout; in Tests/Integration they must be marked `failover`, to run alone.
+        With `tls`, the client and peer ports require certificates from `self.certs`; the metrics port stays plain."""
+        self.tls = tls
         self.failover = failover
         self.failed_before = len(FAILED)
         self.system = system or SYSTEM
@@ -147,6 +161,56 @@ class Cluster:
         self.binary = tern_binary() if self.system == "tern" else "etcd"
         if self.system == "tern":
             (self.directory / "cluster.conf").write_text(self.configuration(config))
+        if tls:
+            assert self.system == "tern"
+            self.make_certs()
+
+    @property
+    def certs(self) -> pathlib.Path:
+        return self.directory / "certs"
+
+    @property
+    def scheme(self) -> str:
+        return "https" if self.tls else "http"
+
+    def make_certs(self, *arguments: str) -> dict:
+        """Runs `tern certs`, which also adds what a new member of cluster.conf needs, and returns its report."""
+        command = [self.binary, "certs", "--output", "json", *arguments]
+        return json.loads(subprocess.run(command, cwd=self.directory, stdout=subprocess.PIPE, check=True).stdout)
+
+    def client_files(self, user: str | None = None) -> tuple[str, str, str]:
+        """The CA, a certificate and its key. The common name is `user`, or else root."""
+        stem = "client" if user is None else f"users/{user}"
+        if user is not None and not (self.certs / f"{stem}.crt").exists():
+            self.make_certs("--user", user)
+        return str(self.certs / "ca.crt"), str(self.certs / f"{stem}.crt"), str(self.certs / f"{stem}.key")
+
+    def tls_flags(self, user: str | None = None) -> list[str]:
+        """For etcdctl, and for curl too."""
+        if not self.tls:
+            return []
+        ca, certificate, key = self.client_files(user)
+        return ["--cacert", ca, "--cert", certificate, "--key", key]
+
+    def ssl_context(self, user: str | None = None) -> ssl.SSLContext:
+        ca, certificate, key = self.client_files(user)
+        context = ssl.create_default_context(cafile=ca)
+        context.load_cert_chain(certificate, key)
+        return context
+
+    def etcdctl(self, *members: Member, user: str | None = None, flags=()) -> Etcdctl:
+        """A client of these members, or of all. `user` selects the certificate."""
+        return Etcdctl(",".join(m.url for m in members or self.members), [*self.tls_flags(user), *flags])
+
+    def channel(self, target: str, options=(), user: str | None = None):
+        """A gRPC channel to an endpoint, or to several as `ipv4:A,B`."""
+        import grpc  # noqa: PLC0415 (most users of this module need no packages)
+
+        if not self.tls:
+            return grpc.insecure_channel(target, options)
+        ca, certificate, key = (pathlib.Path(file).read_bytes() for file in self.client_files(user))
+        options = [*options, ("grpc.ssl_target_name_override", "localhost")]
+        return grpc.secure_channel(target, grpc.ssl_channel_credentials(ca, key, certificate), options)
 
     def make_members(self, size):
         ports = free_ports(3 * size)
@@ -158,6 +222,8 @@ class Cluster:
         if not self.failover and not re.search("heartbeat-interval|election-timeout", everywhere + extra):
             everywhere += "\n" + RELAXED_TIMING
         text = f'cluster = "{self.name}"\n{everywhere}\n{extra}\n'
+        if self.tls and "[tls]" not in extra:
+            text += f'[tls]\ndirectory = "{self.certs}"\n'
         for m in self.members:
             text += (
                 f'[[members]]\nname = "{m.name}"\nclient = "{m.endpoint}"\n'

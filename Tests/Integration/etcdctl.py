@@ -23,11 +23,12 @@ class Result:
 
 
 class Etcdctl:
-    def __init__(self, endpoints):
+    def __init__(self, endpoints, flags=()):
         self.endpoints = endpoints
+        self.flags = flags
 
     def command(self, *arguments):
-        return ["etcdctl", "--endpoints", self.endpoints, *arguments]
+        return ["etcdctl", "--endpoints", self.endpoints, *self.flags, *arguments]
 
     def run(self, *arguments, stdin=None, timeout=15):
         done = subprocess.run(

@@ -6,6 +6,7 @@ package enum StoreCommand {
   package static let down: any ParsableCommand.Type = DownCommand.self
   package static let failover: any ParsableCommand.Type = FailoverCommand.self
   package static let bench: any ParsableCommand.Type = BenchCommand.self
+  package static let certs: any ParsableCommand.Type = CertsCommand.self
   package static let check: any ParsableCommand.Type = CheckCommand.self
   package static let snapshot: any ParsableCommand.Type = SnapshotCommand.self
   package static let simulate: any ParsableCommand.Type = SimulateCommand.self

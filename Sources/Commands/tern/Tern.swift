@@ -27,7 +27,7 @@ struct Tern: RootCommand {
       KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
       KubeCommand.benchAPI,
       KubeCommand.benchScheduler,
-      StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,
+      StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,
     ])
 
   static func main() async {

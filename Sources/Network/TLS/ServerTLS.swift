@@ -23,6 +23,9 @@ package final class ServerTLS: Sendable {
     package var allowed = AllowedNames()
     /// Whether a client's certificate must name the address that the client connects from.
     package var checksAddress = false
+    /// Whether a client's certificate must be good for a server too. Where one CA issues the certificates of
+    /// members and of users, this keeps users off the peer port.
+    package var requiresServerUsage = false
     /// Whether connections without TLS are served too, while a cluster moves to TLS.
     package var acceptsPlain = false
     package var handshakeTimeout = TimeAmount.seconds(10)
@@ -70,7 +73,9 @@ package final class ServerTLS: Sendable {
     }
     let (context, revoked) = credentials.current
     return try TLSSession(
-      context, isServer: true, policy: CertificatePolicy(allowed: options.allowed, revoked: revoked))
+      context, isServer: true,
+      policy: CertificatePolicy(
+        allowed: options.allowed, revoked: revoked, requiresServerUsage: options.requiresServerUsage))
   }
 
   func log(_ reason: String, from remote: String) { rejections.record(reason, remote: remote) }

@@ -185,7 +185,7 @@ package final class TLSSession {
     }
     let isRevoked = policy.revoked.contains(certificate)
     let found =
-      isRevoked ? "it is revoked" : problem ?? (depth == 0 ? policy.allowed.objection(to: certificate) : nil)
+      isRevoked ? "it is revoked" : problem ?? (depth == 0 ? policy.objection(toLeaf: certificate) : nil)
     guard let found else {
       verifiedChain.append(certificate)
       return Int32(TERN_CHECK_PASSED)

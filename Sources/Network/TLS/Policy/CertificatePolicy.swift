@@ -28,6 +28,14 @@ package struct AllowedNames: Hashable, Sendable {
 struct CertificatePolicy: Sendable {
   var allowed: AllowedNames
   var revoked: RevocationList
+  var requiresServerUsage = false
+
+  func objection(toLeaf leaf: Certificate) -> String? {
+    if requiresServerUsage, leaf.allowsServer == false {
+      return "it is a client's certificate, not a member's"
+    }
+    return allowed.objection(to: leaf)
+  }
 }
 
 extension Certificate {

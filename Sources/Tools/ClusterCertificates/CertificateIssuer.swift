@@ -1,0 +1,109 @@
+package import Configuration
+import Host
+import PKI
+
+/// Brings a directory up to date with the certificates that a cluster needs. Without options it only adds what is
+/// missing, and renews what lacks a host or is about to expire.
+package struct CertificateIssuer {
+  /// The steps that replace the CA, in order. The files are distributed after each.
+  package enum RotationStep: String, CaseIterable, Sendable {
+    /// Adds a new CA to `ca.crt`.
+    case trust
+    /// Issues all certificates again from the new CA.
+    case issue
+    /// Removes the old CA.
+    case finish
+  }
+
+  package struct Options: Sendable {
+    /// Host names and addresses to add to the certificates of every member.
+    package var extraHosts: [String] = []
+    package var users: [String] = []
+    package var renewsAll = false
+    package var validDays = 365
+    /// The paths of certificates to revoke.
+    package var revoking: [String] = []
+    package var rotation: RotationStep?
+
+    package init() {}
+  }
+
+  private static let revocationFile = "ca.crl"
+
+  private let directory: CertificateDirectory
+  private let options: Options
+  private let now: Int64
+  private var ca: DirectoryCA
+  private var revoked = RevocationList()
+
+  package static func update(
+    _ path: String, for configuration: ClusterConfiguration, options: Options = Options(),
+    now: Int64 = Int64(Clocks.realtimeNanoseconds() / 1_000_000_000)
+  ) throws -> CertificateReport {
+    let directory = try CertificateDirectory(path)
+    let leaves = try LeafCertificate.all(
+      of: configuration, options, presentUsers: directory.stems(in: LeafCertificate.usersFolder))
+    var run = CertificateIssuer(
+      directory: directory, options: options, now: now,
+      ca: try DirectoryCA(in: directory, cluster: configuration.name, now: now))
+    return CertificateReport(directory: path, certificates: try run.update(leaves))
+  }
+
+  private mutating func update(_ leaves: [LeafCertificate]) throws -> [CertificateReport.Entry] {
+    let list = try directory.read(Self.revocationFile, RevocationList.init(parsing:))
+    revoked = list ?? RevocationList()
+    let newlyRevoked = try options.revoking.map(readRevocable)
+    if let step = options.rotation {
+      let live = try leaves.compactMap { try directory.certificates($0.file)?.first }
+        .filter { !revoked.contains($0) && isOurs($0) }
+      try ca.rotate(step) { issuer in live.contains { !$0.isIssued(by: issuer) } }
+    }
+    for certificate in newlyRevoked { revoked.insert(certificate) }
+    if try !newlyRevoked.isEmpty || options.rotation == .issue || (list == nil && ca.issuer() != nil) {
+      let issuer = try ca.requireIssuer(for: "write the revocation list")
+      try directory.write(revoked.pem(signedBy: issuer, now: now), to: Self.revocationFile)
+    }
+    return try ca.trusted.map { CertificateReport.Entry(DirectoryCA.file, $0, ca.action) }
+      + zip(options.revoking, newlyRevoked).map { CertificateReport.Entry($0, $1, .revoked) }
+      + leaves.compactMap(update)
+  }
+
+  private func readRevocable(_ path: String) throws -> Certificate {
+    let pem = try SmallFile.read(path)
+    guard let certificate = try? Certificate.all(pem: pem).first, !certificate.isCA, isOurs(certificate)
+    else {
+      throw CommandFailure(
+        "\(path) is not a certificate that \(directory.path(DirectoryCA.file)) has issued. To replace the CA "
+          + "itself, use --rotate-ca.", status: .usage)
+    }
+    return certificate
+  }
+
+  private func isOurs(_ certificate: Certificate) -> Bool { ca.trusted.contains(where: certificate.isIssued) }
+
+  private func update(_ leaf: LeafCertificate) throws -> CertificateReport.Entry? {
+    let present = try directory.certificates(leaf.file)?.first
+    var key = try directory.key(leaf.keyFile)
+    if let present {
+      let isRevoked = revoked.contains(present)
+      if isRevoked, !leaf.isRequested { return nil }
+      guard isRevoked || isOurs(present) else { return CertificateReport.Entry(leaf.file, present, .foreign) }
+      let isCurrent = try ca.issuer().map { present.isIssued(by: $0.certificate) } ?? true
+      if !isRevoked, isCurrent, !options.renewsAll, leaf.isSatisfied(by: present, now: now),
+        key.map(present.matches(key:)) ?? true
+      {
+        return CertificateReport.Entry(leaf.file, present, .kept)
+      }
+      if isRevoked { key = nil }
+    }
+    let issuer = try ca.requireIssuer(for: "issue \(leaf.file)")
+    // A renewal keeps the key, wherever it is, so that one file changes and no reader sees a mismatched pair.
+    let kept = try key?.publicKey ?? present.flatMap { revoked.contains($0) ? nil : try $0.publicKey() }
+    let end = min(now + Int64(options.validDays) * 86400, issuer.certificate.notAfter)
+    let certificate = try issuer.issue(
+      leaf.template(replacing: present, from: now, until: end),
+      for: kept ?? directory.createKey(leaf.keyFile).publicKey)
+    try directory.write(certificate.pem, to: leaf.file)
+    return CertificateReport.Entry(leaf.file, certificate, present == nil ? .created : .updated)
+  }
+}

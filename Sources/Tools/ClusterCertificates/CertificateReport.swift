@@ -1,0 +1,49 @@
+import Glibc
+import PKI
+import Reporting
+
+/// What a certificate directory holds after a run, and what the run did.
+package struct CertificateReport: Encodable, Sendable {
+  package enum Action: String, Encodable, Sendable {
+    case created, updated, kept, revoked
+    /// It was not issued by this directory's CA, so it is left alone.
+    case foreign
+  }
+
+  package struct Entry: Encodable, Sendable {
+    package var file: String
+    package var action: Action
+    package var commonName: String
+    package var hosts: [String]
+    package var serial: String
+    /// In RFC 3339.
+    package var expires: String
+
+    init(_ file: String, _ certificate: Certificate, _ action: Action) {
+      self.file = file
+      self.action = action
+      commonName = certificate.subject.commonName
+      hosts = certificate.alternativeNames.hosts
+      serial = Hex.encode(certificate.serial)
+      var (seconds, parts) = (time_t(certificate.notAfter), tm())
+      var text = [CChar](repeating: 0, count: 32)
+      gmtime_r(&seconds, &parts)
+      let count = strftime(&text, text.count, "%Y-%m-%dT%H:%M:%SZ", &parts)
+      expires = String(decoding: text.prefix(count).map(UInt8.init(bitPattern:)), as: UTF8.self)
+    }
+  }
+
+  package var directory: String
+  package var certificates: [Entry]
+
+  package var text: String {
+    var table = Table(["FILE", "ACTION", "COMMON NAME", "EXPIRES", "HOSTS"].map { ($0, .left) })
+    for entry in certificates {
+      table.add([
+        entry.file, entry.action.rawValue, entry.commonName, String(entry.expires.prefix(10)),
+        entry.hosts.joined(separator: ", "),
+      ])
+    }
+    return table.text()
+  }
+}
