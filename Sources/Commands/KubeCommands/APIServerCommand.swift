@@ -13,6 +13,7 @@ import KubeObject
 import Logging
 import NIOCore
 import NetworkControllers
+import TLS
 
 struct APIServerCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -34,6 +35,15 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Option(help: ArgumentHelp("Comma-separated list of the store's client URLs.", valueName: "urls"))
   var etcdServers = "http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379"
+
+  @Option(help: ArgumentHelp("CA bundle that verifies the store.", valueName: "file"), completion: .file())
+  var etcdCafile: String?
+
+  @Option(help: ArgumentHelp("Client certificate for the store.", valueName: "file"), completion: .file())
+  var etcdCertfile: String?
+
+  @Option(help: ArgumentHelp("Private key of --etcd-certfile.", valueName: "file"), completion: .file())
+  var etcdKeyfile: String?
 
   @Option(help: ArgumentHelp("Prefix of all keys in the store.", valueName: "path"))
   var etcdPrefix = "/registry"
@@ -262,6 +272,10 @@ struct APIServerCommand: AsyncParsableCommand {
     } catch {
       throw ValidationError("--etcd-servers: \(error)")
     }
+    guard (etcdCertfile == nil) == (etcdKeyfile == nil) else {
+      throw ValidationError("--etcd-certfile and --etcd-keyfile must be given together")
+    }
+    options.storeTLS = TLSFiles(certificate: etcdCertfile, key: etcdKeyfile, ca: etcdCafile)
     guard (0...65535).contains(securePort) else {
       throw ValidationError("--secure-port must be between 0 and 65535, not \(securePort)")
     }

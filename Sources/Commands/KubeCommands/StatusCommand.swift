@@ -21,6 +21,7 @@ struct StatusCommand: AsyncParsableCommand {
       """)
 
   @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var store: StoreOptions
 
   @Option(
     help: ArgumentHelp(
@@ -48,9 +49,10 @@ struct StatusCommand: AsyncParsableCommand {
     let report: StatusReport
     if let endpoints {
       report = StatusReport(
-        await ClusterSurvey.take(endpoints: try Endpoint.list(parsing: endpoints), timeout: timeout))
+        await ClusterSurvey.take(try store.access(endpoints: endpoints), timeout: timeout))
     } else {
-      report = try await ClusterStatus.report(of: cluster.selection, timeout: timeout)
+      report = try await ClusterStatus.report(
+        of: cluster.selection, store: store.access(toLocal: cluster.selection), timeout: timeout)
     }
     try output.print(report, text: report.text())
     guard report.hasQuorum else { throw ExitCode.failure }

@@ -45,6 +45,8 @@ struct BenchCommand: AsyncParsableCommand {
       "Comma-separated list of host:port endpoints, assigned to connections round-robin.", valueName: "list"))
   var endpoints = "127.0.0.1:2379"
 
+  @OptionGroup var store: StoreOptions
+
   @Option(help: ArgumentHelp("Number of connections.", valueName: "count"))
   var connections = 1
 
@@ -108,11 +110,15 @@ struct BenchCommand: AsyncParsableCommand {
   var plot: String?
 
   func validate() throws {
-    _ = try plan()
+    do { _ = try plan(StoreAccess(endpoints: Endpoint.list(parsing: endpoints))) } catch let error
+      as EndpointError
+    {
+      throw ValidationError(error.description)
+    }
   }
 
   func run() async throws {
-    let report = try await Benchmark.run(plan())
+    let report = try await Benchmark.run(plan(store.access(endpoints: endpoints)))
     if let plot {
       do {
         try BenchPlot.render(report).write(toFile: plot, atomically: true, encoding: .utf8)
@@ -124,7 +130,7 @@ struct BenchCommand: AsyncParsableCommand {
     if report.operations == 0 { throw ExitCode.failure }
   }
 
-  private func plan() throws -> BenchPlan {
+  private func plan(_ store: StoreAccess) throws -> BenchPlan {
     func positive(_ value: Int, _ option: String) throws -> Int {
       guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
       return value
@@ -155,10 +161,8 @@ struct BenchCommand: AsyncParsableCommand {
       if let total { .total(try positive(total, "--total")) } else {
         .duration(try seconds(duration ?? 10, "--duration", least: 0.1))
       }
-    let list: [Endpoint]
-    do { list = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
     return BenchPlan(
-      workload: workload, endpoints: list, connections: try positive(connections, "--connections"),
+      workload: workload, store: store, connections: try positive(connections, "--connections"),
       clients: try positive(clients, "--clients"), watchers: try positive(watchers, "--watchers"), rate: rate,
       keySize: keySize, valueSize: valueSize, keys: try positive(keys, "--keys"),
       distribution: keyDistribution,

@@ -35,6 +35,7 @@ struct FailoverCommand: AsyncParsableCommand {
   }
 
   @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var store: StoreOptions
 
   @Option(help: ArgumentHelp("Number of rounds for each kind of fault.", valueName: "count"))
   var rounds = 5
@@ -75,7 +76,10 @@ struct FailoverCommand: AsyncParsableCommand {
     Signals.watch(Signals.pipe([SIGTERM, SIGINT])) { _ in run.interrupt() }
     var reports: [FailoverReport] = []
     do {
-      if !onlyEtcd { reports.append(try await run.testTern(cluster.selection)) }
+      if !onlyEtcd {
+        reports.append(
+          try await run.testTern(cluster.selection, store: store.access(toLocal: cluster.selection)))
+      }
       if peerEtcd || onlyEtcd { reports.append(try await run.testEtcd(executable: etcd)) }
     } catch {
       throw error as? CommandFailure ?? CommandFailure("\(error)")

@@ -3,7 +3,6 @@ import Backup
 import ClusterControl
 import CommandSupport
 import Configuration
-import EtcdClient
 
 struct SnapshotCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -11,51 +10,6 @@ struct SnapshotCommand: AsyncParsableCommand {
     abstract: "Back up the store to a file, or restore a cluster from one.",
     discussion: "For snapshots on a schedule, add a [snapshots] section to cluster.conf.",
     subcommands: [SnapshotSaveCommand.self, SnapshotStatusCommand.self, SnapshotRestoreCommand.self])
-}
-
-struct SnapshotSaveCommand: AsyncParsableCommand {
-  static let configuration = CommandConfiguration(
-    commandName: "save",
-    abstract: "Save a snapshot of a running cluster.",
-    discussion: """
-      The snapshot holds every write that was acknowledged before the command started, so the cluster must \
-      have a quorum. It is written to FILE.part, verified, and then renamed, which replaces an existing \
-      FILE. Progress goes to standard error. The file contains all Secrets, unencrypted.
-      """)
-
-  @Argument(help: "The file to write.", completion: .file())
-  var file: String
-
-  @OptionGroup var cluster: ClusterOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated host:port endpoints to try in order, instead of the configured members.",
-      valueName: "list"))
-  var endpoints: String?
-
-  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
-  var output = OutputFormat.text
-
-  func validate() throws {
-
-    if file.isEmpty { throw ValidationError("the file name is empty") }
-  }
-
-  func run() async throws {
-    let status = try await SnapshotSave.run(to: file, from: sources())
-    try output.print(status, text: status.text)
-  }
-
-  private func sources() throws -> [Endpoint] {
-    if let endpoints {
-      do { return try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
-    }
-    return try cluster.selection.load().members.map { member in
-      let address = member.advertisedClient ?? member.client
-      return Endpoint(host: address.host, port: address.port)
-    }
-  }
 }
 
 struct SnapshotStatusCommand: ParsableCommand {

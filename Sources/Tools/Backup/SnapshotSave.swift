@@ -11,12 +11,12 @@ import SwiftProtobuf
 /// `tern snapshot save`: fetches a snapshot from a running cluster.
 package enum SnapshotSave {
   /// Tries the endpoints in order. A file at `path` is replaced only by a complete and verified snapshot.
-  package static func run(to path: String, from endpoints: [Endpoint]) async throws(CommandFailure)
+  package static func run(to path: String, from store: StoreAccess) async throws(CommandFailure)
     -> SnapshotStatus
   {
-    for endpoint in endpoints {
+    for endpoint in store.endpoints {
       do {
-        return try await save(to: path, from: endpoint)
+        return try await save(to: path, from: store.to([endpoint]))
       } catch let status as GRPCStatus {
         StandardError.print("no snapshot from \(endpoint): \(status.message)")
       } catch SnapshotFileError.invalid(_, let reason) {
@@ -33,12 +33,12 @@ package enum SnapshotSave {
       """)
   }
 
-  private static func save(to path: String, from endpoint: Endpoint) async throws -> SnapshotStatus {
+  private static func save(to path: String, from member: StoreAccess) async throws -> SnapshotStatus {
     let file = try PartialFile(path: path)
     defer { file.close() }
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
     let done = eventLoop.makePromise(of: Void.self)
-    eventLoop.execute { SnapshotDownload(to: file, done: done).start(from: endpoint, on: eventLoop) }
+    eventLoop.execute { SnapshotDownload(to: file, done: done).start(from: member, on: eventLoop) }
     try await done.futureResult.get()
     var status = try SnapshotStatus(verifying: SnapshotReader(path: file.partialPath))
     try file.commit()
@@ -48,11 +48,11 @@ package enum SnapshotSave {
 }
 
 /// One `Maintenance/Snapshot` call. It writes on its event loop, so a slow disk slows the sender down.
-private final class SnapshotDownload: CallReceiver {
+private final class SnapshotDownload: CallReceiver, ConnectionSeeker {
   /// Nil once the call has ended.
   private var file: PartialFile?
   private let done: EventLoopPromise<Void>
-  private var connection: (any ClientConnection)?
+  private var client: LoopClient?
   private var progress = ProgressMeter("receiving", total: 0)
 
   init(to file: PartialFile, done: EventLoopPromise<Void>) {
@@ -60,21 +60,25 @@ private final class SnapshotDownload: CallReceiver {
     self.done = done
   }
 
-  func start(from endpoint: Endpoint, on eventLoop: any EventLoop) {
-    var limits = ClientLimits()
+  var avoidedEndpoint: Int? { nil }
+
+  func start(from member: StoreAccess, on eventLoop: any EventLoop) {
+    var options = member.options
     // This detects a frozen member, however long the snapshot takes.
-    limits.keepaliveInterval = .seconds(6)
-    limits.keepaliveTimeout = .seconds(15)
-    GRPCClientConnector.connect(host: endpoint.host, port: endpoint.port, on: eventLoop, limits: limits)
-      .assumeIsolated().whenComplete { [self] result in
-        switch result {
-        case .failure(let error): finish(.failure(error))
-        case .success(let opened):
-          connection = opened
-          opened.start(path: RPC.Maintenance.snapshot.path, metadata: Headers(), timeout: nil, receiver: self)
-            .sendLast(ByteBuffer())
-        }
-      }
+    options.limits.keepaliveTimeout = .seconds(15)
+    let client = LoopClient(endpoints: member.endpoints, on: eventLoop, options: options)
+    self.client = client
+    client.dispatch(self)
+  }
+
+  func begin(on connection: any ClientConnection, endpoint: Int) {
+    connection.start(path: RPC.Maintenance.snapshot.path, metadata: Headers(), timeout: nil, receiver: self)
+      .sendLast(ByteBuffer())
+  }
+
+  func waits(after failure: CallFailure) -> Bool {
+    finish(.failure(failure.status))
+    return false
   }
 
   func received(_ message: ByteBuffer) {
@@ -101,8 +105,8 @@ private final class SnapshotDownload: CallReceiver {
   private func finish(_ result: Result<Void, any Error>) {
     guard file != nil else { return }
     file = nil
-    connection?.close()
-    connection = nil
+    client?.shutdown()
+    client = nil
     done.completeWith(result)
   }
 }

@@ -13,14 +13,14 @@ struct ElectionObserver: Sendable {
 
   static let period: Duration = .milliseconds(2)
 
-  let survivors: [Endpoint]
+  let survivors: StoreAccess
   let formerLeader: UInt64
   let formerTerm: UInt64
 
   /// Returns when one of them follows another leader, or at `end`.
   func watch(until end: NIODeadline) async -> Observation {
     await withTaskGroup(of: Observation.self) { group in
-      for survivor in survivors { group.addTask { await watch(survivor, until: end) } }
+      for survivor in survivors.endpoints { group.addTask { await watch(survivor, until: end) } }
       var observation = Observation()
       for await one in group {
         observation.suspected = Self.earlier(observation.suspected, one.suspected)
@@ -37,7 +37,7 @@ struct ElectionObserver: Sendable {
   }
 
   private func watch(_ survivor: Endpoint, until end: NIODeadline) async -> Observation {
-    let result = await ClusterSurvey.withClient(survivor, .milliseconds(500)) { client in
+    let result = await ClusterSurvey.withClient(survivors.to([survivor]), .milliseconds(500)) { client in
       var observation = Observation()
       while NIODeadline.now() < end, !Task.isCancelled {
         guard let status = try? await client.status() else {

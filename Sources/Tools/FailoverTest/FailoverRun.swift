@@ -1,6 +1,6 @@
 package import ClusterControl
 import EtcdAPI
-import EtcdClient
+package import EtcdClient
 import Host
 import NIOCore
 import NIOPosix
@@ -44,8 +44,8 @@ package struct FailoverRun: Sendable {
   }
 
   /// Tests a Tern cluster that is running on this machine.
-  package func testTern(_ cluster: ClusterSelection) async throws -> FailoverReport {
-    var target = try TernTarget(cluster)
+  package func testTern(_ cluster: ClusterSelection, store: StoreAccess) async throws -> FailoverReport {
+    var target = try TernTarget(cluster, store: store)
     return try await runSavingLogs(&target)
   }
 
@@ -67,14 +67,14 @@ package struct FailoverRun: Sendable {
   }
 
   private func run(_ target: inout some TargetCluster) async throws -> FailoverReport {
-    let endpoints = target.members.map(\.endpoint)
-    _ = try await waitForStableLeader(endpoints)
+    let store = target.store
+    _ = try await waitForStableLeader(store)
     let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
     let pings = target.allowsFrequentPings
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
     let writers = try await eventLoop.submit {
       let writers = RegisterWriters(
-        count: Self.writers, endpoints: endpoints, prefix: prefix, pings: pings, on: eventLoop)
+        count: Self.writers, store: store, prefix: prefix, pings: pings, on: eventLoop)
       writers.start()
       return NIOLoopBound(writers, eventLoop: eventLoop)
     }.get()
@@ -86,12 +86,12 @@ package struct FailoverRun: Sendable {
         log(round.line(done.count))
       }
     }
-    _ = try await waitForStableLeader(endpoints)
+    _ = try await waitForStableLeader(store)
     let registers = try await eventLoop.flatSubmit { writers.value.stop() }.get()
     let (acknowledged, failed, outOfOrder) = try await eventLoop.submit {
       (writers.value.acknowledged, writers.value.failed, writers.value.outOfOrder)
     }.get()
-    let lost = try await missing(registers, endpoints, prefix)
+    let lost = try await missing(registers, store, prefix)
     return FailoverReport(
       cluster: target.title, rounds: done, acknowledged: acknowledged, failed: failed, lost: lost,
       outOfOrder: outOfOrder)
@@ -101,8 +101,7 @@ package struct FailoverRun: Sendable {
     _ fault: Fault, _ target: inout some TargetCluster, _ writers: NIOLoopBound<RegisterWriters>,
     _ eventLoop: any EventLoop
   ) async throws -> FailoverReport.Round {
-    let endpoints = target.members.map(\.endpoint)
-    let leadership = try await waitForStableLeader(endpoints)
+    let leadership = try await waitForStableLeader(target.store)
     try await eventLoop.submit { writers.value.leaveLastFault() }.get()
     let deadline = NIODeadline.now() + Self.timeout
     while NIODeadline.now() < deadline {
@@ -121,7 +120,7 @@ package struct FailoverRun: Sendable {
       writers.value.injectFault { _ = kill(process, fault.signal) }
     }.get()
     let watch = ElectionObserver(
-      survivors: survivors, formerLeader: leadership.leader,
+      survivors: target.store.to(survivors), formerLeader: leadership.leader,
       formerTerm: leadership.term)
     let observation = await watch.watch(until: began + Self.timeout)
     var effect = try await waitForFirstWrite(writers, eventLoop, until: began + Self.timeout)
@@ -176,13 +175,13 @@ package struct FailoverRun: Sendable {
   }
 
   /// Waits until every member responds and follows one leader.
-  private func waitForStableLeader(_ endpoints: [Endpoint]) async throws -> Leadership {
+  private func waitForStableLeader(_ store: StoreAccess) async throws -> Leadership {
     let end = NIODeadline.now() + Self.timeout
     var problem = ""
     while NIODeadline.now() < end {
-      let survey = await ClusterSurvey.take(endpoints: endpoints, timeout: .seconds(1))
+      let survey = await ClusterSurvey.take(store, timeout: .seconds(1))
       let responses = survey.members.compactMap { try? $0.response.get() }
-      if responses.count == endpoints.count, let first = responses.first, first.leader != 0,
+      if responses.count == store.endpoints.count, let first = responses.first, first.leader != 0,
         responses.allSatisfy({ $0.leader == first.leader && $0.raftTerm == first.raftTerm })
       {
         let names = Dictionary(survey.members.map { ($0.id, $0.name) }) { first, _ in first }
@@ -194,10 +193,10 @@ package struct FailoverRun: Sendable {
     throw CommandFailure("timed out waiting for all members to agree on a leader:\n\(problem)")
   }
 
-  private func missing(_ registers: [Register], _ endpoints: [Endpoint], _ prefix: String) async throws
+  private func missing(_ registers: [Register], _ store: StoreAccess, _ prefix: String) async throws
     -> [String]
   {
-    let client = try await EtcdClient.make(endpoints: endpoints)
+    let client = try await EtcdClient.make(endpoints: store.endpoints, options: store.options)
     var lost: [String] = []
     for register in registers {
       let found = try await client.get(Data(register.key.utf8))

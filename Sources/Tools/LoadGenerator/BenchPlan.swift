@@ -25,7 +25,7 @@ package struct BenchPlan: Sendable {
   package static let minKeySize = KeyChooser.smallestKey
 
   var workload: Workload
-  var endpoints: [Endpoint]
+  var store: StoreAccess
   /// Connection i goes to endpoint i modulo their number, and on to the next one when it ends.
   var connections: Int
   /// Each has at most one operation under way, on a connection that stays its own.
@@ -48,13 +48,13 @@ package struct BenchPlan: Sendable {
   var preloads: Bool
 
   package init(
-    workload: Workload, endpoints: [Endpoint], connections: Int, clients: Int, watchers: Int, rate: Double?,
+    workload: Workload, store: StoreAccess, connections: Int, clients: Int, watchers: Int, rate: Double?,
     keySize: Int, valueSize: Int, keys: Int, distribution: KeyDistribution, consistency: Consistency,
     readRatio: Double, extent: Extent, warmup: TimeAmount, timeout: TimeAmount, threads: Int, seed: UInt64,
     preloads: Bool
   ) {
     self.workload = workload
-    self.endpoints = endpoints
+    self.store = store
     self.connections = connections
     self.clients = clients
     self.watchers = watchers

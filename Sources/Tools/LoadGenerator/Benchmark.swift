@@ -15,7 +15,7 @@ package enum Benchmark {
       return BenchReport(plan, outcome)
     } catch let failure as CallFailure {
       await progress?.stop()
-      let endpoints = plan.endpoints.map(\.description).joined(separator: ",")
+      let endpoints = plan.store.endpoints.map(\.description).joined(separator: ",")
       throw CommandFailure(
         "cannot reach \(endpoints): \(failure). Check that the cluster is running, or set --endpoints.")
     }

@@ -82,7 +82,8 @@ final class TestCluster: @unchecked Sendable {
     var options = EtcdStore.Options()
     options.timeout = .seconds(20)
     change(&options)
-    return EtcdStore(endpoints: endpoints, on: MultiThreadedEventLoopGroup.singleton, options: options)
+    return EtcdStore(
+      StoreAccess(endpoints: endpoints), on: MultiThreadedEventLoopGroup.singleton, options: options)
   }
 
   func kill(_ index: Int) {

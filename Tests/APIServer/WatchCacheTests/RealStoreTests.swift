@@ -42,7 +42,9 @@ final class RealEtcd: @unchecked Sendable {
   }
 
   func store() -> EtcdStore {
-    EtcdStore(endpoints: [Endpoint(host: "127.0.0.1", port: port)], on: MultiThreadedEventLoopGroup.singleton)
+    EtcdStore(
+      StoreAccess(endpoints: [Endpoint(host: "127.0.0.1", port: port)]),
+      on: MultiThreadedEventLoopGroup.singleton)
   }
 }
 

@@ -10,7 +10,7 @@ struct KeyChooserTests {
     _ distribution: BenchPlan.KeyDistribution, keys: Int, seed: UInt64 = 1, offset: Int = 0, stride: Int = 1
   ) -> KeyChooser {
     let plan = BenchPlan(
-      workload: .put, endpoints: [], connections: 1, clients: 1, watchers: 1, rate: nil,
+      workload: .put, store: StoreAccess(endpoints: []), connections: 1, clients: 1, watchers: 1, rate: nil,
       keySize: BenchPlan.minKeySize, valueSize: 0, keys: keys, distribution: distribution,
       consistency: .linearizable, readRatio: 0, extent: .total(1), warmup: .zero, timeout: .seconds(1),
       threads: 1, seed: seed, preloads: false)

@@ -1,4 +1,5 @@
 internal import Admission
+internal import EtcdClient
 internal import Forwarding
 internal import HTTP
 internal import KubeAccess
@@ -33,8 +34,10 @@ package enum APIServerInstance {
     companion: @escaping @Sendable (Loopback) async -> Void = { _ in }
   ) async throws {
     let credentials = try ServerCredentials(options)
+    let storeTLS =
+      options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
-    let store = EtcdStore(endpoints: options.stores, on: group)
+    let store = EtcdStore(StoreAccess(endpoints: options.stores, tls: storeTLS), on: group)
     let components = try ServerComponents(options, credentials, store: store, group: group, logger: logger)
     let clientCAs = credentials.clientCA.value.certificates
     let tls = try TLSServerContext(

@@ -3,11 +3,14 @@ internal import Glibc
 package import KubeAccess
 internal import KubeObject
 internal import ServiceAllocation
+package import TLS
 
 /// How a replica is run. What is left out has the value that kubeadm or kube-apiserver gives it.
 package struct APIServerOptions: Sendable {
   /// The store's members.
   package var stores: [Endpoint]
+  /// The CA that verifies the store, and the certificate that the server shows to it.
+  package var storeTLS = TLSFiles()
   /// What all keys in the store begin with, without a slash at its end.
   package var storePrefix = "/registry"
 

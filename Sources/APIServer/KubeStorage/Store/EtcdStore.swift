@@ -28,10 +28,11 @@ package final class EtcdStore: ObjectStore {
   /// Connects with the first call. Each loop's calls go to one member as long as it lives, so that they share
   /// packets and system calls; which one is left to chance, so that replicas differ.
   package init(
-    endpoints: [Endpoint], on group: any EventLoopGroup, options: Options = Options()
+    _ store: StoreAccess, on group: any EventLoopGroup, options: Options = Options()
   ) {
+    let endpoints = store.endpoints
     precondition(!endpoints.isEmpty, "a store needs an endpoint")
-    var client = ClientOptions()
+    var client = store.options
     client.strategy = .sticky
     client.timeout = options.timeout
     // The timeout bounds them.

@@ -19,17 +19,17 @@ package struct ClusterSurvey: Sendable {
 
   /// The member list comes from the first endpoint that has one. When none does, the endpoints themselves
   /// stand for the members.
-  package static func take(endpoints: [Endpoint], timeout: TimeAmount) async -> ClusterSurvey {
-    let listed = await memberList(endpoints, timeout)
+  package static func take(_ store: StoreAccess, timeout: TimeAmount) async -> ClusterSurvey {
+    let listed = await memberList(store, timeout)
     var survey = ClusterSurvey(clusterID: listed?.header.clusterID, members: [])
     survey.members = await withTaskGroup(of: (Int, Member).self) { group in
       if let listed {
         for (index, member) in listed.members.enumerated() {
-          group.addTask { (index, await ask(member, timeout)) }
+          group.addTask { (index, await ask(member, store, timeout)) }
         }
       } else {
-        for (index, endpoint) in endpoints.enumerated() {
-          group.addTask { (index, await ask(endpoint, timeout)) }
+        for (index, endpoint) in store.endpoints.enumerated() {
+          group.addTask { (index, await ask(endpoint, store, timeout)) }
         }
       }
       var found: [(Int, Member)] = []
@@ -41,12 +41,12 @@ package struct ClusterSurvey: Sendable {
 
   /// All are asked at once: a stopped one accepts connections and never responds.
   private static func memberList(
-    _ endpoints: [Endpoint], _ timeout: TimeAmount
+    _ store: StoreAccess, _ timeout: TimeAmount
   ) async -> Etcdserverpb_MemberListResponse? {
     await withTaskGroup(of: Etcdserverpb_MemberListResponse?.self) { group in
-      for endpoint in endpoints {
+      for endpoint in store.endpoints {
         group.addTask {
-          try? await withClient(endpoint, timeout) { client throws(CallFailure) in
+          try? await withClient(store.to([endpoint]), timeout) { client throws(CallFailure) in
             try await client.memberList()
           }
           .get()
@@ -62,7 +62,9 @@ package struct ClusterSurvey: Sendable {
     }
   }
 
-  private static func ask(_ member: Etcdserverpb_Member, _ timeout: TimeAmount) async -> Member {
+  private static func ask(_ member: Etcdserverpb_Member, _ store: StoreAccess, _ timeout: TimeAmount) async
+    -> Member
+  {
     let endpoints = member.clientUrls.compactMap { try? Endpoint(parsing: $0) }
     guard let endpoint = endpoints.first else {
       let status = GRPCStatus(.unavailable, "member has no usable client URL")
@@ -72,32 +74,33 @@ package struct ClusterSurvey: Sendable {
     }
     return Member(
       name: member.name, id: member.id, endpoint: endpoint, isLearner: member.isLearner,
-      response: await status(endpoint, timeout))
+      response: await status(endpoint, store, timeout))
   }
 
-  private static func ask(_ endpoint: Endpoint, _ timeout: TimeAmount) async -> Member {
-    let response = await status(endpoint, timeout)
+  private static func ask(_ endpoint: Endpoint, _ store: StoreAccess, _ timeout: TimeAmount) async -> Member {
+    let response = await status(endpoint, store, timeout)
     let id = (try? response.get())?.header.memberID ?? 0
     return Member(name: "", id: id, endpoint: endpoint, isLearner: false, response: response)
   }
 
   private static func status(
-    _ endpoint: Endpoint, _ timeout: TimeAmount
+    _ endpoint: Endpoint, _ store: StoreAccess, _ timeout: TimeAmount
   ) async -> Result<Etcdserverpb_StatusResponse, CallFailure> {
-    await withClient(endpoint, timeout) { client throws(CallFailure) in try await client.status() }
+    await withClient(store.to([endpoint]), timeout) { client throws(CallFailure) in try await client.status()
+    }
   }
 
-  /// A client of one endpoint that doesn't try twice.
+  /// Runs `body` with a client that doesn't try twice.
   package static func withClient<Response: Sendable>(
-    _ endpoint: Endpoint, _ timeout: TimeAmount,
+    _ store: StoreAccess, _ timeout: TimeAmount,
     _ body: @Sendable (EtcdClient) async throws(CallFailure) -> Response
   ) async -> Result<Response, CallFailure> {
-    var options = ClientOptions()
+    var options = store.options
     options.retries.maxTries = 1
     options.timeout = timeout
     options.connectTimeout = timeout
     let client: EtcdClient
-    do { client = try await EtcdClient.make(endpoints: [endpoint], options: options) } catch {
+    do { client = try await EtcdClient.make(endpoints: store.endpoints, options: options) } catch {
       return .failure(CallFailure(GRPCStatus(.cancelled, "\(error)"), isSurelyUndone: true))
     }
     let result: Result<Response, CallFailure>

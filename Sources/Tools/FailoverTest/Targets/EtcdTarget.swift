@@ -32,6 +32,8 @@ struct EtcdTarget: TargetCluster {
     for member in members { try restart(member.name) }
   }
 
+  var store: StoreAccess { StoreAccess(endpoints: members.map(\.endpoint)) }
+
   func process(of member: String) -> Int32? {
     guard let process = processes[member], process.isRunning else { return nil }
     return process.processIdentifier

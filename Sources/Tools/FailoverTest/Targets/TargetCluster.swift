@@ -6,6 +6,8 @@ protocol TargetCluster {
   var title: String { get }
   /// The members' names and where they serve.
   var members: [(name: String, endpoint: Endpoint)] { get }
+  /// The access to all members.
+  var store: StoreAccess { get }
   /// Its members put up with pings each tenth of a second. (An etcd closes the connection.)
   var allowsFrequentPings: Bool { get }
   /// The member's living process.

@@ -7,12 +7,15 @@ import Host
 struct TernTarget: TargetCluster {
   let title = "tern"
   let allowsFrequentPings = true
+  /// Its endpoints are in the order of the configured members.
+  let store: StoreAccess
   private let cluster: ClusterConfiguration
   private let selection: ClusterSelection
   /// Those that were restarted here, and so are this process's children.
   private var children: [String: ServerProcess] = [:]
 
-  init(_ selection: ClusterSelection) throws {
+  init(_ selection: ClusterSelection, store: StoreAccess) throws {
+    self.store = store
     self.selection = selection
     cluster = try selection.load()
     for member in cluster.members where process(of: member.name) == nil {
@@ -25,7 +28,7 @@ struct TernTarget: TargetCluster {
   }
 
   var members: [(name: String, endpoint: Endpoint)] {
-    cluster.members.map { ($0.name, Endpoint(host: $0.client.host, port: $0.client.port)) }
+    zip(cluster.members, store.endpoints).map { ($0.name, $1) }
   }
 
   func process(of member: String) -> Int32? {

@@ -50,11 +50,11 @@ final class RegisterWriters {
   private var stopped: EventLoopPromise<[Register]>?
 
   /// `pings`: finds out within a quarter of a second that a member is unresponsive, and goes elsewhere.
-  init(count: Int, endpoints: [Endpoint], prefix: String, pings: Bool, on eventLoop: any EventLoop) {
+  init(count: Int, store: StoreAccess, prefix: String, pings: Bool, on eventLoop: any EventLoop) {
     self.eventLoop = eventLoop
     self.prefix = prefix
     clients = (0..<count).map { index in
-      var options = ClientOptions()
+      var options = store.options
       options.strategy = .roundRobin
       options.firstEndpoint = index
       options.seed = UInt64(index)
@@ -64,7 +64,7 @@ final class RegisterWriters {
         options.limits.keepaliveInterval = .milliseconds(100)
         options.limits.keepaliveTimeout = .milliseconds(150)
       }
-      return LoopClient(endpoints: endpoints, on: eventLoop, options: options)
+      return LoopClient(endpoints: store.endpoints, on: eventLoop, options: options)
     }
     registers = []
     for index in 0..<count { registers.append(newRegister(index)) }

@@ -65,7 +65,7 @@ final class LoadLoop {
 
   /// Goes to endpoint `connection`, modulo their number, and when that connection dies to the next one.
   static func client(_ plan: BenchPlan, connection: Int, on eventLoop: any EventLoop) -> LoopClient {
-    var options = ClientOptions()
+    var options = plan.store.options
     options.strategy = .pinned
     options.retries.maxTries = 1
     options.timeout = plan.timeout
@@ -73,7 +73,7 @@ final class LoadLoop {
     options.seed = plan.seed &+ UInt64(connection)
     options.limits.maxQueuedCalls = .max
     options.firstEndpoint = connection
-    return LoopClient(endpoints: plan.endpoints, on: eventLoop, options: options)
+    return LoopClient(endpoints: plan.store.endpoints, on: eventLoop, options: options)
   }
 
   /// Connects every connection with a first read: where its endpoint doesn't respond, to the next one that
@@ -81,14 +81,14 @@ final class LoadLoop {
   func connect() -> EventLoopFuture<Void> {
     let reads = clients.indices.map { index in
       let promise = eventLoop.makePromise(of: Void.self)
-      connect(index, over: connections.lowerBound + index, tries: plan.endpoints.count, promise)
+      connect(index, over: connections.lowerBound + index, tries: plan.store.endpoints.count, promise)
       return promise.futureResult
     }
     return EventLoopFuture.andAllSucceed(reads, on: eventLoop)
   }
 
   private func connect(_ index: Int, over connection: Int, tries: Int, _ promise: EventLoopPromise<Void>) {
-    let endpoint = plan.endpoints[connection % plan.endpoints.count]
+    let endpoint = plan.store.endpoints[connection % plan.store.endpoints.count]
     let probe = RequestSource.probe()
     clients[index].call(probe.rpc, probe.message, kind: .read) { result in
       switch result {

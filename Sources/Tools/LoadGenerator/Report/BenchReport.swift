@@ -70,7 +70,7 @@ package struct BenchReport: Codable, Sendable {
   init(_ plan: BenchPlan, _ outcome: BenchRun.Outcome) {
     let recorder = outcome.recorder
     workload = plan.workload.rawValue
-    endpoints = plan.endpoints.map(\.description)
+    endpoints = plan.store.endpoints.map(\.description)
     connections = plan.connections
     clients = plan.clients
     watchers = plan.workload == .watch ? plan.watchers : nil

@@ -1,7 +1,7 @@
 import APIServer
 package import ClusterControl
 import Configuration
-import EtcdClient
+package import EtcdClient
 import Glibc
 import Host
 import KubeObject
@@ -11,10 +11,11 @@ package import NIOCore
 /// `tern status` for a cluster whose configuration is on this machine.
 package enum ClusterStatus {
   /// Queries the members and, if their credentials are in the data directory, the API servers.
-  package static func report(of cluster: ClusterSelection, timeout: TimeAmount) async throws -> StatusReport {
+  package static func report(of cluster: ClusterSelection, store: StoreAccess, timeout: TimeAmount)
+    async throws -> StatusReport
+  {
     let configuration = try cluster.load()
-    let endpoints = configuration.members.map { Endpoint(host: $0.client.host, port: $0.client.port) }
-    var report = StatusReport(await ClusterSurvey.take(endpoints: endpoints, timeout: timeout))
+    var report = StatusReport(await ClusterSurvey.take(store, timeout: timeout))
     let directory = cluster.dataDirectory(of: configuration)
     guard let api = configuration.kubernetes,
       let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"))

@@ -24,7 +24,3 @@ struct APIServerLayout: Sendable {
     }
   }
 }
-
-extension Address {
-  var isLoopback: Bool { host == "localhost" || IPAddress(host)?.isLoopback == true }
-}
