@@ -1,0 +1,139 @@
+import EtcdAPI
+package import EtcdClient
+import HTTP2
+import Host
+import SwiftProtobuf
+
+/// The calls behind `tern member`. Members are given by name or by hexadecimal ID.
+package struct MemberAdministration {
+  private let client: EtcdClient
+
+  package init(_ client: EtcdClient) {
+    self.client = client
+  }
+
+  /// Needs no quorum, so it may be stale.
+  package func list() async throws -> MemberReport {
+    let response = try await members(linearizable: false)
+    return MemberReport(response.header, response.members)
+  }
+
+  /// The cluster learns `name` when the member starts. Here it serves for the instructions.
+  package func add(name: String, peerURLs: [String], isLearner: Bool) async throws -> MemberReport {
+    guard try await !members().members.contains(where: { $0.name == name }) else {
+      throw CommandFailure("a member named \(name) already exists; remove it first, or choose another name")
+    }
+    let request = Etcdserverpb_MemberAddRequest.with { ($0.peerUrls, $0.isLearner) = (peerURLs, isLearner) }
+    let response: Etcdserverpb_MemberAddResponse = try await call(
+      RPC.Cluster.memberAdd, request, "add \(name)")
+    var report = MemberReport(response.header, response.members)
+    let added = MemberReport.Member(response.member)
+    let initialCluster = report.members.flatMap { member in
+      let known = member.id == added.id ? name : member.name
+      return member.peerURLs.map { "\(known.isEmpty ? member.id : known)=\($0)" }
+    }.joined(separator: ",")
+    (report.member, report.initialCluster) = (added, initialCluster)
+    report.message = """
+      Added \(name) (\(added.id)) as a \(isLearner ? "learner" : "voter"). Add it to cluster.conf, with its \
+      client address:
+
+        [[members]]
+        name = "\(name)"
+        peer = [\(added.peerURLs.map { "\"\($0)\"" }.joined(separator: ", "))]
+        client = "HOST:PORT"
+        initial-cluster-state = "existing"
+
+      Then start it with an empty data directory:
+
+        tern master --name \(name)
+
+      Or start `tern etcd` with these variables:
+
+        ETCD_NAME="\(name)"
+        ETCD_INITIAL_CLUSTER="\(initialCluster)"
+        ETCD_INITIAL_ADVERTISE_PEER_URLS="\(added.peerURLs.joined(separator: ","))"
+        ETCD_INITIAL_CLUSTER_STATE="existing"
+      \(isLearner ? "\nWhen it has caught up, run `tern member promote \(name)`." : "")
+      """
+    return report
+  }
+
+  package func remove(_ nameOrID: String) async throws -> MemberReport {
+    let (id, member) = try await find(nameOrID)
+    let response: Etcdserverpb_MemberRemoveResponse = try await call(
+      RPC.Cluster.memberRemove, Etcdserverpb_MemberRemoveRequest.with { $0.id = id }, "remove \(member.label)"
+    )
+    var report = MemberReport(response.header, response.members)
+    report.member = member
+    report.message = """
+      Removed \(member.label). It stops by itself and cannot rejoin with its data. Disable its service, and \
+      take it out of cluster.conf and of the clients' endpoints.
+      """
+    return report
+  }
+
+  package func update(_ nameOrID: String, peerURLs: [String]) async throws -> MemberReport {
+    let (id, member) = try await find(nameOrID)
+    let request = Etcdserverpb_MemberUpdateRequest.with { ($0.id, $0.peerUrls) = (id, peerURLs) }
+    let response: Etcdserverpb_MemberUpdateResponse = try await call(
+      RPC.Cluster.memberUpdate, request, "update \(member.label)")
+    var report = MemberReport(response.header, response.members)
+    report.member = report.members.first { $0.id == member.id }
+    report.message = """
+      The peers now reach \(member.label) at \(peerURLs.joined(separator: ",")). Change its peer address in \
+      cluster.conf, and restart it.
+      """
+    return report
+  }
+
+  package func promote(_ nameOrID: String) async throws -> MemberReport {
+    let (id, member) = try await find(nameOrID)
+    let response: Etcdserverpb_MemberPromoteResponse = try await call(
+      RPC.Cluster.memberPromote, Etcdserverpb_MemberPromoteRequest.with { $0.id = id },
+      "promote \(member.label)")
+    var report = MemberReport(response.header, response.members)
+    report.member = report.members.first { $0.id == member.id }
+    report.message = "Promoted \(member.label) to a voter. Add it to the clients' endpoints."
+    return report
+  }
+
+  private func members(linearizable: Bool = true) async throws -> Etcdserverpb_MemberListResponse {
+    let request = Etcdserverpb_MemberListRequest.with { $0.linearizable = linearizable }
+    return try await call(RPC.Cluster.memberList, request, "list the members", kind: .read)
+  }
+
+  private func find(_ nameOrID: String) async throws -> (id: UInt64, member: MemberReport.Member) {
+    let members = try await members().members
+    var matches = members.filter { $0.id == UInt64(nameOrID, radix: 16) }
+    if matches.isEmpty { matches = members.filter { !$0.name.isEmpty && $0.name == nameOrID } }
+    guard let match = matches.first, matches.count == 1 else {
+      let known = members.map { MemberReport.Member($0).label }.joined(separator: ", ")
+      throw CommandFailure(
+        matches.isEmpty
+          ? "no member has the name or ID \(nameOrID); the members are \(known)"
+          : "several members are named \(nameOrID); give the ID of one of \(known)")
+    }
+    return (match.id, MemberReport.Member(match))
+  }
+
+  private func call<Response: Message>(
+    _ rpc: RPC, _ request: some Message, _ purpose: String, kind: RetryPolicy.Kind = .write
+  ) async throws -> Response {
+    do {
+      return try await client.unary(rpc, request, kind: kind)
+    } catch {
+      throw CommandFailure(
+        "cannot \(purpose): \(error.status.message)\(Self.advice(for: error.status, kind))")
+    }
+  }
+
+  private static func advice(for status: GRPCStatus, _ kind: RetryPolicy.Kind) -> String {
+    if status.message.hasSuffix("unhealthy cluster") || status.message.hasSuffix("started members") {
+      return ". The change would endanger the quorum: start or remove the members that are down first"
+    }
+    if status.message.hasSuffix("in sync with leader") { return ". Start it, and let it catch up" }
+    guard status.code == .unavailable || status.code == .deadlineExceeded else { return "" }
+    return kind == .write
+      ? ". The change may still take effect: check with `tern member list`" : ". Check with `tern status`"
+  }
+}
