@@ -22,7 +22,7 @@ package struct EtcdServerConfiguration: Sendable {
   /// nil: no metrics listener of its own; the client address has the same pages.
   package var metrics: Address?
   /// As clients see it; they parse it as a semantic version, and a kube-apiserver wants 3.5.13 or later.
-  package var version = "3.6.0"
+  package var version = "3.7.0"
   package var limits = ServiceLimits()
   package var transport = ServerLimits()
   package var descriptors = DescriptorBudget.current

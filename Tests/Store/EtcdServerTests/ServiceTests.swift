@@ -58,9 +58,6 @@ struct ServiceTests {
       #expect(try await server.status(RPC.KV.txn, duplicate) == EtcdError.duplicateKey)
       duplicate.success = Array(repeating: duplicate.success[0], count: 129)
       #expect(try await server.status(RPC.KV.txn, duplicate) == EtcdError.tooManyOperations)
-      #expect(
-        try await server.status(RPC.Cluster.memberAdd, Etcdserverpb_MemberAddRequest()).code == .unimplemented
-      )
       #expect(try await server.status(RPC.Lock.lock, V3lockpb_LockRequest()).code == .unimplemented)
     }
   }
@@ -274,7 +271,7 @@ struct ServiceTests {
       let status: Etcdserverpb_StatusResponse = try await server.call(
         RPC.Maintenance.status, Etcdserverpb_StatusRequest())
       #expect(
-        status.version == "3.6.0" && status.leader == 7 && status.raftTerm == 3 && status.errors.isEmpty)
+        status.version == "3.7.0" && status.leader == 7 && status.raftTerm == 3 && status.errors.isEmpty)
       let members: Etcdserverpb_MemberListResponse = try await server.call(
         RPC.Cluster.memberList, Etcdserverpb_MemberListRequest())
       #expect(members.members.map(\.name) == ["a", "b"])

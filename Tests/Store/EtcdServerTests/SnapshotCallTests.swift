@@ -1,3 +1,4 @@
+import Authentication
 import HTTP2
 import Logging
 import Metrics
@@ -49,7 +50,8 @@ struct SnapshotCallTests {
       let ended = loop.makePromise(of: GRPCStatus.self)
       loop.execute {
         let counters = context.metrics.counters(service: "Maintenance", method: "Snapshot")
-        SnapshotCall(SilentCall(loop, ended), context, counters).received(ByteBuffer())
+        SnapshotCall(SilentCall(loop, ended), context, counters, Authorization(.none, .admin, context))
+          .received(ByteBuffer())
       }
       return ended.futureResult
     }

@@ -74,8 +74,7 @@ extension GRPCStatus {
     case .noSpace: self.init(.resourceExhausted, "etcdserver: mvcc: database space exceeded")
     case .tooManyAlarms: self.init(.resourceExhausted, "etcdserver: too many alarms; disarm some first")
     case .levelTooLow: self.init(.failedPrecondition, "etcdserver: not capable")
-    case .levelInUse(let part):
-      self.init(.failedPrecondition, "etcdserver: the previous release cannot hold this cluster's \(part)")
+    case .levelInUse(let part): self.init(preventingDowngrade: part)
     }
   }
 

@@ -1,34 +1,95 @@
 import EtcdAPI
 import HTTP2
+import Keyspace
 import Member
+import MemberTable
+import NIOCore
 import Raft
+import SwiftProtobuf
 
-/// The Cluster service; changing the membership comes with its public API later.
+/// The Cluster service. The member validates each change, since it must do so against its newest state.
 enum ClusterService {
-  static let memberList: UnaryBody = { call, message throws(GRPCStatus) in
+  static let routes: [Route] = [
+    .unary(RPC.Cluster.memberList, .user, onLearner: true, list),
+    .unary(RPC.Cluster.memberAdd, .admin, add),
+    .unary(RPC.Cluster.memberRemove, .admin, remove),
+    .unary(RPC.Cluster.memberUpdate, .admin, update),
+    .unary(RPC.Cluster.memberPromote, .admin, promote),
+  ]
+
+  private static let list: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_MemberListRequest = try parse(message)
     try call.confirmRead(serializable: !request.linearizable) { call throws(GRPCStatus) in
       var response = Etcdserverpb_MemberListResponse()
-      response.header = call.context.header().message
+      response.header = header(call)
       response.members = call.context.member.status.members.map(describe)
       call.respond(try serialize(response))
     }
+  }
+
+  private static let add: UnaryBody = { call, message throws(GRPCStatus) in
+    let request: Etcdserverpb_MemberAddRequest = try parse(message)
+    submit(.add(peerURLs: request.peerUrls, isLearner: request.isLearner), call) { header, members, added in
+      Etcdserverpb_MemberAddResponse.with { ($0.header, $0.members, $0.member) = (header, members, added) }
+    }
+  }
+
+  private static let remove: UnaryBody = { call, message throws(GRPCStatus) in
+    let request: Etcdserverpb_MemberRemoveRequest = try parse(message)
+    submit(.remove(id: request.id), call) { header, members, _ in
+      Etcdserverpb_MemberRemoveResponse.with { ($0.header, $0.members) = (header, members) }
+    }
+  }
+
+  private static let update: UnaryBody = { call, message throws(GRPCStatus) in
+    let request: Etcdserverpb_MemberUpdateRequest = try parse(message)
+    submit(.update(id: request.id, peerURLs: request.peerUrls), call) { header, members, _ in
+      Etcdserverpb_MemberUpdateResponse.with { ($0.header, $0.members) = (header, members) }
+    }
+  }
+
+  private static let promote: UnaryBody = { call, message throws(GRPCStatus) in
+    let request: Etcdserverpb_MemberPromoteRequest = try parse(message)
+    submit(.promote(id: request.id), call) { header, members, _ in
+      Etcdserverpb_MemberPromoteResponse.with { ($0.header, $0.members) = (header, members) }
+    }
+  }
+
+  private static func submit(
+    _ change: MemberChange, _ call: UnaryCall,
+    response:
+      @escaping @Sendable (Etcdserverpb_ResponseHeader, [Etcdserverpb_Member], _ added: Etcdserverpb_Member)
+      ->
+      any SwiftProtobuf.Message
+  ) {
+    let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
+    call.context.member.changeMembers(change, by: call.caller, timeout: call.timeout, on: call.eventLoop) {
+      let call = bound.value
+      switch $0 {
+      case .failure(let error): call.fail(GRPCStatus(error))
+      case .success(let outcome):
+        let added = outcome.added.map(describe) ?? Etcdserverpb_Member()
+        do throws(GRPCStatus) {
+          call.respond(try serialize(response(header(call), outcome.members.map(describe), added)))
+        } catch {
+          call.fail(error)
+        }
+      }
+    }
+  }
+
+  /// As in etcd, the responses of this service have no revision.
+  private static func header(_ call: UnaryCall) -> Etcdserverpb_ResponseHeader {
+    call.context.header(revision: 0).message
   }
 
   private static func describe(_ peer: MemberStatus.Peer) -> Etcdserverpb_Member {
     var member = Etcdserverpb_Member()
     member.id = peer.id.rawValue
     member.name = peer.name
-    member.peerUrls = [peer.peerURL]
-    member.clientUrls = [peer.clientURL]
+    member.peerUrls = peer.peerURLs
+    member.clientUrls = peer.clientURLs
     member.isLearner = peer.isLearner
     return member
-  }
-
-  static func unimplemented(_ method: String) -> UnaryBody {
-    { _, _ throws(GRPCStatus) in
-      throw EtcdError.unimplemented(
-        method, instead: "membership is defined by the cluster configuration file")
-    }
   }
 }

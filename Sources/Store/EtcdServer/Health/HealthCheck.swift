@@ -18,9 +18,9 @@ enum HealthCheck: String, CaseIterable {
   func run(_ context: ServiceContext, on loop: any EventLoop) -> EventLoopFuture<String?> {
     switch self {
     case .dataCorruption:
-      // There is no alarm to look up: a member that finds corrupt data exits.
-      guard case .corrupt = Self.read(context) else { return loop.makeSucceededFuture(nil) }
-      return loop.makeSucceededFuture("alarm activated: CORRUPT")
+      var isCorrupt = context.ownAlarms.contains { $0.kind == .corrupt }
+      if case .corrupt = Self.read(context) { isCorrupt = true }
+      return loop.makeSucceededFuture(isCorrupt ? "alarm activated: CORRUPT" : nil)
     case .serializableRead:
       return loop.makeSucceededFuture(Self.read(context).map { GRPCStatus($0).message })
     case .linearizableRead:
@@ -49,5 +49,14 @@ enum HealthCheck: String, CaseIterable {
     } catch {
       return error
     }
+  }
+}
+
+extension ServiceContext {
+  /// The alarms that make this member unhealthy. That of another, fenced member does not: probes would take the
+  /// healthy majority out of service.
+  var ownAlarms: [Alarm] {
+    let myself = member.identity.memberID.rawValue
+    return keyspace.system.alarms.filter { !$0.isFenced || $0.member == myself }
   }
 }

@@ -1,4 +1,5 @@
 import HTTP2
+import Keyspace
 import NIOCore
 
 /// `/health`, `/livez` and `/readyz`, with etcd's parameters and status codes.
@@ -8,6 +9,10 @@ enum HealthPages {
     to request: PlainRequest, _ context: ServiceContext, on loop: any EventLoop
   ) -> EventLoopFuture<PlainResponse>? {
     if request.path == "/health" {
+      let excluded = request.values(of: "exclude")
+      if let alarm = context.ownAlarms.first(where: { !excluded.contains($0.name) }) {
+        return loop.makeSucceededFuture(health(failure: "ALARM \(alarm.name)"))
+      }
       return health(serializable: request.values(of: "serializable").first == "true", context, on: loop)
     }
     guard let checks = checks(for: request) else { return nil }

@@ -10,7 +10,7 @@ extension MaintenanceService {
     .unary(RPC.Maintenance.moveLeader, .admin, moveLeader),
     .unary(RPC.Maintenance.downgrade, .admin, downgrade),
     .stream(RPC.Maintenance.snapshot, .admin, onLearner: true) {
-      SnapshotCall($0.call, $0.context, $0.counters)
+      SnapshotCall($0.call, $0.context, $0.counters, $0.authorization)
     },
   ]
 }

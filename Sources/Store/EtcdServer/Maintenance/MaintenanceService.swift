@@ -8,22 +8,29 @@ import NIOCore
 import Raft
 import SwiftProtobuf
 
-/// The Maintenance service; `Snapshot`, a stream, is `SnapshotCall`.
+/// The Maintenance service. Alarms, downgrades and snapshots have files of their own.
 enum MaintenanceService {
   static let status: UnaryBody = { call, message throws(GRPCStatus) in
     Failpoints.reach(.statusAsked)
     let context = call.context
     let status = context.member.status
+    let system = context.keyspace.system
     var response = Etcdserverpb_StatusResponse()
     response.header = context.header().message
     response.version = context.version
-    response.storageVersion = context.version
+    response.storageVersion = "\(context.version(of: context.keyspace.store.checkpointLevel)).0"
+    response.dbSizeQuota = Int64(context.quota.bytes ?? 0)
+    response.downgradeInfo.enabled = system.isDowngrading
+    if system.isDowngrading {
+      response.downgradeInfo.targetVersion = "\(context.version(of: system.level)).0"
+    }
     response.leader = status.raft.leader?.rawValue ?? 0
     response.raftIndex = status.commitIndex
     response.raftTerm = status.raft.term
     response.raftAppliedIndex = status.appliedIndex
     response.isLearner = status.raft.role == .learner
     if status.raft.leader == nil { response.errors = [EtcdError.noLeader.message] }
+    response.errors += system.alarms.map { "memberID:\($0.member) alarm:\($0.name)" }
     do throws(StoreError) {
       let sizes = try context.keyspace.store.sizes()
       response.dbSize = Int64(sizes.file)
@@ -32,16 +39,6 @@ enum MaintenanceService {
       response.errors.append("\(error)")
     }
     call.respond(try serialize(response))
-  }
-
-  /// There are no alarms yet, so there are none to list or to disarm.
-  static let alarm: UnaryBody = { call, message throws(GRPCStatus) in
-    let request: Etcdserverpb_AlarmRequest = try parse(message)
-    guard request.action != .activate else {
-      throw EtcdError.unimplemented(
-        "raising an alarm", instead: "a member that cannot continue exits and logs the cause")
-    }
-    call.respond(KVEncoding.header(call.context.header()))
   }
 
   /// Shrinks this member's file while it goes on serving. As in etcd, the work continues if the client gives
@@ -131,9 +128,5 @@ enum MaintenanceService {
       case .failure(let error): call.fail(GRPCStatus(error))
       }
     }
-  }
-
-  static let downgrade: UnaryBody = { _, _ throws(GRPCStatus) in
-    throw EtcdError.unimplemented("downgrade", instead: "all members run the version that Status reports")
   }
 }

@@ -1,7 +1,10 @@
+import Auth
 import HTTP2
 import Keyspace
+import Logging
 import Member
 import NIOCore
+import Raft
 import Synchronization
 
 /// The limit on the size of a member's keyspace file. Each member checks its own file before it proposes.
@@ -31,8 +34,31 @@ final class Quota: Sendable {
     guard let measured = try? call.context.keyspace.store.sizes().file else { return true }
     size.store(measured, ordering: .relaxed)
     if measured + cost < bytes { return true }
-    call.fail(GRPCStatus(.resourceExhausted, "etcdserver: mvcc: database space exceeded"))
+    refuse(call, size: measured, quota: bytes)
     return false
+  }
+
+  /// The call fails after the alarm has been applied, so that its client finds the alarm in the list.
+  private func refuse(_ call: UnaryCall, size: Int, quota: Int) {
+    let context = call.context
+    let system = context.keyspace.system
+    let alarm = Alarm(member: context.member.identity.memberID.rawValue, kind: .noSpace)
+    let status = GRPCStatus(KeyspaceError.noSpace)
+    guard system.level >= .v2, !system.alarms.contains(alarm) else { return call.fail(status) }
+    let command = Command.alarm(.activate, alarm)
+    let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
+    context.member.propose(
+      system.auth.isEnabled ? .asUser(.system, command) : command, timeout: call.timeout, on: call.eventLoop
+    ) { outcome in
+      if case .success(.system(_, changed: true)) = try? outcome.get().result {
+        context.logger.error(
+          """
+          the keyspace has reached its quota, so the cluster refuses to store more. Compact and defragment, \
+          or raise the quota; then run `etcdctl alarm disarm`
+          """, metadata: ["size": "\(size)", "quota": "\(quota)"])
+      }
+      bound.value.fail(status)
+    }
   }
 
   /// Estimates by how many bytes a command can grow the file.

@@ -17,6 +17,7 @@ import Synchronization
 final class SnapshotCall: CallHandler {
   private let context: ServiceContext
   private let counters: MethodCounters
+  private var authorization: Authorization
   private var call: (any ServerCall)?
   private var source: SnapshotSource?
   private var isReading = false
@@ -26,10 +27,14 @@ final class SnapshotCall: CallHandler {
   /// Rings when the client has been waited for too long.
   private var patience: Scheduled<Void>?
 
-  init(_ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters) {
+  init(
+    _ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters,
+    _ authorization: Authorization
+  ) {
     self.call = call
     self.context = context
     self.counters = counters
+    self.authorization = authorization
   }
 
   func received(_ message: ByteBuffer) {
@@ -71,7 +76,10 @@ final class SnapshotCall: CallHandler {
     case .success(let source):
       self.source = source
       Failpoints.reach(.backupBegun)
-      if call == nil { release() } else { readOn() }
+      guard call != nil else { return release() }
+      // When the call began, a member that lagged may not have known that authentication is enabled.
+      if let refusal = authorization.update(context) { return end(refusal) }
+      readOn()
     }
   }
 
