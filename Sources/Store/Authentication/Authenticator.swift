@@ -1,5 +1,5 @@
 package import Auth
-internal import PKI
+package import PKI
 internal import Synchronization
 
 #if canImport(Glibc)
@@ -23,7 +23,7 @@ package enum CallCredentials: Sendable {
 package final class Authenticator: Sendable {
   package struct Options: Sendable {
     /// Nil selects simple tokens.
-    package var jwt: JSONWebToken?
+    package var jwt: JWTKey?
     package var tokenTTL = Duration.seconds(300)
     package var passwords: any PasswordHasher = Bcrypt()
     package var maxSuppliedCost = Bcrypt.maxSuppliedCost

@@ -1,21 +1,10 @@
 internal import Auth
+internal import PKI
 internal import SwiftProtobuf
 
-/// A key for JSON Web Tokens (RFC 7519). The key decides the algorithm; a token never does.
-package struct JSONWebToken: Sendable {
-  private let sign: @Sendable ([UInt8]) -> String?
-  private let verifiedClaims: @Sendable (String) -> [UInt8]?
-
-  /// `sign` returns nil if there is only a public key.
-  package init(
-    sign: @escaping @Sendable (_ claims: [UInt8]) -> String?,
-    verifiedClaims: @escaping @Sendable (_ token: String) -> [UInt8]?
-  ) {
-    self.sign = sign
-    self.verifiedClaims = verifiedClaims
-  }
-
-  /// The claims are etcd's: `username`, `revision` and `exp`.
+/// JSON Web Tokens (RFC 7519). The key decides the algorithm; a token never does.
+extension JWTKey {
+  /// The claims are etcd's: `username`, `revision` and `exp`. Returns nil if the key can only verify.
   func token(for claims: TokenClaims) -> String? {
     let object = Google_Protobuf_Struct(fields: [
       "username": Google_Protobuf_Value(stringValue: claims.user.text),
@@ -23,12 +12,12 @@ package struct JSONWebToken: Sendable {
       "exp": Google_Protobuf_Value(numberValue: Double(claims.validThrough + 1)),
     ])
     guard let json: [UInt8] = try? object.jsonUTF8Bytes() else { return nil }
-    return sign(json)
+    return try? sign(claims: json)
   }
 
   /// As in etcd, a token of another issuer need not have `exp`, and may have `nbf`.
   func verify(_ token: String, now: Int64) -> TokenClaims? {
-    guard let json = verifiedClaims(token),
+    guard let json = verifiedClaims(of: token.utf8),
       let fields = try? Google_Protobuf_Struct(jsonUTF8Bytes: json).fields
     else { return nil }
     func number(_ name: String, default missing: Int64? = nil) -> Int64? {

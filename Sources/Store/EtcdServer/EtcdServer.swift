@@ -1,3 +1,4 @@
+package import Authentication
 package import HTTP2
 package import Logging
 package import Member
@@ -24,6 +25,7 @@ package struct EtcdServerConfiguration: Sendable {
   /// As clients see it; they parse it as a semantic version, and a kube-apiserver wants 3.5.13 or later.
   package var version = "3.7.0"
   package var limits = ServiceLimits()
+  package var authenticator = Authenticator()
   package var transport = ServerLimits()
   package var descriptors = DescriptorBudget.current
 
@@ -63,7 +65,8 @@ package final class EtcdServer: Sendable {
     do {
       let services = Services(
         member: member, loops: group, limits: configuration.limits, logger: logger,
-        version: configuration.version, pools: pools, registry: registry)
+        version: configuration.version, pools: pools, registry: registry,
+        authenticator: configuration.authenticator)
       try await services.start().get()
       let responder = StatusPages.responder(services.context, loops: group)
       let budget = configuration.descriptors

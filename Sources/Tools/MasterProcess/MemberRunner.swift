@@ -1,3 +1,4 @@
+import Authentication
 import Configuration
 import EtcdServer
 import Failpoints
@@ -20,6 +21,8 @@ func runMember(
   logger: Logger
 ) async throws {
   let own = try configuration.member(named: name)
+  var serving = serverConfiguration(configuration, own)
+  serving.authenticator = try Authenticator(configuration)
   let registry = MetricsRegistry()
   let snapshots = SnapshotVerifier()
   let member: Member
@@ -52,7 +55,7 @@ func runMember(
   let server: EtcdServer
   do {
     server = try await EtcdServer.start(
-      member: member, configuration: serverConfiguration(configuration, own), group: group, logger: logger,
+      member: member, configuration: serving, group: group, logger: logger,
       registry: registry)
   } catch {
     snapshots.cancel()

@@ -17,6 +17,8 @@ final class TestMember: ServingMember {
     var isLeader = true
     var refusal: RequestError?
     var previousWanted = 0
+    /// Commands that are committed, but that this member applies only once it has to.
+    var backlog: [Command] = []
     /// Renewals that wait until they are let go; nil: none does.
     var heldRenewals: [@Sendable () -> Void]?
   }
@@ -59,11 +61,30 @@ final class TestMember: ServingMember {
     state.withLock { $0.refusal = error }
   }
 
+  /// Makes the member lag behind the cluster by `commands`, until its next proposal or linearizable read.
+  func lag(by commands: [Command]) {
+    state.withLock { $0.backlog += commands }
+  }
+
+  func catchUp() {
+    let backlog = state.withLock { state in
+      defer { state.backlog = [] }
+      return state.backlog
+    }
+    for command in backlog { _ = apply(command) }
+  }
+
   func propose(
     _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
   ) {
-    let result: Result<CommandOutcome, RequestError> = state.withLock { state in
+    catchUp()
+    let result = apply(command)
+    eventLoop.execute { completion(result) }
+  }
+
+  private func apply(_ command: Command) -> Result<CommandOutcome, RequestError> {
+    state.withLock { state in
       if let refusal = state.refusal { return .failure(refusal) }
       do {
         state.index += 1
@@ -81,7 +102,6 @@ final class TestMember: ServingMember {
         return .failure(.stopping)
       }
     }
-    eventLoop.execute { completion(result) }
   }
 
   private func answer<Value: Sendable>(
@@ -96,6 +116,7 @@ final class TestMember: ServingMember {
     timeout: TimeAmount, on eventLoop: any EventLoop,
     completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
+    catchUp()
     answer(on: eventLoop, (), completion)
   }
 

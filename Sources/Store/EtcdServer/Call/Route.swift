@@ -98,7 +98,7 @@ extension ServerCall {
     if let token = headers.first("token") ?? headers.first("authorization") {
       return .token(token.utf8.starts(with: "Bearer ".utf8) ? String(token.dropFirst(7)) : token)
     }
-    guard let name = String?.none, headers.first("grpcgateway-accept") == nil else { return .none }
+    guard let name = clientCommonName, headers.first("grpcgateway-accept") == nil else { return .none }
     return .commonName(name)
   }
 }

@@ -1,0 +1,78 @@
+import Auth
+import Authentication
+import EtcdAPI
+import HTTP2
+import Keyspace
+import SwiftProtobuf
+import Testing
+
+@testable import EtcdServer
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+/// What a member does whose auth state is older than the cluster's. Tests/Integration/test_auth.py has the rest.
+struct LaggingAuthTests {
+  private static let key = TokenKey(number: 1, createdAt: 1 << 39, secret: Secret([1, 2, 3]))
+  private static let setup: [AuthCommand] = [
+    .addUser(.root, password: nil), .grantRole(user: .root, role: .root), .addUser("ann", password: nil),
+    .addRole("app"), .grantPermission(role: "app", Permission(.readWrite, key: Array("k".utf8))),
+    .grantRole(user: "ann", role: "app"), .enable, .addTokenKey(key),
+  ]
+  private static let range = Etcdserverpb_RangeRequest.with { $0.key = Data("k".utf8) }
+  private static let put = Etcdserverpb_PutRequest.with { $0.key = Data("k".utf8) }
+  private static let watch = Etcdserverpb_WatchRequest.with { $0.createRequest.key = Data("k".utf8) }
+
+  /// Runs `body` with ann's token, against a member that has yet to apply the last `behind` steps of the setup.
+  private func run(behind: Int, _ body: (TestServer, Headers) async throws -> Void) async throws {
+    var state = AuthState()
+    for command in Self.setup { try state.apply(command, by: .system) }
+    guard case .token(let token) = Authenticator().issueToken(for: "ann", revision: state.revision, in: state)
+    else {
+      throw AuthError.invalidToken
+    }
+    try await TestServer.run { server in
+      let commands = Self.setup.map { Command.asUser(.system, .auth($0)) }
+      server.member.lag(by: [.setLevel(.v2)] + commands.dropLast(behind))
+      server.member.catchUp()
+      server.member.lag(by: commands.suffix(behind))
+      try await body(server, Headers([("token", token)]))
+    }
+  }
+
+  @Test(
+    "a new token works on a member that lacks its key, or does not know that auth is on", arguments: [1, 2])
+  func newToken(behind: Int) async throws {
+    try await run(behind: behind) { server, token in
+      let status = try await server.status(RPC.KV.put, Self.put, metadata: token)
+      #expect(status == .ok)
+    }
+    try await run(behind: behind) { server, token in
+      let status = try await server.status(RPC.KV.range, Self.range, metadata: token)
+      #expect(status == .ok)
+    }
+    try await run(behind: behind) { server, token in
+      let stream = try server.open(RPC.Watch.watch, metadata: token, last: Self.watch)
+      _ = try await stream.watchResponse()
+      _ = try await server.status(RPC.KV.put, Self.put, metadata: token)
+      let response = try await stream.watchResponse()
+      #expect(response.events.count == 1)
+    }
+  }
+
+  @Test("a linearizable read is judged by the state that the member catches up to")
+  func staleGrant() async throws {
+    try await run(behind: 2) { server, _ in
+      let status = try await server.status(RPC.KV.range, Self.range)
+      #expect(status == GRPCStatus(AuthError.userEmpty))
+    }
+    try await run(behind: 0) { server, token in
+      server.member.lag(by: [.asUser(.system, .auth(.deleteRole("app")))])
+      let status = try await server.status(RPC.KV.range, Self.range, metadata: token)
+      #expect(status == GRPCStatus(AuthError.permissionDenied))
+    }
+  }
+}
