@@ -5,32 +5,45 @@ package import Member
 package import Metrics
 package import NIOCore
 import Sockets
+package import TLS
 
 /// Where a server listens and what bounds it.
 package struct EtcdServerConfiguration: Sendable {
-  package struct Address: Hashable, Sendable {
+  package struct Address: Sendable, CustomStringConvertible {
+    /// With a slash, it is the path of a Unix socket.
     package var host: String
     /// 0: any free one.
     package var port: Int
+    package var tls: ServerTLS?
 
-    package init(host: String, port: Int) {
+    package init(host: String, port: Int, tls: ServerTLS? = nil) {
       self.host = host
       self.port = port
+      self.tls = tls
+    }
+
+    package var description: String {
+      host.contains("/") ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
     }
   }
 
-  package var client: Address
-  /// nil: no metrics listener of its own; the client address has the same pages.
-  package var metrics: Address?
+  /// The version of etcd whose API is served.
+  package static let etcdVersion = "3.7.0"
+
+  /// At least one.
+  package var clients: [Address]
+  /// These serve only the pages, which the client addresses have too.
+  package var metrics: [Address]
   /// As clients see it; they parse it as a semantic version, and a kube-apiserver wants 3.5.13 or later.
-  package var version = "3.7.0"
+  package var version = Self.etcdVersion
   package var limits = ServiceLimits()
-  package var authenticator = Authenticator()
   package var transport = ServerLimits()
   package var descriptors = DescriptorBudget.current
+  package var authenticator = Authenticator()
 
-  package init(client: Address, metrics: Address?) {
-    self.client = client
+  package init(clients: [Address], metrics: [Address] = []) {
+    precondition(!clients.isEmpty)
+    self.clients = clients
     self.metrics = metrics
   }
 }
@@ -38,23 +51,17 @@ package struct EtcdServerConfiguration: Sendable {
 /// The etcd v3 API of one member: its listeners and services.
 package final class EtcdServer: Sendable {
   package let services: Services
-  package let clientAddress: SocketAddress
-  package let metricsAddress: SocketAddress?
-  private let grpc: GRPCServer
-  private let pages: PlainHTTPServer?
+  private let listeners: Listeners
   private let pools: WorkerPools
 
-  private init(services: Services, grpc: GRPCServer, pages: PlainHTTPServer?, pools: WorkerPools) {
+  private init(services: Services, listeners: Listeners, pools: WorkerPools) {
     self.services = services
-    self.grpc = grpc
-    self.pages = pages
+    self.listeners = listeners
     self.pools = pools
-    clientAddress = grpc.localAddress
-    metricsAddress = pages?.localAddress
   }
 
-  /// Open client connections.
-  package var connectionCount: Int { grpc.connectionCount }
+  /// The first of them.
+  package var clientAddress: SocketAddress { listeners.clients[0].localAddress }
 
   /// Starts to serve `member` on the loops of `group`. Metrics of other parts go into `registry`.
   package static func start(
@@ -68,40 +75,14 @@ package final class EtcdServer: Sendable {
         version: configuration.version, pools: pools, registry: registry,
         authenticator: configuration.authenticator)
       try await services.start().get()
-      let responder = StatusPages.responder(services.context, loops: group)
-      let budget = configuration.descriptors
-      var pages: PlainHTTPServer?
-      if let metrics = configuration.metrics {
-        pages = try await PlainHTTPServer.bind(
-          host: metrics.host, port: metrics.port, group: group,
-          limit: connectionLimit(budget.metricsConnections, port: "metrics", logger), responder: responder
-        ).get()
-      }
-      do {
-        let grpc = try await GRPCServer.bind(
-          host: configuration.client.host, port: configuration.client.port, group: group, router: services,
-          limits: configuration.transport,
-          connections: connectionLimit(budget.clientConnections, port: "client", logger), plainHTTP: responder
-        ).get()
-        return EtcdServer(services: services, grpc: grpc, pages: pages, pools: pools)
-      } catch {
-        try? await pages?.shutdown(within: .zero).get()
-        throw error
-      }
+      let listeners = try await Listeners(
+        configuration, router: services, pages: StatusPages.responder(services.context, loops: group),
+        group: group,
+        logger: logger)
+      return EtcdServer(services: services, listeners: listeners, pools: pools)
     } catch {
       await pools.shutdown()
       throw error
-    }
-  }
-
-  private static func connectionLimit(_ maximum: Int, port: String, _ logger: Logger) -> ConnectionLimit {
-    ConnectionLimit(maximum: maximum) {
-      logger.warning(
-        """
-        too many connections to the \(port) address; closing idle ones, or new ones if none is idle. Look for \
-        a client that leaks connections, or raise the hard limit on open files (LimitNOFILE, ulimit -Hn)
-        """,
-        metadata: ["event": "connection-limit-reached", "limit": "\(maximum)"])
     }
   }
 
@@ -109,8 +90,7 @@ package final class EtcdServer: Sendable {
   /// end within `grace`, and closes what is left. The metrics listener goes last.
   package func stop(grace: TimeAmount) async {
     services.endStreams()
-    try? await grpc.shutdown(within: grace).get()
-    try? await pages?.shutdown(within: grace).get()
+    await listeners.shutDown(within: grace)
     await pools.shutdown()
   }
 }

@@ -11,34 +11,12 @@ package enum Master {
     makeLogger: (LogConfiguration) -> Logger
   ) async throws {
     let daemon = Daemon()
-    FileLimit.raise()
-    MallocArenas.limitIfAddressSpaceIsLimited()
     let configuration = try cluster.load()
     let member = try cluster.member(named: name, in: configuration)
-    let directory = cluster.dataDirectory(of: member, in: configuration)
-    let logger = makeLogger(configuration.logging)
-    let lock: DirectoryLock
-    do {
-      lock = try DirectoryLock(directory)
-    } catch {
-      logger.critical("\(error)")
-      throw CommandFailure(status: error.status)
-    }
-    defer { withExtendedLifetime(lock) {} }
-    CrashHandler.install(member: name, directory: directory)
-
-    logger.info(
-      "starting",
-      metadata: [
-        "version": "\(version)", "cluster": "\(configuration.name)", "configuration": "\(cluster.source)",
-        "data": "\(directory)",
-      ])
-    try await daemon.run(logger: logger) {
-      let corruption = try await StartupCheck.run(directory, logger)
-      try await runMember(
-        configuration: configuration, name: name, dataDirectory: directory, knownCorruption: corruption,
-        forcesNewCluster: forcesNewCluster,
-        logger: logger)
-    }
+    let launch = MemberLaunch(
+      configuration: configuration, member: member,
+      directory: cluster.dataDirectory(of: member, in: configuration),
+      forcesNewCluster: forcesNewCluster, waitsForLeader: false, logger: makeLogger(configuration.logging))
+    try await launch.run(daemon, version: version, source: cluster.source)
   }
 }

@@ -1,9 +1,7 @@
-import Authentication
 import Configuration
 import EtcdServer
 import Failpoints
 import Glibc
-import HTTP2
 import Host
 import Keyspace
 import Logging
@@ -11,35 +9,33 @@ import Member
 import Metrics
 import NIOCore
 import NIOPosix
+import Raft
 
 /// Runs one member until the task is cancelled. Then it transfers leadership, stops serving, closes its store
 /// and returns. Throws if the member cannot start; the caller holds the lock on its data directory. After a
 /// fatal error it exits the process at once, since no further response may be sent.
 func runMember(
-  configuration: ClusterConfiguration, name: String, dataDirectory: String, knownCorruption: String?,
-  forcesNewCluster: Bool,
-  logger: Logger
+  _ launch: MemberLaunch, server serving: EtcdServerConfiguration, peerTLS: PeerTLS?, knownCorruption: String?
 ) async throws {
-  let own = try configuration.member(named: name)
-  var serving = serverConfiguration(configuration, own)
-  serving.authenticator = try Authenticator(configuration)
+  let (configuration, own, logger) = (launch.configuration, launch.member, launch.logger)
   let registry = MetricsRegistry()
   let snapshots = SnapshotVerifier()
   let member: Member
   do {
     member = try await Member.start(
       Member.Options(
-        configuration: configuration, member: own, dataDirectory: dataDirectory, logger: logger,
+        configuration: configuration, member: own, dataDirectory: launch.directory, logger: logger,
         // The seed must differ at each start, and grow from one start to the next.
         seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry),
-        knownCorruption: knownCorruption, forcesNewCluster: forcesNewCluster,
+        knownCorruption: knownCorruption, forcesNewCluster: launch.forcesNewCluster,
         inspectSnapshot: { try snapshots.inspect($0) },
         onFatal: { error in
           logger.critical("stopped: \(error)")
           _exit(ExitStatus.failure.rawValue)
-        }))
+        }),
+      on: ProcessPlatform(peerTLS: peerTLS, logger: logger))
   } catch let error as IOError {
-    throw ListenFailure(error, own)
+    throw ListenError(error, role: "peer", address: list(own.listenPeerURLs))
   }
   registry.register("tern_log_size_in_bytes", "Total size of the WAL segments on disk.", .gauge) {
     "\(member.logSizeOnDisk)"
@@ -60,18 +56,27 @@ func runMember(
   } catch {
     snapshots.cancel()
     await member.stop()
-    throw ListenFailure(error, own)
+    throw error
   }
   Failpoints.reach(.startServing)
   logger.notice(
-    "serving", metadata: ["client": "\(own.client)", "peer": "\(own.peer)", "metrics": "\(own.metrics)"])
+    "serving",
+    metadata: [
+      "client": "\(list(own.listenClientURLs))", "peer": "\(list(own.listenPeerURLs))",
+      "metrics": "\(list(own.listenMetricsURLs))",
+    ])
   let scheduling = Task { await scheduler?.run() }
+  while launch.waitsForLeader, member.status.raft.leader == nil, !Task.isCancelled {
+    try? await Task.sleep(for: .milliseconds(20))
+  }
+  if !Task.isCancelled { ServiceManager.notify(.ready, logger: logger) }
   while !Task.isCancelled {
     try? await Task.sleep(for: .seconds(3600))
   }
   // A cancelled task's awaits would end at once where they look at it; the way down must not.
   await Task.detached {
     Failpoints.reach(.stopBegun)
+    ServiceManager.notify(.stopping, logger: logger)
     scheduling.cancel()
     member.keyspace.store.cancelDefragmentation()
     snapshots.cancel()
@@ -83,6 +88,10 @@ func runMember(
     await member.stop()
     try? await group.shutdownGracefully()
   }.value
+}
+
+private func list(_ urls: [MemberURL]) -> String {
+  urls.map { $0.usesTLS ? "\($0)" : "\($0.address)" }.joined(separator: ",")
 }
 
 /// One for each two processors, as each has about as much to do as the consensus loop, apply and log beside
@@ -98,35 +107,4 @@ private func diskTiming(_ registry: MetricsRegistry) -> DiskTiming {
   return DiskTiming(
     synced: { syncs.record(nanoseconds: UInt64(clamping: $0.nanoseconds)) },
     checkpointed: { checkpoints.record(nanoseconds: UInt64(clamping: $0.nanoseconds)) })
-}
-
-private func serverConfiguration(
-  _ cluster: ClusterConfiguration, _ member: MemberConfiguration
-) -> EtcdServerConfiguration {
-  var configuration = EtcdServerConfiguration(
-    client: .init(host: member.client.host, port: member.client.port),
-    metrics: .init(host: member.metrics.host, port: member.metrics.port))
-  let limits = cluster.limits
-  configuration.limits.allow(forElectionTimeout: cluster.timing.electionTimeout)
-  configuration.limits.maxRequestBytes = limits.maxRequestBytes
-  configuration.limits.maxTxnOperations = limits.maxTransactionOperations
-  configuration.limits.snapshotChunkBytes = limits.snapshotChunkBytes
-  configuration.transport.maxConcurrentStreams = UInt32(clamping: limits.maxConcurrentStreams)
-  configuration.transport.maxMessageBytes = limits.maxRequestBytes + (512 << 10)
-  return configuration
-}
-
-/// An address that could not be listened on, with all that the member asked for: the system's error names
-/// none.
-private struct ListenFailure: Error, CustomStringConvertible {
-  let description: String
-
-  init(_ error: any Error, _ member: MemberConfiguration) {
-    let reason = (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(error)"
-    description = """
-      cannot listen on one of client \(member.client), peer \(member.peer), metrics \(member.metrics): \
-      \(reason). Find the process that uses the port with `ss -ltnp`, or change the addresses in \
-      cluster.conf.
-      """
-  }
 }

@@ -32,7 +32,7 @@ final class TestServer: Sendable {
     member = try TestMember()
     group = MultiThreadedEventLoopGroup(numberOfThreads: 2)
     var configuration = EtcdServerConfiguration(
-      client: .init(host: "127.0.0.1", port: 0), metrics: .init(host: "127.0.0.1", port: 0))
+      clients: [.init(host: "127.0.0.1", port: 0)])
     configuration.limits = limits
     server = try await EtcdServer.start(
       member: member, configuration: configuration, group: group, logger: Logger(label: "test"))

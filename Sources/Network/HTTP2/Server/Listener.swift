@@ -33,7 +33,12 @@ struct Listener: Sendable {
           connections.add(channel)
         }
       }
-    return options(bootstrap).bind(host: host, port: port).flatMapThrowing { socket in
+    // No host name has a slash, so that is the path of a Unix socket.
+    let bound =
+      host.contains("/")
+      ? options(bootstrap).bind(unixDomainSocketPath: host, cleanupExistingSocketFile: true)
+      : options(bootstrap).bind(host: host, port: port)
+    return bound.flatMapThrowing { socket in
       guard let address = socket.localAddress else {
         throw GRPCStatus(.internalError, "the listening socket has no address")
       }

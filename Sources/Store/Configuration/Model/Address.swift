@@ -1,6 +1,6 @@
 /// A host and a port to listen on or to connect to.
 package struct Address: Hashable, Sendable, CustomStringConvertible {
-  /// A name, an IPv4 address, or an IPv6 address without brackets.
+  /// A name, an IPv4 address, or an IPv6 address without brackets. With a slash, it is the path of a Unix socket.
   package var host: String
   package var port: Int
 
@@ -47,5 +47,9 @@ package struct Address: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
+  package var isSocket: Bool { host.contains("/") }
+
+  package var description: String {
+    isSocket ? host : host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+  }
 }

@@ -132,7 +132,8 @@ extension ClusterConfiguration {
     #cipher-suites = ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"]
 
     # What differs for client ports. [tls.peer] has the same keys, and also client-cert-file and client-key-file for
-    # the connections that a member opens. In these paths, {name} is the member's name.
+    # the connections that a member opens, and check-address = false for peers that connect from an address which their
+    # certificate does not name, as behind NAT. In these paths, {name} is the member's name.
     #[tls.client]
     # One of the three modes, or "off".
     #mode = "required"

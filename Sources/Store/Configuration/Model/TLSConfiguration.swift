@@ -32,6 +32,17 @@ package struct TLSConfiguration: Hashable, Sendable {
 
 /// TLS on one kind of port.
 package struct TLSSettings: Hashable, Sendable {
+  /// A certificate that the member creates for itself, in place of `certificateFile` and `keyFile`.
+  package struct SelfSigned: Hashable, Sendable {
+    package var directory: String
+    package var years: Int
+
+    package init(directory: String, years: Int) {
+      self.directory = directory
+      self.years = years
+    }
+  }
+
   package var certificateFile: String
   package var keyFile: String
   /// Verifies the other side. If it is nil, the system's CAs do.
@@ -41,6 +52,11 @@ package struct TLSSettings: Hashable, Sendable {
   /// Whether the common name of a verified certificate names a user, as with etcd's `--client-cert-auth`.
   package var authenticatesCommonName = false
   package var revocationListFile: String?
+  /// It is used if no list is named and this one exists.
+  package var defaultRevocationListFile: String?
+  /// Whether a client's certificate must name the address that it connects from.
+  package var checksClientAddress = false
+  package var selfSigned: SelfSigned?
   /// If it is not empty, the common name of the other side must be one of these.
   package var allowedCommonNames: [String] = []
   /// If it is not empty, the certificate of the other side must be valid for one of these.

@@ -56,10 +56,12 @@ struct TLSReader {
       table.boolean("client-cert-auth", &findings) ?? (settings.caFile != nil)
     settings.authenticatesCommonName = settings.requiresClientCertificate
     settings.revocationListFile = table.file("crl-file", &findings)
+    if table.value("ca-file") == nil { settings.defaultRevocationListFile = file("ca.crl") }
     settings.allowedCommonNames = table.strings("allowed-common-names", &findings)
     settings.allowedHostnames = table.strings("allowed-hostnames", &findings)
     settings.isOptional = mode != .required
     if port == .peer {
+      settings.checksClientAddress = table.boolean("check-address", &findings) ?? true
       settings.dialingCertificateFile = table.file("client-cert-file", &findings)
       settings.dialingKeyFile = table.file("client-key-file", &findings)
       table.requireTogether("client-cert-file", "client-key-file", &findings)

@@ -149,7 +149,7 @@ extension Address {
   /// Whether only this machine can reach it.
   package var isLoopback: Bool {
     let parts = host.split(separator: ".")
-    return host == "localhost" || host == "::1"
+    return isSocket || host == "localhost" || host == "::1"
       || (parts.count == 4 && parts[0] == "127" && parts.allSatisfy { UInt8($0) != nil })
   }
 

@@ -1,0 +1,73 @@
+import Glibc
+import HTTP2
+import Logging
+import Member
+import NIOCore
+import Sockets
+
+/// An address that could not be listened on. The system's error names none.
+package struct ListenError: Error, CustomStringConvertible {
+  package let description: String
+
+  package init(_ error: any Error, role: String, address: String) {
+    let reason = (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(error)"
+    description = """
+      cannot listen on \(role) \(address): \(reason). Find the process that uses the port with `ss -ltnp`, or \
+      configure another address.
+      """
+  }
+}
+
+/// The client and metrics sockets of a server. Those of one kind share their limit on connections.
+struct Listeners: Sendable {
+  private(set) var clients: [GRPCServer] = []
+  private var metrics: [PlainHTTPServer] = []
+
+  /// Binds all addresses, or none.
+  init(
+    _ configuration: EtcdServerConfiguration, router: any CallRouter, pages: @escaping PlainHTTPResponder,
+    group: any EventLoopGroup, logger: Logger
+  ) async throws(ListenError) {
+    let budget = configuration.descriptors
+    var current = (role: "", address: "")
+    do {
+      var limit = Self.limit(budget.metricsConnections, port: "metrics", logger)
+      for address in configuration.metrics {
+        current = ("metrics", "\(address)")
+        let bound = PlainHTTPServer.bind(
+          host: address.host, port: address.port, group: group, limit: limit, tls: address.tls,
+          responder: pages)
+        metrics.append(try await bound.get())
+      }
+      limit = Self.limit(budget.clientConnections, port: "client", logger)
+      for address in configuration.clients {
+        current = ("client", "\(address)")
+        let bound = GRPCServer.bind(
+          host: address.host, port: address.port, group: group, router: router,
+          limits: configuration.transport,
+          connections: limit, plainHTTP: pages, tls: address.tls)
+        clients.append(try await bound.get())
+      }
+    } catch {
+      await shutDown(within: .zero)
+      throw ListenError(error, role: current.role, address: current.address)
+    }
+  }
+
+  /// The metrics listeners go last.
+  func shutDown(within grace: TimeAmount) async {
+    for closed in clients.map({ $0.shutdown(within: grace) }) { try? await closed.get() }
+    for closed in metrics.map({ $0.shutdown(within: grace) }) { try? await closed.get() }
+  }
+
+  private static func limit(_ maximum: Int, port: String, _ logger: Logger) -> ConnectionLimit {
+    ConnectionLimit(maximum: maximum) {
+      logger.warning(
+        """
+        too many connections to the \(port) address; closing idle ones, or new ones if none is idle. Look for \
+        a client that leaks connections, or raise the hard limit on open files (LimitNOFILE, ulimit -Hn)
+        """,
+        metadata: ["event": "connection-limit-reached", "limit": "\(maximum)"])
+    }
+  }
+}

@@ -1,0 +1,32 @@
+import Glibc
+import Host
+
+/// Keeps a member from starting empty where etcd has its data, which to its clients would look like losing all.
+enum EtcdData {
+  static func refuse(in directory: String, walDirectory: String? = nil) throws(CommandFailure) {
+    let paths: [String] = [directory + "/member/wal", directory + "/member/snap"]
+    var found = paths.first { access($0, F_OK) == 0 }
+    if found == nil, let walDirectory, holdsLog(walDirectory) { found = walDirectory }
+    guard let found else { return }
+    throw CommandFailure(
+      """
+      \(found) holds data of etcd, which Tern does not convert in place; nothing was changed. Take \
+      `etcdctl snapshot save FILE` or, if etcd is gone, use member/snap/db of the most recent member as FILE. \
+      Move etcd's data aside, and run on each member: tern snapshot restore FILE --name NAME \
+      --initial-cluster LIST --initial-cluster-token TOKEN --data-dir \(directory). See \
+      docs/operating/migrating.md.
+      """, status: .configuration)
+  }
+
+  private static func holdsLog(_ directory: String) -> Bool {
+    guard let stream = opendir(directory) else { return false }
+    defer { closedir(stream) }
+    while let entry = readdir(stream) {
+      let name = withUnsafeBytes(of: entry.pointee.d_name) {
+        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      if name.hasSuffix(".wal") { return true }
+    }
+    return false
+  }
+}

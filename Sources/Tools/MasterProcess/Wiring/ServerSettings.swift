@@ -1,0 +1,35 @@
+import Authentication
+import Configuration
+import EtcdServer
+import HTTP2
+import Host
+import NIOCore
+import TLS
+
+extension EtcdServerConfiguration {
+  /// Reads the files that `cluster` names, so that a mistake shows before any data is opened.
+  init(_ cluster: ClusterConfiguration, of member: MemberConfiguration, tls: ServerTLS?)
+    throws(CommandFailure)
+  {
+    func addresses(_ urls: [MemberURL]) -> [Address] {
+      urls.map { url in
+        precondition(!url.usesTLS || tls != nil, "an https URL has no certificate")
+        return Address(host: url.address.host, port: url.address.port, tls: url.usesTLS ? tls : nil)
+      }
+    }
+    self.init(clients: addresses(member.listenClientURLs), metrics: addresses(member.listenMetricsURLs))
+    limits.allow(forElectionTimeout: cluster.timing.electionTimeout)
+    limits.maxRequestBytes = cluster.limits.maxRequestBytes
+    limits.maxTxnOperations = cluster.limits.maxTransactionOperations
+    limits.snapshotChunkBytes = cluster.limits.snapshotChunkBytes
+    limits.quotaBytes = cluster.quotaBytes
+    if let interval = cluster.progressNotifyInterval { limits.progressInterval = TimeAmount(interval) }
+    transport.maxConcurrentStreams = UInt32(clamping: cluster.limits.maxConcurrentStreams)
+    transport.maxMessageBytes = cluster.limits.maxRequestBytes + (512 << 10)
+    do {
+      authenticator = try Authenticator(cluster)
+    } catch {
+      throw CommandFailure("\(error)", status: .configuration)
+    }
+  }
+}
