@@ -1,15 +1,31 @@
 import Configuration
 import Host
+import PKI
 import Synchronization
+import TLS
 
 /// Asks one member for its state a few times a second, in a task of its own: a response that doesn't come
 /// delays nothing else.
 final class MemberPoller: Sendable {
   private let address: Address
+  private let tls: TLSClientContext?
   private let newest = Mutex<MemberSample?>(nil)
 
-  init(_ address: Address) {
-    self.address = address
+  /// `files` are used if the member serves its metrics over TLS.
+  init(_ member: MemberConfiguration, tls files: ClientTLSFiles?) throws(CommandFailure) {
+    address = member.metrics
+    guard (member.listenMetricsURLs + member.listenClientURLs).first?.usesTLS == true else {
+      tls = nil
+      return
+    }
+    do {
+      tls = try TLSClientContext(
+        trust: files?.caFile.map { .caBundle(try Certificate.all(pem: SmallFile.read($0))) } ?? .system,
+        chain: files?.certificateFile.map { try Certificate.all(pem: SmallFile.read($0)) } ?? [],
+        key: files?.keyFile.map { try PrivateKey(pem: SmallFile.read($0)) })
+    } catch {
+      throw CommandFailure("cannot read the files of [tls.tools]: \(error)", status: .configuration)
+    }
   }
 
   /// The latest sample; nil if the last request got no response.
@@ -18,7 +34,7 @@ final class MemberPoller: Sendable {
   /// Polls until the task is cancelled.
   func watch() -> Task<Void, Never> {
     Task.detached { [self] in
-      let probe = HTTPProbe()
+      let probe = HTTPProbe(tls: tls)
       defer { probe.close() }
       while !Task.isCancelled {
         let sample = await ask(probe)

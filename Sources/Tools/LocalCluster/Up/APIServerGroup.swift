@@ -19,7 +19,7 @@ final class APIServerGroup: Sendable {
   /// Makes keys, certificates and the kubeconfig where they are missing.
   /// - Parameter services: The range of Services, if it is not the API servers' default.
   init(
-    _ configuration: KubernetesConfiguration, stores: [MemberConfiguration], evictionDelay: Duration?,
+    _ configuration: KubernetesConfiguration, store: ClusterConfiguration, evictionDelay: Duration?,
     runtime: NodeRuntime, services: CIDR?, directory: String
   ) throws {
     self.configuration = configuration
@@ -28,7 +28,7 @@ final class APIServerGroup: Sendable {
     let credentials = ClusterCredentials(directory: directory + "/kubernetes")
     self.credentials = credentials
     try Directories.create(credentials.directory)
-    let endpoints = stores.map { "\($0.clientURL)" }.joined(separator: ",")
+    let endpoints = store.members.map { "\($0.clientURL)" }.joined(separator: ",")
     var options = APIServerOptions(stores: [])
     if let services { options.serviceRanges = [services.text] }
     do {
@@ -43,6 +43,7 @@ final class APIServerGroup: Sendable {
     var shared = ["not-ready", "unreachable"].flatMap { taint in
       evictionDelay.map { ["--default-\(taint)-toleration-seconds", "\($0.components.seconds)"] } ?? []
     }
+    shared += store.tlsArguments(ca: "--etcd-cafile", certificate: "--etcd-certfile", key: "--etcd-keyfile")
     if let services { shared += ["--service-cluster-ip-range", services.text] }
     if runtime.plan != nil {
       shared += ["--authorize-node-components", "--enable-resource-metrics"]

@@ -34,6 +34,7 @@ package enum ClusterStartup {
     detach: Bool, restart: Bool
   ) throws -> UpSession {
     let parent = cluster.dataDirectory(of: configuration)
+    try configuration.createMissingCertificates()
     var servers = try configuration.members.map { member in
       let directory = cluster.dataDirectory(of: member, in: configuration)
       try Directories.create(directory)
@@ -44,7 +45,7 @@ package enum ClusterStartup {
     let runtime = try NodeRuntime.prepare(configuration, on: host)
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(
-        kubernetes, stores: configuration.members, evictionDelay: configuration.nodes?.evictionDelay,
+        kubernetes, store: configuration, evictionDelay: configuration.nodes?.evictionDelay,
         runtime: runtime, services: try host.savedPlan()?.services, directory: host.directory)
     }
     servers += apiServers?.servers ?? []
@@ -62,7 +63,9 @@ package enum ClusterStartup {
     }
     for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
     return UpSession(
-      configuration: configuration, servers: servers, apiServers: apiServers, workloads: workloads,
+      configuration: configuration, servers: servers,
+      pollers: try configuration.members.map { try MemberPoller($0, tls: configuration.tls.tools) },
+      apiServers: apiServers, workloads: workloads,
       startArguments: cluster.arguments,
       host: host, file: file, isDetached: detach, restarts: restart && !detach)
   }

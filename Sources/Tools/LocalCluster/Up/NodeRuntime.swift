@@ -32,9 +32,9 @@ enum NodeRuntime: Sendable {
       if nodes.count > mostAutomaticNodes {
         return .simulated(reason: "more than \(mostAutomaticNodes) real nodes need runtime = \"containerd\"")
       }
-      if let address = exposedAddress(of: configuration.members) {
+      if let address = configuration.exposedAddress {
         return .simulated(
-          reason: "real pods could reach the store, which has no authentication, at \(address)")
+          reason: "real pods could reach the store, which asks for no certificate, at \(address)")
       }
       if let reason = obstacle(api, on: host) { return .simulated(reason: reason) }
       // Pods that have only been simulated should not begin to run unasked.
@@ -48,20 +48,20 @@ enum NodeRuntime: Sendable {
         "cannot start the nodes: \(reason). With runtime = \"simulated\" they need none of that.")
     }
     guard !isRunningWithout else { throw change }
-    if let address = exposedAddress(of: configuration.members) {
+    if let address = configuration.exposedAddress {
       StandardError.print(
-        "warning: the store has no authentication. Whoever reaches \(address), as every pod does, controls the "
-          + "cluster and is root on this machine. Give the members loopback addresses.")
+        "warning: the store asks for no certificate. Whoever reaches \(address), as every pod does, controls the "
+          + "cluster and is root on this machine. Add a [tls] section, or give the members loopback addresses."
+      )
+    } else if !configuration.unprotectedAddresses.isEmpty {
+      StandardError.print(
+        "note: the store asks for no certificate, so every user of this machine can run pods, and through them "
+          + "become root. To prevent that, enable the [tls] section of cluster.conf.")
     }
     return .containerd(
       host,
       try host.createNetwork(
         nodes, apiServers: api.replicas.count, hasServices: access(credentials.accountKeyFile, F_OK) == 0))
-  }
-
-  /// Returns an address of the store that pods can reach.
-  static func exposedAddress(of members: [MemberConfiguration]) -> Address? {
-    members.flatMap { [$0.client, $0.peer] }.first { !$0.isLoopback }
   }
 
   private static func obstacle(_ api: KubernetesConfiguration, on host: NodeHost) -> String? {

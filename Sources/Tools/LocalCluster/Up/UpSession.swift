@@ -41,7 +41,8 @@ final class UpSession {
   private static let eventsKept = 200
 
   init(
-    configuration: ClusterConfiguration, servers: [LocalServer], apiServers: APIServerGroup?,
+    configuration: ClusterConfiguration, servers: [LocalServer], pollers: [MemberPoller],
+    apiServers: APIServerGroup?,
     workloads: WorkloadGroup?, startArguments: [String], host: NodeHost, file: UpStateFile, isDetached: Bool,
     restarts: Bool
   ) {
@@ -56,7 +57,7 @@ final class UpSession {
     self.file = file
     self.restarts = restarts
     self.isDetached = isDetached
-    pollers = configuration.members.map { MemberPoller($0.metrics) }
+    self.pollers = pollers
     overview = Overview(members: configuration.members.map { ($0.name, "\($0.client)") })
   }
 
@@ -318,7 +319,10 @@ final class UpSession {
   private func welcome() -> [String] {
     let endpoints = configuration.members.map { "\($0.clientURL)" }.joined(separator: ",")
     var lines = ["the cluster is ready at \(endpoints)"]
-    lines.append("try: ETCDCTL_API=3 etcdctl --endpoints=\(endpoints) put hello world")
+    let flags =
+      ["--endpoints=\(endpoints)"]
+      + configuration.tlsArguments(ca: "--cacert", certificate: "--cert", key: "--key")
+    lines.append("try: ETCDCTL_API=3 etcdctl \(flags.joined(separator: " ")) put hello world")
     if let apiServers { lines += apiServers.welcome }
     if let workloads { lines += workloads.welcome }
     if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
