@@ -128,6 +128,8 @@ class Cluster:
         self.name = name
         self.version = version
         self.members = members
+        # What `tern bench` needs to be let in.
+        self.access = {}
 
     def start(self):
         for member in self.members:

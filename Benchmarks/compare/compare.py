@@ -15,6 +15,7 @@ import time
 import clusters
 import executables
 import load
+import secure
 from clusters import Failure
 from lines import GROUPS, LINES
 from report import svg, table
@@ -45,6 +46,7 @@ WORKLOADS = {
     "watch": Workload("watch", clients=100, connections=100, watchers=100, rate=200),
     "watch-flood": Workload("watch", clients=20, connections=100, watchers=100),
 }
+WORKLOADS |= {name: WORKLOADS[name.removeprefix("secure-")] for name in GROUPS["secure"]}
 
 
 def arguments():
@@ -105,10 +107,10 @@ def endpoints(cluster, target):
     return cluster.endpoints(next(member for member in cluster.members if member is not leader))
 
 
-def measure_round(given, tern, sides, number, results):
+def measure_round(given, groups, tern, sides, number, results):
     """One round: each load on both sides, one right after the other; the other side first in the next round."""
     ordered = sides if number % 2 == 0 else sides[::-1]
-    for group in given.groups:
+    for group in groups:
         for name in GROUPS[group]:
             workload = WORKLOADS[name]
             for cluster in ordered:
@@ -116,11 +118,11 @@ def measure_round(given, tern, sides, number, results):
                 report = load.measure(
                     tern, cluster, workload.kind, endpoints(cluster, workload.target), duration=given.seconds,
                     warmup=1, value_size=256, threads=given.threads, seed=number + 1,
-                    **workload.options)
+                    **workload.options, **cluster.access)
                 for member in cluster.members:
                     member.check()
                 results[cluster.name].setdefault(name, []).append(report)
-                say(f"round {number + 1}/{given.rounds}  {name:<18} {cluster.name:<5} {summary(report)}")
+                say(f"round {number + 1}/{given.rounds}  {name:<19} {cluster.name:<5} {summary(report)}")
 
 
 def summary(report):
@@ -184,12 +186,17 @@ def run(given):
             for side in sides:
                 results[side.name]["memory-idle"] = [side.memory()]
             for number in range(given.rounds):
-                measure_round(given, tern, sides, number, results)
+                measure_round(given, [group for group in given.groups if group != "secure"], tern, sides, number, results)
             time.sleep(2)
             for side in sides:
                 results[side.name]["memory-loaded"] = [side.memory()]
         finally:
             kill()
+        if "secure" in given.groups:
+            say("starting both again, with TLS and auth")
+            with secure.started(tern, etcd, given.sides, directory / "secure") as secured:
+                for number in range(given.rounds):
+                    measure_round(given, ["secure"], tern, secured, number, results)
     heading = {
         "started": started.isoformat(timespec="seconds"),
         "sides": {side.name: side.version for side in sides},

@@ -7,6 +7,7 @@ GROUPS = {
     "range": ["linearizable", "serializable"],
     "watch": ["watch", "watch-flood"],
     "memory": [],
+    "secure": ["secure-put-alone", "secure-put", "secure-linearizable", "secure-watch-flood"],
 }
 
 
@@ -103,4 +104,10 @@ LINES = [
     Line("memory", "memory-loaded", "memory of a member, loaded", "MiB", memory("VmRSS")),
     Line("memory", "memory-loaded", "  of it anonymous", "MiB", memory("RssAnon")),
     Line("memory", "memory-loaded", "  of it files", "MiB", memory("RssFile")),
+    *puts("secure", "secure-put-alone", "TLS, auth: puts, 1 client", {}, {"budget": 1, "aim": 0.4}),
+    *puts("secure", "secure-put", "TLS, auth: puts, 1,000 clients", {"budget": 2, "aim": 3}, {}, budget=1 / 3),
+    *puts("secure", "secure-linearizable", "TLS, auth: linearizable reads", {"budget": 2.5, "aim": 3}, {}),
+    Line("secure", "secure-watch-flood", "TLS, auth: watch events, all that fit", "/s",
+         lambda report: report.get("watchEventsPerSecond"), more_is_better=True),
+    Line("secure", "secure-watch-flood", "  server CPU an event", "µs", event_cost),
 ]
