@@ -79,9 +79,7 @@ struct CertsCommand: ParsableCommand {
 
   func run() throws {
     let cluster = try ClusterSelection(file: config, dataDirectory: nil).load()
-    let ca = cluster.tls.peer?.caFile ?? cluster.tls.client?.caFile
-    let configured = ca.flatMap { $0.hasSuffix("/ca.crt") ? String($0.dropLast("/ca.crt".count)) : nil }
-    let path = directory.map { HomeDirectory.expand($0) ?? $0 } ?? configured ?? "certs"
+    let path = directory.map { HomeDirectory.expand($0) ?? $0 } ?? cluster.tls.certificateDirectory ?? "certs"
     var options = CertificateIssuer.Options()
     options.extraHosts = san
     options.users = user
