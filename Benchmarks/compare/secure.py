@@ -1,4 +1,7 @@
-"""Clusters of both sides with TLS on the client and peer ports, and a user whose role covers only the load's keys."""
+"""Clusters with TLS on the client and peer ports, and a user whose role covers only the keys of the load."""
+
+# clusters.py has no annotations.
+# mypy: allow-untyped-calls
 
 import contextlib
 import os
