@@ -64,7 +64,7 @@ class Client:
     first try took place is what the tests are about."""
 
     def __init__(self, cluster, number):
-        self.channels = [grpc.insecure_channel(m.endpoint, OPTIONS) for m in cluster.members]
+        self.channels = [m.channel(OPTIONS) for m in cluster.members]
         self.stubs = [
             (rpc_pb2_grpc.KVStub(channel), rpc_pb2_grpc.LeaseStub(channel)) for channel in self.channels]
         self.turn = number
@@ -98,25 +98,32 @@ class BalancedClient:
     writes that were certainly not sent."""
 
     def __init__(self, cluster, number):
-        addresses = ",".join(m.endpoint for m in cluster.members)
-        self.channel = grpc.insecure_channel(
-            f"ipv4:{addresses}", [*OPTIONS, ("grpc.lb_policy_name", "round_robin")])
-        self.stub = rpc_pb2_grpc.KVStub(self.channel)
+        self.cluster = cluster
+        self.connect(cluster.members)
+        self.metadata = []
         self.outcome = None
         # What was not answered, as text.
         self.failures = []
+
+    def connect(self, members: list) -> None:
+        addresses = ",".join(m.endpoint for m in members)
+        options = [*OPTIONS, ("grpc.lb_policy_name", "round_robin")]
+        self.channel = self.cluster.channel(f"ipv4:{addresses}", options)
+        self.stub = rpc_pb2_grpc.KVStub(self.channel)
 
     def call(self, method, request, timeout=5):
         deadline = time.monotonic() + timeout
         while True:
             try:
-                answer = getattr(self.stub, method)(request, timeout=deadline - time.monotonic())
+                answer = getattr(self.stub, method)(
+                    request, timeout=deadline - time.monotonic(), metadata=self.metadata)
                 self.outcome = "ok"
                 return answer
             except grpc.RpcError as error:
                 self.outcome = "failed" if was_refused(error) else "unknown"
                 is_unavailable = error.code() == grpc.StatusCode.UNAVAILABLE
-                if is_unavailable and (method == "Range" or self.outcome == "failed"):
+                is_learner = error.details() == "etcdserver: rpc not supported for learner"
+                if is_learner or is_unavailable and (method == "Range" or self.outcome == "failed"):
                     if time.monotonic() < deadline - 0.1:
                         time.sleep(0.02)
                         continue
@@ -347,7 +354,7 @@ class Watcher(threading.Thread):
             if self.reconnections:
                 self.messages.append((time.monotonic_ns(), self.next))
             members = self.cluster.members
-            with grpc.insecure_channel(members[turn % len(members)].endpoint, OPTIONS) as channel:
+            with members[turn % len(members)].channel(OPTIONS) as channel:
                 try:
                     self.follow(channel)
                 except grpc.RpcError:
@@ -414,7 +421,7 @@ def check_hashes(members):
     newest = revision_of(members[0])
     sums = {}
     for member in members:
-        with grpc.insecure_channel(member.endpoint, OPTIONS) as channel:
+        with member.channel(OPTIONS) as channel:
             # A linearizable read first: this member has then applied all that was answered.
             rpc_pb2_grpc.KVStub(channel).Range(
                 rpc_pb2.RangeRequest(key=b"x"), timeout=20, wait_for_ready=True)
@@ -426,7 +433,7 @@ def check_hashes(members):
 
 
 def revision_of(member):
-    with grpc.insecure_channel(member.endpoint, OPTIONS) as channel:
+    with member.channel(OPTIONS) as channel:
         request = rpc_pb2.RangeRequest(key=b"x")
         return rpc_pb2_grpc.KVStub(channel).Range(request, timeout=20, wait_for_ready=True).header.revision
 
@@ -454,7 +461,7 @@ def everything(member, prefix="own/", serializable=False):
 def key_values(member, start=b"\0", end=b"\0", serializable=False, at=0):
     """In pages, all of one revision."""
     found = []
-    with grpc.insecure_channel(member.endpoint, OPTIONS) as channel:
+    with member.channel(OPTIONS) as channel:
         stub = rpc_pb2_grpc.KVStub(channel)
         while True:
             request = rpc_pb2.RangeRequest(

@@ -18,7 +18,7 @@ struct TernStore: RootCommand {
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
       StoreCommand.master, StoreCommand.down, StoreCommand.failover, StoreCommand.bench,
-      StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
+      StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
       StoreCommand.simulate,
     ])
 

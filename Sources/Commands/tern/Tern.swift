@@ -27,7 +27,8 @@ struct Tern: RootCommand {
       KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
       KubeCommand.benchAPI,
       KubeCommand.benchScheduler,
-      StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check, SimulateCommand.self,
+      StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
+      SimulateCommand.self,
     ])
 
   static func main() async {

@@ -1,0 +1,133 @@
+import ArgumentParser
+import ClusterControl
+import CommandSupport
+import Configuration
+import EtcdClient
+
+struct MemberCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "member",
+    abstract: "List, add, remove, update or promote the members of a running cluster.",
+    discussion: "A change that would lose the quorum is refused. Change one member at a time.",
+    subcommands: [List.self, Add.self, Remove.self, Update.self, Promote.self])
+
+  struct List: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      abstract: "List the members, as the first endpoint that responds knows them.")
+
+    @OptionGroup var options: MemberOptions
+
+    func run() async throws {
+      try await options.run { try await $0.list() }
+    }
+  }
+
+  struct Add: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      abstract: "Add a member, and show how to start it.",
+      discussion: """
+        A voter counts towards the quorum before it has started. A learner does not, so it is the safer way: \
+        add it with --learner, start it, and promote it.
+        """)
+
+    @Argument(help: "The new member's name.")
+    var name: String
+
+    @OptionGroup var peer: PeerURLOptions
+
+    @Flag(help: "Add it as a learner, which receives the log but does not vote.")
+    var learner = false
+
+    @OptionGroup var options: MemberOptions
+
+    func validate() throws {
+      // The name is printed in lines that are meant to be pasted into a shell.
+      guard !name.isEmpty, name.allSatisfy({ $0.isLetter || $0.isNumber || "-_.".contains($0) }) else {
+        throw ValidationError("the name must consist of letters, digits, '-', '_' and '.'")
+      }
+    }
+
+    func run() async throws {
+      try await options.run { try await $0.add(name: name, peerURLs: peer.urls, isLearner: learner) }
+    }
+  }
+
+  struct Remove: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(abstract: "Remove a member for good.")
+
+    @Argument(help: "The member's name or hexadecimal ID.")
+    var member: String
+
+    @OptionGroup var options: MemberOptions
+
+    func run() async throws {
+      try await options.run { try await $0.remove(member) }
+    }
+  }
+
+  struct Update: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(abstract: "Change where the peers reach a member.")
+
+    @Argument(help: "The member's name or hexadecimal ID.")
+    var member: String
+
+    @OptionGroup var peer: PeerURLOptions
+    @OptionGroup var options: MemberOptions
+
+    func run() async throws {
+      try await options.run { try await $0.update(member, peerURLs: peer.urls) }
+    }
+  }
+
+  struct Promote: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(abstract: "Make a learner that has caught up a voter.")
+
+    @Argument(help: "The learner's name or hexadecimal ID.")
+    var member: String
+
+    @OptionGroup var options: MemberOptions
+
+    func run() async throws {
+      try await options.run { try await $0.promote(member) }
+    }
+  }
+}
+
+struct PeerURLOptions: ParsableArguments {
+  @Option(
+    name: .customLong("peer-urls"),
+    help: ArgumentHelp(
+      "Comma-separated URLs at which the peers reach the member, such as https://10.0.0.4:2380.",
+      valueName: "list"))
+  var list: String
+
+  var urls: [String] { list.split(separator: ",", omittingEmptySubsequences: false).map(String.init) }
+
+  func validate() throws {
+    if let invalid = urls.first(where: { MemberURL($0) == nil }) {
+      throw ValidationError("--peer-urls: '\(invalid)' is neither http://HOST:PORT nor https://HOST:PORT")
+    }
+  }
+}
+
+struct MemberOptions: ParsableArguments {
+  @OptionGroup var cluster: ClusterOptions
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated endpoints to use instead of the configured members.", valueName: "list"))
+  var endpoints: String?
+
+  @OptionGroup var store: StoreOptions
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {
+    let access = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+    let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
+    let report = try await action(MemberAdministration(client))
+    await client.shutdown()
+    try output.print(report, text: report.text)
+  }
+}
