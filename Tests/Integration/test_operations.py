@@ -93,7 +93,7 @@ def test_routine_operations_fail_no_request():
             rotate_all_certificates(cluster)
             go_on()
 
-            # It is stopped rather than killed: no client can know the outcome of a write that a crash cuts off.
+            # It is stopped rather than killed: a write that a crash cuts off fails at any client.
             dead = cluster.members[0]
             dead.stop()
             shutil.rmtree(dead.data)

@@ -91,7 +91,7 @@ def test_upgrade_and_downgrade_under_load():
             for member in (a, b, c):
                 cluster.restart(member, load, upgraded=True)
             wait_for_storage_version(cluster, "3.7.0")
-            # Members compare their hashes every second, and these were partly computed by the previous release.
+            # Members compare hashes every second, which the previous release has partly computed.
             time.sleep(3)
             check(load)
 
