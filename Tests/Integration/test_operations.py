@@ -1,5 +1,5 @@
-"""A cluster with TLS and authentication grows, shrinks, has a member replaced and all its certificates rotated,
-while clients that know all endpoints see no failed request, and watchers miss no event."""
+"""A cluster with TLS and authentication grows, shrinks, has a member replaced and all its certificates
+rotated, while clients that know all endpoints see no failed request, and watchers miss no event."""
 
 import shutil
 import socket
@@ -16,8 +16,8 @@ pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]
 
 
 class UserClient(BalancedClient):
-    """Knows every member that the cluster will ever have, and logs in with a password. Python's gRPC cannot reload
-    certificates, so it reconnects between two requests when `cluster.rotations` has changed."""
+    """Knows every member that the cluster will ever have, and logs in with a password. Python's gRPC cannot
+    reload certificates, so it reconnects between two requests when `cluster.rotations` has changed."""
 
     def __init__(self, cluster, number):
         super().__init__(cluster, number)

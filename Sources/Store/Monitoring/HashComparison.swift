@@ -87,7 +87,7 @@ package struct HashComparison: Sendable {
     outvoted = outvoted.filter { members.contains($0.key) && !view.fenced.contains($0.key) }
     // An alarm that is disarmed by hand returns only with a new report.
     for member in view.fenced { reports[member] = nil }
-    if let point = verdict.undecided ?? verdict.split, verdict.outvoted.isEmpty, !hasWarned {
+    if let point = verdict.undecided ?? verdict.split, outvoted.isEmpty, view.fenced.isEmpty, !hasWarned {
       hasWarned = true
       actions.append(.warn(at: point))
     }
