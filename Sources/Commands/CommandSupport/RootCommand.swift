@@ -18,9 +18,11 @@ extension RootCommand {
     """
   }
 
-  /// Runs the selected subcommand, and turns a `CommandFailure` into its message and exit code.
-  package static func runSubcommand() async {
+  /// Runs the selected subcommand, and turns a `CommandFailure` into its message and exit code. `first`
+  /// returns true if it has handled the command line itself.
+  package static func runSubcommand(first: @Sendable () async throws -> Bool) async {
     do {
+      if try await first() { return }
       var command = try await asyncParseAsRoot()
       if var command = command as? any AsyncParsableCommand {
         try await command.run()

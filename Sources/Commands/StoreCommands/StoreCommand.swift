@@ -1,9 +1,10 @@
 package import ArgumentParser
 
-/// The subcommands that do not depend on Kubernetes, HTTP or TLS.
+/// The subcommands that do not depend on Kubernetes.
 package enum StoreCommand {
   package static let master: any ParsableCommand.Type = MasterCommand.self
   package static let member: any ParsableCommand.Type = MemberCommand.self
+  package static let etcd: any ParsableCommand.Type = EtcdCommand.self
   package static let down: any ParsableCommand.Type = DownCommand.self
   package static let failover: any ParsableCommand.Type = FailoverCommand.self
   package static let bench: any ParsableCommand.Type = BenchCommand.self
@@ -11,4 +12,11 @@ package enum StoreCommand {
   package static let check: any ParsableCommand.Type = CheckCommand.self
   package static let snapshot: any ParsableCommand.Type = SnapshotCommand.self
   package static let simulate: any ParsableCommand.Type = SimulateCommand.self
+
+  /// Runs `tern etcd` if the command line asks for it, and returns whether it did.
+  package static func runEtcd(commit: String) async throws -> Bool {
+    guard let arguments = EtcdCommand.arguments(in: CommandLine.arguments) else { return false }
+    try await EtcdCommand.run(arguments, commit: commit)
+    return true
+  }
 }

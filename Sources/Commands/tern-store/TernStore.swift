@@ -17,12 +17,12 @@ struct TernStore: RootCommand {
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
-      StoreCommand.master, StoreCommand.down, StoreCommand.failover, StoreCommand.bench,
+      StoreCommand.master, StoreCommand.etcd, StoreCommand.down, StoreCommand.failover, StoreCommand.bench,
       StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
       StoreCommand.simulate,
     ])
 
   static func main() async {
-    await runSubcommand()
+    await runSubcommand { try await StoreCommand.runEtcd(commit: String(cString: tern_build_commit())) }
   }
 }

@@ -18,7 +18,8 @@ struct Tern: RootCommand {
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
-      StoreCommand.master, KubeCommand.up, KubeCommand.down, KubeCommand.status, KubeCommand.image,
+      StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
+      KubeCommand.image,
       KubeCommand.nodeMachine, StoreCommand.failover,
       KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
       KubeCommand.kubelet,
@@ -32,6 +33,6 @@ struct Tern: RootCommand {
     ])
 
   static func main() async {
-    await runSubcommand()
+    await runSubcommand { try await StoreCommand.runEtcd(commit: String(cString: tern_build_commit())) }
   }
 }

@@ -41,8 +41,8 @@ extension ClusterConfiguration {
     # also after each start. A member that detects corruption exits immediately.
     check-interval = "6h"
 
-    # How often members compare the hashes of their data. A member that differs stops serving, and is repaired.
-    #hash-check-interval = "10s"
+    # How often members compare hashes of all their data. A member that differs stops serving, and is repaired.
+    #hash-check-interval = "5m"
 
     # How often an idle watch that asked for progress notifications gets one.
     #progress-notify-interval = "10m"

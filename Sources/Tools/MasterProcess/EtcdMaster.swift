@@ -1,0 +1,62 @@
+package import Configuration
+package import EtcdFlags
+import EtcdServer
+import Glibc
+import Host
+package import Logging
+
+/// `tern etcd`: one member of the store, configured by etcd's flags.
+package enum EtcdMaster {
+  /// The four lines that scripts parse.
+  package static func versionText(version: String, commit: String) -> String {
+    #if arch(arm64)
+      let architecture = "arm64"
+    #else
+      let architecture = "amd64"
+    #endif
+    return """
+      etcd Version: \(EtcdServerConfiguration.etcdVersion)
+      Git SHA: \(commit.isEmpty ? "unknown" : commit)
+      Go Version: none (Tern \(version))
+      Go OS/Arch: linux/\(architecture)
+      """
+  }
+
+  /// Returns after a graceful shutdown.
+  package static func run(
+    _ settings: EtcdSettings, version: String, makeLogger: (LogConfiguration) -> Logger
+  ) async throws {
+    let daemon = Daemon()
+    let directory = settings.dataDirectory
+    try EtcdData.refuse(in: directory, walDirectory: settings.walDirectory)
+    let hasData = ["/log", "/keyspace"].contains { access(directory + $0, F_OK) == 0 }
+    if let error = settings.bootstrapError, !hasData {
+      throw CommandFailure("\(error)", status: .configuration)
+    }
+    try redirectLog(to: settings.logOutput)
+    let logger = makeLogger(settings.configuration.logging)
+    for warning in settings.warnings { logger.warning("\(warning)") }
+    if let error = settings.bootstrapError { logger.notice("ignored because there is data: \(error)") }
+    let launch = MemberLaunch(
+      configuration: settings.configuration, member: settings.member, directory: directory,
+      forcesNewCluster: settings.forcesNewCluster, waitsForLeader: true, logger: logger)
+    try await launch.run(daemon, version: version, source: "etcd's flags")
+  }
+
+  /// Replaces standard error, so that the report of a crash goes to the same place.
+  private static func redirectLog(to output: EtcdSettings.LogOutput) throws(CommandFailure) {
+    switch output {
+    case .standardError: break
+    case .standardOutput: dup2(STDOUT_FILENO, STDERR_FILENO)
+    case .file(let path):
+      let descriptor = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o640)
+      guard descriptor >= 0 else {
+        throw CommandFailure(
+          "cannot open the log \(path): \(String(cString: strerror(errno))). Correct --log-outputs.",
+          status: .configuration)
+      }
+      dup2(descriptor, STDERR_FILENO)
+      close(descriptor)
+    }
+  }
+}
