@@ -1,7 +1,9 @@
+package import Auth
 package import Configuration
 internal import Failpoints
 package import Keyspace
 package import Logging
+package import MemberTable
 package import NIOCore
 package import Raft
 internal import Synchronization
@@ -26,6 +28,9 @@ package final class Member: ServingMember {
     package var forcesNewCluster: Bool
     /// Below `.v2`, the member announces and speaks only what the previous release did.
     package var maxLevel = FeatureLevel.latest
+    /// Called on the event loop when the member applies its own removal. It gets the log for about another second,
+    /// in which it should finish its clients' requests, and then ends with `RemovedMember`.
+    package var onLeaving: @Sendable () -> Void = {}
     /// For snapshots that peers send.
     package var inspectSnapshot: SnapshotInspection
     /// Called once, on any thread, when the member can no longer keep its promises. The process must end: no
@@ -64,6 +69,7 @@ package final class Member: ServingMember {
   private let checkpointer: any Checkpointer
   private let check: KeyspaceCheck
   private let feeds: WatchFeeds
+  private let monitor: ClusterMonitor
   private let logger: Logger
   private let waitsForSpace = Flag()
   private let loopReference = Reference<ConsensusLoop>()
@@ -114,7 +120,7 @@ package final class Member: ServingMember {
     let fatal = OnceFatal { error in
       guard Quarantine.isCorruption(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.
-      if options.quarantinesCorruptData || error is LostEntries {
+      if options.quarantinesCorruptData || error is LostEntries || error is Divergence {
         Quarantine.note("\(error)", in: options.dataDirectory, options.logger)
       } else {
         Suspicion.write("\(error)", in: options.dataDirectory)
@@ -167,9 +173,13 @@ package final class Member: ServingMember {
         failed: fatal.call))
     applierReference.set(applier)
     loader = EntryLoader(log: opened.log, platform: platform, onFailure: fatal.call)
+    monitor = ClusterMonitor(
+      configuration: configuration, keyspace: opened.keyspace, platform: platform, logger: options.logger)
     loop = ConsensusLoop(
       ConsensusLoop.Parts(
-        configuration: configuration, member: options.member, identity: dataIdentity,
+        configuration: configuration, member: options.member, maxLevel: options.maxLevel,
+        dataDirectory: options.dataDirectory, keyspace: opened.keyspace, traffic: PeerTraffic(),
+        identity: dataIdentity,
         ownID: ownID,
         restored: opened.restored, seed: options.seed, logger: options.logger, logWriter: logWriter,
         applier: applier, pending: pending,
@@ -182,7 +192,7 @@ package final class Member: ServingMember {
         inspectSnapshot: options.inspectSnapshot,
         logSize: { [log = opened.log] in log.sizeOnDisk },
         checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },
-        onFatal: fatal.call))
+        onLeaving: options.onLeaving, onFatal: fatal.call), monitor: monitor)
     reference.set(loop)
   }
 
@@ -221,6 +231,7 @@ package final class Member: ServingMember {
     await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
       // Joining blocks; on a thread of its own, since the pool may be busy with a snapshot for long.
       PosixThread(name: "stop").start {
+        self.monitor.join()
         self.checkpointer.endWaiting()
         self.applier.stop()
         self.check.stop()
@@ -296,11 +307,31 @@ package final class Member: ServingMember {
     } catch {
       return eventLoop.execute { completion(.failure(.keyspace(error))) }
     }
-    let refusal = loop.submit(
-      PendingProposal(
-        command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion))
+    let proposal = PendingProposal(
+      command: bytes, deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
+    let refusal =
+      isAboveLevel(command)
+      ? (loop.post(.proposeAtLevel2(proposal)) ? nil : .stopping) : loop.submit(proposal)
     if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
   }
+
+  /// Whether a member of the previous release, which cannot decode the command, may be in the cluster.
+  private func isAboveLevel(_ command: Command) -> Bool {
+    guard !keyspace.isAuthEnabled else { return false }
+    if case .setLevel(.v1) = command { return keyspace.system.level == .v1 }
+    return command.requiredLevel > .v1 && keyspace.system.level == .v1
+  }
+
+  package func changeMembers(
+    _ change: MemberChange, by caller: Caller, timeout: TimeAmount, on eventLoop: any EventLoop,
+    completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
+  ) {
+    let request = PendingMemberChange(
+      change, by: caller, deadline: deadline(after: timeout), on: eventLoop, completion: completion)
+    if !loop.post(.changeMembers(request)) { request.complete(.failure(.stopping)) }
+  }
+
+  package var peerTraffic: PeerTraffic? { loop.parts.traffic }
 
   package func confirmRead(
     timeout: TimeAmount, on eventLoop: any EventLoop,

@@ -37,10 +37,8 @@ struct OpenedData {
     }
     if let stored = try Self.membership(in: store) {
       membership = stored
-    } else if identity.hasInitialID {
-      membership = Membership(
-        voters: identity.initialVoters
-          ?? options.configuration.members.map { options.configuration.slot(of: $0).initialID })
+    } else if identity.isFounder {
+      membership = Membership(voters: identity.initialVoters ?? options.configuration.initialVoters)
     } else {
       membership = .none
     }

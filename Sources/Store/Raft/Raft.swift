@@ -14,7 +14,7 @@ internal import PlantedBugs
 ///   (`acknowledge`), and a leader counts only entries of its own term (`advanceCommit`).
 /// - StateMachineSafety: commit never falls and is never truncated (`commit(to:)`, `truncate`).
 package struct Raft: Sendable {
-  let configuration: RaftConfiguration
+  private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
   var random: Random
   private(set) var hardState: HardState
@@ -100,6 +100,11 @@ package struct Raft: Sendable {
     case .transferLeadership(let target): transferLeadership(to: target)
     case .changeMembership(let change, let id): changeMembership(change, id: id)
     }
+  }
+
+  /// Replaces the election priorities, when members have been added. They affect only who campaigns first.
+  package mutating func setPriorities(_ priorities: [MemberID: Int]) {
+    configuration.priorities = priorities
   }
 
   private mutating func tick() {

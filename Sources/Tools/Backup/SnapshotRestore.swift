@@ -124,8 +124,9 @@ package struct SnapshotRestore {
           try copyKeyspace(from: reader, sha256: sha256, to: path, member: member)
         }
       }
+      let incarnation = UInt64.random(in: 0 ... .max)
       for (member, data) in targets {
-        try data.initialize(member, of: cluster, incarnation: .random(in: 0 ... .max))
+        try data.initialize(member, of: cluster, incarnation: incarnation, with: targets.map(\.0))
       }
       // Only now, so that an interrupted restore can be repeated for all members.
       for (_, data) in targets { try data.commit() }

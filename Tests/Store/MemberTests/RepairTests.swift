@@ -200,7 +200,7 @@ struct RepairTests {
       let renamed = try #require(cluster.members["z"])
       #expect(renamed.status.raft.leader == nil)
       for name in ["a", "c"] {
-        #expect(cluster.members[name]?.status.members.map(\.name) == ["a", "c"])
+        #expect(cluster.members[name]?.status.members.map(\.name) == ["a", "c", "b"])
       }
     }
   }

@@ -6,10 +6,10 @@ internal import Synchronization
 
 /// What the consensus loop learns of one applied batch.
 struct AppliedNews: Sendable {
-  var index: LogIndex
-  /// The last entry's term.
-  var term: Term
+  var position: StorePosition
   var leaseChanges: [LeaseChange]
+  /// nil if the batch has not changed it.
+  var system: SystemState?
 }
 
 /// The one thread that changes the keyspace: it applies what is committed, in order, answers this member's own
@@ -22,6 +22,8 @@ package final class Applier: Sendable {
     case install(path: String, SnapshotDescriptor, completion: @Sendable () -> Void)
     /// All leases as of the entries applied before.
     case readLeases(@Sendable ([StoredLease]) -> Void)
+    /// Rare work that may wait for the disk.
+    case run(@Sendable () -> Void)
   }
 
   private let worker: any Worker<Job>
@@ -69,7 +71,6 @@ package final class Applier: Sendable {
 
   /// What the thread owns.
   private final class Applying {
-    private static let batchLimit = 512
     private let keyspace: Keyspace
     private let myself: OwnID
     private let pending: PendingProposals
@@ -98,18 +99,21 @@ package final class Applier: Sendable {
         switch job {
         case .entries(let entries):
           var rest = entries[...]
-          while !rest.isEmpty {
+          while let first = rest.first {
             guard sinks.awaitCapacity() else {
               hasStopped = true
               return
             }
-            try apply(Array(rest.prefix(Self.batchLimit)))
-            rest = rest.dropFirst(Self.batchLimit)
+            // Batches end at the same indexes on all members, so that the monitor can compare their hashes.
+            let count = Int(ClusterMonitor.sampleStride - (first.index - 1) % ClusterMonitor.sampleStride)
+            try apply(Array(rest.prefix(count)))
+            rest = rest.dropFirst(count)
           }
         case .install(let path, let descriptor, let completion):
           try install(path, descriptor)
           completion()
         case .readLeases(let completion): completion(try keyspace.leases())
+        case .run(let body): body()
         }
       }
     }
@@ -148,8 +152,7 @@ package final class Applier: Sendable {
       Failpoints.reach(.applyAnswered)
       sinks.applied(
         AppliedNews(
-          index: batch.position.appliedIndex, term: batch.position.appliedTerm,
-          leaseChanges: batch.leaseChanges))
+          position: batch.position, leaseChanges: batch.leaseChanges, system: batch.system))
       // A compaction frees no space before it is checkpointed.
       if keyspace.store.wantsCheckpoint || batch.position.compactRevision > compactRevision {
         sinks.checkpointWanted()

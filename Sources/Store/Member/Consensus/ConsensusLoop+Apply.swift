@@ -10,15 +10,17 @@ internal import Synchronization
 extension ConsensusLoop {
   /// What the apply thread reports of a batch.
   func applied(_ news: AppliedNews) {
-    appliedIndex = news.index
+    let position = news.position
+    appliedIndex = position.appliedIndex
     appliedAt = eventLoop.now
     for change in news.leaseChanges { leases.clock.apply(change, at: now.millisecondsUp) }
-    if parts.applier.appliedMembership.withLock({ $0.index }) != publishedMembership { publishMembers() }
-    step(.applied(news.index))
-    if news.term > appliedTerm {
-      appliedTerm = news.term
-      retryVoid(before: news.term)
-    }
+    let isNewTerm = position.appliedTerm > appliedTerm
+    if isNewTerm { appliedTerm = position.appliedTerm }
+    step(.applied(appliedIndex))
+    if isNewTerm { retryVoid(before: appliedTerm) }
+    followApplied(system: news.system)
+    if isNewTerm { reconcile() }
+    monitor?.applied(position)
     promoteLeasesIfReady()
     completeAppliedReads()
   }
@@ -30,8 +32,9 @@ extension ConsensusLoop {
     let newest =
       Planted.has(.cutsBeyondCheckpoint) ? appliedIndex : min(checkpoint.position.index, appliedIndex)
     let keep = entriesToKeep(lastIndex: core.raft.lastIndex, firstIndex: core.raft.firstIndex)
-    guard newest > keep else { return }
-    let index = min(newest - keep, snapshotPin ?? .max)
+    var index = newest > keep ? min(newest - keep, snapshotPin ?? .max) : 0
+    // The previous release cannot decode the entries up to a downgrade, so nobody may be sent those any more.
+    if let downgrade = view.downgradeIndex, newest >= downgrade { index = max(index, downgrade) }
     guard index >= core.raft.firstIndex, let term = core.raft.term(at: index) else { return }
     let cut = LogPosition(index: index, term: term)
     step(.logCut(SnapshotDescriptor(position: cut, membership: checkpoint.membership)))
@@ -59,14 +62,14 @@ extension ConsensusLoop {
   // MARK: Snapshots
 
   func sendSnapshot(to peer: MemberID) {
-    guard let member = member(peer) else {
+    guard let target = peers.link(toSlotOf: peer)?.target else {
       return step(.snapshotStreamEnded(to: peer, delivered: false))
     }
     let applier = parts.applier
     snapshotPins[peer] = (parts.checkpointIndex(), nil)
     parts.snapshots.send(
       SnapshotOrder(
-        target: member.peerTarget, usesTLS: member.peerURLs[0].usesTLS, hello: hello(to: peer, .snapshot),
+        target: target.address, usesTLS: target.usesTLS, hello: hello(to: peer, .snapshot),
         term: status.term, name: newRequestID(),
         membership: { applier.appliedMembership.withLock { $0.membership } }),
       completion: { [weak self] in self?.post(.snapshotStreamEnded(to: peer, delivered: $0)) })
@@ -117,8 +120,8 @@ extension ConsensusLoop {
     // What was proposed here may be in the snapshot or not: nobody can tell any more.
     for proposal in parts.pending.takeAll() { fail(proposal, .timedOutLeaderLost) }
     step(.snapshotInstalled(descriptor))
+    followApplied(system: parts.keyspace.system)
     completeAppliedReads()
-    publishMembers()
   }
 }
 

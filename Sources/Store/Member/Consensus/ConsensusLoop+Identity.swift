@@ -1,119 +1,77 @@
 internal import Configuration
+internal import Keyspace
 internal import Logging
+internal import MemberTable
 internal import PlantedBugs
 internal import Raft
+internal import Reconfiguration
 internal import Synchronization
 
-/// A member whose data directory is not the one that its peers know.
-package struct RefusedIdentity: Error, CustomStringConvertible {
-  let name: String
-  let peer: String
-
-  package var description: String {
-    """
-    member \(name) was rejected: its data directory is not the one that member \(peer) has recorded for \
-    it. Put the original directory back, or start the member with an empty one: it then rejoins as a \
-    learner and receives all data from the cluster.
-    """
-  }
+/// The progress of this member's admission, and the refusals that it has logged.
+struct AdmissionState {
+  /// The peers that have recorded this directory under its initial ID.
+  var admittedBy: Set<MemberSlot> = []
+  /// The last directory that was refused in each slot, so that each is logged once.
+  var refusedIncarnations: [MemberID: UInt64] = [:]
+  /// Configured slots that the membership lacks, so that each is logged once.
+  var strangers: Set<MemberID> = []
 }
 
-/// A member whose place another data directory has taken for good.
-package struct ReplacedIdentity: Error, CustomStringConvertible {
-  let name: String
-  let id: MemberID
-  let successor: MemberID
-
-  package var description: String {
-    """
-    member \(name) was rejected: its data directory (ID \(id)) was considered lost and has been replaced \
-    by another (ID \(successor)). Start the member with the replacement directory. If that is lost too, \
-    move this directory's contents elsewhere and start with it empty: the member then rejoins as a \
-    learner.
-    """
-  }
-}
-
-/// Which data directory may speak for a slot.
+/// Carries out what `HandshakeRules` and `JoinStep` decide about the peers' data directories and this one.
 extension ConsensusLoop {
-  /// Returns nil if the peer belongs to this cluster. A directory without data cannot know that its cluster
-  /// was recovered under a new ID, so it takes the ID from the first member that dials it.
-  func verifyCluster(of hello: Hello) -> Welcome? {
-    let configuredID = parts.configuration.clusterID
-    // A member whose identity file is corrupt knows only the configured ID.
-    if hello.clusterID == identity.clusterID || (hello.purpose == .inquiry && hello.clusterID == configuredID)
-    {
-      return nil
-    }
-    guard ClusterID.haveSameName(hello.clusterID, configuredID), identity.slot.holds(hello.to),
-      let link = linkToSlot(of: hello.from)
-    else { return .refused(reason: "cluster ID mismatch: check the cluster name in cluster.conf") }
-    if hello.membershipState == .bootstrapping, membershipState.isMember {
-      // It must not bootstrap an empty cluster with other new directories.
-      link.dial()
-      return .refusedIncarnation
-    }
-    // Term 0 proves that it has never voted, nor heard from a leader.
-    if hello.membershipState.isMember, hello.clusterID != configuredID, !membershipState.isMember,
-      status.term == 0
-    {
-      join(cluster: hello.clusterID, of: name(of: hello.from))
-      return .refused(reason: "the peer is joining this cluster")
-    }
-    return .refused(
-      reason: """
-        cluster ID mismatch: the peer is in cluster \(String(identity.clusterID, radix: 16)), not \
-        \(String(hello.clusterID, radix: 16)), because one of the two was restored or forced to start a new \
-        cluster. A member with an empty data directory joins the recovered cluster by itself
-        """)
+  var membershipState: Hello.MembershipState {
+    if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
+    let applied = parts.applier.appliedMembership.withLock { $0 }
+    if applied.membership.isVoter(myself) { return .member(since: applied.index) }
+    return identity.isFounder ? .member(since: 0) : .joining
   }
 
-  private func join(cluster id: UInt64, of peer: String) {
-    do {
-      try identity.join(cluster: id)
-    } catch {
-      return parts.onFatal(error)
-    }
-    core = nil
-    parts.ownID.cluster = id
-    logger.notice(
-      "the cluster was recovered under a new ID; joining it with this empty data directory",
-      metadata: ["peer": "\(peer)", "cluster": "\(String(id, radix: 16))", "id": "\(myself)"])
-    restartHandshakes()
+  /// Term 0 proves that this directory has never voted, nor heard from a leader.
+  var isBlank: Bool { !membershipState.isMember && (core?.raft.status ?? status).term == 0 }
+
+  var handshakeRules: HandshakeRules {
+    HandshakeRules(
+      identity: identity, ownState: membershipState, isBlank: isBlank, speaksVersion4: speaksVersion4,
+      configuredClusterID: parts.configuration.clusterID, view: view, guests: peers.guests,
+      membership: appliedMembership, appliedIndex: appliedIndex)
   }
 
-  /// nil if the peer in a handshake is accepted.
-  func verifyIdentity(
-    _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, _ slot: MemberSlot
+  /// Returns nil if the peer is accepted. What that promises is then durable.
+  func perform(
+    _ verdict: HandshakeRules.Verdict, on peer: MemberID, _ state: Hello.MembershipState, incarnation: UInt64,
+    clusterID: UInt64
   ) -> Welcome? {
-    if let refusal = refusalOfStranger(in: slot) { return refusal }
-    let hasInitialID = peer == slot.initialID
-    if membershipState == .bootstrapping {
-      // A newcomer can neither vouch for a founder nor say that there was another before it.
-      guard identity.hasInitialID || self.membershipState.isMember else {
-        return .refused(
-          reason: "the peer has not joined the cluster yet and cannot verify a new member's identity")
-      }
-      // One that came to its own slot later can't know who voted before it: only those who founded the cluster,
-      // and remember it, may say that nobody has.
-      guard hasInitialID, identity.hasInitialID, successor(of: peer, in: slot, since: 0) == nil else {
-        return .refusedIncarnation
-      }
-    }
-    if case .member(let since) = membershipState, let successor = successor(of: peer, in: slot, since: since)
-    {
-      return .refusedReplaced(by: successor)
-    }
     do {
-      guard try knows(peer, membershipState, in: slot, incarnation: incarnation) else {
-        if membershipState != .bootstrapping,
-          refusedIncarnations.updateValue(incarnation, forKey: slot) != incarnation
-        {
-          logger.error(
-            "rejected peer: its data directory is not the one recorded for it",
-            metadata: ["peer": "\(name(of: peer))"])
-        }
-        return .refusedIncarnation
+      switch verdict {
+      case .accept: return nil
+      case .meet:
+        // A directory that is no member yet has no say against one that is.
+        let overrules = state.isMember && !membershipState.isMember
+        let isKnown = try identity.meet(peer, incarnation: incarnation, overrules: overrules) == .known
+        return isKnown || Planted.has(.trustsNewDirectory)
+          ? nil : refuseDirectory(of: peer, state, incarnation)
+      case .acceptSuccessor(let slot):
+        try identity.forget(slot.initialID, incarnation: incarnation)
+        return nil
+      case .acceptGuest(let guest):
+        peers.guests.append(guest)
+        updateLinks()
+        return nil
+      case .claim:
+        proposeHousekeeping(.members(.claim(id: peer.rawValue, incarnation: incarnation)))
+        endTurn()
+        return .redirected(reason: "the member's ID has not been assigned yet", view.known)
+      case .joinCluster:
+        try identity.join(cluster: clusterID)
+        logJoined(through: name(of: peer))
+        restartHandshakes()
+        return .refused(reason: "the peer is joining this cluster")
+      case .stranger: return refuseStranger(peer)
+      case .refuse(.refusedIncarnation):
+        // A directory of a recovered cluster's member learns the cluster's ID from this call.
+        if clusterID != identity.clusterID { peers.link(toSlotOf: peer)?.dial() }
+        return refuseDirectory(of: peer, state, incarnation)
+      case .refuse(let refusal): return refusal
       }
     } catch let error as FileError where error.isOutOfSpace {
       return .refused(reason: "the peer's disk is full: \(error)")
@@ -121,55 +79,128 @@ extension ConsensusLoop {
       parts.onFatal(error)
       return .refused(reason: "the peer is shutting down after a fatal error")
     }
-    return nil
   }
 
-  /// A slot that the membership has nobody for, and never had: the file was edited since the cluster was founded.
-  private func refusalOfStranger(in slot: MemberSlot) -> Welcome? {
-    let membership = parts.applier.appliedMembership.withLock { $0.membership }
-    guard membership != Membership.none, !membership.all.contains(where: slot.holds) else {
-      strangers.remove(slot)
-      return nil
+  private func refuseDirectory(of peer: MemberID, _ state: Hello.MembershipState, _ incarnation: UInt64)
+    -> Welcome
+  {
+    if state != .bootstrapping,
+      admission.refusedIncarnations.updateValue(incarnation, forKey: peer.placeholder) != incarnation
+    {
+      logger.error(
+        "rejected peer: its data directory is not the one recorded for it",
+        metadata: ["peer": "\(name(of: peer))"])
     }
-    if strangers.insert(slot).inserted {
+    return .refusedIncarnation
+  }
+
+  private func refuseStranger(_ peer: MemberID) -> Welcome {
+    if admission.strangers.insert(peer.placeholder).inserted {
       logger.error(
         """
         ignoring a member in cluster.conf that is not part of the initial cluster. Members cannot be \
-        renamed or added by editing the file: restore the original names on all machines
+        renamed or added by editing the file: restore the original names on all machines, or use \
+        `tern member add`
         """,
-        metadata: ["member": "\(name(of: slot.initialID))"])
+        metadata: ["member": "\(name(of: peer))"])
     }
     return .refused(
       reason: "the initial cluster has no member with this name. Restore the member's original name")
   }
 
-  /// Who holds the slot instead of a member that a committed membership had at `since`, if it is known here that a
-  /// later one hasn't.
-  private func successor(of member: MemberID, in slot: MemberSlot, since: LogIndex) -> MemberID? {
-    // The index first: the membership is then at least as new.
-    guard appliedIndex >= since else { return nil }
-    let applied = parts.applier.appliedMembership.withLock { $0.membership }
-    guard !applied.contains(member) else { return nil }
-    return applied.voters.first(where: slot.holds)
-  }
+  // MARK: This directory
 
-  /// Whether the directory is the one that goes by this ID. What is told of a initial ID is durable. One that is no
-  /// member yet has no say against one that is.
-  private func knows(
-    _ id: MemberID, _ membershipState: Hello.MembershipState, in slot: MemberSlot, incarnation: UInt64
-  ) throws -> Bool {
-    if id == slot.initialID {
-      let overrules = membershipState.isMember && !self.membershipState.isMember
-      return try identity.meet(id, incarnation: incarnation, overrules: overrules) == .known
-        || Planted.has(.trustsNewDirectory)
+  /// Starts the core once this member may vote. Until then it neither acknowledges nor votes.
+  func startVotingIfAdmitted() {
+    guard core == nil, !hasStopped else { return }
+    if !identity.isAdmitted {
+      // Only the log can admit a directory under the ID of an added member.
+      guard identity.isFounder || !identity.hasInitialID else { return }
+      let founders = parts.configuration.initialVoters
+      let needed =
+        identity.isFounder
+        ? DataIdentity.admissionsNeeded(members: founders.count, quorum: founders.count / 2 + 1) : 0
+      let count = admission.admittedBy.count { founders.contains($0.initialID) }
+      guard count >= needed else {
+        logger.info(
+          "first start: waiting for peers to record this member's identity before voting",
+          metadata: ["known by": "\(count)", "needed": "\(needed)"])
+        return
+      }
+      do { try identity.admit(initialVoters: founders) } catch { return parts.onFatal(error) }
     }
-    guard id == slot.id(ofDirectory: incarnation) else { return false }
-    try identity.forget(slot.initialID, incarnation: incarnation)
-    return true
+    startCore()
   }
 
-  /// A new directory learns that there was one before it: it must not vote under that one's ID, and asks to be
-  /// taken in under its own.
+  /// Acts on the member table that a peer sent with a refusal. Returns the reason to log, if it was of no help.
+  func follow(_ copy: TableCopy, from peer: String, reason: String) -> String? {
+    let isOwnCluster = copy.clusterID == identity.clusterID
+    guard isBlank else {
+      let table = copy.table
+      let knowsMe =
+        table.wasRemoved(myself.rawValue) || (table.members + table.leaving).contains { $0.holds(myself) }
+      guard isOwnCluster, knowsMe, copy.index > view.index else { return reason }
+      view.learn(copy)
+      viewChanged()
+      return nil
+    }
+    guard !copy.table.isEmpty, isOwnCluster || mayJoin(cluster: copy.clusterID) else { return reason }
+    let table =
+      isOwnCluster && view.index > copy.index && !view.known.table.isEmpty ? view.known.table : copy.table
+    let step = JoinStep(
+      table: table, own: parts.member, id: isOwnCluster ? myself : nil, incarnation: identity.incarnation,
+      isAdmitted: identity.isAdmitted)
+    do {
+      switch step {
+      case .notListed:
+        return """
+          the cluster has no member with the name \(parts.member.name) or the peer URL \(parts.member.peerURL). \
+          Add it with `tern member add`, or restore the member's original name
+          """
+      case .wait: break
+      case .admit: try identity.admit(initialVoters: [])
+      case .takeOwnID: takeOwnID(refusedBy: peer)
+      case .move(let record, let claims):
+        let slot = MemberSlot(initialID: MemberID(record.id))
+        let isConfigured = record.isInitial && slot == parts.configuration.slot(of: parts.member)
+        try identity.move(
+          to: slot, cluster: copy.clusterID, claims: claims, addedName: isConfigured ? nil : parts.member.name
+        )
+        logJoined(through: peer)
+        restartHandshakes()
+      }
+    } catch {
+      parts.onFatal(error)
+    }
+    view.learn(copy)
+    viewChanged()
+    startVotingIfAdmitted()
+    return nil
+  }
+
+  /// A blank directory never returns to the configured cluster ID, where members that a recovery left behind are.
+  /// As in etcd, the token does not matter to a member that joins an existing cluster.
+  private func mayJoin(cluster id: UInt64) -> Bool {
+    let configuration = parts.configuration
+    return id != configuration.clusterID
+      && (ClusterID.haveSameName(id, configuration.clusterID)
+        || (configuration.isOnlyInitial && parts.member.initialClusterState == .existing))
+  }
+
+  private func logJoined(through peer: String) {
+    let wasRecovered =
+      identity.clusterID != parts.ownID.cluster
+      && ClusterID.haveSameName(identity.clusterID, parts.ownID.cluster)
+    logger.notice(
+      wasRecovered
+        ? "the cluster was recovered under a new ID; joining it with this empty data directory"
+        : "joining the cluster with this empty data directory",
+      metadata: [
+        "peer": "\(peer)", "cluster": "\(String(identity.clusterID, radix: 16))", "id": "\(myself)",
+      ])
+  }
+
+  /// A new directory learns that there was one before it, so it must not vote under that one's ID.
   func takeOwnID(refusedBy peer: String) {
     precondition(core == nil, "cannot change the member ID after Raft has started")
     do {
@@ -185,12 +216,16 @@ extension ConsensusLoop {
 
   /// Forgets what was known under the previous member ID.
   private func restartHandshakes() {
+    core = nil
+    parts.ownID.cluster = identity.clusterID
     parts.ownID.value = myself
     parts.applier.appliedMembership.withLock { $0 = (.none, 0) }
     restored.snapshot.membership = .none
-    admittedBy = []
-    for link in links.values { link.drop() }
-    listener?.dropConnections()
+    admission = AdmissionState()
+    view.moved(identity)
+    peers.guests = []
+    peers.dropConnections()
+    updateLinks()
     startVotingIfAdmitted()
   }
 }

@@ -1,3 +1,4 @@
+internal import Auth
 internal import Failpoints
 internal import Keyspace
 internal import Logging
@@ -95,10 +96,11 @@ extension ConsensusLoop {
     appliedIndex < handedToApply && eventLoop.now - appliedAt > LeaseManager.responseTimeout
   }
 
-  /// A command of the leader's own, for which nobody waits: the clock names it again if it is lost.
-  private func proposeOwn(_ command: Command) {
+  /// A command of the leader's own, for which nobody waits: it is proposed again if it is lost, or refused
+  /// because authentication was enabled while it was on its way.
+  func proposeOwn(_ command: Command) {
     do {
-      let bytes = try CommandCodec.encode(command)
+      let bytes = try encode(command, by: .system)
       gathered.append(
         Proposal(
           id: newRequestID(),
@@ -180,7 +182,7 @@ extension ConsensusLoop {
 
   /// Runs `body` on this loop once a round of heartbeats has confirmed that this member still leads: a leader
   /// that has been replaced must not promise a lease more time than its successor will give it.
-  private func confirmed(
+  func confirmed(
     until deadline: NIODeadline, _ body: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
     reads.queued.append(PendingRead(deadline: deadline, eventLoop: eventLoop, completion: body))

@@ -1,7 +1,9 @@
 internal import Configuration
 internal import Logging
+internal import MemberTable
 internal import NIOCore
 internal import Raft
+internal import Reconfiguration
 
 /// A member without a leader can do nothing but wait, and who runs it must hear for what, and what to do.
 extension ConsensusLoop {
@@ -31,19 +33,20 @@ extension ConsensusLoop {
     var silent: [String] = []
     var holders: [String] = []
     var others: [String] = []
-    for member in parts.configuration.members {
-      let slot = parts.configuration.slot(of: member)
-      if slot == identity.slot {
-        if membershipState.isMember { holders.append(member.name) } else { others.append(member.name) }
-      } else if links[slot]?.peer == nil {
-        silent.append(member.name)
-      } else if peerStates[slot]?.isMember == true {
-        holders.append(member.name)
+    let voters = view.directory.records.filter { !$0.isLearner }
+    for member in voters {
+      let (name, link) = (name(of: MemberID(member.id)), peers.link(toSlotOf: MemberID(member.id)))
+      if member.holds(myself) {
+        if membershipState.isMember { holders.append(name) } else { others.append(name) }
+      } else if link?.peer == nil {
+        silent.append(name)
+      } else if link?.peerState?.isMember == true {
+        holders.append(name)
       } else {
-        others.append(member.name)
+        others.append(name)
       }
     }
-    let needed = parts.configuration.quorum
+    let needed = voters.count / 2 + 1
     logger.error(
       advice(canBeEnough: holders.count + silent.count >= needed),
       metadata: [
@@ -54,10 +57,10 @@ extension ConsensusLoop {
 
   /// Two processes that both take themselves for the same member, for longer than one may take to follow the other.
   private func warnOfContestedSlots() {
-    let rivals = links.keys.filter { slot in
-      (listener?.claimants(of: slot, since: eventLoop.now - Self.recently).count ?? 0) > 1
+    let rivals = peers.links.map(\.slot).filter { slot in
+      (peers.listener?.claimants(of: slot, since: eventLoop.now - Self.recently).count ?? 0) > 1
     }
-    for slot in rivals.sorted(by: { $0.initialID < $1.initialID }) where contestedSlots.contains(slot) {
+    for slot in rivals where contestedSlots.contains(slot) {
       logger.error(
         """
         two processes with different data directories claim to be this member. Stop the one that should \
@@ -73,7 +76,13 @@ extension ConsensusLoop {
   }
 
   private func advice(canBeEnough: Bool) -> Logger.Message {
-    if identity.hasInitialID, !identity.isAdmitted {
+    if isBlank, !identity.isFounder, peers.links.allSatisfy({ $0.peer == nil }) {
+      return """
+        waiting to join the cluster. Check that its members are running and can be reached, and that this \
+        member has been added with `tern member add`
+        """
+    }
+    if identity.isFounder, !identity.isAdmitted {
       return """
         cluster bootstrap is waiting for all members. Start the members that are not connected, with \
         empty data directories, or with their existing ones if the cluster was bootstrapped before. If a \

@@ -2,34 +2,59 @@ internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
+internal import MemberTable
+internal import Metrics
 internal import NIOCore
 internal import Raft
+internal import Reconfiguration
 internal import Synchronization
 
 extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   func startPeers() -> EventLoopFuture<Void> {
-    let listener = PeerListener(eventLoop: eventLoop, logger: logger, owner: self)
-    self.listener = listener
+    let listener = PeerListener(
+      eventLoop: eventLoop, logger: logger, owner: self, traffic: parts.traffic,
+      speaksVersion4: speaksVersion4)
+    peers.listener = listener
     snapshotReceiver = SnapshotReceiver(
       folder: parts.snapshotFolder, platform: parts.platform, logger: logger,
       inspect: parts.inspectSnapshot, onFailure: parts.onFatal,
       onReceived: { [weak self] in self?.post(.snapshotReceived($0, from: $1)) })
-    for member in parts.configuration.members where member.name != parts.member.name {
-      let slot = parts.configuration.slot(of: member)
-      links[slot] = PeerLink(
-        slot: slot, target: member.peerTarget,
-        network: parts.platform.network.transport(usingTLS: member.peerURLs[0].usesTLS), eventLoop: eventLoop,
-        logger: logger, owner: self)
+    viewChanged()
+    let listening = parts.member.listenPeerURLs.map {
+      listener.listen(on: $0.address, of: parts.platform.network.transport(usingTLS: $0.usesTLS))
     }
-    publishMembers()
-    return listener.listen(
-      on: parts.member.peer,
-      of: parts.platform.network.transport(usingTLS: parts.member.listenPeerURLs[0].usesTLS)
-    )
-    .map { _ in
-      for link in self.links.values { link.dial() }
-      self.startVotingIfAdmitted()
-      self.warnIfNoLeader()
+    return EventLoopFuture.andAllSucceed(listening, on: eventLoop).map { [self] in
+      peers.isListening = true
+      updateLinks()
+      startVotingIfAdmitted()
+      warnIfNoLeader()
+      scheduleTick()
+      monitor?.start(self)
+    }
+  }
+
+  /// Keeps a link to every member that this one knows of.
+  func updateLinks() {
+    guard !hasStopped else { return }
+    let known = view.directory.reachable.map { MemberID($0.id) }
+    let guests = peers.guests.filter { !known.contains(where: $0.slot.sharesSlot) }
+    let before = peers.links
+    peers.keepLinks(to: (known + guests.map(\.slot)).filter { !identity.slot.holds($0) }.map(MemberSlot.init))
+    {
+      [parts, eventLoop, logger] in
+      PeerLink(
+        slot: $0, traffic: parts.traffic, network: parts.platform.network, eventLoop: eventLoop,
+        logger: logger,
+        owner: self)
+    }
+    for link in peers.links {
+      if let guest = guests.last(where: { $0.slot == link.slot.initialID }),
+        !before.contains(where: { $0 === link })
+      {
+        link.announcedURLs = guest.peerURLs
+      }
+      link.setTargets(view.directory.targets(of: link.slot.initialID, announced: link.announcedURLs))
+      if peers.isListening, link.target == nil { link.dial() }
     }
   }
 
@@ -39,30 +64,27 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       incarnation: identity.incarnation, process: parts.seed, purpose: purpose)
   }
 
-  var membershipState: Hello.MembershipState {
-    if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
-    let applied = parts.applier.appliedMembership.withLock { $0 }
-    if applied.membership.isVoter(myself) { return .member(since: applied.index) }
-    return identity.hasInitialID ? .member(since: 0) : .joining
+  var announcement: Announcement {
+    let record = view.known.table.isEmpty ? nil : view.directory.record(holding: myself)
+    let listed = parts.configuration.isOnlyInitial ? record?.peerURLs : nil
+    var announcement = Announcement(
+      level: identity.isAdmitted ? parts.maxLevel : .v1,
+      slot: record.map { MemberID($0.id) } ?? identity.slot.initialID,
+      peerURLs: listed ?? parts.member.peerURLs.map(\.description),
+      tableIndex: record == nil ? 0 : view.known.index)
+    announcement.hasRunPreviousRelease = view.hasRunPreviousRelease
+    announcement.caughtUp = reconciler.catchUp.caughtUp
+    return announcement
   }
 
-  /// Starts the core once this member may vote. Until then it neither acknowledges nor votes.
-  func startVotingIfAdmitted() {
-    guard core == nil, !hasStopped else { return }
-    if !identity.isAdmitted {
-      let needed =
-        identity.hasInitialID
-        ? DataIdentity.admissionsNeeded(
-          members: parts.configuration.members.count, quorum: parts.configuration.quorum) : 0
-      guard admittedBy.count >= needed else {
-        logger.info(
-          "first start: waiting for peers to record this member's identity before voting",
-          metadata: ["known by": "\(admittedBy.count)", "needed": "\(needed)"])
-        return
-      }
-      let initialVoters = parts.configuration.members.map { parts.configuration.slot(of: $0).initialID }
-      do { try identity.admit(initialVoters: initialVoters) } catch { return parts.onFatal(error) }
-    }
+  func announce() {
+    let announcement = announcement
+    guard announcement != peers.announced else { return }
+    peers.announced = announcement
+    peers.broadcast(.announce(announcement))
+  }
+
+  func startCore() {
     let raft = Raft(configuration: raftConfiguration, restoring: restored, at: now)
     core = Core(raft)
     if raft.membership == Membership.none {
@@ -70,18 +92,17 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
         "waiting for the leader to add this member's new data directory as a learner",
         metadata: ["id": "\(myself)"])
     }
-    for link in links.values { if let peer = link.peer { step(.connectionOpened(peer)) } }
+    for link in peers.links {
+      if let peer = link.peer { step(.connectionOpened(peer)) } else { link.dial() }
+    }
     publishMembers()
+    announce()
     endTurn()
   }
 
   private var raftConfiguration: RaftConfiguration {
     let configuration = parts.configuration
     let limits = configuration.limits
-    var priorities: [MemberID: Int] = [:]
-    for member in configuration.members where member.priority != 0 {
-      priorities[MemberID(configuration.memberID(of: member))] = member.priority
-    }
     return RaftConfiguration(
       id: myself,
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
@@ -91,38 +112,40 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       maxMessageBytes: limits.maxMessageBytes,
       maxUncommittedBytes: limits.maxUncommittedBytes,
       maxEntryBytes: limits.maxRequestBytes + (64 << 10) + CommandEnvelope.headerLength,
-      priorities: priorities,
+      priorities: view.directory.priorities,
       slotMask: ClusterConfiguration.slotMask,
       seed: parts.seed ^ myself.rawValue)
   }
 
   // MARK: What links and the listener report
 
-  func hello(for link: PeerLink) -> Hello { hello(to: link.slot.initialID, .consensus) }
+  func hello(for link: PeerLink) -> Hello {
+    var hello = hello(to: link.slot.initialID, .consensus)
+    if speaksVersion4 { hello.offerVersion4(introducing: link.wasRedirected ? announcement : nil) }
+    return hello
+  }
 
   func isWelcome(
     _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, over link: PeerLink
   ) -> Bool {
-    guard link.slot.holds(peer),
-      verifyIdentity(peer, membershipState, incarnation: incarnation, link.slot) == nil
-    else {
-      return false
-    }
-    peerStates[link.slot] = membershipState
-    return true
+    let verdict = handshakeRules.verdict(
+      onWelcomeFrom: peer, membershipState, incarnation: incarnation, in: link.slot,
+      isVersion4: link.speaksVersion4)
+    return perform(
+      verdict, on: peer, membershipState, incarnation: incarnation, clusterID: identity.clusterID) == nil
   }
 
   func linkOpened(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerLinkOpened)
-    if identity.hasInitialID { admittedBy.insert(link.slot) }
-    refusals[link.slot] = nil
+    if identity.isFounder { admission.admittedBy.insert(link.slot) }
     logger.info("connected to peer", metadata: ["peer": "\(name(of: peer))"])
+    if link.speaksVersion4 { link.send(.announce(announcement)) }
     startVotingIfAdmitted()
     step(.connectionOpened(peer))
     resendForwarded(to: peer)
     retryWaiting()
     publishMembers()
-    scheduleMemberReplacement()
+    reconcile()
     endTurn()
   }
 
@@ -136,49 +159,40 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func linkRefused(_ link: PeerLink, _ refusal: Welcome) {
     let peer = name(of: link.slot.initialID)
+    func log(_ reason: String) {
+      guard exchange(&link.loggedRefusal, with: reason) != reason else { return }
+      logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
+    }
     switch refusal {
     case .refusedIncarnation where identity.hasInitialID && !identity.isAdmitted: takeOwnID(refusedBy: peer)
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
     case .refusedReplaced(let successor):
       parts.onFatal(ReplacedIdentity(name: parts.member.name, id: myself, successor: successor))
-    case .refused(let reason):
-      guard refusals.updateValue(reason, forKey: link.slot) != reason else { return }
-      logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
+    case .refused(let reason): log(reason)
+    case .redirected(let reason, let copy):
+      // The first redirect may only mean that the peer lags, and needs an introduction.
+      if let reason = follow(copy, from: peer, reason: reason), link.wasRedirected { log(reason) }
     case .accepted: break
     }
+    endTurn()
   }
 
   func receivedHello(_ hello: Hello) -> Welcome {
-    guard hello.version == Hello.version else {
-      return .refused(
-        reason:
-          "unsupported peer protocol version \(hello.version); this member uses version \(Hello.version)")
-    }
-    if let refusal = verifyCluster(of: hello) { return refusal }
-    // A snapshot is for one directory only; a consensus connection finds out which one there is.
-    let isForMe = hello.purpose == .snapshot ? hello.to == myself : identity.slot.holds(hello.to)
-    guard isForMe, let slot = linkToSlot(of: hello.from)?.slot else {
-      return .refused(
-        reason: """
-          member \(hello.from) is not in this member's cluster.conf, or dialed this address expecting a \
-          different member
-          """)
-    }
-    if hello.purpose != .inquiry,
-      let refusal = verifyIdentity(hello.from, hello.membershipState, incarnation: hello.incarnation, slot)
-    {
-      return refusal
-    }
-    return .accepted(myself, membershipState, incarnation: identity.incarnation)
+    let refusal = perform(
+      handshakeRules.verdict(on: hello), on: hello.from, hello.membershipState,
+      incarnation: hello.incarnation,
+      clusterID: hello.clusterID)
+    return refusal ?? .accepted(myself, membershipState, incarnation: identity.incarnation)
   }
 
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello) {
     switch hello.purpose {
     case .consensus:
-      if processes.updateValue(hello.process, forKey: hello.from) != hello.process {
+      peers.announcements[hello.from] = nil
+      if peers.processes.updateValue(hello.process, forKey: hello.from) != hello.process {
         lastForwarded[hello.from] = nil
       }
-      let link = linkToSlot(of: hello.from)
+      let link = peers.link(toSlotOf: hello.from)
       // A connection to the directory before this one may be dead and not known to be: nothing is sent over it that
       // could show it.
       if let peer = link?.peer, peer != hello.from { link?.drop() }
@@ -189,6 +203,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func consensusConnectionClosed(from peer: MemberID) {
+    peers.announcements[peer] = nil
     step(.connectionClosed(peer))
     endTurn()
   }
@@ -207,9 +222,28 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     case .leaseQuery(let id, let lease, let renews):
       respondToLeaseQuery(lease, id: id, renews: renews, for: peer)
     case .leaseResponse(let id, let response): receivedLeaseResponse(id, response)
-    case .hello, .welcome, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone, .snapshotAccepted:
+    case .announce(let announcement): received(announcement, from: peer)
+    case .report(let report): monitor?.received(report: report, from: peer)
+    case .ping(let time):
+      if let link = link(to: peer), link.speaksVersion4 { link.send(.pong(time)) }
+    case .pong(let time):
+      if time <= now.nanoseconds {
+        parts.traffic[peer].roundTrips.record(nanoseconds: now.nanoseconds - time)
+      }
+    case .hello, .welcome, .welcomeVersion4, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone,
+      .snapshotAccepted:
       logger.warning("unexpected frame type from peer", metadata: ["peer": "\(name(of: peer))"])
     }
+  }
+
+  private func received(_ announcement: Announcement, from peer: MemberID) {
+    peers.announcements[peer] = announcement
+    if let link = peers.link(toSlotOf: peer), link.announcedURLs != announcement.peerURLs {
+      link.announcedURLs = announcement.peerURLs
+      updateLinks()
+    }
+    publishMembers()
+    reconcile()
   }
 
   func receivedAll() {

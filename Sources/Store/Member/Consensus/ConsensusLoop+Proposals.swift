@@ -1,3 +1,4 @@
+internal import Auth
 internal import Configuration
 internal import Failpoints
 internal import Keyspace
@@ -29,6 +30,28 @@ extension ConsensusLoop {
       return .stopping
     }
     return refusal
+  }
+
+  /// Proposes a command from the loop itself. `completion` runs on the loop.
+  func propose(
+    _ command: Command, by caller: Caller, until deadline: NIODeadline,
+    completion: @escaping @Sendable (Result<CommandOutcome, RequestError>) -> Void
+  ) {
+    let refusal: RequestError?
+    do {
+      refusal = submit(
+        PendingProposal(
+          command: try encode(command, by: caller), deadline: deadline, eventLoop: eventLoop,
+          completion: completion))
+    } catch {
+      refusal = .keyspace(error)
+    }
+    if let refusal { eventLoop.execute { completion(.failure(refusal)) } }
+  }
+
+  /// Without authentication the caller is left out, so that the previous release can decode the command.
+  func encode(_ command: Command, by caller: Caller) throws(KeyspaceError) -> [UInt8] {
+    try CommandCodec.encode(parts.keyspace.isAuthEnabled ? .asUser(caller, command) : command)
   }
 
   /// Every accepted command ends here, from the loop or the apply thread.
@@ -169,6 +192,7 @@ extension ConsensusLoop {
     sweepLeaseQueries(now: now, into: &completions)
     sweepTransfers(now: now, into: &completions)
     completions.dispatch()
+    settleWaiters()
     retryWaiting()
     endTurn()
   }

@@ -5,6 +5,7 @@ internal import Logging
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
+internal import Reconfiguration
 internal import Synchronization
 
 /// The shell round the `Raft` value: it turns what comes from clients, peers, disk and clock into inputs, and
@@ -19,6 +20,8 @@ final class ConsensusLoop: @unchecked Sendable {
     case read(PendingRead)
     case queryLease(PendingLeaseQuery)
     case transfer(PendingTransfer)
+    case proposeAtLevel2(PendingProposal)
+    case changeMembers(PendingMemberChange)
     case durable(PersistTicket)
     case applied(AppliedNews)
     /// It waits for room on the disk, or goes on.
@@ -34,6 +37,10 @@ final class ConsensusLoop: @unchecked Sendable {
   struct Parts {
     var configuration: ClusterConfiguration
     var member: MemberConfiguration
+    var maxLevel: FeatureLevel
+    var dataDirectory: String
+    var keyspace: Keyspace
+    var traffic: PeerTraffic
     var identity: DataIdentity
     /// For other threads.
     var ownID: OwnID
@@ -51,6 +58,7 @@ final class ConsensusLoop: @unchecked Sendable {
     /// Bytes of the log on disk, and the index of the last durable checkpoint.
     var logSize: @Sendable () -> Int
     var checkpointIndex: @Sendable () -> LogIndex
+    var onLeaving: @Sendable () -> Void
     var onFatal: @Sendable (any Error) -> Void
   }
 
@@ -80,22 +88,13 @@ final class ConsensusLoop: @unchecked Sendable {
   var identity: DataIdentity
   /// What the core starts from.
   var restored: RestoredState
-  var admittedBy: Set<MemberSlot> = []
-  /// To whoever holds each slot but this member's own.
-  var links: [MemberSlot: PeerLink] = [:]
-  var listener: PeerListener?
-  /// What each open link's peer was at the handshake.
-  var peerStates: [MemberSlot: Hello.MembershipState] = [:]
-  /// Why a peer refuses this member, so that it is told once.
-  var refusals: [MemberSlot: String] = [:]
-  /// The last directory that was refused in each slot, so that it is told once.
-  var refusedIncarnations: [MemberSlot: UInt64] = [:]
-  /// Slots of cluster.conf that the membership has nobody for, so that it is told once.
-  var strangers: Set<MemberSlot> = []
+  var admission = AdmissionState()
+  var peers = PeerSet()
+  var view: MemberView
+  var reconciler: Reconciler
+  var monitor: (any MemberMonitor)?
   var status: Status
   var leaderChanges: UInt64 = 0
-  /// The entry that brought the members that are published.
-  var publishedMembership: LogIndex = 0
   var handedToApply: LogIndex
   var appliedIndex: LogIndex
   var appliedTerm: Term
@@ -107,10 +106,9 @@ final class ConsensusLoop: @unchecked Sendable {
   var gathered: [Proposal] = []
   var forwarded: [RequestID: (origin: MemberID, id: RequestID)] = [:]
   var lastForwarded: [MemberID: (term: Term, id: RequestID)] = [:]
-  /// The process that each peer last connected from.
-  var processes: [MemberID: UInt64] = [:]
   var reads = ReadRounds()
   var transfers: [PendingTransfer] = []
+  var waiters: [Waiter] = []
   var leases: LeaseManager
   var snapshotReceiver: SnapshotReceiver?
   /// Received and offered to the core, which has not said yet whether it wants it.
@@ -128,12 +126,9 @@ final class ConsensusLoop: @unchecked Sendable {
   var noLeaderTimer: Scheduled<Void>?
   /// Slots that more than one process claimed when that was last looked at.
   var contestedSlots: Set<MemberSlot> = []
-  /// Set while this member leads and a slot is to change hands (`advanceMemberReplacement`).
-  var memberReplacement: Scheduled<Void>?
-  /// Of each learner that is to become a voter, while this member leads.
-  var rounds: [MemberID: CatchUpRound] = [:]
 
-  init(_ parts: Parts) {
+  init(_ parts: Parts, monitor: any MemberMonitor) {
+    self.monitor = monitor
     eventLoop = parts.platform.eventLoop
     self.parts = parts
     logger = parts.logger
@@ -143,6 +138,12 @@ final class ConsensusLoop: @unchecked Sendable {
     handedToApply = parts.restored.applied
     appliedIndex = parts.restored.applied
     appliedTerm = 0
+    let cached = TableCopy.read(in: parts.dataDirectory)
+    reconciler = Reconciler(cached: cached)
+    view = MemberView(
+      configuration: parts.configuration, own: parts.member, identity: parts.identity,
+      system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
+      hasDowngradeMarker: DowngradeMarker.exists(in: parts.snapshotFolder))
     appliedAt = eventLoop.now
     nextRequestID = parts.seed
     leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
@@ -193,6 +194,8 @@ final class ConsensusLoop: @unchecked Sendable {
     case .read(let read): reads.queued.append(read)
     case .queryLease(let query): ask(query)
     case .transfer(let transfer): start(transfer)
+    case .proposeAtLevel2(let proposal): proposeAtLevel2(proposal)
+    case .changeMembers(let request): start(request)
     case .durable(let ticket): step(.persisted(ticket))
     case .applied(let batch): applied(batch)
     case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
@@ -213,8 +216,8 @@ final class ConsensusLoop: @unchecked Sendable {
   /// Ends timers and connections; what still waits, in the inbox too, is told so.
   func stop() {
     let unseen = close()
-    for link in links.values { link.stop() }
-    listener?.stop()
+    peers.stop()
+    settleWaiters()
     parts.snapshots.stop()
     snapshotReceiver?.stop()
     var completions = CompletionBatch()
@@ -224,6 +227,8 @@ final class ConsensusLoop: @unchecked Sendable {
       case .read(let read): reads.queued.append(read)
       case .queryLease(let query): leases.waiting.append(query)
       case .transfer(let transfer): transfers.append(transfer)
+      case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
+      case .changeMembers(let request): request.complete(.failure(.stopping))
       default: break
       }
     }
@@ -247,10 +252,8 @@ final class ConsensusLoop: @unchecked Sendable {
   /// Ends without telling anybody: what a crash would leave undone stays undone.
   func abandon() {
     _ = close()
-    for link in links.values { link.abandon() }
-    links = [:]
-    listener?.abandon()
-    listener = nil
+    peers.abandon()
+    waiters = []
     snapshotReceiver = nil
     waitingProposals = []
     reads = ReadRounds()
@@ -269,7 +272,10 @@ final class ConsensusLoop: @unchecked Sendable {
     hasStopped = true
     timer?.cancel()
     sweeper?.cancel()
-    memberReplacement?.cancel()
+    reconciler.planTimer?.cancel()
+    reconciler.tickTimer?.cancel()
+    monitor?.stop()
+    monitor = nil
     noLeaderTimer?.cancel()
     core = nil
     return unseen
@@ -294,7 +300,7 @@ final class ConsensusLoop: @unchecked Sendable {
       stepGathered()
       startReadRound()
     }
-    for link in links.values { link.flush() }
+    peers.flush()
     schedule()
     let pendingCount = parts.pending.count + waitingProposals.count
     scheduleSweep(pendingCount)
@@ -328,7 +334,7 @@ final class ConsensusLoop: @unchecked Sendable {
   /// A member that nobody waits for is left alone.
   private func scheduleSweep(_ pendingCount: Int) {
     guard sweeper == nil, !hasStopped,
-      pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty
+      pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty || !waiters.isEmpty
     else { return }
     sweeper = eventLoop.scheduleTask(in: .milliseconds(20)) {
       self.sweeper = nil
@@ -347,29 +353,6 @@ final class ConsensusLoop: @unchecked Sendable {
       published.proposalsPending = pendingCount
       published.proposalsFailed = failedProposals
     }
-  }
-
-  /// The members of the last membership that is known to be committed, or of the founding while none is known; in
-  /// the configuration's order. Who sees a new directory as a voter here may count on it: so one that is to become
-  /// a voter is a learner until the joint membership is left.
-  func publishMembers() {
-    let applied = parts.applier.appliedMembership.withLock { $0 }
-    publishedMembership = applied.index
-    let membership = applied.membership
-    let voters = membership.isJoint ? membership.outgoing : membership.voters
-    let members = parts.configuration.members.flatMap { member in
-      let slot = parts.configuration.slot(of: member)
-      var holders = membership.all.filter { slot.holds($0) && $0 != MemberSlot.placeholder(for: $0) }
-      if holders.isEmpty, slot == identity.slot { holders = [myself] }
-      if holders.isEmpty, membership == .none { holders = [slot.initialID] }
-      return holders.map { id in
-        MemberStatus.Peer(
-          id: id, name: member.name, peerURL: member.peerURL, clientURL: member.clientURL,
-          isLearner: membership.contains(id) && !voters.contains(id),
-          isConnected: id == myself || link(to: id) != nil)
-      }
-    }
-    published.withLock { $0.members = members }
   }
 
   // MARK: Outputs
@@ -394,7 +377,7 @@ final class ConsensusLoop: @unchecked Sendable {
       }
     case .sendSnapshot(let peer): sendSnapshot(to: peer)
     case .installSnapshot(let descriptor): install(descriptor)
-    case .membershipChanged: scheduleMemberReplacement()
+    case .membershipChanged: break
     case .lostEntries(let last, let promised):
       parts.onFatal(LostEntries(last: last, promised: promised))
     case .membershipRefused(_, let refusal):
@@ -435,10 +418,9 @@ final class ConsensusLoop: @unchecked Sendable {
     }
     if old.role == .leader && new.role != .leader {
       leases.demote()
-      rounds = [:]
+      reconciler.catchUp = CatchUp()
     }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
-    if new.role == .leader { scheduleMemberReplacement() }
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }
     settleTransfers()
     if let leader = new.leader {
@@ -446,6 +428,7 @@ final class ConsensusLoop: @unchecked Sendable {
       if Planted.has(.proposesAgainTooSoon) { retryVoid(before: new.term) }
       if leader != old.leader, new.term == old.term { resendForwarded(to: leader) }
       retryWaiting()
+      if leader != old.leader { reconcile() }
     }
   }
 
@@ -453,23 +436,9 @@ final class ConsensusLoop: @unchecked Sendable {
 
   var myself: MemberID { identity.memberID }
 
-  func name(of id: MemberID) -> String {
-    member(id)?.name ?? "\(id)"
-  }
+  var speaksVersion4: Bool { parts.maxLevel > .v1 }
 
-  func member(_ id: MemberID) -> MemberConfiguration? {
-    parts.configuration.member(holding: id.rawValue)
-  }
+  func name(of id: MemberID) -> String { view.directory.name(of: id) }
 
-  /// nil unless just this member is at the open link's other end: what is for another holder of its slot is not
-  /// for it.
-  func link(to id: MemberID) -> PeerLink? {
-    guard let link = linkToSlot(of: id), link.peer == id else { return nil }
-    return link
-  }
-
-  /// Whoever holds the slot.
-  func linkToSlot(of id: MemberID) -> PeerLink? {
-    links.values.first { $0.slot.holds(id) }
-  }
+  func link(to id: MemberID) -> PeerLink? { peers.link(to: id) }
 }

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Failpoints
 package import Raft
+internal import Reconfiguration
 
 /// Whose data a directory holds, and which directories this member knows its peers by.
 ///
@@ -15,12 +16,14 @@ package import Raft
 /// has ever voted. It needs no admission: it starts without a membership, and so it is heard for nothing until
 /// the log itself has made it a learner, and then a voter in its predecessor's place.
 ///
+/// The ID of a member that was added later is given to one directory by the log instead (`JoinStep`).
+///
 /// Invariants: `memberID` is the slot's initial ID or the one that follows from `incarnation`, and never changes
 /// once the directory has heard from a leader or may vote; `knownPeers` has initial IDs only.
 package struct DataIdentity: Sendable {
   /// See `ClusterID`.
   package private(set) var clusterID: UInt64
-  package let slot: MemberSlot
+  package private(set) var slot: MemberSlot
   package private(set) var memberID: MemberID
   package private(set) var incarnation: UInt64
   package private(set) var isAdmitted: Bool
@@ -28,6 +31,9 @@ package struct DataIdentity: Sendable {
   /// The voters that the cluster is founded with, whatever cluster.conf says later. nil: it came later, or has not
   /// been admitted yet.
   package private(set) var initialVoters: [MemberID]?
+  /// The member's name, if its slot does not follow from that. Only such an identity has format 3, which the
+  /// previous release refuses.
+  package private(set) var addedName: String?
   private let path: String
 
   /// Reads the identity of the directory, or makes one there with `incarnation`, for the slot's initial ID.
@@ -53,12 +59,14 @@ package struct DataIdentity: Sendable {
 
   /// Makes one for restored data. It is admitted at once, because nobody has voted in the new cluster.
   static func createRestored(
-    directory: String, clusterID: UInt64, slot: MemberSlot, incarnation: UInt64, initialVoters: [MemberID]
+    directory: String, clusterID: UInt64, slot: MemberSlot, incarnation: UInt64, initialVoters: [MemberID],
+    knownPeers: [MemberID: UInt64]
   ) throws {
     var identity = DataIdentity(
       clusterID: clusterID, slot: slot, memberID: slot.initialID, incarnation: incarnation, isAdmitted: true,
       path: path(in: directory))
     identity.initialVoters = initialVoters.sorted()
+    identity.knownPeers = knownPeers
     try identity.save()
   }
 
@@ -66,6 +74,7 @@ package struct DataIdentity: Sendable {
   package static func replace(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws {
+    try SmallFile.makeFolder(directory)
     let slot = MemberSlot(initialID: memberID)
     try DataIdentity(
       clusterID: clusterID, slot: slot, memberID: slot.id(ofDirectory: incarnation), incarnation: incarnation,
@@ -73,25 +82,39 @@ package struct DataIdentity: Sendable {
     ).save()
   }
 
-  /// nil where there is none.
-  static func read(directory: String, clusterID: UInt64, slot: MemberSlot) throws -> DataIdentity? {
+  /// Returns nil if there is none. Unless the directory `isTrusted`, it must be that of the member with this slot
+  /// or `name`, in a cluster with the name that `clusterID` stands for.
+  static func read(
+    directory: String, clusterID: UInt64, slot: MemberSlot, name: String? = nil, isTrusted: Bool = false
+  ) throws -> DataIdentity? {
     let path = path(in: directory)
     guard let body = try SmallFile.read(path) else { return nil }
     // The process may have died between renaming the file and making that durable.
     try SmallFile.syncFolder(of: path)
-    let identity = try DataIdentity(decoding: body, slot: slot, path: path)
-    let own = [slot.initialID, slot.id(ofDirectory: identity.incarnation)]
-    guard ClusterID.haveSameName(identity.clusterID, clusterID), own.contains(identity.memberID) else {
+    var identity = try DataIdentity(decoding: body, slot: slot, path: path)
+    if isTrusted, !identity.fitsSlot {
+      // Only a directory under the initial ID needs to know the lower bits of that ID.
+      identity.slot = MemberSlot(initialID: identity.memberID.placeholder)
+      if !identity.fitsSlot { identity.slot = MemberSlot(initialID: identity.memberID) }
+    }
+    let isExpected =
+      ClusterID.haveSameName(identity.clusterID, clusterID) && identity.addedName ?? name == name
+    guard identity.fitsSlot, isExpected || isTrusted else {
       throw ForeignData(
         directory: directory, found: identity, clusterID: clusterID, memberID: slot.initialID)
     }
     return identity
   }
 
+  private var fitsSlot: Bool { hasInitialID || memberID == slot.id(ofDirectory: incarnation) }
+
   private static func path(in directory: String) -> String { directory + "/identity" }
 
   /// Whether it goes by the ID that the cluster is founded with.
   package var hasInitialID: Bool { memberID == slot.initialID }
+
+  /// Whether it is one of the directories that bootstrap the cluster, and vouch for each other.
+  package var isFounder: Bool { hasInitialID && addedName == nil }
 
   /// Of n members with quorums of q, each quorum holds q-1 others of the n-1; n-q+1 of those meet every one.
   package static func admissionsNeeded(members: Int, quorum: Int) -> Int {
@@ -119,6 +142,21 @@ package struct DataIdentity: Sendable {
     }
   }
 
+  /// Moves a directory without data to the slot that the member table has for it. If it `claims` the slot's
+  /// initial ID, it must not be admitted before the log has given that ID to its new incarnation.
+  mutating func move(to slot: MemberSlot, cluster: UInt64, claims: Bool, addedName: String?) throws {
+    precondition(!claims || addedName != nil, "only the ID of an added member can be claimed")
+    try change {
+      $0.clusterID = cluster
+      $0.slot = slot
+      $0.addedName = addedName
+      $0.incarnation &+= 1
+      $0.memberID = claims ? slot.initialID : slot.id(ofDirectory: $0.incarnation)
+      $0.isAdmitted = false
+      $0.knownPeers = [:]
+    }
+  }
+
   /// Moves a directory with its data to a new cluster, in which it has met nobody.
   mutating func startCluster(_ id: UInt64) throws {
     try change {
@@ -127,12 +165,12 @@ package struct DataIdentity: Sendable {
     }
   }
 
-  /// `initialVoters` are kept if it goes by the initial ID.
+  /// `initialVoters` are kept if it is a founder.
   package mutating func admit(initialVoters: [MemberID]) throws {
     guard !isAdmitted else { return }
     try change {
       $0.isAdmitted = true
-      if $0.hasInitialID { $0.initialVoters = initialVoters.sorted() }
+      if $0.isFounder { $0.initialVoters = initialVoters.sorted() }
     }
     Failpoints.reach(.identityAdmitted)
   }
@@ -186,7 +224,7 @@ package struct DataIdentity: Sendable {
     self.slot = slot
     var reader = ByteReader(body)
     let version = try reader.fixed(UInt32.self)
-    guard version == 2 else { throw UnknownIdentity(path: path, version: version) }
+    guard version == 2 || version == 3 else { throw UnknownIdentity(path: path, version: version) }
     clusterID = try reader.fixed()
     memberID = MemberID(try reader.fixed())
     incarnation = try reader.fixed()
@@ -199,13 +237,17 @@ package struct DataIdentity: Sendable {
     let count = try reader.count(limit: 1024)
     let initialVoters = try (0..<count).map { _ in MemberID(try reader.fixed()) }
     self.initialVoters = initialVoters.isEmpty ? nil : initialVoters
+    if version == 3 {
+      self.slot = MemberSlot(initialID: MemberID(try reader.fixed()))
+      addedName = String(decoding: try reader.prefixed(), as: UTF8.self)
+    }
     try reader.finish()
     self.path = path
   }
 
   private func save() throws {
     var writer = ByteWriter()
-    writer.fixed(UInt32(2))
+    writer.fixed(UInt32(addedName == nil ? 2 : 3))
     writer.fixed(clusterID)
     writer.fixed(memberID.rawValue)
     writer.fixed(incarnation)
@@ -217,6 +259,10 @@ package struct DataIdentity: Sendable {
     }
     writer.varint(UInt64(initialVoters?.count ?? 0))
     for founder in initialVoters ?? [] { writer.fixed(founder.rawValue) }
+    if let addedName {
+      writer.fixed(slot.initialID.rawValue)
+      writer.prefixed(addedName.utf8)
+    }
     try FileError.reach(.identityBeforeReplace, "create", path)
     try SmallFile.replace(path, with: writer.bytes)
     Failpoints.reach(.identityReplaced)

@@ -21,12 +21,6 @@ package struct MemberSlot: Hashable, Sendable {
     ClusterConfiguration.isSameSlot(id.rawValue, initialID.rawValue)
   }
 
-  /// Returns the learner that keeps the slot of `member` in the membership while no directory holds it. A
-  /// forced new cluster starts with one in every slot but the survivor's.
-  static func placeholder(for member: MemberID) -> MemberID {
-    MemberID(member.rawValue & ClusterConfiguration.slotMask)
-  }
-
   /// The ID of a directory that comes later; never `initialID`.
   package func id(ofDirectory incarnation: UInt64) -> MemberID {
     let mask = ClusterConfiguration.slotMask
@@ -40,4 +34,7 @@ extension ClusterConfiguration {
   func slot(of member: MemberConfiguration) -> MemberSlot {
     MemberSlot(initialID: MemberID(memberID(of: member)))
   }
+
+  /// The IDs with which this configuration bootstraps a cluster.
+  var initialVoters: [MemberID] { founders.map { slot(of: $0).initialID } }
 }

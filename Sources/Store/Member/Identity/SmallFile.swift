@@ -113,7 +113,7 @@ enum SmallFile {
     try write(contents, to: target)
   }
 
-  /// Leaves what cannot be removed.
+  /// Leaves what cannot be removed, and the `DowngradeMarker`.
   static func removeFiles(in folder: String) {
     guard let entries = opendir(folder) else { return }
     defer { closedir(entries) }
@@ -121,7 +121,7 @@ enum SmallFile {
       let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
         String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
       }
-      if name != "." && name != ".." { unlink(folder + "/" + name) }
+      if name != "." && name != ".." && name != DowngradeMarker.name { unlink(folder + "/" + name) }
     }
   }
 

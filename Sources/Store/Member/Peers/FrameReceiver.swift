@@ -1,3 +1,4 @@
+internal import Metrics
 package import NIOCore
 
 /// Turns a connection's bytes into frames and calls back; used at both ends.
@@ -9,6 +10,8 @@ package final class FrameReceiver: PeerReceiver {
   /// To be closed when its bytes are no frames.
   /// Held until it has closed.
   package var connection: (any PeerConnection)?
+  /// Set once the peer is known.
+  var counters: PeerTraffic.Counters?
   private var failure: PeerFrameError?
   private var decoder = FrameDecoder()
 
@@ -23,6 +26,7 @@ package final class FrameReceiver: PeerReceiver {
   package func received(_ bytes: ByteBuffer) {
     var bytes = bytes
     guard failure == nil else { return }
+    counters?.receivedBytes.add(UInt64(bytes.readableBytes))
     decoder.append(&bytes)
     do throws(PeerFrameError) {
       while let frame = try decoder.next() { onFrame?(frame) }

@@ -25,74 +25,20 @@ package enum PeerFrame: Hashable, Sendable {
   /// The receiver has verified the whole snapshot and handed it on.
   case snapshotAccepted
 
+  // These belong to protocol 4, and go only to peers that have said that they understand it.
+  case welcomeVersion4(Welcome)
+  case announce(Announcement)
+  /// For the peer's `MemberMonitor`.
+  case report([UInt8])
+  /// The sender's clock, which a `pong` returns.
+  case ping(UInt64)
+  case pong(UInt64)
+
   package enum LeaseResponse: Hashable, Sendable {
     case time(remaining: Int64, granted: Int64)
     case notFound
     case notLeader
   }
-}
-
-/// The first frame of a connection, from who dials.
-package struct Hello: Hashable, Sendable {
-  package enum Purpose: UInt8, Sendable {
-    case consensus = 0
-    case snapshot = 1
-    /// Only to hear who answers, from one that does not take part: nothing it says of itself counts.
-    case inquiry = 2
-  }
-
-  package static let version: UInt32 = 3
-
-  /// What a member is to its cluster, as far as it knows.
-  package enum MembershipState: Hashable, Sendable {
-    /// Its directory is new and goes by the slot's initial ID: it asks to be written down.
-    case bootstrapping
-    /// Its directory goes by an ID of its own, and is no voter yet.
-    case joining
-    /// A committed membership had it as a voter: that of the entry at this index, or (0) the one of the founding.
-    case member(since: LogIndex)
-
-    /// Whether it has the cluster's data, or its part in founding it.
-    package var isMember: Bool {
-      if case .member = self { true } else { false }
-    }
-  }
-
-  package var version: UInt32 = Hello.version
-  package var clusterID: UInt64
-  package var from: MemberID
-  /// The slot's initial ID where the dialer doesn't know which directory it will meet.
-  package var to: MemberID
-  package var membershipState: MembershipState
-  /// Drawn when the data directory is made: another one under the same ID has lost its vote.
-  package var incarnation: UInt64
-  /// Names the dialing process: a new one's request IDs start anew.
-  package var process: UInt64
-  package var purpose: Purpose
-
-  package init(
-    clusterID: UInt64, from: MemberID, to: MemberID, membershipState: MembershipState, incarnation: UInt64,
-    process: UInt64,
-    purpose: Purpose
-  ) {
-    self.clusterID = clusterID
-    self.from = from
-    self.to = to
-    self.membershipState = membershipState
-    self.incarnation = incarnation
-    self.process = process
-    self.purpose = purpose
-  }
-}
-
-package enum Welcome: Hashable, Sendable {
-  /// By this member, which has this standing, and its directory's incarnation.
-  case accepted(MemberID, Hello.MembershipState, incarnation: UInt64)
-  /// The dialing member's data directory is not the one that its slot was founded with.
-  case refusedIncarnation
-  /// Another data directory has taken the dialing one's place for good.
-  case refusedReplaced(by: MemberID)
-  case refused(reason: String)
 }
 
 package struct SnapshotOffer: Hashable, Sendable {
@@ -153,15 +99,7 @@ extension PeerFrame {
     switch self {
     case .hello(let hello):
       writer.fixed(UInt8(1))
-      writer.fixed(UInt32(0x4E52_4554))
-      writer.fixed(hello.version)
-      writer.fixed(hello.clusterID)
-      writer.fixed(hello.from.rawValue)
-      writer.fixed(hello.to.rawValue)
-      hello.membershipState.encode(into: &writer)
-      writer.fixed(hello.incarnation)
-      writer.fixed(hello.process)
-      writer.fixed(hello.purpose.rawValue)
+      hello.encode(into: &writer)
     case .welcome(let welcome):
       writer.fixed(UInt8(2))
       welcome.encode(into: &writer)
@@ -198,6 +136,21 @@ extension PeerFrame {
       writer.raw(bytes)
     case .snapshotDone: writer.fixed(UInt8(11))
     case .snapshotAccepted: writer.fixed(UInt8(12))
+    case .welcomeVersion4(let welcome):
+      writer.fixed(UInt8(13))
+      welcome.encode(into: &writer)
+    case .announce(let announcement):
+      writer.fixed(UInt8(14))
+      announcement.encode(into: &writer)
+    case .report(let bytes):
+      writer.fixed(UInt8(15))
+      writer.raw(bytes)
+    case .ping(let time):
+      writer.fixed(UInt8(16))
+      writer.fixed(time)
+    case .pong(let time):
+      writer.fixed(UInt8(17))
+      writer.fixed(time)
     }
   }
 
@@ -233,82 +186,15 @@ extension PeerFrame {
     case 10: frame = .snapshotChunk(offset: try reader.fixed(), bytes: reader.rest())
     case 11: frame = .snapshotDone
     case 12: frame = .snapshotAccepted
+    case 13: frame = .welcomeVersion4(try Welcome(from: &reader))
+    case 14: frame = .announce(try Announcement(from: &reader))
+    case 15: frame = .report(reader.rest())
+    case 16: frame = .ping(try reader.fixed())
+    case 17: frame = .pong(try reader.fixed())
     default: throw .invalid("type")
     }
     try reader.finish()
     return frame
-  }
-}
-
-extension Hello {
-  fileprivate init(from reader: inout ByteReader) throws(ByteReaderError) {
-    guard try reader.fixed(UInt32.self) == 0x4E52_4554 else { throw .invalid("not a Tern peer handshake") }
-    let version: UInt32 = try reader.fixed()
-    // Of another version nothing else is understood; it is refused for that, and told so.
-    let isOurs = version == Hello.version
-    clusterID = isOurs ? try reader.fixed() : 0
-    from = MemberID(isOurs ? try reader.fixed() : 0)
-    to = MemberID(isOurs ? try reader.fixed() : 0)
-    membershipState = isOurs ? try MembershipState(from: &reader) : .joining
-    incarnation = isOurs ? try reader.fixed() : 0
-    process = isOurs ? try reader.fixed() : 0
-    guard let purpose = Purpose(rawValue: isOurs ? try reader.fixed() : 0) else { throw .invalid("purpose") }
-    self.purpose = purpose
-    self.version = version
-    if !isOurs { _ = reader.rest() }
-  }
-}
-
-extension Hello.MembershipState {
-  fileprivate func encode(into writer: inout ByteWriter) {
-    switch self {
-    case .bootstrapping: writer.fixed(UInt8(0))
-    case .joining: writer.fixed(UInt8(1))
-    case .member(let since):
-      writer.fixed(UInt8(2))
-      writer.fixed(since)
-    }
-  }
-
-  fileprivate init(from reader: inout ByteReader) throws(ByteReaderError) {
-    switch try reader.fixed(UInt8.self) {
-    case 0: self = .bootstrapping
-    case 1: self = .joining
-    case 2: self = .member(since: try reader.fixed())
-    default: throw .invalid("membership state")
-    }
-  }
-}
-
-extension Welcome {
-  fileprivate func encode(into writer: inout ByteWriter) {
-    switch self {
-    case .accepted(let member, let membershipState, let incarnation):
-      writer.fixed(UInt8(0))
-      writer.fixed(member.rawValue)
-      membershipState.encode(into: &writer)
-      writer.fixed(incarnation)
-    case .refusedIncarnation: writer.fixed(UInt8(1))
-    case .refused(let reason):
-      writer.fixed(UInt8(2))
-      writer.prefixed(Array(reason.utf8))
-    case .refusedReplaced(let successor):
-      writer.fixed(UInt8(3))
-      writer.fixed(successor.rawValue)
-    }
-  }
-
-  fileprivate init(from reader: inout ByteReader) throws(ByteReaderError) {
-    switch try reader.fixed(UInt8.self) {
-    case 0:
-      self = .accepted(
-        MemberID(try reader.fixed()), try Hello.MembershipState(from: &reader),
-        incarnation: try reader.fixed())
-    case 1: self = .refusedIncarnation
-    case 2: self = .refused(reason: String(decoding: try reader.prefixed(), as: UTF8.self))
-    case 3: self = .refusedReplaced(by: MemberID(try reader.fixed()))
-    default: throw .invalid("welcome")
-    }
   }
 }
 

@@ -1,6 +1,7 @@
 internal import Configuration
 internal import Failpoints
 internal import Logging
+internal import Metrics
 internal import NIOCore
 internal import Raft
 
@@ -18,7 +19,22 @@ final class PeerLink {
   }
 
   let slot: MemberSlot
-  private let target: Address
+  /// The peer's state at the last handshake.
+  private(set) var peerState: Hello.MembershipState?
+  /// Whether the peer of the last handshake understands protocol 4.
+  private(set) var speaksVersion4 = false
+  /// Whether the last response was a redirect, so that the next hello is to introduce this member.
+  private(set) var wasRedirected = false
+  /// The last refusal that was logged, so that each is logged once.
+  var loggedRefusal: String?
+  /// Where the peer last said that it can be reached.
+  var announcedURLs: [String] = []
+  /// The URL of the present or last connection.
+  private(set) var target: MemberURL?
+  private var targets: [MemberURL] = []
+  private var nextTarget = 0
+  private let traffic: PeerTraffic
+  private var counters: PeerTraffic.Counters
   private let network: any PeerNetwork
   private let eventLoop: any EventLoop
   private let logger: Logger
@@ -33,11 +49,13 @@ final class PeerLink {
   private static let handshakeTimeout = TimeAmount.seconds(2)
 
   init(
-    slot: MemberSlot, target: Address, network: any PeerNetwork, eventLoop: any EventLoop, logger: Logger,
+    slot: MemberSlot, traffic: PeerTraffic, network: any PeerNetwork, eventLoop: any EventLoop,
+    logger: Logger,
     owner: any PeerLinkOwner
   ) {
     self.slot = slot
-    self.target = target
+    self.traffic = traffic
+    counters = traffic[slot.initialID]
     self.network = network
     self.eventLoop = eventLoop
     self.logger = logger
@@ -50,16 +68,27 @@ final class PeerLink {
     return nil
   }
 
+  /// Sets the URLs to try in turn, and ends a connection to any other.
+  func setTargets(_ urls: [MemberURL]) {
+    guard urls != targets else { return }
+    targets = urls
+    nextTarget = 0
+    if let target, !urls.contains(target) { drop() }
+  }
+
   /// Dials at once unless a connection stands or is on its way.
   func dial() {
     eventLoop.preconditionInEventLoop()
-    guard case .idle = state else { return }
+    guard case .idle = state, !targets.isEmpty else { return }
+    let target = targets[nextTarget]
+    self.target = target
     state = .dialing
     Failpoints.reach(.peerDialling)
     let receiver = FrameReceiver()
     receiver.onFrame = { [self] in received($0) }
     receiver.onClose = { [self] _ in closed() }
-    network.dial(target, on: eventLoop, receiver: receiver) { [self] result in
+    let network = network.transport(usingTLS: target.usesTLS)
+    network.dial(target.address, on: eventLoop, receiver: receiver) { [self] result in
       if case .success(let connection) = result { receiver.connection = connection }
       dialed(result)
     }
@@ -83,6 +112,7 @@ final class PeerLink {
       return
     }
     let count = bytes.readableBytes
+    counters.sentBytes.add(UInt64(count))
     connection.write(bytes) { [self] in inFlight -= count }
   }
 
@@ -131,26 +161,39 @@ final class PeerLink {
 
   private func received(_ frame: PeerFrame) {
     switch (state, frame) {
-    case (.handshake(let connection, let name), .welcome) where name != owner?.hello(for: self).from:
-      // It was for whom this member took itself for when it greeted.
-      connection.close()
-    case (.handshake(let connection, _), .welcome(.accepted(let peer, let membershipState, let incarnation))):
-      guard let owner, owner.isWelcome(peer, membershipState, incarnation: incarnation, over: self) else {
-        return connection.close()
-      }
-      failures = 0
-      inFlight = 0
-      outgoing.clear()
-      state = .open(connection, peer: peer)
-      owner.linkOpened(self, to: peer)
-    case (.handshake(let connection, _), .welcome(let refusal)):
-      owner?.linkRefused(self, refusal)
-      connection.close()
+    case (.handshake(let connection, let name), .welcome(let welcome)):
+      speaksVersion4 = false
+      received(welcome, on: connection, as: name)
+    case (.handshake(let connection, let name), .welcomeVersion4(let welcome)):
+      speaksVersion4 = true
+      received(welcome, on: connection, as: name)
     case (.open(let connection, _), _), (.handshake(let connection, _), _):
       logger.warning("unexpected response from peer", metadata: ["peer": "\(name)"])
       connection.close()
     case (.idle, _), (.dialing, _), (.stopped, _): break
     }
+  }
+
+  /// A response is void if this member has changed its ID since it sent the hello as `name`.
+  private func received(_ welcome: Welcome, on connection: any PeerConnection, as name: MemberID) {
+    guard let owner, name == owner.hello(for: self).from else { return connection.close() }
+    guard case .accepted(let peer, let membershipState, let incarnation) = welcome else {
+      owner.linkRefused(self, welcome)
+      if case .redirected = welcome { wasRedirected = true } else { wasRedirected = false }
+      return connection.close()
+    }
+    wasRedirected = false
+    guard owner.isWelcome(peer, membershipState, incarnation: incarnation, over: self) else {
+      return connection.close()
+    }
+    failures = 0
+    inFlight = 0
+    outgoing.clear()
+    peerState = membershipState
+    loggedRefusal = nil
+    counters = traffic[peer]
+    state = .open(connection, peer: peer)
+    owner.linkOpened(self, to: peer)
   }
 
   private func closed() {
@@ -165,6 +208,11 @@ final class PeerLink {
 
   /// 5 ms at first, doubling to 200 ms: a peer that returns dials us too, and that makes us dial at once.
   private func redial() {
+    // A URL that has just worked is tried again first.
+    if peer == nil, target == targets.dropFirst(nextTarget).first, !targets.isEmpty {
+      nextTarget = (nextTarget + 1) % targets.count
+    }
+    counters.sendFailures.add()
     state = .idle
     failures = min(failures + 1, 7)
     let delay = min(Int64(5) << Int64(failures - 1), 200)

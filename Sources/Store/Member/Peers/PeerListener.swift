@@ -41,12 +41,19 @@ final class PeerListener {
   private let logger: Logger
   /// Strong as in `PeerLink`; `stop` and `abandon` let go.
   private var owner: (any PeerListenerOwner)?
-  private var acceptor: (any PeerAcceptor)?
+  private let traffic: PeerTraffic?
+  private let speaksVersion4: Bool
+  private var acceptors: [any PeerAcceptor] = []
   private var connections: [ObjectIdentifier: Connection] = [:]
   /// The last consensus connection of each peer.
   private var newest: [MemberID: Connection] = [:]
 
-  init(eventLoop: any EventLoop, logger: Logger, owner: any PeerListenerOwner) {
+  init(
+    eventLoop: any EventLoop, logger: Logger, owner: any PeerListenerOwner, traffic: PeerTraffic? = nil,
+    speaksVersion4: Bool = true
+  ) {
+    self.traffic = traffic
+    self.speaksVersion4 = speaksVersion4
     self.eventLoop = eventLoop
     self.logger = logger
     self.owner = owner
@@ -55,7 +62,7 @@ final class PeerListener {
   func listen(on address: Address, of network: any PeerNetwork) -> EventLoopFuture<Void> {
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     return network.listen(address, on: eventLoop) { bound.value.accepted($0) }
-      .map { bound.value.acceptor = $0 }
+      .map { bound.value.acceptors.append($0) }
   }
 
   /// Who has said something as a holder of the slot since then.
@@ -68,8 +75,12 @@ final class PeerListener {
     for connection in connections.values { connection.close() }
   }
 
+  func dropConnections(from slot: MemberSlot) {
+    for peer in newest.keys.sorted() where slot.holds(peer) { newest[peer]?.close() }
+  }
+
   func stop() {
-    acceptor?.close()
+    for acceptor in acceptors { acceptor.close() }
     for connection in connections.values { connection.close() }
     abandon()
   }
@@ -90,7 +101,9 @@ final class PeerListener {
     receiver.onFrame = { [unowned self, unowned receiver] frame in
       let wasGreeted = connection.hello != nil
       self.received(frame, on: connection)
-      if !wasGreeted, connection.hello != nil { receiver.maximumFrameLength = PeerFrame.maximumLength }
+      guard !wasGreeted, let hello = connection.hello else { return }
+      receiver.maximumFrameLength = PeerFrame.maximumLength
+      if hello.purpose != .inquiry { receiver.counters = traffic?[hello.from] }
     }
     receiver.onReceivedAll = { [unowned self] in
       connection.lastHeard = eventLoop.now
@@ -133,7 +146,7 @@ final class PeerListener {
     }
     guard case .hello(let hello) = frame else { return connection.close() }
     let welcome = owner?.receivedHello(hello) ?? .refused(reason: "the peer is shutting down")
-    connection.send(.welcome(welcome))
+    connection.send(speaksVersion4 && hello.offersVersion4 ? .welcomeVersion4(welcome) : .welcome(welcome))
     Failpoints.reach(.peerWelcomeSent)
     guard case .accepted = welcome else { return connection.close() }
     connection.hello = hello

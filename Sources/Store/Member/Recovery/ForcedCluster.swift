@@ -1,7 +1,10 @@
+internal import Auth
 internal import Configuration
 internal import Keyspace
 internal import Logging
+internal import MemberTable
 internal import Raft
+internal import Reconfiguration
 internal import WriteAheadLog
 
 #if canImport(Glibc)
@@ -46,16 +49,28 @@ enum ForcedCluster {
     // The ID changes first: a single voter must never run where members of the old cluster can reach it.
     try identity.startCluster(ClusterID.replacing(identity.clusterID, entropy: options.seed))
 
-    let configuration = options.configuration
-    let known = configuration.members.map { configuration.slot(of: $0).initialID } + data.membership.all
-    let membership = Membership(
-      voters: [identity.memberID],
-      learners: known.filter { !identity.slot.holds($0) }.map(MemberSlot.placeholder(for:)))
-    // Committing this entry commits the whole log. Its last entries may have been acknowledged without this
+    // Committing these entries commits the whole log. Its last entries may have been acknowledged without this
     // member hearing of it.
     let term = max(data.restored.hardState.term, last.term) + 1
-    let entry = Entry(index: last.index + 1, term: term, kind: .membership, payload: membership.encoded)
-    try data.log.append(hardState: HardState(term: term), entries: [entry], commit: entry.index)
+    var entries: [Entry] = []
+    func append(_ kind: Entry.Kind, _ payload: [UInt8]) {
+      entries.append(
+        Entry(index: last.index + UInt64(entries.count) + 1, term: term, kind: kind, payload: payload))
+    }
+    var placeholders: [MemberID] = []
+    if options.configuration.isOnlyInitial {
+      // As in etcd, the other members are removed and have to be added again.
+      let command = Command.asUser(.system, .members(.keepOnly(id: identity.memberID.rawValue)))
+      append(
+        .command,
+        CommandEnvelope.encode(origin: MemberID(0), id: 0, command: try CommandCodec.encode(command)))
+    } else {
+      placeholders = (data.membership.all + (data.restored.memberships.last?.membership.all ?? []))
+        .filter { !identity.slot.holds($0) }.map(\.placeholder)
+    }
+    append(.membership, Membership(voters: [identity.memberID], learners: placeholders).encoded)
+    try data.log.append(
+      hardState: HardState(term: term), entries: entries, commit: last.index + UInt64(entries.count))
     try data.log.close()
     options.logger.notice(
       "forced a new cluster with this member as its only voter; start the others with empty data directories",
@@ -69,9 +84,7 @@ enum ForcedCluster {
     let directory = options.dataDirectory
     try RestoredData.checkComplete(directory)
     do {
-      let identity = try DataIdentity.read(
-        directory: directory, clusterID: options.configuration.clusterID,
-        slot: options.configuration.slot(of: options.member))
+      let identity = try options.readIdentity()
       guard let identity, identity.isAdmitted else { throw noData(options) }
       if let corruption = options.knownCorruption { throw RecordedCorruption(reason: corruption) }
       try Quarantine.checkNote(in: directory)

@@ -79,7 +79,12 @@ package struct RestoredData {
 
   /// Makes the keyspace, which must be durable, the state of `member` in the new cluster. `incarnation` must
   /// differ each time, so that peers notice a member that is restored again after it has voted.
-  package func initialize(_ member: MemberConfiguration, of cluster: Cluster, incarnation: UInt64) throws {
+  /// `others` are the members that are restored together with this one, under the same incarnation: they know each
+  /// other's directories from the start.
+  package func initialize(
+    _ member: MemberConfiguration, of cluster: Cluster, incarnation: UInt64,
+    with others: [MemberConfiguration] = []
+  ) throws {
     let configuration = cluster.configuration
     let voters = configuration.members.map { configuration.slot(of: $0).initialID }
     let position = try rewriteKeyspace(membership: Membership(voters: voters), bump: cluster.revisionBump)
@@ -91,7 +96,11 @@ package struct RestoredData {
     try SmallFile.write([], to: "\(directory)/\(ForcedCluster.markerName)")
     try DataIdentity.createRestored(
       directory: directory, clusterID: cluster.id, slot: configuration.slot(of: member),
-      incarnation: incarnation, initialVoters: voters)
+      incarnation: incarnation, initialVoters: voters,
+      knownPeers: Dictionary(
+        uniqueKeysWithValues: others.filter { $0.name != member.name }.map {
+          (configuration.slot(of: $0).initialID, incarnation)
+        }))
   }
 
   package func commit() throws {
@@ -118,7 +127,10 @@ package struct RestoredData {
       position.revision += bump
       position.compactRevision = position.revision
     }
-    try store.write { $0.setPosition(position) }
+    try store.write {
+      $0.setPosition(position)
+      $0.setSystem($0.system.restored)
+    }
     _ = try store.checkpoint { ["membership": membership.encoded] }
     return LogPosition(index: position.appliedIndex, term: position.appliedTerm)
   }

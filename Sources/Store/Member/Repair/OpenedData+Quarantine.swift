@@ -1,21 +1,49 @@
 internal import Configuration
 internal import Logging
+internal import MemberTable
 internal import Raft
+internal import Reconfiguration
 
 extension Member.Options {
   /// What is damaged is set aside where that is wanted, and where the others can be a quorum without this member.
-  var quarantinesCorruptData: Bool { configuration.repair == .automatic && configuration.members.count > 2 }
+  var quarantinesCorruptData: Bool { configuration.repair == .automatic && canRecoverFromPeers }
 
-  /// The cluster ID in the identity file, or the configured one if that file cannot be read.
+  private var canRecoverFromPeers: Bool {
+    let (_, peers, quorum) = storedVoters
+    return peers.count >= quorum
+  }
+
+  func readIdentity() throws -> DataIdentity? {
+    try DataIdentity.read(
+      directory: dataDirectory, clusterID: configuration.clusterID, slot: configuration.slot(of: member),
+      name: member.name, isTrusted: configuration.isOnlyInitial)
+  }
+
+  /// The cluster ID in the identity file or, if that cannot be read, the cached or the configured one.
   var storedClusterID: UInt64 {
-    let identity = try? DataIdentity.read(
-      directory: dataDirectory, clusterID: configuration.clusterID, slot: configuration.slot(of: member))
-    return identity?.clusterID ?? configuration.clusterID
+    (try? readIdentity())?.clusterID ?? TableCopy.read(in: dataDirectory)?.clusterID
+      ?? configuration.clusterID
+  }
+
+  /// The other voters and the size of a quorum, as far as they can be told without the keyspace.
+  var storedVoters: (directory: MemberDirectory, peers: [MemberRecord], quorum: Int) {
+    let cached = TableCopy.read(in: dataDirectory).flatMap {
+      $0.clusterID == storedClusterID ? $0.table : nil
+    }
+    let slot = (try? readIdentity())?.slot
+    let directory = MemberDirectory(
+      table: cached ?? MemberTable(), configuration: configuration, own: member,
+      ownSlot: (slot ?? configuration.slot(of: member)).initialID)
+    let voters = directory.records.filter { !$0.isLearner }
+    let peers = voters.filter { record in
+      slot.map { !record.holds($0.initialID) } ?? (record.name != member.name)
+    }
+    return (directory, peers, voters.count / 2 + 1)
   }
 
   /// Damage that is not set aside now, with what there is to do about it.
   func explained(_ corruption: any Error) -> any Error {
-    if configuration.members.count <= 2 { return CorruptionWithoutQuorum(cause: corruption) }
+    guard canRecoverFromPeers else { return CorruptionWithoutQuorum(cause: corruption) }
     return quarantinesCorruptData
       ? CorruptionInUse(cause: corruption)
       : CorruptionAwaitingRepair(cause: corruption, directory: dataDirectory)
@@ -57,6 +85,11 @@ extension OpenedData {
     let directory = options.dataDirectory
     if found == nil, try Quarantine.holdsData(directory) {
       throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
+    }
+    if found == nil, options.member.initialClusterState == .existing {
+      // Under an ID of its own it can never bootstrap a cluster.
+      try replaceIdentity(options)
+      return try open(options, options.readIdentity(), on: platform)
     }
     let identity =
       try found
@@ -100,10 +133,7 @@ private enum StoredIdentity {
 
   init(_ options: Member.Options) throws {
     do {
-      let identity = try DataIdentity.read(
-        directory: options.dataDirectory, clusterID: options.configuration.clusterID,
-        slot: options.configuration.slot(of: options.member))
-      self = identity.map { .intact($0) } ?? .none
+      self = try options.readIdentity().map { .intact($0) } ?? .none
     } catch let error as CorruptFile {
       self = .corrupt(error)
     }

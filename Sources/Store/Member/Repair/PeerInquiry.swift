@@ -1,7 +1,9 @@
 internal import Configuration
 internal import Logging
+internal import MemberTable
 internal import NIOCore
 internal import Raft
+internal import Reconfiguration
 
 /// Asks the members at the peers' addresses what they are, until so many of them have the cluster's data that they
 /// are a quorum without this one. Only then is it safe to set this member's aside: what makes the data of several
@@ -35,6 +37,8 @@ package final class PeerInquiry: @unchecked Sendable {
   private let options: Member.Options
   private let corruption: PendingQuarantine
   private let platform: any Platform
+  private let directory: MemberDirectory
+  private let peers: [MemberRecord]
   private let needed: Int
   private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
@@ -50,12 +54,8 @@ package final class PeerInquiry: @unchecked Sendable {
     self.options = options
     self.corruption = corruption
     self.platform = platform
-    needed = options.configuration.quorum
+    (directory, peers, needed) = options.storedVoters
     clusterID = options.storedClusterID
-  }
-
-  private var peers: [MemberConfiguration] {
-    options.configuration.members.filter { $0.name != options.member.name }
   }
 
   /// Calls `completion` once, on the event loop: with true when enough of them have answered, with false when it was
@@ -90,12 +90,17 @@ package final class PeerInquiry: @unchecked Sendable {
     for peer in peers { ask(peer) }
   }
 
-  private func ask(_ peer: MemberConfiguration) {
-    let (round, slot) = (round, options.configuration.slot(of: peer))
+  private func ask(_ peer: MemberRecord) {
+    let (round, slot) = (round, MemberSlot(initialID: MemberID(peer.id)))
+    let targets = directory.targets(of: slot.initialID, announced: [])
+    guard !targets.isEmpty else { return record(.silent, from: slot, in: round) }
+    // The round grows by two from one try to the next.
+    let target = targets[round / 2 % targets.count]
+    let network = platform.network.transport(usingTLS: target.usesTLS)
     let receiver = FrameReceiver()
     receiver.onFrame = { [weak self] in self?.received($0, from: slot, in: round) }
     receiver.onClose = { [weak self] _ in self?.record(.silent, from: slot, in: round) }
-    platform.network.dial(peer.peerTarget, on: platform.eventLoop, receiver: receiver) { [self] result in
+    network.dial(target.address, on: platform.eventLoop, receiver: receiver) { [self] result in
       guard case .success(let connection) = result else { return record(.silent, from: slot, in: round) }
       receiver.connection = connection
       guard round == self.round, completion != nil else { return connection.close() }
@@ -117,7 +122,7 @@ package final class PeerInquiry: @unchecked Sendable {
     switch welcome {
     case .accepted(let peer, let membershipState, _):
       record(slot.holds(peer) && membershipState.isMember ? .holdsData : .hasNone, from: slot, in: round)
-    case .refused(let reason): record(.refused(reason), from: slot, in: round)
+    case .refused(let reason), .redirected(let reason, _): record(.refused(reason), from: slot, in: round)
     case .refusedIncarnation, .refusedReplaced:
       record(.refused("data directory mismatch"), from: slot, in: round)
     }
@@ -152,7 +157,7 @@ package final class PeerInquiry: @unchecked Sendable {
     guard nextReminder.map({ now >= $0 }) ?? true else { return }
     nextReminder = now + Self.reminder
     let heard = peers.map { peer in
-      "\(peer.name) \(responses[options.configuration.slot(of: peer)] ?? .silent)"
+      "\(peer.name) \(responses[MemberSlot(initialID: MemberID(peer.id))] ?? .silent)"
     }
     options.logger.error(
       """

@@ -16,7 +16,9 @@ package enum Quarantine {
   private static let prefix = "damaged-"
   /// Stays: it locks the directory while the process lives.
   private static let claimName = "tern.pid"
-  private static let staying = [claimName, "identity", noteName, ForcedCluster.markerName]
+  private static let staying = [
+    claimName, "identity", noteName, ForcedCluster.markerName, TableCopy.fileName,
+  ]
 
   /// Whether the error says that what was durable has changed or is missing. A disk that refuses, is full or is
   /// not allowed, data of another program's version, or data in use are no damage: they may be there again

@@ -1,0 +1,228 @@
+internal import Auth
+internal import Configuration
+internal import Keyspace
+internal import Logging
+internal import MemberTable
+internal import NIOCore
+internal import Raft
+internal import Reconfiguration
+internal import Synchronization
+
+/// The state of the work that keeps the level, the member table and Raft's membership in line.
+struct Reconciler {
+  var housekeeping = Housekeeping()
+  /// Only a leader measures its learners.
+  var catchUp = CatchUp()
+  /// Set while this member leads and the membership is not settled.
+  var planTimer: Scheduled<Void>?
+  var tickTimer: Scheduled<Void>?
+  /// What the file `members` holds.
+  var cached: TableCopy?
+  /// The entry that brought the membership that is published.
+  var publishedMembership: LogIndex = 0
+  /// When each leaving member was first seen as such.
+  var leavingSince: [(id: MemberID, at: NIODeadline)] = []
+  var isRemoved = false
+}
+
+/// Follows the member table: with links, in the published status and, on the leader, in Raft's membership.
+extension ConsensusLoop {
+  private static let planInterval = TimeAmount.milliseconds(100)
+  private static let tickInterval = TimeAmount.seconds(1)
+  private static let drainTime = TimeAmount.seconds(1)
+  /// Lets the response to a member's own removal leave before the member stops.
+  private static let removalGrace = TimeAmount.milliseconds(500)
+
+  var appliedMembership: Membership { parts.applier.appliedMembership.withLock { $0.membership } }
+
+  /// To be called after each applied batch or snapshot. `system` is nil if it has not changed.
+  func followApplied(system: SystemState?) {
+    let before = view.system
+    var hasChanged = view.applied(appliedIndex, system: system)
+    if peers.guests.contains(where: { $0.tableIndex <= view.index }) { hasChanged = true }
+    if let system, system.level != before.level {
+      logger.notice("feature level changed", metadata: ["level": "\(system.level.rawValue)"])
+    }
+    if system?.isDowngrading == true, !before.isDowngrading {
+      save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
+    }
+    let membershipIndex = parts.applier.appliedMembership.withLock { $0.index }
+    if hasChanged || membershipIndex != reconciler.publishedMembership { viewChanged() }
+  }
+
+  func viewChanged() {
+    guard !hasStopped else { return }
+    let (known, index) = (view.known, view.index)
+    let cached = reconciler.cached ?? TableCopy(clusterID: known.clusterID)
+    if known.table != cached.table || known.clusterID != cached.clusterID {
+      reconciler.cached = known
+      save { [directory = parts.dataDirectory] in try known.save(in: directory) }
+    }
+    peers.guests.removeAll { $0.tableIndex <= index }
+    updateLinks()
+    core?.raft.setPriorities(view.directory.priorities)
+    publishMembers()
+    noteLeaving()
+    reconcile()
+    settleWaiters()
+    if known.table.wasRemoved(myself.rawValue), !isBlank, !reconciler.isRemoved {
+      reconciler.isRemoved = true
+      let removal = RemovedMember(name: parts.member.name, id: myself)
+      eventLoop.scheduleTask(in: Self.removalGrace) { [weak self] in
+        if self?.hasStopped == false { self?.parts.onFatal(removal) }
+      }
+    }
+  }
+
+  private func noteLeaving() {
+    let before = reconciler.leavingSince
+    reconciler.leavingSince = view.known.table.leaving.map { record in
+      if let known = before.first(where: { record.holds($0.id) }) { return known }
+      if record.holds(myself) { parts.onLeaving() }
+      return (MemberID(record.id), eventLoop.now)
+    }
+  }
+
+  /// Writes a file that the member can do without, on the apply thread, so that no heartbeat waits for the disk.
+  private func save(_ write: @escaping @Sendable () throws -> Void) {
+    parts.applier.submit(
+      .run { [logger] in
+        do {
+          try write()
+        } catch {
+          logger.warning("failed to save membership state", metadata: ["error": "\(error)"])
+        }
+      })
+  }
+
+  func publishMembers() {
+    reconciler.publishedMembership = parts.applier.appliedMembership.withLock { $0.index }
+    let members = listedMembers
+    published.withLock { $0.members = members }
+  }
+
+  var listedMembers: [MemberStatus.Peer] {
+    view.directory.listing(under: appliedMembership, myself: myself).map { member in
+      MemberStatus.Peer(
+        id: member.id, name: member.record.name, peerURLs: member.record.peerURLs,
+        clientURLs: member.record.clientURLs, isLearner: member.isLearner,
+        isConnected: member.id == myself || link(to: member.id) != nil,
+        level: member.id == myself ? parts.maxLevel : peers.level(of: member.id))
+    }
+  }
+
+  /// Retries what was lost, and measures round trips.
+  func scheduleTick() {
+    guard !hasStopped else { return }
+    reconciler.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
+      self.peers.broadcast(.ping(self.now.nanoseconds))
+      self.reconcile()
+      self.endTurn()
+      self.scheduleTick()
+    }
+  }
+
+  /// Takes the steps that are due. To be called whenever one may be.
+  func reconcile() {
+    if let raft = core?.raft.status, raft.leader != nil, speaksVersion4 {
+      // The applied state includes all earlier leaders' changes once it includes an entry of this term.
+      if raft.role == .leader, raft.term == appliedTerm { advanceLevel() }
+      if raft.term == parts.keyspace.position.appliedTerm, appliedMembership.contains(myself),
+        let change = reconciler.housekeeping.publication(
+          of: parts.member, as: myself, in: view.system.members,
+          includesPeerURLs: !parts.configuration.isOnlyInitial)
+      {
+        proposeHousekeeping(.members(change))
+      }
+    }
+    advanceMembership()
+    announce()
+  }
+
+  func proposeHousekeeping(_ command: Command) {
+    guard let raft = core?.raft.status, raft.leader != nil, command.requiredLevel <= view.system.level,
+      reconciler.housekeeping.mayPropose(command, at: now)
+    else { return }
+    if raft.role == .leader { proposeOwn(command) } else { proposeAsSystem(command) }
+  }
+
+  private func advanceLevel() {
+    guard let membership = core?.raft.membership, view.system.members.isEmpty else { return }
+    if view.system.level > .v1 {
+      if let change = Housekeeping.bootstrap(view.directory, membership, identity) {
+        proposeHousekeeping(.members(change))
+      }
+      return
+    }
+    let announcements = membership.all.map { id in
+      id == myself ? announcement : link(to: id)?.speaksVersion4 == true ? peers.announcements[id] : nil
+    }
+    if Housekeeping.mayRaiseLevel(view.system, announcements: announcements) {
+      proposeHousekeeping(.setLevel(.latest))
+    }
+  }
+
+  private func advanceMembership() {
+    guard let core, core.raft.status.role == .leader, !hasStopped else {
+      reconciler.catchUp = CatchUp()
+      return
+    }
+    let planner = observe(core.raft)
+    guard !planner.isSettled else { return }
+    if reconciler.planTimer == nil {
+      reconciler.planTimer = eventLoop.scheduleTask(in: Self.planInterval) {
+        self.reconciler.planTimer = nil
+        self.reconcile()
+        self.endTurn()
+      }
+    }
+    guard appliedTerm == core.raft.status.term else { return }
+    switch planner.nextStep {
+    case nil: break
+    case .forget(let id): proposeHousekeeping(.members(.forget(id: id)))
+    case .change(let change, let reason, let subject):
+      step(.changeMembership(change, id: newRequestID()))
+      guard core.raft.membership != planner.membership else { return }
+      logger.notice("\(reason.rawValue)", metadata: ["peer": "\(name(of: subject))", "id": "\(subject)"])
+    }
+  }
+
+  /// Advances the learners' rounds, and gathers the planner's inputs.
+  private func observe(_ raft: borrowing Raft) -> MembershipPlanner {
+    let (membership, progress, now) = (raft.membership, raft.progress, now)
+    let timeout = parts.configuration.timing.electionTimeout.nanoseconds
+    let present = (peers.links.compactMap(\.peer) + [myself]).sorted()
+    let learners = progress.filter {
+      membership.learners.contains($0.id) && present.contains($0.id) && $0.mode == .replicate
+    }
+    reconciler.catchUp.observe(
+      learners.map { ($0.id, $0.match) }, lastIndex: raft.lastIndex, at: now,
+      limit: max(timeout, 10 * UInt64(Self.planInterval.nanoseconds)))
+    let heard = progress.filter { now.nanoseconds &- $0.lastHeard.nanoseconds < 2 &* timeout }.map(\.id)
+    var planner = MembershipPlanner(
+      membership: membership, table: view.system.members, present: present, heard: heard + [myself])
+    planner.isCommitted = membership == appliedMembership
+    planner.caughtUp = reconciler.catchUp.caughtUp.filter(heard.contains)
+    planner.draining = reconciler.leavingSince.filter { eventLoop.now - $0.at < Self.drainTime }.map(\.id)
+    planner.protectsQuorum = parts.configuration.checksReconfigurationStrictly
+    return planner
+  }
+}
+
+extension ConsensusLoop: MonitoredMember {
+  var monitoredStatus: MemberStatus { published.withLock { $0 } }
+
+  func broadcast(report: [UInt8]) {
+    peers.broadcast(.report(report))
+    peers.flush()
+  }
+
+  func proposeAsSystem(_ command: Command) {
+    guard command.requiredLevel <= view.system.level else { return }
+    propose(command, by: .system, until: eventLoop.now + .seconds(2)) { _ in }
+  }
+
+  func fence(_ cause: Divergence) {
+    parts.onFatal(cause)
+  }
+}

@@ -1,0 +1,70 @@
+internal import Configuration
+internal import Keyspace
+internal import MemberTable
+internal import PlantedBugs
+internal import Raft
+internal import Reconfiguration
+
+/// Decides the commands that members propose by themselves to keep the level and the member table up to date.
+struct Housekeeping {
+  /// A command that has had no effect for this many nanoseconds is proposed again.
+  private static let retryInterval: UInt64 = 900_000_000
+
+  private var recent: [(command: Command, at: MonotonicTime)] = []
+  private var hasPublishedPeerURLs = false
+
+  /// Returns false if the same command was proposed so recently that it may still be on its way.
+  mutating func mayPropose(_ command: Command, at now: MonotonicTime) -> Bool {
+    recent.removeAll { now.nanoseconds &- $0.at.nanoseconds >= Self.retryInterval }
+    guard !recent.contains(where: { $0.command == command }) else { return false }
+    recent.append((command, now))
+    return true
+  }
+
+  /// Returns whether a leader may raise the level. `announcements` has one element for each member of Raft's
+  /// membership, which is nil if that member is not connected or runs the previous release.
+  static func mayRaiseLevel(_ system: SystemState, announcements: [Announcement?]) -> Bool {
+    guard system.level < .latest else { return false }
+    guard !system.isDowngrading || announcements.contains(where: { $0?.hasRunPreviousRelease == true }) else {
+      return false
+    }
+    return announcements.allSatisfy { ($0?.level ?? .v1) >= .latest } || Planted.has(.levelRaisedEarly)
+  }
+
+  /// Returns the first member table, or nil if the configuration lacks a slot of the membership.
+  static func bootstrap(
+    _ directory: MemberDirectory, _ membership: Membership, _ identity: DataIdentity
+  ) -> MemberTableChange? {
+    guard membership.all.allSatisfy({ directory.record(holding: $0) != nil }) else { return nil }
+    var records = directory.records.filter { membership.all.contains(where: $0.holds) }
+    for at in records.indices {
+      let id = MemberID(records[at].id)
+      records[at].incarnation = id == identity.memberID ? identity.incarnation : identity.knownPeers[id]
+    }
+    return ifValid(.bootstrap(records), in: MemberTable())
+  }
+
+  /// Returns the change that brings this member's own record up to date, if one is needed. Peer URLs follow the
+  /// configuration only once after a start, so that a running member does not undo a `MemberUpdate`.
+  mutating func publication(
+    of own: MemberConfiguration, as id: MemberID, in table: MemberTable, includesPeerURLs: Bool
+  ) -> MemberTableChange? {
+    guard let record = table.member(holding: id.rawValue) else { return nil }
+    let (clientURLs, peerURLs) = (own.clientURLs.map(\.description), own.peerURLs.map(\.description))
+    if includesPeerURLs, !hasPublishedPeerURLs, Set(record.peerURLs) != Set(peerURLs),
+      let change = Self.ifValid(
+        .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: peerURLs), in: table)
+    {
+      return change
+    }
+    hasPublishedPeerURLs = true
+    guard record.name != own.name || record.clientURLs != clientURLs else { return nil }
+    return Self.ifValid(
+      .publish(id: record.id, name: own.name, clientURLs: clientURLs, peerURLs: nil), in: table)
+  }
+
+  private static func ifValid(_ change: MemberTableChange, in table: MemberTable) -> MemberTableChange? {
+    var table = table
+    return (try? table.apply(change)) == nil ? nil : change
+  }
+}

@@ -1,0 +1,80 @@
+internal import Configuration
+internal import Keyspace
+internal import MemberTable
+internal import Raft
+internal import Reconfiguration
+
+/// What one member knows of its cluster's members and level.
+///
+/// Invariant: `known` is the applied table, unless a peer or the cache had one of a later index.
+struct MemberView {
+  /// The system state as of `appliedIndex`.
+  private(set) var system: SystemState
+  private(set) var known: TableCopy
+  private(set) var directory: MemberDirectory
+  /// The applied index at which a downgrade was first seen, while it is under way.
+  private(set) var downgradeIndex: LogIndex?
+  /// Whether the previous release has run on this data directory since the downgrade began.
+  private(set) var hasRunPreviousRelease: Bool
+  private var appliedIndex: LogIndex
+  private var ownSlot: MemberSlot
+  private let configuration: ClusterConfiguration
+  private let own: MemberConfiguration
+
+  init(
+    configuration: ClusterConfiguration, own: MemberConfiguration, identity: DataIdentity,
+    system: SystemState, appliedIndex: LogIndex, cached: TableCopy?, hasDowngradeMarker: Bool
+  ) {
+    self.configuration = configuration
+    self.own = own
+    self.system = system
+    self.appliedIndex = appliedIndex
+    ownSlot = identity.slot
+    downgradeIndex = system.isDowngrading ? appliedIndex : nil
+    hasRunPreviousRelease = system.isDowngrading && !hasDowngradeMarker
+    known = TableCopy(clusterID: identity.clusterID, index: appliedIndex, table: system.members)
+    if let cached, cached.clusterID == identity.clusterID, cached.index > appliedIndex { known = cached }
+    directory = MemberDirectory(
+      table: known.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID)
+  }
+
+  /// The log index up to which `known` is current.
+  var index: LogIndex { max(appliedIndex, known.index) }
+
+  var level: FeatureLevel { known.table.isEmpty ? system.level : .v2 }
+
+  /// Takes in an applied batch or snapshot. Returns whether anything but the index has changed.
+  mutating func applied(_ index: LogIndex, system new: SystemState?) -> Bool {
+    let wasAhead = known.index > appliedIndex
+    appliedIndex = index
+    guard new != nil || (wasAhead && index >= known.index) else { return false }
+    if let new {
+      if new.isDowngrading != system.isDowngrading {
+        downgradeIndex = new.isDowngrading ? index : nil
+        hasRunPreviousRelease = false
+      }
+      system = new
+    }
+    if index >= known.index, system.members != known.table {
+      replace(TableCopy(clusterID: known.clusterID, index: index, table: system.members))
+    }
+    return true
+  }
+
+  /// Takes a peer's copy if it is of this cluster and newer.
+  mutating func learn(_ copy: TableCopy) {
+    if copy.clusterID == known.clusterID, copy.index > index, !copy.table.isEmpty { replace(copy) }
+  }
+
+  /// Follows a blank data directory to another slot or cluster.
+  mutating func moved(_ identity: DataIdentity) {
+    ownSlot = identity.slot
+    replace(identity.clusterID == known.clusterID ? known : TableCopy(clusterID: identity.clusterID))
+  }
+
+  private mutating func replace(_ copy: TableCopy) {
+    known = copy
+    directory = MemberDirectory(
+      table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID)
+  }
+}

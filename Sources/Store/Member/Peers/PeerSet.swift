@@ -1,0 +1,75 @@
+internal import Keyspace
+internal import Raft
+internal import Reconfiguration
+
+/// A member's connections, and what its peers have said about themselves.
+///
+/// Invariant: `links` is sorted by slot, has at most one link for each slot, and none for this member's own.
+struct PeerSet {
+  private(set) var links: [PeerLink] = []
+  var listener: PeerListener?
+  /// Links dial only once their peers can call back.
+  var isListening = false
+  /// The last announcement on each open incoming connection.
+  var announcements: [MemberID: Announcement] = [:]
+  /// What this member last announced.
+  var announced: Announcement?
+  /// Members that introduced themselves with a newer member table than this member has.
+  var guests: [Announcement] = []
+  /// The process that each peer last connected from.
+  var processes: [MemberID: UInt64] = [:]
+
+  /// Returns the link that is open to exactly this data directory. What is meant for one directory must not reach
+  /// another in the same slot.
+  func link(to id: MemberID) -> PeerLink? {
+    links.first { $0.peer == id }
+  }
+
+  func link(toSlotOf id: MemberID) -> PeerLink? {
+    links.first { $0.slot.holds(id) }
+  }
+
+  /// Returns the highest level that a connected peer understands, if it is known.
+  func level(of id: MemberID) -> FeatureLevel? {
+    link(to: id).flatMap { $0.speaksVersion4 ? announcements[id]?.level : .v1 }
+  }
+
+  /// Keeps links to exactly these slots, and ends the connections of all others.
+  mutating func keepLinks(to slots: [MemberSlot], making make: (MemberSlot) -> PeerLink) {
+    let dropped = links.filter { !slots.contains($0.slot) }
+    links = Set(slots).sorted { $0.initialID < $1.initialID }.map { slot in
+      links.first { $0.slot == slot } ?? make(slot)
+    }
+    for link in dropped {
+      link.stop()
+      listener?.dropConnections(from: link.slot)
+    }
+  }
+
+  /// Ends all connections, so that new ones begin with a handshake.
+  func dropConnections() {
+    for link in links { link.drop() }
+    listener?.dropConnections()
+  }
+
+  /// Sends a frame of protocol 4 to every peer that understands it.
+  func broadcast(_ frame: PeerFrame) {
+    for link in links where link.speaksVersion4 { link.send(frame) }
+  }
+
+  func flush() {
+    for link in links { link.flush() }
+  }
+
+  func stop() {
+    for link in links { link.stop() }
+    listener?.stop()
+  }
+
+  /// Ends without closing anything, as a crash does.
+  mutating func abandon() {
+    for link in links { link.abandon() }
+    listener?.abandon()
+    self = PeerSet()
+  }
+}
