@@ -1,4 +1,5 @@
 package import Authentication
+package import Configuration
 package import HTTP2
 package import Logging
 package import Member
@@ -37,6 +38,7 @@ package struct EtcdServerConfiguration: Sendable {
   /// As clients see it; they parse it as a semantic version, and a kube-apiserver wants 3.5.13 or later.
   package var version = Self.etcdVersion
   package var limits = ServiceLimits()
+  package var gateway = GatewayConfiguration()
   package var transport = ServerLimits()
   package var descriptors = DescriptorBudget.current
   package var authenticator = Authenticator()
@@ -76,7 +78,8 @@ package final class EtcdServer: Sendable {
         authenticator: configuration.authenticator)
       try await services.start().get()
       let listeners = try await Listeners(
-        configuration, router: services, pages: StatusPages.responder(services.context, loops: group),
+        configuration, router: services.withGateway(configuration),
+        pages: StatusPages.responder(services.context, loops: group),
         group: group,
         logger: logger)
       return EtcdServer(services: services, listeners: listeners, pools: pools)

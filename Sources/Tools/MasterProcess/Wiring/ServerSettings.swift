@@ -22,6 +22,7 @@ extension EtcdServerConfiguration {
     limits.maxRequestBytes = cluster.limits.maxRequestBytes
     limits.maxTxnOperations = cluster.limits.maxTransactionOperations
     limits.snapshotChunkBytes = cluster.limits.snapshotChunkBytes
+    gateway = cluster.gateway
     limits.quotaBytes = cluster.quotaBytes
     if let interval = cluster.progressNotifyInterval { limits.progressInterval = TimeAmount(interval) }
     transport.maxConcurrentStreams = UInt32(clamping: cluster.limits.maxConcurrentStreams)
