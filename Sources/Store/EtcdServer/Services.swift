@@ -48,6 +48,7 @@ package final class Services: CallRouter {
   /// Every call passes through here, whichever way it came.
   private func handler(for call: any ServerCall, credentials: CallCredentials) -> (any CallHandler)? {
     guard let (route, counters) = routes[call.path] else { return nil }
+    counters.started.add()
     if !route.isUnary && context.streams.isEnded { return RefusedCall(call, counters, EtcdError.stopped) }
     if !route.onLearner && context.isLearner { return RefusedCall(call, counters, EtcdError.notForLearner) }
     if call.requiresLeader && !context.hasLeader { return RefusedCall(call, counters, EtcdError.noLeader) }

@@ -10,6 +10,7 @@ import Metrics
 import NIOCore
 import NIOPosix
 import Raft
+import TLS
 
 /// Runs one member until the task is cancelled. Then it transfers leadership, stops serving, closes its store
 /// and returns. Throws if the member cannot start; the caller holds the lock on its data directory. After a
@@ -43,6 +44,7 @@ func runMember(
   registry.register(
     "tern_checkpoint_lacks_space", "1 while checkpoints are waiting for disk space.", .gauge
   ) { member.lacksSpace ? "1" : "0" }
+  observeCertificates(client: serving.clients.compactMap(\.tls).first, peer: peerTLS?.server, in: registry)
   let scheduler = configuration.snapshots.map {
     SnapshotScheduler($0, member: member, registry: registry, logger: logger)
   }
@@ -97,6 +99,16 @@ private func list(_ urls: [MemberURL]) -> String {
 /// One for each two processors, as each has about as much to do as the consensus loop, apply and log beside
 /// it.
 private var clientLoops: Int { max(1, min(8, System.coreCount / 2)) }
+
+private func observeCertificates(client: ServerTLS?, peer: ServerTLS?, in registry: MetricsRegistry) {
+  registry.register(
+    "tern_tls_certificate_expiry_timestamp_seconds", "When a listener's certificate expires.", .gauge
+  ) {
+    [("client", client), ("peer", peer)].compactMap { listener, tls in
+      tls?.certificateExpiry.map { ("listener=\"\(listener)\"", "\($0)") }
+    }
+  }
+}
 
 /// The disk's times as `/metrics` shows them, under etcd's names.
 private func diskTiming(_ registry: MetricsRegistry) -> DiskTiming {

@@ -20,6 +20,7 @@ final class UnaryCall: CallHandler {
   private var body: UnaryBody?
   private var requestBytes = 0
   private let counters: MethodCounters
+  private let start: NIODeadline
   private var authorization: Authorization
 
   init(_ incoming: IncomingCall, _ body: @escaping UnaryBody) {
@@ -28,6 +29,7 @@ final class UnaryCall: CallHandler {
     counters = incoming.counters
     authorization = incoming.authorization
     eventLoop = incoming.call.eventLoop
+    start = eventLoop.now
     self.body = body
   }
 
@@ -60,7 +62,7 @@ final class UnaryCall: CallHandler {
     guard call != nil else { return }
     call = nil
     body = nil
-    counters.count(.cancelled)
+    counters.count(.cancelled, after: eventLoop.now - start)
   }
 
   var isOpen: Bool { call != nil }
@@ -69,7 +71,7 @@ final class UnaryCall: CallHandler {
     if let refusal = authorization.refusal { return fail(refusal) }
     guard let call else { return }
     self.call = nil
-    counters.count(.ok)
+    counters.count(.ok, after: eventLoop.now - start)
     Failpoints.reach(.requestBeforeAnswer)
     call.finish(with: message)
     Failpoints.reach(.requestAnswered)
@@ -78,7 +80,7 @@ final class UnaryCall: CallHandler {
   func fail(_ status: GRPCStatus) {
     guard let call else { return }
     self.call = nil
-    counters.count(status.code)
+    counters.count(status.code, after: eventLoop.now - start)
     call.finish(status)
   }
 

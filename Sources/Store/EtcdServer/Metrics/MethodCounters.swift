@@ -1,10 +1,22 @@
+import EtcdAPI
 package import HTTP2
 import Metrics
+import NIOCore
 
-/// How often a method was called, and how its calls ended.
+/// How often a method was called, how its calls ended, and how long they took.
 package final class MethodCounters: Sendable {
+  /// Prometheus's default buckets, which etcd has, and three shorter ones.
+  private static let durationBounds: [UInt64] = [
+    500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
+    5_000_000,
+    10_000_000,
+  ].map { $0 * 1000 }
+
   package let service: String
   package let method: String
+  let started = Counter()
+  /// It has the unary calls that do not wait for other clients.
+  let durations = Histogram(boundsInNanoseconds: durationBounds)
   /// One a status code, by its number.
   private let handled: [Counter] = (0...16).map { _ in Counter() }
 
@@ -17,13 +29,36 @@ package final class MethodCounters: Sendable {
     handled[code.rawValue].add()
   }
 
-  var series: [(labels: String, value: String)] {
-    handled.enumerated().compactMap { index, counter in
+  func count(_ code: GRPCStatus.Code, after duration: TimeAmount) {
+    count(code)
+    durations.record(nanoseconds: UInt64(clamping: duration.nanoseconds))
+  }
+
+  var kind: RPC.Kind {
+    let path = "/\(service)/\(method)"
+    // Only reflection is not in the table.
+    return RPC.all.first { $0.path == path }?.kind ?? .bidirectional
+  }
+
+  var labels: String {
+    let type =
+      switch kind {
+      case .unary: "unary"
+      case .serverStreaming: "server_stream"
+      case .clientStreaming: "client_stream"
+      case .bidirectional: "bidi_stream"
+      }
+    return "grpc_method=\"\(method)\",grpc_service=\"\(service)\",grpc_type=\"\(type)\""
+  }
+
+  /// Two codes appear from the start, so that queries for successes and failures find zero instead of nothing.
+  var handledSeries: [(labels: String, value: String)] {
+    let labels = labels
+    return handled.enumerated().compactMap { index, counter in
       let current = counter.current
-      guard current > 0, let code = GRPCStatus.Code(rawValue: index) else { return nil }
-      let labels =
-        "grpc_service=\"\(service)\",grpc_method=\"\(method)\",grpc_code=\"\(code.prometheusName)\""
-      return (labels, "\(current)")
+      guard let code = GRPCStatus.Code(rawValue: index), current > 0 || code == .ok || code == .unavailable
+      else { return nil }
+      return ("grpc_code=\"\(code.prometheusName)\",\(labels)", "\(current)")
     }
   }
 }

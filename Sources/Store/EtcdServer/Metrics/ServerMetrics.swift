@@ -1,3 +1,6 @@
+import Auth
+import EtcdAPI
+package import HTTP2
 import Keyspace
 import Member
 package import Metrics
@@ -17,6 +20,7 @@ package final class ServerMetrics: Sendable {
   let snapshots = Gauge()
   let watchStreams = Gauge()
   let watchers = Gauge()
+  let traffic = ClientTraffic()
   /// Filled while the service table is made; a scrape reads it.
   private let methods = Mutex<[MethodCounters]>([])
 
@@ -40,10 +44,7 @@ package final class ServerMetrics: Sendable {
 
   /// Registers what is read from the member when it is asked for.
   func observe(_ context: ServiceContext) {
-    registry.register("grpc_server_handled_total", "Completed calls, by method and code.", .counter) {
-      [self] in
-      methods.withLock { $0 }.flatMap(\.series)
-    }
+    observeCalls()
     registry.register("etcd_debugging_mvcc_watch_stream_total", "Open watch streams.", .gauge) {
       [watchStreams] in "\(watchStreams.current)"
     }
@@ -51,11 +52,35 @@ package final class ServerMetrics: Sendable {
       "\(watchers.current)"
     }
     observeMember(context.member)
+    observePeers(context.member)
     observeKeyspace(context.keyspace)
+    observeSystem(context.keyspace)
+    registry.register("etcd_server_quota_backend_bytes", "The quota; +Inf without one.", .gauge) {
+      [quota = context.limits.quotaBytes] in quota.map { "\($0)" } ?? "+Inf"
+    }
     registry.register(
       "etcd_server_version", "Which version is running; always 1.", .gauge,
       series: { [version = context.version] in [("server_version=\"\(version)\"", "1")] })
     ProcessMetrics.register(in: registry)
+  }
+
+  private func observeCalls() {
+    let all: @Sendable () -> [MethodCounters] = { self.methods.withLock { $0 } }
+    registry.register("grpc_server_started_total", "Started calls, by method.", .counter) {
+      all().map { ($0.labels, "\($0.started.current)") }
+    }
+    registry.register("grpc_server_handled_total", "Completed calls, by method and code.", .counter) {
+      all().flatMap(\.handledSeries)
+    }
+    registry.register("grpc_server_handling_seconds", "Latency of unary calls, by method.") {
+      all().filter { $0.started.current > 0 && $0.kind == .unary }.map { ($0.labels, $0.durations) }
+    }
+    registry.register("etcd_network_client_grpc_received_bytes_total", "Bytes from gRPC clients.", .counter) {
+      [traffic] in "\(traffic.receivedBytes)"
+    }
+    registry.register("etcd_network_client_grpc_sent_bytes_total", "Bytes to gRPC clients.", .counter) {
+      [traffic] in "\(traffic.sentBytes)"
+    }
   }
 
   private func observeMember(_ member: any ServingMember) {
@@ -78,6 +103,30 @@ package final class ServerMetrics: Sendable {
     gauge("tern_raft_commit_index", "Index of the last committed entry.") { $0.commitIndex }
     gauge("tern_raft_applied_index", "Index of the last applied entry.") { $0.appliedIndex }
     registry.register(
+      "etcd_server_id", "This member's ID; always 1.", .gauge,
+      series: { [("server_id=\"\(member.identity.memberID)\"", "1")] })
+  }
+
+  private func observePeers(_ member: any ServingMember) {
+    @Sendable func peers(label: String) -> [(labels: String, counters: PeerTraffic.Counters)] {
+      guard let traffic = member.peerTraffic else { return [] }
+      return member.status.members.filter { $0.id != member.identity.memberID }.map {
+        ("\(label)=\"\($0.id)\"", traffic[$0.id])
+      }
+    }
+    registry.register("etcd_network_peer_sent_bytes_total", "Bytes sent to a peer.", .counter) {
+      peers(label: "To").map { ($0.labels, "\($0.counters.sentBytes.current)") }
+    }
+    registry.register("etcd_network_peer_received_bytes_total", "Bytes received from a peer.", .counter) {
+      peers(label: "From").map { ($0.labels, "\($0.counters.receivedBytes.current)") }
+    }
+    registry.register("etcd_network_peer_sent_failures_total", "Failed connections to a peer.", .counter) {
+      peers(label: "To").map { ($0.labels, "\($0.counters.sendFailures.current)") }
+    }
+    registry.register("etcd_network_peer_round_trip_time_seconds", "Round trips to a peer.") {
+      peers(label: "To").map { ($0.labels, $0.counters.roundTrips) }
+    }
+    registry.register(
       "etcd_network_active_peers", "Peers that are connected.", .gauge,
       series: {
         let local = "\(member.identity.memberID)"
@@ -85,6 +134,24 @@ package final class ServerMetrics: Sendable {
           ("Local=\"\(local)\",Remote=\"\($0.id)\"", $0.isConnected ? "1" : "0")
         }
       })
+  }
+
+  private func observeSystem(_ keyspace: Keyspace) {
+    registry.register("etcd_debugging_auth_revision", "The revision of users and roles.", .gauge) {
+      "\(keyspace.system.auth.revision)"
+    }
+    registry.register("tern_auth_enabled", "1 while authentication is enabled.", .gauge) {
+      keyspace.isAuthEnabled ? "1" : "0"
+    }
+    registry.register("tern_feature_level", "The level of the formats that the cluster uses.", .gauge) {
+      "\(keyspace.system.level.rawValue)"
+    }
+    registry.register("tern_alarm_active", "1 while any member has an alarm of this type.", .gauge) {
+      let alarms = keyspace.system.alarms
+      return [("NOSPACE", Alarm.Kind.noSpace), ("CORRUPT", .corrupt)].map { name, kind in
+        ("type=\"\(name)\"", alarms.contains { $0.kind == kind } ? "1" : "0")
+      }
+    }
   }
 
   private func observeKeyspace(_ keyspace: Keyspace) {
@@ -105,4 +172,8 @@ package final class ServerMetrics: Sendable {
       "\(keyspace.store.deltaBytes)"
     }
   }
+}
+
+extension Services {
+  package var traffic: ClientTraffic? { context.metrics.traffic }
 }
