@@ -22,6 +22,18 @@ def test_the_same_seed_gives_the_same_run():
     assert fingerprint(7) != fingerprint(8)
 
 
+def test_administrators_tell_the_same_story_whatever_the_order_of_hash_tables(monkeypatch):
+    # Any value but 1 leaves the hash tables seeded at random, and keeps the command from restarting itself.
+    monkeypatch.setenv("SWIFT_DETERMINISTIC_HASHING", "0")
+    arguments = ["--seed", "7", "--duration", "20", "--story", "--faults", "membership,authentication,kill,partition"]
+
+    first, second = simulate(*arguments), simulate(*arguments)
+
+    assert first.returncode == 0, first.stdout
+    assert "MemberAdd: ok" in first.stderr and "AuthEnable: ok" in first.stderr
+    assert first.stderr.splitlines() == second.stderr.splitlines()
+
+
 def test_a_watch_may_be_the_first_to_find_rot():
     run = simulate("--seed", "3415350908843")
     assert run.returncode == 0, run.stdout + run.stderr

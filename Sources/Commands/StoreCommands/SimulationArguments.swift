@@ -12,9 +12,9 @@ package struct SimulationArguments: ParsableArguments {
     "Run clusters in a deterministic simulation with faults, and check invariants."
 
   package static let discussion = """
-    Each seed is one simulation. Members run the real Raft, WAL, keyspace and peer protocol code, with \
-    clients and watchers, on a simulated network, clock and disk. The seed determines the faults and \
-    everything else that happens, so `tern simulate --seed N` reproduces a failure.
+    Each seed is one simulation. Members run the real Raft, WAL, keyspace, peer protocol and gRPC services, \
+    with clients, watchers and administrators, on a simulated network, clock and disk. The seed determines \
+    the faults and everything else that happens, so `tern simulate --seed N` reproduces a failure.
 
     A run has two phases. While faults are injected, no safety invariant may be violated. After they end, \
     a majority must serve requests again within five election timeouts. Finally the history that the \

@@ -186,6 +186,9 @@ final class SimulatedMember {
       if case StoreError.corrupt = corruption.cause { world.coverage.reach(.keyspaceRotInUse) }
       // Whoever watches over the process starts it again, which nothing else may be about to do.
       world.timeline.plan(after: 2_000_000_000) { [self] in start() }
+    } else if error is RemovedMember, record == nil {
+      world.coverage.reach(.removedMemberExited)
+      standing = .removed
     } else if let log = error as? LogError {
       failed(log)
     } else {

@@ -64,6 +64,7 @@ enum Liveness {
   private static func disagreement(_ world: World) -> String? {
     let (system, members) = (world.truth.system, world.members)
     guard let membership = world.leader?.member?.membership else { return "there is no leader" }
+    guard system.level == .latest else { return "the feature level is \(system.level)" }
     guard !membership.isJoint, system.members.leaving.isEmpty, membership.all.count == members.count,
       system.members.isEmpty || system.members.members.count == members.count
     else { return "\(members.map(\.name)) should run, with \(membership) and \(system.members)" }
