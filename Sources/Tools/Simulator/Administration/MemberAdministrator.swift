@@ -4,6 +4,7 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import HTTP2
 internal import Keyspace
+internal import Member
 internal import MemberTable
 internal import NIOCore
 internal import Raft
@@ -40,6 +41,12 @@ final class MemberAdministrator {
   private var table: MemberTable { world.truth.system.members }
   private var broken: SimulatedMember? { world.hosts.first { $0.standing == .broken } }
 
+  /// The ID that `member list` shows, which is that of the member's present data directory.
+  private func listedID(_ slot: UInt64) -> UInt64 {
+    let listed = world.leader?.member?.status.members.map(\.id.rawValue)
+    return listed?.first { MemberTable.isSameSlot($0, slot) } ?? slot
+  }
+
   private func pause() {
     world.timeline.plan(after: random.next() % (2 * Self.second)) { [self] in
       for host in world.hosts { tend(host) }
@@ -57,7 +64,7 @@ final class MemberAdministrator {
     case .member, .broken, .removed:
       guard !table.isEmpty, host.record == nil, world.members.contains(where: { $0 !== host }) else { return }
       if host.standing == .member { host.standing = .removed }
-      if world.truth.membership?.all.contains(where: host.holds) == false { host.retire() }
+      if table.wasRemoved(host.slot) { host.retire() }
     }
   }
 
@@ -92,7 +99,7 @@ final class MemberAdministrator {
 
   private func promote() -> Bool {
     guard let learner = table.members.first(where: \.isLearner) else { return false }
-    let request = Etcdserverpb_MemberPromoteRequest.with { $0.id = learner.id }
+    let request = Etcdserverpb_MemberPromoteRequest.with { $0.id = listedID(learner.id) }
     console.call(RPC.Cluster.memberPromote, request) { [self] status, _ in
       world.coverage.reach(.learnerPromoted, when: status.code == .ok)
       pause()
@@ -103,7 +110,7 @@ final class MemberAdministrator {
   /// Gives the member a second URL, at which nobody listens, or takes it away.
   private func update(_ host: SimulatedMember) -> Bool {
     var request = Etcdserverpb_MemberUpdateRequest()
-    request.id = host.slot
+    request.id = listedID(host.slot)
     request.peerUrls = [host.configuration.peerURL]
     if host.record?.peerURLs.count == 1 {
       request.peerUrls.append("http://\(host.configuration.peer.host):2390")
@@ -131,13 +138,15 @@ final class MemberAdministrator {
     let wasRequested = host.mayBeRemoved
     host.mayBeRemoved = true
     let endangered = world.hosts.filter { $0 !== host && $0.isEndangered }
-    let isDangerKnown = endangered.allSatisfy { $0.standing == .broken } && world.now > breakdownKnownAt
+    let isDangerKnown =
+      world.now > breakdownKnownAt && endangered.allSatisfy { $0.standing == .broken }
+      && world.hosts.allSatisfy { $0 === host || !$0.mayBeRemoved }
     guard isDangerKnown || world.toleratesLoss(of: endangered.count) else {
       host.mayBeRemoved = wasRequested
       return false
     }
     let isLeader = host === world.leader
-    let request = Etcdserverpb_MemberRemoveRequest.with { $0.id = host.slot }
+    let request = Etcdserverpb_MemberRemoveRequest.with { $0.id = listedID(host.slot) }
     console.call(RPC.Cluster.memberRemove, request) { [self] status, response in
       let isRefused = ["unhealthy cluster", "not enough started members"].contains(
         where: status.message.hasSuffix)

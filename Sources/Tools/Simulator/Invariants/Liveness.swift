@@ -22,7 +22,7 @@ enum Liveness {
     }
     // A connection into a cut path gives up after two seconds, and a stalled disk has up to four to go.
     Simulation.run(world, for: 7 * second)
-    for member in world.members { member.start() }
+    for host in world.hosts { host.start() }
     let slowest = world.members.map(\.electionTimeout).max() ?? .zero
     let end = world.now + 5 * UInt64(slowest / .nanoseconds(1)) + 2 * second
     while world.violations.isEmpty, world.leader == nil, world.step(until: end) {}
@@ -50,7 +50,7 @@ enum Liveness {
     func areTogether() -> Bool { applied().count == 1 && disagreement(world) == nil }
     while world.violations.isEmpty, !areTogether() {
       // Damage may show only when what is damaged is read.
-      for member in world.members where !member.isRunning { member.start() }
+      for host in world.hosts where !host.isRunning { host.start() }
       guard world.step(until: end) else { break }
     }
     world.nemesis.stop()
