@@ -54,13 +54,16 @@ final class MemberAdministrator {
     }
   }
 
-  /// Starts a member that has been added, or retires one that has been removed, sooner or later.
+  /// Sooner or later starts a member that was added, moves one that was updated, and retires one that was removed.
   private func tend(_ host: SimulatedMember) {
     guard isStopped || random.chance(0.6) else { return }
     switch host.standing {
     case .spare:
       let added = table.members.first { $0.peerURLs.contains(host.configuration.peerURL) }
       if let added { host.provision(as: added.id) }
+    case .member where host.record != nil:
+      guard let url = host.record?.peerURLs.first.flatMap({ MemberURL($0) }) else { return }
+      if url.address != host.configuration.peer { host.move(to: url) }
     case .member, .broken, .removed:
       guard !table.isEmpty, host.record == nil, world.members.contains(where: { $0 !== host }) else { return }
       if host.standing == .member { host.standing = .removed }
@@ -107,14 +110,12 @@ final class MemberAdministrator {
     return true
   }
 
-  /// Gives the member a second URL, at which nobody listens, or takes it away.
+  /// Gives the member another port. It moves there when it is next tended.
   private func update(_ host: SimulatedMember) -> Bool {
     var request = Etcdserverpb_MemberUpdateRequest()
     request.id = listedID(host.slot)
-    request.peerUrls = [host.configuration.peerURL]
-    if host.record?.peerURLs.count == 1 {
-      request.peerUrls.append("http://\(host.configuration.peer.host):2390")
-    }
+    let peer = host.configuration.peer
+    request.peerUrls = ["http://\(peer.host):\(peer.port == 2380 ? 2390 : 2380)"]
     console.call(RPC.Cluster.memberUpdate, request) { [self] status, _ in
       world.coverage.reach(.memberUpdated, when: status.code == .ok)
       pause()

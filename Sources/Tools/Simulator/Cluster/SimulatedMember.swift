@@ -87,9 +87,9 @@ final class SimulatedMember {
   /// Lists the present members in its file. A founder's file may stay as it was while the founder has its data.
   private func updateMembers() {
     let table = world.truth.system.members
-    guard !table.isInitial, standing == .member else { return }
+    guard !table.isEmpty, standing == .member, world.memberAdministrator != nil else { return }
     guard configuration.initialClusterState == .existing || isEndangered || random.chance(0.3) else { return }
-    configuration.initialClusterState = .existing
+    if !table.isInitial { configuration.initialClusterState = .existing }
     settings.members = world.hosts.filter { $0 === self || $0.record != nil }.map(\.configuration)
   }
 
@@ -97,6 +97,14 @@ final class SimulatedMember {
   func provision(as id: UInt64) {
     (standing, slot) = (.member, id)
     configuration.initialClusterState = .existing
+    start()
+  }
+
+  /// Restarts it with another peer URL.
+  func move(to url: MemberURL) {
+    kill()
+    configuration.listenPeerURLs = [url]
+    settings.members = settings.members.map { $0.name == name ? configuration : $0 }
     start()
   }
 
