@@ -82,6 +82,7 @@ let cModules: [Target] = [
   cLibrary("CAllocator", in: .base, links: [.linkedLibrary("jemalloc", .when(configuration: .release))]),
   cLibrary("CChecksum", in: .base),
   cLibrary("CCrash", in: .base),
+  cLibrary("CCrypt", in: .base, links: [.linkedLibrary("crypt")]),
   cLibrary("CLinux", in: .base),
   cLibrary("CScheduling", in: .base),
   // `tern --version` names the commit. As a define of one C file, a new commit recompiles nothing else.
@@ -106,32 +107,44 @@ let modules: [Target] = [
   library(
     "HTTP", in: .network,
     ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
-  library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", deque, nio, nioHTTP1, nioPosix]),
+  library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", "TLS", deque, nio, nioHTTP1, nioPosix]),
   library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", nio, nioPosix]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
   library("SPDY", in: .network),
   library("Sockets", in: .network, [nio, nioPosix]),
-  library("TLS", in: .network, ["COpenSSL", "PKI", nio]),
+  library("TLS", in: .network, ["COpenSSL", "Host", "PKI", logging, nio, nioPosix]),
 
+  library("Auth", in: .store, ["Bytes"]),
+  library("Authentication", in: .store, ["Auth", "Bytes", "CCrypt", "PKI", protobuf]),
   library("Configuration", in: .store, ["Host", toml]),
   library("EtcdAPI", in: .store, [protobuf]),
-  library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", nio, nioPosix, protobuf]),
+  library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", "TLS", nio, nioPosix, protobuf]),
+  library("EtcdFlags", in: .store, ["Configuration", "Host", yaml]),
+  library("EtcdGateway", in: .store, ["Configuration", "EtcdAPI", "HTTP2", nio, protobuf]),
   library(
     "EtcdServer", in: .store,
     [
-      "Bytes", "EtcdAPI", "Failpoints", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", "SnapshotFile",
-      "Sockets", logging, nio, nioPosix, protobuf,
+      "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
+      "Keyspace", "Member", "MemberTable", "Metrics", "PlantedBugs", "Raft", "SnapshotFile", "Sockets", "TLS",
+      logging, nio, nioPosix, protobuf,
     ]),
-  library("Keyspace", in: .store, ["Bytes", "Failpoints", "LMDB", "PlantedBugs", deque, heap]),
+  library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),
+  library(
+    "Keyspace", in: .store,
+    ["Auth", "Bytes", "Failpoints", "LMDB", "MemberTable", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
   library(
     "Member", in: .store,
     [
-      "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "PlantedBugs", "Raft",
-      "Sockets", "WriteAheadLog", deque, logging, nio, nioPosix,
+      "Auth", "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "MemberTable",
+      "Metrics", "Monitoring", "PlantedBugs", "Raft", "Reconfiguration", "Sockets", "TLS", "WriteAheadLog",
+      deque, logging, nio, nioPosix,
     ]),
+  library("MemberTable", in: .store, ["Bytes"]),
+  library("Monitoring", in: .store, ["Bytes"]),
   library("Raft", in: .store, ["PlantedBugs", deque]),
+  library("Reconfiguration", in: .store, ["Configuration", "MemberTable", "PlantedBugs", "Raft"]),
   library("SnapshotFile", in: .store, ["COpenSSL"]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
@@ -322,13 +335,14 @@ let modules: [Target] = [
   library(
     "Backup", in: .tools,
     [
-      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Keyspace",
-      "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
+      "Auth", "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "EtcdSnapshot", "HTTP2",
+      "Host", "Keyspace", "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
     ]),
   library("Checkers", in: .tools),
+  library("ClusterCertificates", in: .tools, ["Configuration", "Host", "PKI", "Reporting"]),
   library(
     "ClusterControl", in: .tools,
-    ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio]),
+    ["Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, protobuf]),
   library(
     "ClusterSimulator", in: .tools,
     [
@@ -364,28 +378,30 @@ let modules: [Target] = [
   library(
     "LocalCluster", in: .tools,
     [
-      "APIServer", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host", "KubeObject",
-      "LocalNodes", "PKI", "TLS", nio, nioPosix,
+      "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host",
+      "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
     ]),
   library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
   library(
     "MasterProcess", in: .tools,
     [
-      "CCrash", "ClusterControl", "Configuration", "EtcdServer", "Failpoints", "HTTP2", "Host", "Keyspace",
-      "LMDB", "Member", "Metrics", "Raft", "SnapshotFile", logging, nio, nioPosix,
+      "Authentication", "CCrash", "ClusterControl", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints",
+      "HTTP2", "Host", "Keyspace", "LMDB", "Member", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging,
+      nio, nioPosix,
     ]),
   library("Reporting", in: .tools),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
     [
-      "Bytes", "Checkers", "Configuration", "EtcdClient", "EtcdServer", "HTTP2", "Keyspace", "Member", "Raft",
-      "WriteAheadLog", heap, logging, nio,
+      "Auth", "Authentication", "Bytes", "Checkers", "Configuration", "EtcdAPI", "EtcdClient", "EtcdServer",
+      "HTTP2", "Keyspace", "Member", "MemberTable", "Metrics", "Raft", "WriteAheadLog", heap, logging, nio,
+      nioPosix, protobuf,
     ]),
 
   library(
     "CommandSupport", in: .commands,
-    ["ClusterControl", "Configuration", "Host", "Reporting", arguments, logging]),
+    ["ClusterControl", "Configuration", "EtcdClient", "Host", "Reporting", "TLS", arguments, logging]),
   library(
     "KubeCommands", in: .commands,
     [
@@ -407,9 +423,9 @@ let modules: [Target] = [
   library(
     "StoreCommands", in: .commands,
     [
-      "Backup", "ClusterControl", "CommandSupport", "Configuration", "EtcdClient", "FailoverTest", "Host",
-      "LoadGenerator", "MasterProcess", "PlantedBugs", "SimulationRunner", "Simulator", arguments, logging,
-      nio,
+      "Backup", "Checkers", "ClusterCertificates", "ClusterControl", "CommandSupport", "Configuration",
+      "EtcdClient", "EtcdFlags", "FailoverTest", "Host", "LoadGenerator", "MasterProcess", "PlantedBugs",
+      "SimulationRunner", "Simulator", arguments, logging, nio,
     ]),
   executable(
     "tern",
@@ -433,17 +449,25 @@ let moduleTests: [Target] = [
   tests("PKI", in: .network),
   tests("SPDY", in: .network),
   tests("Sockets", in: .network, [nio, nioEmbedded]),
+  tests("TLS", in: .network),
+  tests("Auth", in: .store, ["Bytes"]),
+  tests("Authentication", in: .store, ["Auth", "PKI"]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
+  tests("EtcdFlags", in: .store, ["Configuration"]),
   tests(
     "EtcdServer", in: .store,
-    ["Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging, nio, nioPosix, protobuf]),
+    [
+      "Auth", "Authentication", "Bytes", "EtcdAPI", "HTTP2", "Keyspace", "Member", "Metrics", "Raft", logging,
+      nio, nioPosix, protobuf,
+    ]),
   tests("Keyspace", in: .store, ["Bytes", "LMDB"]),
   tests("LMDB", in: .store),
   tests(
     "Member", in: .store,
     ["Configuration", "Keyspace", "Raft", "Sockets", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix]),
+  tests("Monitoring", in: .store),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
   tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
@@ -573,7 +597,7 @@ let moduleTests: [Target] = [
   tests("FailoverTest", in: .tools),
   tests("Images", in: .tools, ["KubeObject", "PKI"]),
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
-  tests("LoadGenerator", in: .tools, [nio]),
+  tests("LoadGenerator", in: .tools, ["EtcdClient", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
   tests("MasterProcess", in: .tools),
