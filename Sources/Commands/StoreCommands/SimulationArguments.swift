@@ -161,7 +161,9 @@ package struct SimulationArguments: ParsableArguments {
 
   private func adjustment() throws -> @Sendable (inout SimulationOptions) -> Void {
     let selected = try selectedFaults()
+    let bug = planted.flatMap(PlantedBug.init)
     return { [duration, maxFaults, members, clients, watchers] options in
+      if let bug { options.focus(on: bug) }
       if let selected { options.faults = selected }
       if let duration { options.seconds = duration.wholeSeconds }
       if let members { options.members = members }

@@ -43,7 +43,7 @@ final class AuthAdministrator {
     guard !isStopped else { return }
     let change = missing() ?? anyChange()
     console.call(change.rpc, change.request) { [self] status, _ in
-      let isSettingUp = status.code == .ok && !world.access.model.isEnabled && missing() != nil
+      let isSettingUp = status.code == .ok && !world.access.model.isEnabled && random.chance(0.8)
       world.timeline.plan(after: isSettingUp ? 0 : random.next() % 1_000_000_000) { self.act() }
     }
   }
