@@ -38,7 +38,10 @@ class Replica(Member):
     def __init__(self, kube, name, port):
         super().__init__(kube, name, port, 0, 0)
         self.port = port
-        self.url = f"https://127.0.0.1:{port}"
+
+    @property
+    def url(self) -> str:
+        return f"https://127.0.0.1:{self.port}"
 
     def is_ready(self):
         context = administrator(self.cluster.credentials)
