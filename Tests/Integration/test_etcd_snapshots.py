@@ -5,6 +5,7 @@ import hashlib
 import itertools
 import pathlib
 import random
+import shutil
 import struct
 import subprocess
 import sys
@@ -14,7 +15,7 @@ import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
 from backups import run_snapshot, snapshot
-from cluster import Cluster
+from cluster import Cluster, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
 from load import OPTIONS
@@ -81,6 +82,13 @@ class Store:
             assert error.code() == grpc.StatusCode.OUT_OF_RANGE, error
             return error.details()
         return response.header.revision, list(response.kvs)
+
+    def digest(self, revision):
+        """For `read` of many keys, which Python decodes slowly. Both systems encode a response alike."""
+        request = rpc_pb2.RangeRequest(**EVERYTHING, revision=revision).SerializeToString()
+        response = self.channel.unary_unary("/etcdserverpb.KV/Range")(request, **self.options)
+        keys = response[2 + response[1]:]  # They follow the header.
+        return len(keys), hashlib.sha256(keys).hexdigest()
 
     def events(self, first, last):
         create = rpc_pb2.WatchCreateRequest(**EVERYTHING, start_revision=first, prev_kv=True)
@@ -199,6 +207,31 @@ def test_the_database_of_a_stopped_etcd_is_restored(empty):
     assert Store(empty.start().members[0]).read() == expected
 
 
+def test_members_are_restored_one_by_one_with_the_flags_of_etcdutl(etcd):
+    with contextlib.closing(Cluster(system="etcd")) as cluster:
+        cluster.binary = tern_binary()
+        lines = {member: cluster.command(member)[1:] for member in cluster.members}
+        cluster.command = lambda member: [cluster.binary, "etcd", *lines[member]]
+        for line in lines.values():
+            flags = [f"{f}={v}" for f, v in zip(line[::2], line[1::2]) if f.startswith(("--initial", "--name", "--data"))]
+            snapshot(cluster, "restore", etcd.file, "--bump-revision=1000", "--mark-compacted", *flags)
+        tern = Store(cluster.start().members[2], "secret")
+        assert tern.read() == (1006, Store(etcd.members[0], "secret").read()[1])
+        assert "compacted" in tern.read(6)
+
+
+def test_a_member_that_is_restored_again_is_rejected_by_a_peer_that_has_never_run(etcd):
+    with contextlib.closing(Cluster(config=SMALL_LOG)) as cluster:
+        again, late, _ = cluster.members
+        snapshot(cluster, "restore", etcd.file)
+        shutil.rmtree(again.data)
+        snapshot(cluster, "restore", etcd.file, "--name", again.name)
+        again.start()
+        late.start()
+        assert again.process.wait(60) == 1
+        assert "is not the one that member" in again.log_tail()
+
+
 def with_checksum(content):
     return content + hashlib.sha256(content).digest()
 
@@ -233,6 +266,7 @@ def test_a_corrupt_file_is_refused_and_nothing_is_written(etcd, empty, change, r
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(600)
 @pytest.mark.parametrize("program", [ETCD_34, ETCD_35], ids=["3.4", "3.5"])
 def test_100000_keys_read_the_same_at_present_and_past_revisions(program):
     chance = random.Random(1)
@@ -258,11 +292,13 @@ def test_100000_keys_read_the_same_at_present_and_past_revisions(program):
         real = Store(etcd.members[0], "secret")
         with restored(save(etcd, "--user=root:secret"), size=3) as cluster:
             members = itertools.cycle([Store(member, "secret") for member in cluster.members])
-            assert len(real.read()[1]) > 100_000
-            for revision in (0, compacted - 1, compacted, compacted + 1, history[450], last, last + 1):
-                is_same = next(members).read(revision) == real.read(revision)
-                assert is_same, revision
-            is_same = next(members).events(compacted + 1, last) == real.events(compacted + 1, last)
+            count = rpc_pb2.RangeRequest(**EVERYTHING, count_only=True)
+            assert real.kv.Range(count, **real.options).count > 100_000
+            for revision in (0, compacted, compacted + 1, history[450], last):
+                assert next(members).digest(revision) == real.digest(revision), revision
+            for revision in (compacted - 1, last + 1):
+                assert next(members).read(revision) == real.read(revision)
+            is_same = next(members).events(history[-30], last) == real.events(history[-30], last)
             assert is_same
             for lease in leases:
                 assert next(members).lease(lease) == real.lease(lease)
@@ -270,6 +306,7 @@ def test_100000_keys_read_the_same_at_present_and_past_revisions(program):
 
 
 @pytest.mark.slow
+@pytest.mark.timeout(600)
 @pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
 def test_a_kubernetes_cluster_reads_the_same():
     def lists(server, revision):

@@ -3,6 +3,7 @@ import Backup
 import ClusterControl
 import CommandSupport
 import Configuration
+import EtcdFlags
 
 struct SnapshotCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -46,6 +47,9 @@ struct SnapshotRestoreCommand: ParsableCommand {
       names in the configuration and the options: use the same ones on every machine. Each member's \
       directory is the one that `tern master` uses with the same --config and --data-dir.
 
+      With --initial-cluster or --initial-advertise-peer-urls, it restores one member for `tern etcd`, as \
+      etcdutl does. No cluster.conf is read, and --data-dir is that member's directory (default: NAME.etcd).
+
       Once the restored cluster has run, never restore a single member again: start it with an empty directory.
 
       For Kubernetes, pass --bump-revision 1000000000 --mark-compacted, so that clients that have seen later \
@@ -75,6 +79,15 @@ struct SnapshotRestoreCommand: ParsableCommand {
       valueName: "token"))
   var initialClusterToken: String?
 
+  @Option(help: ArgumentHelp("For `tern etcd`: all members, as NAME=PEER-URL,...", valueName: "list"))
+  var initialCluster: String?
+
+  @Option(help: ArgumentHelp("For `tern etcd`: this member's peer URLs.", valueName: "urls"))
+  var initialAdvertisePeerUrls: String?
+
+  @Flag(help: "Accepted for scripts that call etcdutl. A checksum is verified if the file has one.")
+  var skipHashCheck = false
+
   @Option(help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
@@ -84,11 +97,41 @@ struct SnapshotRestoreCommand: ParsableCommand {
       throw ValidationError(
         "--mark-compacted is required if --bump-revision is above 0, and not allowed otherwise")
     }
+    guard !isForEtcdFlags || !isGiven("--config") else {
+      throw ValidationError(
+        "--config cannot be combined with --initial-cluster or --initial-advertise-peer-urls")
+    }
+    guard !cluster.selection.arguments.contains("") || !isForEtcdFlags else {
+      throw ValidationError("--data-dir must not be empty")
+    }
+  }
+
+  private func isGiven(_ option: String) -> Bool { cluster.selection.arguments.contains(option) }
+
+  private var isForEtcdFlags: Bool { initialCluster != nil || initialAdvertisePeerUrls != nil }
+
+  private func restoreForEtcdFlags() throws -> SnapshotRestore {
+    let name = name ?? InitialCluster.defaultName
+    let configuration: ClusterConfiguration
+    do {
+      configuration = try InitialCluster.configuration(
+        name: name, initialCluster: initialCluster, advertisedPeerURLs: initialAdvertisePeerUrls,
+        token: initialClusterToken)
+    } catch {
+      throw ValidationError(error.description)
+    }
+    return SnapshotRestore(
+      path: file, configuration: configuration, members: [try configuration.member(named: name)]
+    ) {
+      isGiven("--data-dir")
+        ? cluster.selection.dataDirectory(of: configuration) : configuration.dataDirectory(of: $0)
+    }
   }
 
   func run() throws {
-    var restore = SnapshotRestore(path: file, cluster: cluster.selection)
-    restore.memberName = name
+    var restore =
+      try isForEtcdFlags
+      ? restoreForEtcdFlags() : SnapshotRestore(path: file, cluster: cluster.selection, member: name)
     restore.revisionBump = bumpRevision
     restore.token = initialClusterToken ?? ""
     let report = try restore.run()

@@ -1,6 +1,6 @@
 import Bytes
 package import ClusterControl
-import Configuration
+package import Configuration
 import EtcdSnapshot
 package import Host
 import Keyspace
@@ -32,32 +32,40 @@ package struct SnapshotRestore {
   private static let maxRevision = Int64(1) << 62
 
   private let path: String
-  private let selection: ClusterSelection
-  /// The one member to restore, or nil for all.
-  package var memberName: String?
+  private let configuration: ClusterConfiguration
+  private let targets: [(member: MemberConfiguration, data: RestoredData)]
   /// If positive, the revision is raised by this much and everything before it is compacted.
   package var revisionBump: Int64 = 0
   /// Makes the cluster ID differ from that of another restore of the same file.
   package var token = ""
 
-  package init(path: String, cluster: ClusterSelection) {
+  /// Restores the members of a cluster.conf: the one named, or else all.
+  package init(path: String, cluster selection: ClusterSelection, member name: String?) throws(CommandFailure)
+  {
+    let configuration = try selection.load()
+    var members = configuration.members
+    if let name { members = [try selection.member(named: name, in: configuration)] }
+    self.init(path: path, configuration: configuration, members: members) {
+      selection.dataDirectory(of: $0, in: configuration)
+    }
+  }
+
+  package init(
+    path: String, configuration: ClusterConfiguration, members: [MemberConfiguration],
+    directory: (MemberConfiguration) -> String
+  ) {
     self.path = path
-    selection = cluster
+    self.configuration = configuration
+    targets = members.map { ($0, RestoredData(directory: directory($0))) }
   }
 
   /// Writes nothing unless the snapshot is valid and every directory is empty.
   package func run() throws(CommandFailure) -> Report {
-    let configuration = try selection.load()
-    var members = configuration.members
-    if let memberName { members = [try selection.member(named: memberName, in: configuration)] }
-    let targets = members.map {
-      (member: $0, data: RestoredData(directory: selection.dataDirectory(of: $0, in: configuration)))
-    }
     let reader: SnapshotReader
     let status: SnapshotStatus
     do {
       reader = try SnapshotReader(path: path)
-      try checkVacant(targets.map(\.data))
+      try checkVacant()
       status = try SnapshotStatus(verifying: reader)
       guard revisionBump <= Self.maxRevision - status.revision else {
         throw CommandFailure(
@@ -74,15 +82,15 @@ package struct SnapshotRestore {
         """)
     }
     let cluster = RestoredData.Cluster(
-      configuration: configuration, entropy: entropy(status, configuration), revisionBump: revisionBump)
-    try write(targets, of: cluster, from: reader, sha256: status.sha256)
+      configuration: configuration, entropy: entropy(status), revisionBump: revisionBump)
+    try write(cluster, from: reader, sha256: status.sha256)
     return Report(
       snapshot: status, clusterID: String(cluster.id, radix: 16), revision: status.revision + revisionBump,
       members: targets.map { Report.RestoredMember(name: $0.member.name, dataDirectory: $0.data.directory) })
   }
 
-  private func checkVacant(_ targets: [RestoredData]) throws {
-    for data in targets {
+  private func checkVacant() throws {
+    for (_, data) in targets {
       if let process = DirectoryLock.holder(of: data.directory) {
         throw CommandFailure(
           "\(data.directory) is in use by process \(process). Stop the member first.", status: .busy)
@@ -94,7 +102,7 @@ package struct SnapshotRestore {
   /// Derived from everything that the members must agree on and from nothing else. Members that are restored
   /// on different machines get the same cluster ID, and one that got another file or other options is
   /// rejected.
-  private func entropy(_ status: SnapshotStatus, _ configuration: ClusterConfiguration) -> UInt64 {
+  private func entropy(_ status: SnapshotStatus) -> UInt64 {
     var writer = ByteWriter()
     writer.fixed(revisionBump)
     for text in [status.sha256, token] + configuration.members.map(\.name).sorted() {
@@ -106,8 +114,7 @@ package struct SnapshotRestore {
   }
 
   private func write(
-    _ targets: [(member: MemberConfiguration, data: RestoredData)], of cluster: RestoredData.Cluster,
-    from reader: SnapshotReader, sha256: String
+    _ cluster: RestoredData.Cluster, from reader: SnapshotReader, sha256: String
   ) throws(CommandFailure) {
     var locks: [DirectoryLock] = []
     defer { withExtendedLifetime(locks) {} }
