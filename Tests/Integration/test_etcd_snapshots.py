@@ -54,7 +54,9 @@ class Store:
     """Reads and writes one member of either system, as root if `password` is given."""
 
     def __init__(self, member, password=None):
-        self.channel = grpc.insecure_channel(member.endpoint, [*OPTIONS, ("grpc.max_receive_message_length", -1)])
+        self.channel = grpc.insecure_channel(
+            member.endpoint, [*OPTIONS, ("grpc.max_receive_message_length", -1)]
+        )
         self.kv, self.leases = rpc_pb2_grpc.KVStub(self.channel), rpc_pb2_grpc.LeaseStub(self.channel)
         self.options = {"timeout": 120}
         if password:
@@ -64,8 +66,11 @@ class Store:
 
     def write(self, *requests):
         operations = [
-            rpc_pb2.RequestOp(**{"request_put" if isinstance(r, rpc_pb2.PutRequest) else "request_delete_range": r})
-            for r in requests]
+            rpc_pb2.RequestOp(
+                **{"request_put" if isinstance(r, rpc_pb2.PutRequest) else "request_delete_range": r}
+            )
+            for r in requests
+        ]
         return self.kv.Txn(rpc_pb2.TxnRequest(success=operations), **self.options).header.revision
 
     def grant(self, lease, ttl=3600):
@@ -87,7 +92,7 @@ class Store:
         """For `read` of many keys, which Python decodes slowly. Both systems encode a response alike."""
         request = rpc_pb2.RangeRequest(**EVERYTHING, revision=revision).SerializeToString()
         response = self.channel.unary_unary("/etcdserverpb.KV/Range")(request, **self.options)
-        keys = response[2 + response[1]:]  # They follow the header.
+        keys = response[2 + response[1] :]  # They follow the header.
         return len(keys), hashlib.sha256(keys).hexdigest()
 
     def events(self, first, last):
@@ -101,7 +106,9 @@ class Store:
         return events
 
     def lease(self, lease):
-        response = self.leases.LeaseTimeToLive(rpc_pb2.LeaseTimeToLiveRequest(ID=lease, keys=True), **self.options)
+        response = self.leases.LeaseTimeToLive(
+            rpc_pb2.LeaseTimeToLiveRequest(ID=lease, keys=True), **self.options
+        )
         return response.grantedTTL, sorted(response.keys)
 
 
@@ -116,9 +123,17 @@ def delete(key, end=b""):
 def enable_auth(etcd):
     ctl = Etcdctl(etcd.endpoints)
     for command in [
-            "user add root:secret", "user add alice:wonder", "user add robot --no-password", "role add root",
-            "role add app", "role grant-permission app readwrite app/ --prefix", "role grant-permission app read big",
-            "user grant-role root root", "user grant-role alice app", "auth enable"]:
+        "user add root:secret",
+        "user add alice:wonder",
+        "user add robot --no-password",
+        "role add root",
+        "role add app",
+        "role grant-permission app readwrite app/ --prefix",
+        "role grant-permission app read big",
+        "user grant-role root root",
+        "user grant-role alice app",
+        "auth enable",
+    ]:
         ctl(*command.split())
 
 
@@ -161,7 +176,12 @@ def test_a_restored_cluster_reads_like_etcd(etcd):
         revisions = [
             subprocess.run(
                 [PROGRAMS / "etcdctl", "--endpoints", endpoint, "--user=root:secret", "auth", "status"],
-                capture_output=True, check=True, timeout=30).stdout for endpoint in (etcd.endpoints, member.endpoint)]
+                capture_output=True,
+                check=True,
+                timeout=30,
+            ).stdout
+            for endpoint in (etcd.endpoints, member.endpoint)
+        ]
         assert revisions[0] == revisions[1]
         assert_same_auth(etcd, member)
         Etcdctl(member.endpoint)("--user=root:secret", "lease", "revoke", "7")
@@ -177,7 +197,13 @@ def empty():
 def test_status_describes_the_file(etcd, empty):
     status = snapshot(empty, "status", etcd.file)
     assert [status[key] for key in ("revision", "compactRevision", "keys", "leases")] == [6, 4, 114, 3]
-    assert status["etcd"] == {"version": "3.5", "hasChecksum": True, "authEnabled": True, "users": 3, "roles": 2}
+    assert status["etcd"] == {
+        "version": "3.5",
+        "hasChecksum": True,
+        "authEnabled": True,
+        "users": 3,
+        "roles": 2,
+    }
 
 
 def test_a_snapshot_of_the_restored_cluster_keeps_users_and_drops_alarms(etcd):
@@ -213,7 +239,11 @@ def test_members_are_restored_one_by_one_with_the_flags_of_etcdutl(etcd):
         lines = {member: cluster.command(member)[1:] for member in cluster.members}
         cluster.command = lambda member: [cluster.binary, "etcd", *lines[member]]
         for line in lines.values():
-            flags = [f"{f}={v}" for f, v in zip(line[::2], line[1::2]) if f.startswith(("--initial", "--name", "--data"))]
+            flags = [
+                f"{f}={v}"
+                for f, v in zip(line[::2], line[1::2], strict=True)
+                if f.startswith(("--initial", "--name", "--data"))
+            ]
             snapshot(cluster, "restore", etcd.file, "--bump-revision=1000", "--mark-compacted", *flags)
         tern = Store(cluster.start().members[2], "secret")
         assert tern.read() == (1006, Store(etcd.members[0], "secret").read()[1])
@@ -237,7 +267,7 @@ def with_checksum(content):
 
 
 def flipped(content, offset):
-    return content[:offset] + bytes([content[offset] ^ 1]) + content[offset + 1:]
+    return content[:offset] + bytes([content[offset] ^ 1]) + content[offset + 1 :]
 
 
 def with_cycles(content):
@@ -249,13 +279,17 @@ def with_cycles(content):
     return bytes(content)
 
 
-@pytest.mark.parametrize("change, reason", [
-    (lambda content: with_checksum(content)[:-100], "may be truncated"),
-    (lambda content: content[:-PAGE], "truncated to"),
-    (lambda content: flipped(with_checksum(content), len(content) // 2), "SHA-256 checksum mismatch"),
-    (lambda content: flipped(content, PAGE + 40), "checksum mismatch in a meta page"),
-    (lambda content: with_checksum(with_cycles(content)), "referenced twice"),
-    (lambda content: content.replace(b"authUsers", b"authUserz"), "no bucket authUsers")])
+@pytest.mark.parametrize(
+    "change, reason",
+    [
+        (lambda content: with_checksum(content)[:-100], "may be truncated"),
+        (lambda content: content[:-PAGE], "truncated to"),
+        (lambda content: flipped(with_checksum(content), len(content) // 2), "SHA-256 checksum mismatch"),
+        (lambda content: flipped(content, PAGE + 40), "checksum mismatch in a meta page"),
+        (lambda content: with_checksum(with_cycles(content)), "referenced twice"),
+        (lambda content: content.replace(b"authUsers", b"authUserz"), "no bucket authUsers"),
+    ],
+)
 def test_a_corrupt_file_is_refused_and_nothing_is_written(etcd, empty, change, reason):
     (empty.directory / "bad.db").write_bytes(change(etcd.file.read_bytes()[:-32]))
     for command in ("status", "restore"):
@@ -277,11 +311,17 @@ def test_100000_keys_read_the_same_at_present_and_past_revisions(program):
             real.grant(lease, ttl=3600 + lease)
 
         def change(number):
-            return put(b"app/%06d" % number, chance.randbytes(chance.randrange(300)), chance.choice([0] * 500 + [*leases]))
+            return put(
+                b"app/%06d" % number,
+                chance.randbytes(chance.randrange(300)),
+                chance.choice([0] * 500 + [*leases]),
+            )
 
         def rewrite():
             numbers = chance.sample(range(110_000), 100)
-            return real.write(*map(change, numbers[5:]), *(delete(b"app/%06d" % number) for number in numbers[:5]))
+            return real.write(
+                *map(change, numbers[5:]), *(delete(b"app/%06d" % number) for number in numbers[:5])
+            )
 
         for first in range(0, 110_000, 100):
             real.write(*map(change, range(first, first + 100)))
