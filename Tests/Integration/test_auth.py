@@ -11,9 +11,9 @@ import urllib.error
 import urllib.request
 
 import pytest
+from etcd_rpc import Client, Failure, grpc
 
 from cluster import Cluster
-from etcd_rpc import Client, Failure, grpc
 from etcdctl import Etcdctl
 
 pytestmark = pytest.mark.tern
@@ -81,7 +81,9 @@ class Store:
 
 @contextlib.contextmanager
 def running_store(size, auth=""):
-    cluster = Cluster(size, config=f"[auth]\nbcrypt-cost = 4\n{auth}\n[tls.client]\nmode = 'preferred'", tls=True)
+    cluster = Cluster(
+        size, config=f"[auth]\nbcrypt-cost = 4\n{auth}\n[tls.client]\nmode = 'preferred'", tls=True
+    )
     command = cluster.command
     cluster.command = lambda member: [*command(member), "--log-level", "trace"]
     with cluster:
@@ -101,7 +103,9 @@ def store():
             "reader": store.add_user("reader", {"permType": "READ", **APP}),
             "writer": store.add_user("writer", {"permType": "WRITE", **APP}),
             "editor": store.add_user("editor", {"permType": "READWRITE", **APP}),
-            "other range": store.add_user("other range", {"permType": "READWRITE", "key": b"/b", "range_end": b"/c"}),
+            "other range": store.add_user(
+                "other range", {"permType": "READWRITE", "key": b"/b", "range_end": b"/c"}
+            ),
         }
         for lease in LEASE, EMPTY_LEASE:
             store.root("LeaseGrant", ID=lease, TTL=3600)
@@ -286,7 +290,9 @@ def test_the_gateway_takes_a_token_and_ignores_the_certificate(store):
 
 def test_a_token_works_on_every_member_until_the_password_changes(store):
     token = store.add_user("carol", {"permType": "READ", **APP})
-    assert all("header" in client.call("Range", {**KEY, "serializable": True}, token) for client in store.clients)
+    assert all(
+        "header" in client.call("Range", {**KEY, "serializable": True}, token) for client in store.clients
+    )
 
     store.root("UserChangePassword", name="carol", password="a-newer-secret")
 
@@ -299,7 +305,9 @@ def test_a_supplied_hash_is_used_unless_it_is_too_expensive(store):
     store.root("UserAdd", name="dave", hashedPassword=base64.b64encode(GO_HASH))
     expensive = {"name": "dave", "hashedPassword": base64.b64encode(GO_HASH.replace(b"$10$", b"$31$"))}
 
-    assert "use at most 15" in store.client.call("UserChangePassword", expensive, store.tokens["root"]).message
+    assert (
+        "use at most 15" in store.client.call("UserChangePassword", expensive, store.tokens["root"]).message
+    )
     assert store.client.call("Authenticate", {"name": "dave"}) == WRONG_PASSWORD
     assert isinstance(store.login("dave", GO_PASSWORD), str)
 
@@ -335,7 +343,10 @@ def test_json_web_tokens_survive_a_restart(tmp_path):
         client = Client(grpc.insecure_channel(member.endpoint, [("grpc.use_local_subchannel_pool", 1)]))
         assert "header" in client.call("Range", KEY, token)
         assert client.call("Range", KEY) == NO_USER
-        assert client.call("Range", KEY, f"{header}.{store.tokens['root'].split('.')[1]}.{signature}") == BAD_TOKEN
+        assert (
+            client.call("Range", KEY, f"{header}.{store.tokens['root'].split('.')[1]}.{signature}")
+            == BAD_TOKEN
+        )
 
 
 # --- open streams
@@ -377,7 +388,10 @@ def test_a_revocation_spares_the_other_watches_of_a_stream(store):
         store.root("RoleRevokePermission", role="heidi", key=b"/lost")
         store.root("Put", **KEY)
 
-        assert [(r["watch_id"], "events" in r) for r in (watch.receive(), watch.receive())] == [(2, False), (1, True)]
+        assert [(r["watch_id"], "events" in r) for r in (watch.receive(), watch.receive())] == [
+            (2, False),
+            (1, True),
+        ]
 
 
 def test_enabling_cancels_only_the_watches_without_credentials(store):

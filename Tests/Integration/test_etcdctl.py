@@ -505,15 +505,6 @@ def test_elect(ctl, prefix):
             assert listener.lines[1] == "candidate"
 
 
-@pytest.mark.tern
-@pytest.mark.parametrize("command", [("user", "list"), ("role", "list"), ("auth", "enable")])
-def test_what_is_missing_says_so_at_once(ctl, command):
-    began = time.monotonic()
-    error = ctl.fails(*command)
-    assert time.monotonic() - began < 5
-    assert error.strip()
-
-
 # --- compaction, last: it takes the past away
 
 

@@ -19,7 +19,7 @@ final class WatchCall: EndableStream {
     self.call = call
     context = incoming.context
     counters = incoming.counters
-    permissions = WatchPermissions(incoming.authorization.credentials)
+    permissions = WatchPermissions(incoming.authorization)
     watches = hub.watches(on: call.eventLoop)
     openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }

@@ -55,7 +55,7 @@ final class WatchLoop {
     changeWatches { shard in
       // A negative revision is refused for that first, as in etcd.
       if request.startRevision >= 0,
-        let reason = calls[stream]?.permissions.refusal(ofNew: request.range, context)
+        let reason = calls[stream]?.permissions.refusal(of: request.range, in: context.authState, context)
       {
         return shard.refuse(stream, reason: reason, currentRevision: current)
       }
@@ -101,7 +101,7 @@ final class WatchLoop {
     let revision = state.isEnabled ? state.revision : nil
     guard revision != checkedAuthRevision, !Planted.has(.watchOutlivesRevocation) else { return }
     checkedAuthRevision = revision
-    shard.endWatches { stream, range in calls[stream]?.permissions.refusal(ofOpen: range, in: state, context)
+    shard.endWatches { stream, range in calls[stream]?.permissions.refusal(of: range, in: state, context)
     }
   }
 

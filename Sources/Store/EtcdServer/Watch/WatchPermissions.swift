@@ -3,31 +3,21 @@ import Authentication
 import HTTP2
 import Keyspace
 
-/// Decides which ranges one watch stream may watch. Refusals are returned as the `cancel_reason` that etcd sends.
+/// Decides which ranges one watch stream may watch. The stream outlasts the expiry of its token, which a client
+/// cannot replace in it, but not the token's revocation.
 struct WatchPermissions {
   private let credentials: CallCredentials
-  /// Whom the open watches belong to. They outlast the expiry of the token, but not its revocation.
-  private var owner = Caller.anonymous
+  private var caller: Caller
 
-  init(_ credentials: CallCredentials) {
-    self.credentials = credentials
+  init(_ authorization: Authorization) {
+    credentials = authorization.credentials
+    caller = authorization.caller
   }
 
-  mutating func refusal(ofNew range: KeyRange, _ context: ServiceContext) -> String? {
-    let state = context.authState
-    let caller = context.authenticator.caller(for: credentials, in: state)
-    if let refusal = Self.refusal(of: range, caller, state) { return refusal }
-    owner = caller
-    return nil
-  }
-
-  mutating func refusal(ofOpen range: KeyRange, in state: AuthState, _ context: ServiceContext) -> String? {
-    // Credentials were not looked at while authentication was disabled.
-    if owner == .anonymous { owner = context.authenticator.caller(for: credentials, in: state) }
-    return Self.refusal(of: range, owner, state)
-  }
-
-  private static func refusal(of range: KeyRange, _ caller: Caller, _ state: AuthState) -> String? {
+  /// Returns the `cancel_reason` that etcd sends, or nil if the range may be watched.
+  mutating func refusal(of range: KeyRange, in state: AuthState, _ context: ServiceContext) -> String? {
+    // Credentials are not looked at while authentication is disabled.
+    if caller == .anonymous { caller = context.authenticator.caller(for: credentials, in: state) }
     do {
       try Permissions(state, caller: caller).check(.read, range)
       return nil
