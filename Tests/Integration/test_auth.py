@@ -1,4 +1,4 @@
-"""Authentication: every call as every kind of caller, the life of tokens and watches, etcdctl, and the logs."""
+"""Authentication: every call as every kind of caller, tokens, open streams, etcdctl, and the logs."""
 
 import base64
 import contextlib
@@ -11,9 +11,9 @@ import urllib.error
 import urllib.request
 
 import pytest
-from etcd_rpc import Client, Failure, grpc
 
 from cluster import Cluster
+from etcd_rpc import Client, Failure, grpc
 from etcdctl import Etcdctl
 
 pytestmark = pytest.mark.tern
@@ -33,7 +33,7 @@ CANCEL_REASONS = {
 GO_PASSWORD, GO_HASH = "allmine", b"$2a$10$XajjQvNhvvRt5GSeFk1xFeyqRrsxkhBkUiQeg0dt.wU1qD4aFDcga"
 APP = {"key": b"/app/", "range_end": b"/app0"}
 KEY = {"key": b"/app/key"}
-LEASE, EMPTY_LEASE, NO_LEASE = 1, 2, 3
+LEASE, EMPTY_LEASE, LOCK_LEASE, NO_LEASE = 1, 2, 3, 4
 
 
 class Store:
@@ -41,13 +41,18 @@ class Store:
 
     def __init__(self, cluster):
         self.cluster = cluster
-        self.clients = [Client(grpc.insecure_channel(m.endpoint)) for m in cluster.members]
-        self.client = self.clients[0]
+        self.connect()
         self.tokens = {}
         self.secrets = set()
         self.root("UserAdd", name="root", password="secret-of-root")
         self.root("UserGrantRole", user="root", role="root")
         self.enable()
+
+    def connect(self):
+        # A shared connection would go on backing off after a member has restarted.
+        options = [("grpc.use_local_subchannel_pool", 1)]
+        self.clients = [Client(grpc.insecure_channel(m.endpoint, options)) for m in self.cluster.members]
+        self.client = self.clients[0]
 
     def root(self, method, **request):
         response = self.client.call(method, request, self.tokens.get("root"))
@@ -107,7 +112,7 @@ def store():
                 "other range", {"permType": "READWRITE", "key": b"/b", "range_end": b"/c"}
             ),
         }
-        for lease in LEASE, EMPTY_LEASE:
+        for lease in LEASE, EMPTY_LEASE, LOCK_LEASE:
             store.root("LeaseGrant", ID=lease, TTL=3600)
         store.root("Put", key=b"/app/leased", lease=LEASE)
         yield store
@@ -128,7 +133,7 @@ class Row:
     method: str
     request: dict
     allowed: set
-    # Part of the error that an allowed caller gets, for requests that are made to fail so that they change nothing.
+    # Part of the error that an allowed caller gets. Some requests are made to fail, to change nothing.
     error: str = ""
     # Whether the call asks for the root role, which an unknown common name fails in a way of its own.
     is_admin: bool = False
@@ -179,9 +184,9 @@ MATRIX = [
     Row("LeaseTimeToLive", {"ID": LEASE}, USERS),
     Row("LeaseTimeToLive", {"ID": LEASE, "keys": True}, READERS),
     Row("LeaseLeases", {}, READERS),
-    Row("Lock", {"name": b"/app/lock", "lease": EMPTY_LEASE}, EDITORS),
+    Row("Lock", {"name": b"/app/lock", "lease": LOCK_LEASE}, EDITORS),
     Row("Unlock", {"key": b"/app/lock/none"}, WRITERS),
-    Row("Campaign", {"name": b"/app/office", "lease": EMPTY_LEASE}, EDITORS),
+    Row("Campaign", {"name": b"/app/office", "lease": LOCK_LEASE}, EDITORS),
     Row("Proclaim", {"leader": LEADER}, EDITORS, "not leader"),
     Row("Leader", {"name": b"/app/office"}, READERS),
     Row("Observe", {"name": b"/app/office"}, READERS),
@@ -200,7 +205,7 @@ MATRIX = [
     admin("HashKV"),
     admin("Snapshot"),
     admin("MoveLeader", {"targetID": 1}, " leader"),
-    admin("Downgrade", {"action": "CANCEL"}, "no inflight downgrade"),
+    admin("Downgrade", {"action": "CANCEL"}),
     Row("Authenticate", {"name": "reader", "password": "secret-of-reader"}, ANYONE),
     Row("AuthStatus", {}, ANYONE - {"bad token"}),
     admin("AuthEnable"),
@@ -245,7 +250,7 @@ def test_every_call_as(store, caller):
     client = store.client
     if caller.startswith("certificate "):
         client = Client(store.cluster.members[0].channel(user=caller.split()[1]), client.methods)
-    store.root("Campaign", name=b"/app/office", lease=EMPTY_LEASE)
+    store.root("Campaign", name=b"/app/office", lease=LOCK_LEASE)
     wrong = []
     for row in MATRIX:
         token = "AAAA.AAAA" if caller == "bad token" else store.tokens.get(caller)
@@ -273,16 +278,25 @@ def test_a_token_takes_precedence_over_a_certificate(store):
     assert client.call("UserList", token="expired") == BAD_TOKEN
 
 
-def test_the_gateway_takes_a_token_and_ignores_the_certificate(store):
-    def post(**headers):
-        request = urllib.request.Request(f"{store.cluster.members[0].url}/v3/auth/user/list", b"{}", headers)
+def test_the_gateway_takes_a_token_and_never_a_certificate(store):
+    def post(scheme, **headers):
+        url = f"{scheme}://{store.cluster.members[0].endpoint}/v3/auth/user/list"
+        request = urllib.request.Request(url, b"{}", headers)
         try:
-            return json.load(urllib.request.urlopen(request, timeout=30, context=store.cluster.ssl_context()))
+            return urllib.request.urlopen(request, timeout=30, context=store.cluster.ssl_context()).status
         except urllib.error.HTTPError as error:
-            return json.load(error)
+            return error.code
 
-    assert "root" in post(Authorization=f"Bearer {store.tokens['root']}")["users"]
-    assert "users" not in post()
+    assert post("http", Authorization=f"Bearer {store.tokens['root']}") == 200
+    assert post("http", Authorization=store.tokens["reader"]) == 403
+    assert post("https") == 400
+
+
+def test_the_certificate_of_a_json_proxy_names_no_user(store):
+    call = store.cluster.members[0].channel().unary_unary("/etcdserverpb.Auth/UserList")
+    assert b"root" in call(b"", timeout=30)
+    with pytest.raises(grpc.RpcError, match="user name is empty"):
+        call(b"", timeout=30, metadata=[("grpcgateway-accept", "*/*")])
 
 
 # --- passwords and tokens
@@ -299,6 +313,23 @@ def test_a_token_works_on_every_member_until_the_password_changes(store):
     assert [client.call("Range", KEY, token) for client in store.clients] == [BAD_TOKEN] * 3
     assert store.login("carol") == WRONG_PASSWORD
     assert "header" in store.clients[2].call("Range", KEY, store.login("carol", "a-newer-secret"))
+
+
+def test_a_token_outlives_the_leader_that_issued_it(store):
+    leader = store.cluster.leader()
+    login = {"name": "editor", "password": "secret-of-editor"}
+    token = store.clients[store.cluster.members.index(leader)].call("Authenticate", login)["token"]
+    store.secrets.add(token)
+    survivor = next(c for m, c in zip(store.cluster.members, store.clients, strict=True) if m is not leader)
+
+    leader.kill()
+
+    store.cluster.leader()
+    assert "header" in survivor.call("Put", KEY, token)
+    leader.start()
+    store.cluster.wait_healthy()
+    store.connect()
+    assert all("header" in client.call("Put", KEY, token) for client in store.clients)
 
 
 def test_a_supplied_hash_is_used_unless_it_is_too_expensive(store):
@@ -336,11 +367,11 @@ def test_json_web_tokens_survive_a_restart(tmp_path):
         header, claims, signature = token.split(".")
         assert json.loads(base64.urlsafe_b64decode(claims + "==")).keys() == {"username", "revision", "exp"}
 
-        member = store.cluster.members[0]
-        member.kill()
+        store.cluster.members[0].kill()
         store.cluster.start()
+        store.connect()
 
-        client = Client(grpc.insecure_channel(member.endpoint, [("grpc.use_local_subchannel_pool", 1)]))
+        client = store.client
         assert "header" in client.call("Range", KEY, token)
         assert client.call("Range", KEY) == NO_USER
         assert (
