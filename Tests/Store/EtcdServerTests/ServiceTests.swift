@@ -58,7 +58,6 @@ struct ServiceTests {
       #expect(try await server.status(RPC.KV.txn, duplicate) == EtcdError.duplicateKey)
       duplicate.success = Array(repeating: duplicate.success[0], count: 129)
       #expect(try await server.status(RPC.KV.txn, duplicate) == EtcdError.tooManyOperations)
-      #expect(try await server.status(RPC.Lock.lock, V3lockpb_LockRequest()).code == .unimplemented)
     }
   }
 

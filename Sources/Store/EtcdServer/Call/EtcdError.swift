@@ -47,10 +47,6 @@ package enum EtcdError {
   package static func malformed(_ error: WireError) -> GRPCStatus {
     GRPCStatus(.internalError, "cannot decode the request as the method's protobuf message type: \(error)")
   }
-
-  package static func unimplemented(_ what: String, instead: String) -> GRPCStatus {
-    GRPCStatus(.unimplemented, "etcdserver: \(what) is not implemented by this server yet; \(instead)")
-  }
 }
 
 extension GRPCStatus {
