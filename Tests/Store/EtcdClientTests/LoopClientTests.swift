@@ -14,6 +14,8 @@ private final class FakeCluster {
     let receiver: any CallReceiver
     var sent: [ByteBuffer] = []
     var isCancelled = false
+    /// The method and the token.
+    var summary = ""
 
     init(_ receiver: any CallReceiver) { self.receiver = receiver }
     func send(_ message: ByteBuffer) { sent.append(message) }
@@ -35,6 +37,7 @@ private final class FakeCluster {
       path: String, metadata: Headers, timeout: TimeAmount?, receiver: any CallReceiver
     ) -> any ClientCall {
       let call = Call(receiver)
+      call.summary = "\(path.split(separator: "/").last ?? "") \(metadata.first("token") ?? "-")"
       calls.append(call)
       return call
     }
@@ -48,6 +51,16 @@ private final class FakeCluster {
       calls[index].receiver.ended(.ok)
     }
 
+    func grant(_ index: Int, token: String) {
+      calls[index].receiver.received(
+        ProtobufBytes.encode(Etcdserverpb_AuthenticateResponse.with { $0.token = token }))
+      calls[index].receiver.ended(.ok)
+    }
+
+    func refuse(_ index: Int, _ code: GRPCStatus.Code, _ message: String) {
+      calls[index].receiver.ended(GRPCStatus(code, "etcdserver: " + message))
+    }
+
     func lose() {
       isUsable = false
       for call in calls { call.receiver.ended(GRPCStatus(.unavailable, "connection closed")) }
@@ -58,11 +71,13 @@ private final class FakeCluster {
   let loop = EmbeddedEventLoop()
   var connections: [String: Connection] = [:]
   var refusing: Set<String> = []
+  var credentials: Credentials?
 
   func client(_ names: String..., strategy: Balancer.Strategy = .pinned, maxTries: Int = 10) -> LoopClient {
     var options = ClientOptions()
     options.strategy = strategy
     options.timeout = nil
+    options.credentials = credentials
     options.retries.maxTries = maxTries
     let endpoints = names.map { Endpoint(host: $0, port: 2379) }
     return LoopClient(endpoints: endpoints, on: loop, options: options) { endpoint, eventLoop, answer in
@@ -168,6 +183,63 @@ private final class FakeCluster {
       })
     second.calls[0].receiver.received(response { $0.events = [.with { $0.kv.modRevision = 8 }] })
     #expect(revisions == [6, 8])
+  }
+
+  @Test(arguments: [
+    (GRPCStatus.Code.failedPrecondition, "rpc not supported for learner"), (.dataLoss, "corrupt cluster"),
+    (.unavailable, "the member has been permanently removed from the cluster"),
+  ])
+  func `A pinned client leaves a member that cannot serve`(code: GRPCStatus.Code, message: String) throws {
+    let cluster = FakeCluster()
+    var heard: [String] = []
+    ask(cluster.client("a", "b"), .write) { heard.append($0) }
+    try #require(cluster.connections["a"]).refuse(0, code, message)
+    try #require(cluster.connections["b"]).answer(0, "from b")
+    #expect(heard == ["from b"])
+  }
+
+  @Test func `Calls that find their token stale share one new token and are repeated`() throws {
+    let cluster = FakeCluster()
+    cluster.credentials = Credentials(user: "u", password: "p")
+    let client = cluster.client("a")
+    var heard: [String] = []
+    for _ in 0..<2 { ask(client, .write) { heard.append($0) } }
+    let member = try #require(cluster.connections["a"])
+
+    member.grant(0, token: "old")
+    member.refuse(1, .unauthenticated, "invalid auth token")
+    member.grant(3, token: "new")
+    member.refuse(2, .invalidArgument, "revision of auth store is old")
+    for index in 4...5 { member.answer(index, "done") }
+
+    let expected = ["Authenticate -", "Put old", "Put old", "Authenticate -", "Put new", "Put new"]
+    #expect(member.calls.map(\.summary) == expected && heard == ["done", "done"])
+  }
+
+  @Test func `A watch that is refused once authentication is enabled logs in and goes on`() throws {
+    let cluster = FakeCluster()
+    cluster.credentials = Credentials(user: "u", password: "p")
+    WatchCall(cluster.client("a"), WatchOptions(key: Data("k".utf8))) { Issue.record("\($0)") }.start()
+    let member = try #require(cluster.connections["a"])
+
+    member.refuse(0, .failedPrecondition, "authentication is not enabled")
+    member.calls[1].receiver.received(
+      response { ($0.canceled, $0.cancelReason) = (true, "rpc error: desc = etcdserver: user name is empty") }
+    )
+    member.calls[1].receiver.ended(GRPCStatus(.cancelled))
+    cluster.loop.run()
+    member.grant(2, token: "t")
+
+    #expect(member.calls.map(\.summary) == ["Authenticate -", "Watch -", "Authenticate -", "Watch t"])
+  }
+
+  @Test func `A wrong password fails the call without another attempt`() throws {
+    let cluster = FakeCluster()
+    cluster.credentials = Credentials(user: "u", password: "p")
+    var heard: [String] = []
+    ask(cluster.client("a"), .write) { heard.append($0) }
+    try #require(cluster.connections["a"]).refuse(0, .invalidArgument, "authentication failed")
+    #expect(heard == ["failed: invalidArgument: etcdserver: authentication failed (undone)"])
   }
 
   private func response(_ fill: (inout Etcdserverpb_WatchResponse) -> Void) -> ByteBuffer {
