@@ -1,6 +1,7 @@
 """TLS on the client, peer and metrics ports: refusals, reloads, snapshots, and the move from plain text."""
 
 import contextlib
+import json
 import re
 import shutil
 import socket
@@ -15,7 +16,7 @@ from load import BalancedClient, Load, wait_for_progress
 
 pytestmark = pytest.mark.tern
 
-SMALL_LOG = '[limits]\nlog-segment-bytes = "1MiB"\ndelta-bytes = "1MiB"\nlog-keep-bytes = 0\nlog-keep-entries = 0\n'
+SMALL_LOG = '[limits]\nlog-segment-bytes = "3MiB"\ndelta-bytes = "3MiB"\nlog-keep-bytes = 0\nlog-keep-entries = 0\n'
 
 
 @pytest.fixture(scope="module")
@@ -135,6 +136,44 @@ def test_the_peer_port_refuses_users_and_certificates_for_other_addresses(cluste
     assert member.log.read_text().count("does not name the address") == 1
 
 
+def bench(cluster, *arguments):
+    return [cluster.binary, "bench", *arguments, "--warmup", "0", "--output", "json"]
+
+
+@pytest.mark.parametrize("make, cause", [
+    (lambda c, m: [m.endpoint], "it requires TLS"),
+    (lambda c, m: [m.url], "unable to get local issuer certificate"),
+    (lambda c, m: [m.url, *c.tls_flags()[:2]], "the server requires a client certificate"),
+    (lambda c, m: [f"https://{m.address}:{m.metrics}", *c.tls_flags()], "does not use TLS")])
+def test_the_client_of_tern_says_what_is_wrong(cluster, make, cause):
+    command = bench(cluster, "put", "--total", "1", "--endpoints", *make(cluster, cluster.members[2]))
+
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60)
+
+    assert done.returncode != 0 and cause in done.stderr
+
+
+def test_the_client_of_tern_renews_its_token():
+    with single("[auth]\nbcrypt-cost = 4") as cluster:
+        root = cluster.etcdctl()
+        for command in ("user add root:a", "user add u:p", "user grant-role root root", "user grant-role u root"):
+            root(*command.split())
+        root("auth", "enable")
+        # The certificate's user does not exist, so only the token can give access.
+        command = bench(
+            cluster, "watch", "--watchers", "2", "--rate", "50", "--duration", "2", "--user", "u:p", "--endpoints",
+            cluster.endpoints, *cluster.tls_flags("nobody"))
+        before = root.revision()
+
+        with subprocess.Popen(command, stdout=subprocess.PIPE) as load:
+            eventually(lambda: root.revision() > before)
+            root("user", "passwd", "u", "--interactive=false", stdin="p\n")
+            report = json.load(load.stdout)
+
+    print(report)
+    assert load.returncode == 0 and not report["errors"] and 0
+
+
 def test_revocation_ends_the_open_connections_of_that_certificate_only(cluster):
     member = cluster.members[0]
     tls = cluster.ssl_context("leaver")
@@ -176,7 +215,7 @@ def test_the_ca_is_rotated_under_an_open_watch_and_a_member_catches_up_by_snapsh
             cluster.make_certs("--rotate-ca", step)
             for member, count in zip(running, counts):
                 eventually(lambda m=member, n=count: m.log.read_text().count("reloaded TLS files") >= n)
-        for number in range(6):
+        for number in range(12):
             cluster.etcdctl(leader)("put", f"fill/{number}", stdin="x" * 1_000_000)
         shutil.rmtree(follower.data)
         follower.start()
@@ -258,6 +297,7 @@ def restart_each(cluster):
     return load
 
 
+@pytest.mark.slow
 def test_a_plain_cluster_moves_to_tls_member_by_member_without_a_failed_request():
     with Cluster(config='[tls]\ndirectory = "certs"\nmode = "off"') as cluster:
         cluster.make_certs("--directory", "certs")

@@ -201,7 +201,7 @@ private final class FakeCluster {
   @Test func `Calls that find their token stale share one new token and are repeated`() throws {
     let cluster = FakeCluster()
     cluster.credentials = Credentials(user: "u", password: "p")
-    let client = cluster.client("a")
+    let client = cluster.client("a", maxTries: 1)
     var heard: [String] = []
     for _ in 0..<2 { ask(client, .write) { heard.append($0) } }
     let member = try #require(cluster.connections["a"])

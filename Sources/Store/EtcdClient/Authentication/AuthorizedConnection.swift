@@ -40,7 +40,7 @@ final class AuthorizedConnection: ClientConnection {
   func close() { connection.close() }
 
   /// The last of these means that authentication was enabled after this client found it disabled.
-  private static func asksForNewToken(_ message: String) -> Bool {
+  static func asksForNewToken(_ message: String) -> Bool {
     ["etcdserver: invalid auth token", "revision of auth store is old", "etcdserver: user name is empty"]
       .contains { message.hasSuffix($0) }
   }

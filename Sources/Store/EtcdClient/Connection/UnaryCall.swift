@@ -11,6 +11,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private var done: ((Result<ByteBuffer, CallFailure>) -> Void)?
   private var tries = 0
   private var corruptRefusals = 0
+  private var hasRenewedToken = false
   private var response: ByteBuffer?
   private var call: (any ClientCall)?
   private var endpoint: Int?
@@ -84,8 +85,16 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
 
   private func failed(_ failure: CallFailure) {
     lastFailure = failure
-    avoidedEndpoint = endpoint
     response = nil
+    // Tokens expire in normal operation, so even a call that may not be retried gets one new token.
+    if !hasRenewedToken, failure.status.isUnprocessed,
+      AuthorizedConnection.asksForNewToken(failure.status.message)
+    {
+      hasRenewedToken = true
+      tries -= 1
+      return client.dispatch(self)
+    }
+    avoidedEndpoint = endpoint
     client.skip(endpoint, after: failure.status)
     // One member may be fenced. If they all say so, the alarm holds for the cluster.
     if failure.status.code == .dataLoss { corruptRefusals += 1 }
