@@ -18,7 +18,9 @@ def cluster():
 
 
 def contents(cluster):
-    return {str(p.relative_to(cluster.certs)): p.read_bytes() for p in cluster.certs.rglob("*") if p.is_file()}
+    return {
+        str(p.relative_to(cluster.certs)): p.read_bytes() for p in cluster.certs.rglob("*") if p.is_file()
+    }
 
 
 def changes(cluster, *arguments):
@@ -36,7 +38,9 @@ def verifies(cluster, name, *options, ca="ca.crt"):
 
 def refusal(cluster, *arguments):
     before = contents(cluster)
-    done = subprocess.run([cluster.binary, "certs", *arguments], cwd=cluster.directory, capture_output=True, text=True)
+    done = subprocess.run(
+        [cluster.binary, "certs", *arguments], cwd=cluster.directory, capture_output=True, text=True
+    )
     assert done.returncode != 0 and contents(cluster) == before
     return done.stderr
 
@@ -47,7 +51,8 @@ LEAVES = {"a.crt", "a-peer.crt", "b.crt", "b-peer.crt", "client.crt"}
 def test_each_certificate_is_good_for_its_use_only_and_keys_are_private(cluster):
     uses = {
         name: [verifies(cluster, name, "-purpose", purpose) for purpose in ("sslserver", "sslclient")]
-        for name in ("a.crt", "a-peer.crt", "client.crt")}
+        for name in ("a.crt", "a-peer.crt", "client.crt")
+    }
 
     assert uses == {"a.crt": [True, False], "a-peer.crt": [True, True], "client.crt": [False, True]}
     assert verifies(cluster, "b.crt", "-verify_ip", "127.0.0.1", "-crl_check", "-CRLfile", "ca.crl")
@@ -62,7 +67,13 @@ def test_another_run_adds_only_what_is_missing(cluster):
         file.write('metrics = "c.example:2381"\n')
 
     assert changes(cluster, "--user", "alice") == {
-        "c.crt", "c.key", "c-peer.crt", "c-peer.key", "users/alice.crt", "users/alice.key"}
+        "c.crt",
+        "c.key",
+        "c-peer.crt",
+        "c-peer.key",
+        "users/alice.crt",
+        "users/alice.key",
+    }
     assert verifies(cluster, "c.crt", "-verify_hostname", "c.example")
 
 
@@ -89,7 +100,12 @@ def test_the_ca_is_rotated_in_order(cluster):
 
     assert changes(cluster, "--rotate-ca", "trust") == {"ca.crt", "ca-next.key"}
     assert "still in use" in refusal(cluster, "--rotate-ca", "finish")
-    assert changes(cluster, "--rotate-ca", "issue") == LEAVES | {"ca.key", "ca-next.key", "ca-previous.key", "ca.crl"}
+    assert changes(cluster, "--rotate-ca", "issue") == LEAVES | {
+        "ca.key",
+        "ca-next.key",
+        "ca-previous.key",
+        "ca.crl",
+    }
     assert changes(cluster, "--rotate-ca", "finish") == {"ca.crt", "ca-previous.key"}
 
     assert contents(cluster)["ca.crt"].count(b"BEGIN") == 1

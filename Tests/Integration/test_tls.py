@@ -16,7 +16,9 @@ from load import BalancedClient, Load, wait_for_progress
 
 pytestmark = pytest.mark.tern
 
-SMALL_LOG = '[limits]\nlog-segment-bytes = "3MiB"\ndelta-bytes = "3MiB"\nlog-keep-bytes = 0\nlog-keep-entries = 0\n'
+SMALL_LOG = (
+    '[limits]\nlog-segment-bytes = "3MiB"\ndelta-bytes = "3MiB"\nlog-keep-bytes = 0\nlog-keep-entries = 0\n'
+)
 
 
 @pytest.fixture(scope="module")
@@ -43,14 +45,13 @@ def edit(cluster, old, new):
 def issue(cluster, name, *extensions, days="1", is_trusted=True):
     """A certificate from the openssl command, with its key."""
     stem = cluster.directory / name
-    issuer = ["-CA", cluster.certs / "ca.crt", "-CAkey", cluster.certs / "ca.key"]
-    request = subprocess.run(
-        ["openssl", "req", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", f"{stem}.key",
-         "-subj", f"/CN={name}", *(word for extension in extensions for word in ("-addext", extension))],
-        capture_output=True, check=True).stdout
-    subprocess.run(
-        ["openssl", "x509", "-req", "-days", days, "-copy_extensions", "copy", "-out", f"{stem}.crt",
-         *(issuer if is_trusted else ["-key", f"{stem}.key"])], input=request, capture_output=True, check=True)
+    issuer = "-CA certs/ca.crt -CAkey certs/ca.key" if is_trusted else f"-key {name}.key"
+    added = " ".join(f"-addext {extension}" for extension in extensions)
+    for command in (
+        f"req -newkey ed25519 -nodes -keyout {name}.key -subj /CN={name} {added} -out {name}.csr",
+        f"x509 -req -in {name}.csr -days {days} -copy_extensions copy {issuer} -out {name}.crt",
+    ):
+        subprocess.run(["openssl", *command.split()], cwd=cluster.directory, capture_output=True, check=True)
     return f"{stem}.crt", f"{stem}.key"
 
 
@@ -86,7 +87,9 @@ def served_certificate(cluster, member):
 
 def wait_for_certificates(cluster):
     for member in cluster.members:
-        eventually(lambda m=member: served_certificate(cluster, m) == (cluster.certs / f"{m.name}.crt").read_text())
+        eventually(
+            lambda m=member: served_certificate(cluster, m) == (cluster.certs / f"{m.name}.crt").read_text()
+        )
 
 
 def test_grpc_and_http_share_the_port(cluster):
@@ -99,11 +102,15 @@ def test_grpc_and_http_share_the_port(cluster):
     assert b'"health":"true"' in subprocess.run(curl, capture_output=True, check=True).stdout
 
 
-@pytest.mark.parametrize("make, alert, reason", [
-    (lambda c: None, "CERTIFICATE_REQUIRED", "the client sent no certificate"),
-    (lambda c: issue(c, "stranger", is_trusted=False), "UNKNOWN_CA", "self-signed certificate"),
-    (lambda c: issue(c, "late", days="-1"), "CERTIFICATE_EXPIRED", "certificate has expired"),
-    (lambda c: (c.certs / "a.crt", c.certs / "a.key"), "UNSUPPORTED_CERTIFICATE", "certificate purpose")])
+@pytest.mark.parametrize(
+    "make, alert, reason",
+    [
+        (lambda c: None, "CERTIFICATE_REQUIRED", "the client sent no certificate"),
+        (lambda c: issue(c, "stranger", is_trusted=False), "UNKNOWN_CA", "self-signed certificate"),
+        (lambda c: issue(c, "late", days="-1"), "CERTIFICATE_EXPIRED", "certificate has expired"),
+        (lambda c: (c.certs / "a.crt", c.certs / "a.key"), "UNSUPPORTED_CERTIFICATE", "certificate purpose"),
+    ],
+)
 def test_a_refused_client_gets_an_alert_and_the_reason_is_logged_once(cluster, make, alert, reason):
     member, tls = cluster.members[0], context(cluster, make(cluster))
 
@@ -116,7 +123,9 @@ def test_a_refused_client_gets_an_alert_and_the_reason_is_logged_once(cluster, m
 def test_a_plain_client_is_told_so(cluster):
     member = cluster.members[1]
 
-    response = subprocess.run(["curl", "-sS", f"http://{member.endpoint}/health"], capture_output=True, text=True)
+    response = subprocess.run(
+        ["curl", "-sS", f"http://{member.endpoint}/health"], capture_output=True, text=True
+    )
 
     assert response.stdout == "Client sent an HTTP request to an HTTPS server.\n"
     logs(member, "the client does not use TLS")
@@ -128,7 +137,10 @@ def test_the_peer_port_refuses_users_and_certificates_for_other_addresses(cluste
 
     assert get(member.peer, cluster.ssl_context()).endswith("BAD_CERTIFICATE")
     assert get(member.peer, context(cluster, elsewhere)) == "closed"
-    assert get(member.peer, context(cluster, issue(cluster, "named", "subjectAltName=DNS:localhost"))) == "closed"
+    assert (
+        get(member.peer, context(cluster, issue(cluster, "named", "subjectAltName=DNS:localhost")))
+        == "closed"
+    )
 
     logs(member, "it is a client's certificate, not a member's")
     # The name passed the check, so its HTTP was taken for a peer's frame.
@@ -140,11 +152,15 @@ def bench(cluster, *arguments):
     return [cluster.binary, "bench", *arguments, "--warmup", "0", "--output", "json"]
 
 
-@pytest.mark.parametrize("make, cause", [
-    (lambda c, m: [m.endpoint], "it requires TLS"),
-    (lambda c, m: [m.url], "unable to get local issuer certificate"),
-    (lambda c, m: [m.url, *c.tls_flags()[:2]], "the server requires a client certificate"),
-    (lambda c, m: [f"https://{m.address}:{m.metrics}", *c.tls_flags()], "does not use TLS")])
+@pytest.mark.parametrize(
+    "make, cause",
+    [
+        (lambda c, m: [m.endpoint], "it requires TLS"),
+        (lambda c, m: [m.url], "unable to get local issuer certificate"),
+        (lambda c, m: [m.url, *c.tls_flags()[:2]], "the server requires a client certificate"),
+        (lambda c, m: [f"https://{m.address}:{m.metrics}", *c.tls_flags()], "does not use TLS"),
+    ],
+)
 def test_the_client_of_tern_says_what_is_wrong(cluster, make, cause):
     command = bench(cluster, "put", "--total", "1", "--endpoints", *make(cluster, cluster.members[2]))
 
@@ -156,13 +172,17 @@ def test_the_client_of_tern_says_what_is_wrong(cluster, make, cause):
 def test_the_client_of_tern_renews_its_token():
     with single("[auth]\nbcrypt-cost = 4") as cluster:
         root = cluster.etcdctl()
-        for command in ("user add root:a", "user add u:p", "user grant-role root root", "user grant-role u root"):
+        for command in (
+            "user add root:a",
+            "user add u:p",
+            "user grant-role root root",
+            "user grant-role u root",
+        ):
             root(*command.split())
         root("auth", "enable")
         # The certificate's user does not exist, so only the token can give access.
-        command = bench(
-            cluster, "watch", "--watchers", "2", "--rate", "50", "--duration", "2", "--user", "u:p", "--endpoints",
-            cluster.endpoints, *cluster.tls_flags("nobody"))
+        command = bench(cluster, "watch", "--watchers", "2", "--rate", "50", "--duration", "2")
+        command += ["--user", "u:p", "--endpoints", cluster.endpoints, *cluster.tls_flags("nobody")]
         before = root.revision()
 
         with subprocess.Popen(command, stdout=subprocess.PIPE) as load:
@@ -170,8 +190,7 @@ def test_the_client_of_tern_renews_its_token():
             root("user", "passwd", "u", "--interactive=false", stdin="p\n")
             report = json.load(load.stdout)
 
-    print(report)
-    assert load.returncode == 0 and not report["errors"] and 0
+    assert load.returncode == 0 and not report["errors"]
 
 
 def test_revocation_ends_the_open_connections_of_that_certificate_only(cluster):
@@ -191,11 +210,15 @@ def test_a_broken_pair_is_reported_once_and_the_old_one_stays_in_use(cluster):
     member, file = cluster.members[0], cluster.certs / "a.crt"
     good = file.read_text()
 
-    for broken, cause in [(good[:300], "valid certificates"), ((cluster.certs / "b.crt").read_text(), "not match")]:
+    for broken, cause in [
+        (good[:300], "valid certificates"),
+        ((cluster.certs / "b.crt").read_text(), "not match"),
+    ]:
         file.write_text(broken)
         logs(member, cause)
         assert served_certificate(cluster, member) == good
     file.write_text(good)
+    logs(member, f"reloaded TLS files files={file}")
 
     assert member.log.read_text().count("cannot reload TLS files") == 2
 
@@ -213,7 +236,7 @@ def test_the_ca_is_rotated_under_an_open_watch_and_a_member_catches_up_by_snapsh
             # Each of a member's three contexts reloads one group of files.
             counts = [m.log.read_text().count("reloaded TLS files") + 3 for m in running]
             cluster.make_certs("--rotate-ca", step)
-            for member, count in zip(running, counts):
+            for member, count in zip(running, counts, strict=True):
                 eventually(lambda m=member, n=count: m.log.read_text().count("reloaded TLS files") >= n)
         for number in range(12):
             cluster.etcdctl(leader)("put", f"fill/{number}", stdin="x" * 1_000_000)
@@ -232,7 +255,8 @@ def test_names_versions_and_cipher_suites_are_restricted_on_the_client_and_metri
     suite = "ECDHE-ECDSA-AES256-GCM-SHA384"
     cluster = single(
         'max-version = "1.2"\ncipher-suites = ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"]\n'
-        '[tls.client]\nallowed-common-names = ["root"]\n')
+        '[tls.client]\nallowed-common-names = ["root"]\n'
+    )
     member = cluster.members[0]
     edit(cluster, 'metrics = "', 'metrics = "https://')
     member.is_healthy = lambda: get(member.metrics, cluster.ssl_context(), "/health") == "HTTP/1.1 200 OK"
@@ -249,8 +273,14 @@ def test_names_versions_and_cipher_suites_are_restricted_on_the_client_and_metri
         logs(member, "its common name is not allowed")
 
 
-@pytest.mark.parametrize("file, content, cause", [
-    ("a.key", None, "No such file"), ("ca.crt", "text", "valid certificates"), ("ca.crl", "text", "revocation list")])
+@pytest.mark.parametrize(
+    "file, content, cause",
+    [
+        ("a.key", None, "No such file"),
+        ("ca.crt", "text", "valid certificates"),
+        ("ca.crl", "text", "revocation list"),
+    ],
+)
 def test_a_bad_file_at_the_start_is_named(file, content, cause):
     cluster = single()
     (cluster.certs / file).unlink()
@@ -258,7 +288,8 @@ def test_a_bad_file_at_the_start_is_named(file, content, cause):
         (cluster.certs / file).write_text(content)
 
     done = subprocess.run(
-        cluster.command(cluster.members[0]), cwd=cluster.directory, capture_output=True, text=True, timeout=60)
+        cluster.command(cluster.members[0]), cwd=cluster.directory, capture_output=True, text=True, timeout=60
+    )
     cluster.close()
 
     assert done.returncode == 78 and re.search(f"certs/{file}: .*{cause}", done.stderr)

@@ -5,6 +5,7 @@ internal import KubeStorage
 internal import Logging
 internal import ServiceAllocation
 internal import Synchronization
+internal import TLS
 
 /// The background tasks of an API server: the authorizer's informers, the CRD controller, the system objects,
 /// the endpoint reconciler, the repair of allocations, compaction, and the reloading of credentials.
