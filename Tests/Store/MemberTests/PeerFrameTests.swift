@@ -1,3 +1,4 @@
+import Keyspace
 import NIOCore
 import Raft
 import Testing
@@ -47,7 +48,27 @@ struct PeerFrameTests {
     .snapshotChunk(offset: 4096, bytes: [0, 255]),
     .snapshotDone,
     .snapshotAccepted,
+    .hello(offer(introducing: nil)), .hello(offer(introducing: announcement)),
+    .welcomeVersion4(.redirected(reason: "unknown", TableCopy(clusterID: 7, index: 3))),
+    .announce(announcement), .report([1]), .ping(5), .pong(5),
   ]
+
+  private static let announcement = Announcement(
+    level: .v2, slot: MemberID(1), peerURLs: ["http://a:1"], tableIndex: 9)
+
+  private static func offer(introducing announcement: Announcement?) -> Hello {
+    var hello = Hello(
+      clusterID: 7, from: MemberID(1), to: MemberID(.max), membershipState: .joining, incarnation: 99,
+      process: 5, purpose: .consensus)
+    hello.offerVersion4(introducing: announcement)
+    return hello
+  }
+
+  @Test("offer protocol 4 in a hello that the previous release accepts")
+  func offersVersion4() {
+    let hello = Self.offer(introducing: nil)
+    #expect(hello.offersVersion4 && hello.version == 3 && MemberSlot(initialID: MemberID(.max)).holds(hello.to))
+  }
 
   @Test("come out as they went in, however the stream is cut", arguments: [1, 2, 7, 100_000])
   func roundTrip(step: Int) throws {

@@ -260,7 +260,7 @@ struct RepairTests {
 
 extension InProcessCluster {
   /// Until each member's present ID is a voter's for all of them, all are connected, and there is no learner.
-  fileprivate func waitForVoters(within limit: Duration = .seconds(20)) async throws {
+  func waitForVoters(within limit: Duration = .seconds(20)) async throws {
     let deadline = ContinuousClock.now + limit
     while ContinuousClock.now < deadline {
       let ids = Set(members.values.map(\.identity.memberID))

@@ -1,7 +1,9 @@
+import Auth
 import Configuration
 import Foundation
 import Keyspace
 import Logging
+import MemberTable
 import NIOCore
 import NIOPosix
 import Raft
@@ -12,7 +14,7 @@ import Synchronization
 /// Three members in one process, on loopback ports of their own and with real disks; each can be stopped and
 /// started.
 final class InProcessCluster {
-  private(set) var configuration: ClusterConfiguration
+  var configuration: ClusterConfiguration
   let folder: String
   private(set) var members: [String: Member] = [:]
   private let seeds = SeedSource()
@@ -63,6 +65,23 @@ final class InProcessCluster {
   func rename(_ name: String, _ newName: String) {
     for index in configuration.members.indices where configuration.members[index].name == name {
       configuration.members[index].name = newName
+    }
+  }
+
+  /// Adds a voter through `member`, lists it in the configuration, and returns its ID. It is not started.
+  func add(_ name: String, through member: String) async throws -> MemberID? {
+    let url = MemberURL(Address(host: "127.0.0.1", port: try Self.freePort()))
+    configuration.members.append(MemberConfiguration(name: name, listenClientURLs: [], listenPeerURLs: [url]))
+    return try await change(.add(peerURLs: [url.description], isLearner: false), through: member).added?.id
+  }
+
+  @discardableResult
+  func change(_ change: MemberChange, through name: String) async throws -> MemberChangeOutcome {
+    guard let member = members[name] else { throw Timeout(what: "\(name), which does not run") }
+    return try await withCheckedThrowingContinuation { continuation in
+      member.changeMembers(change, by: .anonymous, timeout: .seconds(20), on: clientLoop) {
+        continuation.resume(with: $0)
+      }
     }
   }
 
