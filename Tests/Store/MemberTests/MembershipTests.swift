@@ -31,7 +31,9 @@ struct MembershipTests {
       try await cluster.start("c")
 
       // Only d can have told it of d.
-      try await eventually { cluster.members["c"]?.peerTraffic?[id ?? MemberID(0)].sentBytes.current ?? 0 > 0 }
+      try await eventually {
+        cluster.members["c"]?.peerTraffic?[id ?? MemberID(0)].sentBytes.current ?? 0 > 0
+      }
       cluster.configuration = latest
       try await cluster.start("b")
       #expect(try await cluster.get("key", on: "c") == "new")

@@ -67,7 +67,8 @@ struct PeerFrameTests {
   @Test("offer protocol 4 in a hello that the previous release accepts")
   func offersVersion4() {
     let hello = Self.offer(introducing: nil)
-    #expect(hello.offersVersion4 && hello.version == 3 && MemberSlot(initialID: MemberID(.max)).holds(hello.to))
+    #expect(
+      hello.offersVersion4 && hello.version == 3 && MemberSlot(initialID: MemberID(.max)).holds(hello.to))
   }
 
   @Test("come out as they went in, however the stream is cut", arguments: [1, 2, 7, 100_000])

@@ -8,7 +8,8 @@ struct ChangeCheckTests {
   private func check(
     _ table: MemberTable, _ membership: Membership = Membership(voters: [a, b, c]), connected: [MemberID]
   ) -> ChangeCheck {
-    ChangeCheck(table: table, listing: directory(table).listing(under: membership, myself: a), connected: connected)
+    ChangeCheck(
+      table: table, listing: directory(table).listing(under: membership, myself: a), connected: connected)
   }
 
   @Test func isRefusedAsEtcdRefusesIt() throws {

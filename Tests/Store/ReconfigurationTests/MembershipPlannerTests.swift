@@ -22,12 +22,17 @@ struct MembershipPlannerTests {
   }
 
   @Test func addsAVoterAsALearnerFirst() throws {
-    let (voter, learner) = (try table([a, b, c], adding(d)), try table([a, b, c], adding(d, isLearner: true)))
+    let (voter, learner) = (
+      try table([a, b, c], adding(d)), try table([a, b, c], adding(d, isLearner: true))
+    )
     let all = [a, b, c, d]
     check([
       ("not started", planner(voter, live: [a, b, c]), nil),
       ("not added", planner(try table(), live: all), nil),
-      ("started", planner(voter, live: all), .change(.set(voters: [a, b, c], learners: [d]), .added, subject: d)),
+      (
+        "started", planner(voter, live: all),
+        .change(.set(voters: [a, b, c], learners: [d]), .added, subject: d)
+      ),
       ("behind", planner(voter, learners: [d], live: all), nil),
       (
         "caught up", planner(voter, learners: [d], live: all) { $0.caughtUp = [d] },

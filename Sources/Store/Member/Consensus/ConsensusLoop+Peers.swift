@@ -160,6 +160,9 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   func linkRefused(_ link: PeerLink, _ refusal: Welcome) {
     let peer = name(of: link.slot.initialID)
     func log(_ reason: String) {
+      // An added member refuses everyone until it has learned its ID, and logs its own problems.
+      let record = view.directory.record(holding: link.slot.initialID)
+      if let record, !record.isInitial, record.incarnation == nil { return }
       guard exchange(&link.loggedRefusal, with: reason) != reason else { return }
       logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
     }

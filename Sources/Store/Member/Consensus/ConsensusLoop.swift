@@ -89,7 +89,7 @@ final class ConsensusLoop: @unchecked Sendable {
   /// What the core starts from.
   var restored: RestoredState
   var admission = AdmissionState()
-  var peers = PeerSet()
+  let peers = PeerSet()
   var view: MemberView
   var reconciler: Reconciler
   var monitor: (any MemberMonitor)?

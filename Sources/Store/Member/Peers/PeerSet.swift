@@ -2,10 +2,11 @@ internal import Keyspace
 internal import Raft
 internal import Reconfiguration
 
-/// A member's connections, and what its peers have said about themselves.
+/// A member's connections, and what its peers have said about themselves. It is a class because closing a
+/// connection may call back into it at once. It is confined to the consensus loop's event loop.
 ///
 /// Invariant: `links` is sorted by slot, has at most one link for each slot, and none for this member's own.
-struct PeerSet {
+final class PeerSet {
   private(set) var links: [PeerLink] = []
   var listener: PeerListener?
   /// Links dial only once their peers can call back.
@@ -35,7 +36,7 @@ struct PeerSet {
   }
 
   /// Keeps links to exactly these slots, and ends the connections of all others.
-  mutating func keepLinks(to slots: [MemberSlot], making make: (MemberSlot) -> PeerLink) {
+  func keepLinks(to slots: [MemberSlot], making make: (MemberSlot) -> PeerLink) {
     let dropped = links.filter { !slots.contains($0.slot) }
     links = Set(slots).sorted { $0.initialID < $1.initialID }.map { slot in
       links.first { $0.slot == slot } ?? make(slot)
@@ -67,9 +68,10 @@ struct PeerSet {
   }
 
   /// Ends without closing anything, as a crash does.
-  mutating func abandon() {
+  func abandon() {
     for link in links { link.abandon() }
     listener?.abandon()
-    self = PeerSet()
+    links = []
+    listener = nil
   }
 }

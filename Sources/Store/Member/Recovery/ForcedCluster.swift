@@ -58,7 +58,9 @@ enum ForcedCluster {
         Entry(index: last.index + UInt64(entries.count) + 1, term: term, kind: kind, payload: payload))
     }
     var placeholders: [MemberID] = []
-    let wasVoter = options.storedVoters.directory.records.contains { $0.holds(identity.memberID) && !$0.isLearner }
+    let wasVoter = options.storedVoters.directory.records.contains {
+      $0.holds(identity.memberID) && !$0.isLearner
+    }
     if options.configuration.isOnlyInitial || !wasVoter {
       // As in etcd, the other members are removed and have to be added again. This also makes a learner a voter.
       let command = Command.asUser(.system, .members(.keepOnly(id: identity.memberID.rawValue)))
