@@ -21,20 +21,21 @@ func runMember(
   let (configuration, own, logger) = (launch.configuration, launch.member, launch.logger)
   let registry = MetricsRegistry()
   let snapshots = SnapshotVerifier()
+  let leaving = AsyncStream<Void>.makeStream()
   let member: Member
   do {
-    member = try await Member.start(
-      Member.Options(
-        configuration: configuration, member: own, dataDirectory: launch.directory, logger: logger,
-        // The seed must differ at each start, and grow from one start to the next.
-        seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry),
-        knownCorruption: knownCorruption, forcesNewCluster: launch.forcesNewCluster,
-        inspectSnapshot: { try snapshots.inspect($0) },
-        onFatal: { error in
-          logger.critical("stopped: \(error)")
-          _exit(ExitStatus.failure.rawValue)
-        }),
-      on: ProcessPlatform(peerTLS: peerTLS, logger: logger))
+    var options = Member.Options(
+      configuration: configuration, member: own, dataDirectory: launch.directory, logger: logger,
+      // The seed must differ at each start, and grow from one start to the next.
+      seed: Clocks.realtimeNanoseconds(), diskTiming: diskTiming(registry),
+      knownCorruption: knownCorruption, forcesNewCluster: launch.forcesNewCluster,
+      inspectSnapshot: { try snapshots.inspect($0) },
+      onFatal: { error in
+        logger.critical("stopped: \(error)")
+        _exit(ExitStatus.failure.rawValue)
+      })
+    options.onLeaving = { leaving.continuation.finish() }
+    member = try await Member.start(options, on: ProcessPlatform(peerTLS: peerTLS, logger: logger))
   } catch let error as IOError {
     throw ListenError(error, role: "peer", address: list(own.listenPeerURLs))
   }
@@ -72,9 +73,7 @@ func runMember(
     try? await Task.sleep(for: .milliseconds(20))
   }
   if !Task.isCancelled { ServiceManager.notify(.ready, logger: logger) }
-  while !Task.isCancelled {
-    try? await Task.sleep(for: .seconds(3600))
-  }
+  for await _ in leaving.stream {}
   // A cancelled task's awaits would end at once where they look at it; the way down must not.
   await Task.detached {
     Failpoints.reach(.stopBegun)
@@ -86,6 +85,12 @@ func runMember(
     Failpoints.reach(.stopHandedOver)
     await server.stop(grace: .seconds(5))
     Failpoints.reach(.stopDrained)
+  }.value
+  // A member that is being removed serves no client, but its vote may be needed until it ends with `RemovedMember`.
+  while !Task.isCancelled {
+    try? await Task.sleep(for: .seconds(3600))
+  }
+  await Task.detached {
     await scheduling.value
     await member.stop()
     try? await group.shutdownGracefully()
