@@ -287,7 +287,8 @@ struct ServiceTests {
         to: PlainRequest(method: "GET", path: "/metrics"), server.server.services.context)
       let text = String(buffer: page.body)
       #expect(text.contains("etcd_server_has_leader 1\n"))
-      #expect(text.contains("grpc_method=\"MoveLeader\",grpc_code=\"OK\"} 1\n"))
+      let method = #"grpc_method="MoveLeader",grpc_service="etcdserverpb.Maintenance",grpc_type="unary""#
+      #expect(text.contains("{grpc_code=\"OK\",\(method)} 1\n"))
     }
   }
 
