@@ -4,7 +4,14 @@ internal import PlantedBugs
 
 extension Raft {
   private var canCampaign: Bool {
-    isVoter && installing == nil && !durability.hasStalled(for: configuration.diskStallTimeout, at: now)
+    (isVoter || isRemovalUncommitted) && installing == nil
+      && !durability.hasStalled(for: configuration.diskStallTimeout, at: now)
+  }
+
+  /// Such a member may be the only one with the entry that removes it, while the others still need its vote. So it
+  /// campaigns, without counting itself (§4.2.2 of the thesis).
+  private var isRemovalUncommitted: Bool {
+    log.membershipIndex > committed && log.previousMembership.isVoter(id)
   }
 
   /// Its disk has been keeping it from going on for so long that another is to lead: a log that is not written

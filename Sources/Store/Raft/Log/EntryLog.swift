@@ -50,6 +50,8 @@ struct EntryLog: Sendable {
 
   /// The membership in force: the last one appended, committed or not (§4.1 of the thesis).
   var membership: Membership { memberships.last?.membership ?? cutMembership }
+  /// The one before `membership`, or the one at the cut.
+  var previousMembership: Membership { memberships.dropLast().last?.membership ?? cutMembership }
   /// The entry that brought `membership`, or the cut.
   var membershipIndex: LogIndex { memberships.last?.index ?? cut.index }
 
