@@ -15,7 +15,7 @@ import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
 from backups import run_snapshot, snapshot
-from cluster import Cluster, tern_binary
+from cluster import Cluster, eventually, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
 from load import OPTIONS
@@ -353,6 +353,9 @@ def test_a_kubernetes_cluster_reads_the_same():
         client = Client(server)
         paths = {path for path, _ in OBJECTS}
         exactly = f"?resourceVersion={revision}&resourceVersionMatch=Exact"
+        for path in paths:
+            # The first request for a custom resource only starts its cache.
+            eventually(lambda path=path: client.send("GET", path + exactly)["code"] != 429)
         return {path: client.done("GET", path + exactly) for path in paths}
 
     with real_etcd(ETCD_35) as etcd:
