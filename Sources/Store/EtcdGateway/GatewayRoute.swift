@@ -25,10 +25,9 @@ package struct GatewayRoute: Sendable {
       return ByteBuffer(bytes: bytes)
     } catch {
       // The decoder's errors may quote the request, which may hold a password.
-      let reason = (error as? JSONDecodingError).map { " (\(String(describing: $0).prefix { $0 != "(" }))" }
       throw GRPCStatus(
         .invalidArgument,
-        "the JSON is not a valid \(request.protoMessageName)\(reason ?? ""); keys and values must be in base64"
+        "the JSON is not a valid \(request.protoMessageName); check the types of its fields (bytes are in base64)"
       )
     }
   }

@@ -13,6 +13,8 @@ final class Candidacy {
     var key: Data
     var lease: Int64
     var createRevision: Int64
+    /// The header from when the key was created or found.
+    var header: Etcdserverpb_ResponseHeader
   }
 
   /// The TTL in seconds of the lease for a caller that brings none, as in etcd.
@@ -64,7 +66,8 @@ final class Candidacy {
     call.txn(txn) { [self] response in
       // The reads came before the put, so a new key is in neither.
       let created = response.keyValue(at: 0)?.createRevision ?? response.header.revision
-      let place = Place(key: key, lease: lease, createRevision: created)
+      var place = Place(key: key, lease: lease, createRevision: created, header: response.header)
+      if response.responses.last?.responseTxn.succeeded == true { place.header.revision -= 1 }
       let isFirst = (response.keyValue(at: 1)?.key ?? key) == key
       guard call.isOpen else {
         // A lock that the lease held before this call is not this call's to release.

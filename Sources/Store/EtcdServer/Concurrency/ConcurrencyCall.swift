@@ -119,9 +119,16 @@ final class ConcurrencyCall: EndableStream {
     attempt(rpc, request, as: type) { result in
       switch result {
       case .success(let response): then(response)
-      case .failure(let status): self.end(status)
+      case .failure(let status): self.fail(status)
       }
     }
+  }
+
+  /// etcd reports all failures of these services as `UNKNOWN`. Here, those that tell a client to log in or to try
+  /// another member keep their codes.
+  private func fail(_ status: GRPCStatus) {
+    let keepsCode = [.unauthenticated, .permissionDenied, .unavailable].contains(status.code)
+    end(keepsCode ? status : GRPCStatus(.unknown, status.message))
   }
 
   func txn(_ txn: Etcdserverpb_TxnRequest, then: @escaping (Etcdserverpb_TxnResponse) -> Void) {
@@ -137,7 +144,7 @@ final class ConcurrencyCall: EndableStream {
       case .success(let response): if self.isOpen { then(response) }
       case .failure(let status) where status.code == .unavailable || status == EtcdError.tooManyRequests:
         self.retry { self.read(ranges, then: then) }
-      case .failure(let status): self.end(status)
+      case .failure(let status): self.fail(status)
       }
     }
   }

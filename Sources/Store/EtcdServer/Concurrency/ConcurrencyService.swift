@@ -33,11 +33,11 @@ enum ConcurrencyService {
 
   private static let campaign: ConcurrencyCall.Body = { call, message throws(GRPCStatus) in
     let request = try parse(message, as: V3electionpb_CampaignRequest.self)
-    Candidacy(call, name: request.name, value: request.value, lost: notLeader) { place, header in
+    Candidacy(call, name: request.name, value: request.value, lost: notLeader) { place, _ in
       let leader = V3electionpb_LeaderKey.with {
         ($0.name, $0.key, $0.rev, $0.lease) = (request.name, place.key, place.createRevision, place.lease)
       }
-      call.respond(V3electionpb_CampaignResponse.with { ($0.header, $0.leader) = (header, leader) })
+      call.respond(V3electionpb_CampaignResponse.with { ($0.header, $0.leader) = (place.header, leader) })
     }.start(lease: request.lease)
   }
 

@@ -1,0 +1,32 @@
+import EtcdGateway
+import HTTP2
+import NIOCore
+import Testing
+
+struct JSONSplitterTests {
+  private func objects(in text: String, cut: Int) throws -> [String] {
+    var splitter = JSONSplitter(maxBytes: 300)
+    var rest = ByteBuffer(string: text)
+    var objects: [String] = []
+    while rest.readableBytes > 0, var piece = rest.readSlice(length: min(cut, rest.readableBytes)) {
+      while let object = try splitter.next(&piece) { objects.append(String(decoding: object, as: UTF8.self)) }
+    }
+    return objects
+  }
+
+  @Test(arguments: [1, 2, 7, 1000])
+  func `objects are found wherever the stream is cut`(cut: Int) throws {
+    let expected = ["{}", #"{"a":"}\"{","b":[{},[]]}"#, #"{"\\":"\\"}"#]
+
+    #expect(try objects(in: " " + expected.joined(separator: "\r\n\t") + #"{"open":"#, cut: cut) == expected)
+  }
+
+  @Test(arguments: [
+    ("[]", GRPCStatus.Code.invalidArgument), ("{}}", .invalidArgument),
+    (String(repeating: "{", count: JSONSplitter.maxDepth + 1), .invalidArgument),
+    ("{" + String(repeating: " ", count: 300), .resourceExhausted),
+  ])
+  func `what is no object or exceeds a limit is refused`(text: String, code: GRPCStatus.Code) {
+    #expect(#expect(throws: GRPCStatus.self) { try objects(in: text, cut: 50) }?.code == code)
+  }
+}
