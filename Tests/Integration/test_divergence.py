@@ -79,6 +79,7 @@ def test_a_member_with_another_value_is_fenced_and_rebuilt(restored):
     check_hashes(cluster.members)
 
 
+@pytest.mark.slow
 def test_with_manual_repair_a_member_at_another_revision_stays_down_with_its_data(restored):
     cluster = restored([1, 0, 0], 'repair = "manual"', bump=["--bump-revision", "5", "--mark-compacted"])
     bad = cluster.members[0]
@@ -91,6 +92,7 @@ def test_with_manual_repair_a_member_at_another_revision_stays_down_with_its_dat
     assert 'repair = "manual"' in bad.log_tail(3) and not list(bad.data.glob("damaged-*"))
 
 
+@pytest.mark.slow
 def test_without_a_majority_writes_are_refused_and_nothing_is_moved(restored):
     cluster = restored([0, 1, 2])
     cluster.leader()

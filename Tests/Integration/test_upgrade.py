@@ -7,9 +7,9 @@ import os
 import time
 
 import pytest
-from etcd_rpc import Client, Failure
 
 from cluster import ROOT, Cluster, eventually
+from etcd_rpc import Client, Failure
 from load import BalancedClient, Load, wait_for_progress
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(600)]
@@ -70,6 +70,14 @@ def test_upgrade_and_downgrade_under_load():
             cluster.restart(b, load, upgraded=True)
             wait_for_storage_version(cluster, "3.7.0")
             check(load)
+
+        c.stop()
+        cluster.upgraded.remove("c")
+        c.start()
+        assert c.process.wait(60) != 0 and "format" in c.log_tail(3)
+        cluster.upgraded.add("c")
+        c.start()
+        cluster.wait_healthy()
 
         root = cluster.etcdctl(flags=["--user", "root:secret"])
         ctl("user", "add", "root:secret")

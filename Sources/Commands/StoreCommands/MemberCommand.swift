@@ -26,8 +26,8 @@ struct MemberCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       abstract: "Add a member, and show how to start it.",
       discussion: """
-        A voter counts towards the quorum before it has started. A learner does not, so it is the safer way: \
-        add it with --learner, start it, and promote it.
+        The member votes as soon as it has started and caught up. With --learner, it votes only after \
+        `tern member promote`.
         """)
 
     @Argument(help: "The new member's name.")
