@@ -32,7 +32,8 @@ func runMember(
       inspectSnapshot: { try snapshots.inspect($0) },
       onFatal: { error in
         logger.critical("stopped: \(error)")
-        _exit(ExitStatus.failure.rawValue)
+        // As with etcd, a removal is no failure: a supervisor must not restart the member.
+        _exit(error is RemovedMember ? 0 : ExitStatus.failure.rawValue)
       })
     options.onLeaving = { leaving.continuation.finish() }
     member = try await Member.start(options, on: ProcessPlatform(peerTLS: peerTLS, logger: logger))
@@ -81,7 +82,10 @@ func runMember(
     scheduling.cancel()
     member.keyspace.store.cancelDefragmentation()
     snapshots.cancel()
-    await member.handOver(timeout: .seconds(3))
+    // The only voter has no successor to wait for.
+    if member.status.members.count(where: { !$0.isLearner }) > 1 {
+      await member.handOver(timeout: .seconds(3))
+    }
     Failpoints.reach(.stopHandedOver)
     await server.stop(grace: .seconds(5))
     Failpoints.reach(.stopDrained)

@@ -81,6 +81,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
       "client c required=true user=false address=false []; warnings 1"
     ),
     ("--cert-file c --key-file k --client-cert-auth", "client c required=true user=true address=false []"),
+    ("--peer-cert-allowed-cn x", "peer none; warnings 1"),
     ("--peer-auto-tls --data-dir d", "peer d/fixtures/peer required=false user=false address=true []"),
     ("--name b --initial-cluster b=http://h:2,a=http://h:1", "members a=http://h:1,b=http://h:2; founders 2"),
     (

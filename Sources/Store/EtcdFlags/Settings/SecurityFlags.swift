@@ -47,7 +47,8 @@ extension FlagValues {
     try requireTogether(port.certificate, port.key)
     let requires = boolean(port.requiresCertificate) == true || text(port.ca) != nil
     let plain = urls.filter { !$0.usesTLS }.map(\.description)
-    if !plain.isEmpty, requires || text(port.certificate) != nil {
+    let restrictions = [port.crl, port.commonNames, port.hostnames].filter { text($0) != nil }
+    if !plain.isEmpty, requires || text(port.certificate) != nil || !restrictions.isEmpty {
       warnings.append(
         "as with etcd, the \(port.kind) TLS flags do not protect \(plain.joined(separator: ", "))")
     }
@@ -68,7 +69,11 @@ extension FlagValues {
     settings.revocationListFile = text(port.crl)
     settings.allowedCommonNames = list(port.commonNames)
     settings.allowedHostnames = list(port.hostnames)
-    for flag in [port.crl, port.commonNames, port.hostnames] where text(flag) != nil && !requires {
+    if requires, settings.caFile == nil {
+      warnings.append(
+        "without --\(port.ca.rawValue), a certificate of any CA that this machine trusts is accepted")
+    }
+    if let flag = restrictions.first, !requires {
       throw error(
         flag, "would restrict nobody, because no certificate is required. Add --\(port.ca.rawValue).")
     }
