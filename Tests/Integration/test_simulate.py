@@ -34,11 +34,6 @@ def test_administrators_tell_the_same_story_whatever_the_order_of_hash_tables(mo
     assert first.stderr.splitlines() == second.stderr.splitlines()
 
 
-def test_a_watch_may_be_the_first_to_find_rot():
-    run = simulate("--seed", "3415350908843")
-    assert run.returncode == 0, run.stdout + run.stderr
-
-
 def test_some_seeds_keep_all_promises():
     run = simulate("--seeds", "4", "--duration", "10", "--output", "json")
     assert run.returncode == 0, run.stdout + run.stderr

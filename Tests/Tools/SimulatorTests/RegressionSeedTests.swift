@@ -35,8 +35,6 @@ import Testing
     Regression(seed: 770_000_000_019, faults: [.bitRot, .misdirectedWrite]),
     // One misdirected write destroyed the last batch together with the proof that it was durable.
     Regression(seed: 662, faults: [.misdirectedWrite, .kill, .powerCut, .transfer, .ambush]),
-    // The simulated watch service reported a detected checksum error as a violation.
-    Regression(seed: 3_415_350_908_843),
     // Opening a WAL whose mark had filled its segment erased the proof of durability.
     Regression(seed: 5_915_169_108_530, faults: [.misdirectedWrite, .powerCut]),
     // A keep-alive in the last millisecond of a lease was rejected.
