@@ -60,7 +60,8 @@ class Pair:
         both = [normalized(method, response, self.version) for response in (ours, theirs)]
         if both[0] != both[1]:
             errors = [response if isinstance(response, Failure) else None for response in both]
-            text = f"call {self.outcomes.total()}, {user}: {method} {request}\n  tern {both[0]}\n  etcd {both[1]}"
+            text = f"call {self.outcomes.total()}, {user}: {method} {request}"
+            text += f"\n  tern {both[0]}\n  etcd {both[1]}"
             self.differences.setdefault((method, *errors), re.sub(r"(.)\1{50,}", r"\1...", text))
             # Once only one side has written, all later differences follow from that.
             if (

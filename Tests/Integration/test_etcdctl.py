@@ -480,9 +480,9 @@ def test_snapshot_save(cluster, tmp_path):
     assert file.stat().st_size > 4096
 
 
-def test_alarm_list_is_empty_or_unimplemented(ctl):
+def test_alarm_list_is_empty(ctl):
     result = ctl.run("alarm", "list")
-    assert (result.code, result.out) == (0, "") or "nimplemented" in result.err
+    assert (result.code, result.out) == (0, "")
 
 
 def test_lock(ctl, prefix):

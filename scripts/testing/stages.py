@@ -169,6 +169,8 @@ def test_deep() -> list[Stage]:
         pytest_stage(
             "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], "release", TERN=RELEASE_TERN
         ),
+        # The upgrade test among the slow ones starts from it.
+        Stage("build-released", [["scripts/build-released"]], needs=["resolve"]),
         pytest_stage(
             "slow", [*PYTEST, INTEGRATION, "-m", "slow and not failover"], "release", TERN=RELEASE_TERN
         ),
