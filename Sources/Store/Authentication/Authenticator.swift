@@ -93,9 +93,9 @@ package final class Authenticator: Sendable {
     guard token.utf8.count <= Self.maxTokenBytes else { return nil }
     let now = options.now()
     let cached = verified.withLock { $0[token] }
-    guard var claims = cached ?? verify(token, in: state, now: now), now <= claims.validThrough else {
-      return nil
-    }
+    guard var claims = cached ?? verify(token, in: state, now: now), now <= claims.validThrough,
+      claims.belongs(to: state)
+    else { return nil }
     if options.jwt == nil { claims.validThrough = max(claims.validThrough, now + simple.ttl) }
     if claims.validThrough != cached?.validThrough { verified.withLock { $0[token] = claims } }
     return claims

@@ -25,6 +25,10 @@ package struct LoginThrottle: Sendable {
 
   package init() {}
 
+  package func isThrottled(_ source: Source) -> Bool {
+    records[source]?.failures ?? 0 >= Self.freeFailures
+  }
+
   /// Reserves a turn and returns the time until then, or nil if that would be more than `limit`.
   package mutating func delay(for source: Source, now: Duration, limit: Duration) -> Duration? {
     guard var record = records[source], record.failures >= Self.freeFailures else { return .zero }

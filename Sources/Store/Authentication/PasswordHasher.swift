@@ -18,7 +18,7 @@ package struct Bcrypt: PasswordHasher {
   /// The highest cost of a hash that a client supplies. One verification at this cost takes about two seconds.
   package static let maxSuppliedCost = 15
   /// bcrypt ignores anything beyond this.
-  private static let maxPasswordBytes = 72
+  package static let maxPasswordBytes = 72
   private static let hashLength = Int(TERN_BCRYPT_LENGTH)
 
   private let cost: Int

@@ -38,6 +38,7 @@ struct SimpleToken {
       let issued = try? Int64(reader.count(limit: 1 << 40)), canSign(with: key, at: issued),
       let revision = try? reader.varint()
     else { return nil }
-    return TokenClaims(user: AuthName(bytes: reader.rest()), revision: revision, validThrough: issued + ttl)
+    return TokenClaims(
+      user: AuthName(bytes: reader.rest()), revision: revision, validThrough: issued + ttl, key: key)
   }
 }

@@ -97,6 +97,31 @@ struct TokenTests {
     #expect(!cluster.accepts(token, at: cluster.member()))
   }
 
+  @Test("a token that a member has seen ends when a downgrade starts the keys and revisions afresh")
+  func downgrade() throws {
+    let member = cluster.member()
+    let token = try cluster.login(at: member)
+    #expect(cluster.accepts(token, at: member))
+
+    cluster.state.withLock { $0 = AuthState(isEnabled: true, revision: 7, users: [:], roles: [:]) }
+    #expect(!cluster.accepts(token, at: member))
+    _ = try cluster.login(at: member)
+    #expect(!cluster.accepts(token, at: member))
+  }
+
+  @Test("a token that is in use outlives its key")
+  func longUse() throws {
+    let member = cluster.member()
+    let token = try cluster.login(at: member)
+    var refusals = 0
+    for _ in 0..<30 {
+      cluster.wait(300)
+      _ = try cluster.login(at: member)
+      if !cluster.accepts(token, at: member) { refusals += 1 }
+    }
+    #expect(refusals == 0 && cluster.state.withLock { $0.tokenKeys[0].number } == 2)
+  }
+
   @Test("keys are replaced without ending tokens, and an old key signs nothing that is accepted")
   func rotation() throws {
     let member = cluster.member()

@@ -26,20 +26,24 @@ struct LaggingAuthTests {
   private static let put = Etcdserverpb_PutRequest.with { $0.key = Data("k".utf8) }
   private static let watch = Etcdserverpb_WatchRequest.with { $0.createRequest.key = Data("k".utf8) }
 
-  /// Runs `body` with ann's token, against a member that has yet to apply the last `behind` steps of the setup.
-  private func run(behind: Int, _ body: (TestServer, Headers) async throws -> Void) async throws {
+  private static func token(after commands: [AuthCommand]) throws -> Headers {
     var state = AuthState()
-    for command in Self.setup { try state.apply(command, by: .system) }
+    for command in commands { try state.apply(command, by: .system) }
     guard case .token(let token) = Authenticator().issueToken(for: "ann", revision: state.revision, in: state)
     else {
       throw AuthError.invalidToken
     }
+    return Headers([("token", token)])
+  }
+
+  /// Runs `body` with ann's token, against a member that has yet to apply the last `behind` steps of the setup.
+  private func run(behind: Int, _ body: (TestServer, Headers) async throws -> Void) async throws {
     try await TestServer.run { server in
       let commands = Self.setup.map { Command.asUser(.system, .auth($0)) }
       server.member.lag(by: [.setLevel(.v2)] + commands.dropLast(behind))
       server.member.catchUp()
       server.member.lag(by: commands.suffix(behind))
-      try await body(server, Headers([("token", token)]))
+      try await body(server, Self.token(after: Self.setup))
     }
   }
 
@@ -60,6 +64,31 @@ struct LaggingAuthTests {
       _ = try await server.status(RPC.KV.put, Self.put, metadata: token)
       let response = try await stream.watchResponse()
       #expect(response.events.count == 1)
+    }
+  }
+
+  @Test("a new user does not get the permissions of a deleted one of the same name")
+  func recreatedUser() async throws {
+    try await run(behind: 0) { server, _ in
+      let changes: [AuthCommand] = [.deleteUser("ann"), .addUser("ann", password: nil)]
+      server.member.lag(by: changes.map { .asUser(.system, .auth($0)) })
+      let token = try Self.token(after: Self.setup + changes)
+      var range = Self.range
+      range.serializable = true
+
+      let status = try await server.status(RPC.KV.range, range, metadata: token)
+
+      #expect(status == GRPCStatus(AuthError.permissionDenied))
+    }
+  }
+
+  @Test("a watch stream without credentials cannot pile up refusals")
+  func unauthenticatedWatch() async throws {
+    try await run(behind: 0) { server, _ in
+      let stream = try server.open(RPC.Watch.watch)
+      for _ in 0...WatchCall.maxUnauthenticatedRequests { try stream.send(Self.watch) }
+      for _ in 0..<WatchCall.maxUnauthenticatedRequests { _ = try await stream.watchResponse() }
+      await #expect(throws: GRPCStatus(AuthError.userEmpty)) { try await stream.next() }
     }
   }
 

@@ -15,6 +15,7 @@ final class TestMember: ServingMember {
     var feeds: [(loop: any EventLoop, body: @Sendable (AppliedChanges) -> Void)] = []
     var leader: MemberID? = MemberID(7)
     var isLeader = true
+    var isLearner = false
     var refusal: RequestError?
     var previousWanted = 0
     /// Commands that are committed, but that this member applies only once it has to.
@@ -37,14 +38,15 @@ final class TestMember: ServingMember {
   }
 
   var status: MemberStatus {
-    let (index, leader, isLeader) = state.withLock { ($0.index, $0.leader, $0.isLeader) }
+    let (index, leader) = state.withLock { ($0.index, $0.leader) }
+    let role: Role = state.withLock { $0.isLearner ? .learner : $0.isLeader ? .leader : .follower }
     let peers = [7, 8].map { id in
       MemberStatus.Peer(
         id: MemberID(UInt64(id)), name: id == 7 ? "a" : "b", peerURL: "http://127.0.0.1:\(id)",
         clientURL: "http://127.0.0.1:1\(id)", isLearner: false, isConnected: true)
     }
     return MemberStatus(
-      raft: Status(role: isLeader ? .leader : .follower, term: 3, leader: leader), commitIndex: index,
+      raft: Status(role: role, term: 3, leader: leader), commitIndex: index,
       appliedIndex: index, lastLogIndex: index, members: peers, leaderChanges: 1, proposalsPending: 0,
       proposalsFailed: 0)
   }
@@ -54,6 +56,10 @@ final class TestMember: ServingMember {
       state.leader = leader
       state.isLeader = leader == identity.memberID
     }
+  }
+
+  func becomeLearner() {
+    state.withLock { $0.isLearner = true }
   }
 
   /// Answers all that is asked from now on with `error`.

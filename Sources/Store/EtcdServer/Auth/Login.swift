@@ -9,6 +9,13 @@ import Synchronization
 
 /// One `Auth/Authenticate` call for a user who has a password. It writes to the log only if a new token key is due.
 struct Login: Sendable {
+  private enum Verdict {
+    case right
+    case wrong(startsThrottling: Bool)
+    /// The source has become throttled while this attempt was queued.
+    case needsTurn
+  }
+
   private let user: AuthName
   private let password: Secret
   private let hash: Secret
@@ -18,7 +25,9 @@ struct Login: Sendable {
 
   static let authenticate: UnaryBody = { call, message throws(GRPCStatus) in
     let request: Etcdserverpb_AuthenticateRequest = try parse(message)
-    let (name, password) = (AuthName(request.name), Secret(Array(request.password.utf8)))
+    let name = AuthName(request.name)
+    // The queue keeps a password even after its call is cancelled, so only the part that counts goes into it.
+    let password = Secret(Array(request.password.utf8.prefix(Bcrypt.maxPasswordBytes)))
     try call.confirmRead { call throws(GRPCStatus) in
       let state = call.context.authState
       // A client that has a user name takes this error to mean that it needs no token.
@@ -35,28 +44,37 @@ struct Login: Sendable {
 
   private func awaitTurn(_ call: UnaryCall) {
     let (now, limit) = (Duration.nanoseconds(call.eventLoop.now.uptimeNanoseconds), Duration(call.timeout))
-    let delay = call.context.passwords.throttle.withLock { $0.delay(for: source, now: now, limit: limit) }
+    let (delay, hasTurn) = call.context.passwords.throttle.withLock {
+      ($0.delay(for: source, now: now, limit: limit), $0.isThrottled(source))
+    }
     guard let delay else { return call.fail(EtcdError.tooManyRequests) }
-    guard delay > .zero else { return verify(call) }
+    guard delay > .zero else { return verify(call, hasTurn: hasTurn) }
     let bound = NIOLoopBound(call, eventLoop: call.eventLoop)
     call.eventLoop.scheduleTask(in: TimeAmount(delay)) {
-      if bound.value.isOpen { verify(bound.value) }
+      if bound.value.isOpen { verify(bound.value, hasTurn: true) }
     }
   }
 
-  private func verify(_ call: UnaryCall) {
-    let hasher = call.context.authenticator.options.passwords
-    call.context.passwords.run(for: call) {
-      hasher.verify(password, against: hash)
-    } then: { call, matches in
-      guard matches else { return refuse(call) }
-      call.context.passwords.throttle.withLock { $0.recordSuccess(of: source) }
-      issueToken(call)
+  /// The throttle is consulted and updated on the pool, or guesses that are sent all at once would all pass it.
+  private func verify(_ call: UnaryCall, hasTurn: Bool) {
+    let (hasher, queue) = (call.context.authenticator.options.passwords, call.context.passwords)
+    queue.run(for: call) { () -> Verdict in
+      guard hasTurn || !queue.throttle.withLock({ $0.isThrottled(source) }) else { return .needsTurn }
+      guard hasher.verify(password, against: hash) else {
+        return .wrong(startsThrottling: queue.throttle.withLock { $0.recordFailure(of: source) })
+      }
+      queue.throttle.withLock { $0.recordSuccess(of: source) }
+      return .right
+    } then: { call, verdict in
+      switch verdict {
+      case .right: issueToken(call)
+      case .wrong(let startsThrottling): refuse(call, isThrottled: startsThrottling)
+      case .needsTurn: if call.isOpen { awaitTurn(call) }
+      }
     }
   }
 
-  private func refuse(_ call: UnaryCall) {
-    let isThrottled = call.context.passwords.throttle.withLock { $0.recordFailure(of: source) }
+  private func refuse(_ call: UnaryCall, isThrottled: Bool) {
     call.context.logger.log(
       level: isThrottled ? .warning : .info,
       isThrottled

@@ -6,12 +6,17 @@ import NIOCore
 /// One `Watch` stream, of any number of watches. It decodes what the client asks for; its loop's shard
 /// decides what is answered.
 final class WatchCall: EndableStream {
+  /// Each request of a stream without valid credentials gets a response, which its client need not read.
+  static let maxUnauthenticatedRequests = 128
+
   private let context: ServiceContext
   private let counters: MethodCounters
   private let watches: WatchLoop?
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
   private var stream: WatchStreamID?
+  private let refusal: GRPCStatus?
+  private var unauthenticatedRequests = 0
   var permissions: WatchPermissions
 
   init(_ incoming: IncomingCall, _ hub: WatchHub) {
@@ -20,6 +25,7 @@ final class WatchCall: EndableStream {
     context = incoming.context
     counters = incoming.counters
     permissions = WatchPermissions(incoming.authorization)
+    refusal = incoming.authorization.refusal
     watches = hub.watches(on: call.eventLoop)
     openID = context.streams.enter(self, on: call.eventLoop, requiresLeader: call.requiresLeader)
   }
@@ -27,6 +33,10 @@ final class WatchCall: EndableStream {
   func received(_ message: ByteBuffer) {
     guard call != nil else { return }
     guard let watches else { return end(EtcdError.stopped) }
+    if let refusal, context.keyspace.isAuthEnabled {
+      unauthenticatedRequests += 1
+      guard unauthenticatedRequests <= Self.maxUnauthenticatedRequests else { return end(refusal) }
+    }
     var fields = WatchRequestFields.none
     do throws(GRPCStatus) {
       try decode(message) { (reader) throws(WireError) in try fields.merge(&reader) }
