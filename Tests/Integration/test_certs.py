@@ -46,6 +46,7 @@ def refusal(cluster, *arguments):
 
 
 LEAVES = {"a.crt", "a-peer.crt", "b.crt", "b-peer.crt", "client.crt"}
+RENEWED = LEAVES | {"superseded.pem"}
 
 
 def test_each_certificate_is_good_for_its_use_only_and_keys_are_private(cluster):
@@ -78,8 +79,8 @@ def test_another_run_adds_only_what_is_missing(cluster):
 
 
 def test_a_renewal_keeps_the_keys_and_the_added_names(cluster):
-    assert changes(cluster, "--san", "store.example", "--san", "2001:db8::1") == LEAVES - {"client.crt"}
-    assert changes(cluster, "--renew") == LEAVES
+    assert changes(cluster, "--san", "store.example", "--san", "2001:db8::1") == RENEWED - {"client.crt"}
+    assert changes(cluster, "--renew") == RENEWED
     assert verifies(cluster, "a.crt", "-verify_hostname", "store.example", "-verify_ip", "2001:db8::1")
 
 
@@ -89,9 +90,18 @@ def test_a_revoked_certificate_of_a_member_gets_a_new_key_and_that_of_a_user_sta
     changed = changes(cluster, "--revoke", "certs/a-peer.crt", "--revoke", "certs/users/alice.crt")
 
     assert changed == {"ca.crl", "a-peer.crt", "a-peer.key"}
-    assert changes(cluster, "--renew") == LEAVES
+    assert changes(cluster, "--renew") == RENEWED
     assert not verifies(cluster, "users/alice.crt", "-crl_check", "-CRLfile", "ca.crl")
     assert verifies(cluster, "a-peer.crt", "-crl_check", "-CRLfile", "ca.crl")
+
+
+def test_revoking_an_earlier_certificate_replaces_the_key_that_is_still_in_use(cluster):
+    (cluster.directory / "first.crt").write_bytes(contents(cluster)["a.crt"])
+    cluster.make_certs("--renew")
+    (cluster.directory / "second.crt").write_bytes(contents(cluster)["a.crt"])
+
+    assert changes(cluster, "--revoke", "first.crt") == {"ca.crl", "a.crt", "a.key"}
+    assert not verifies(cluster, "../second.crt", "-crl_check", "-CRLfile", "ca.crl")
 
 
 def test_the_ca_is_rotated_in_order(cluster):
@@ -100,7 +110,7 @@ def test_the_ca_is_rotated_in_order(cluster):
 
     assert changes(cluster, "--rotate-ca", "trust") == {"ca.crt", "ca-next.key"}
     assert "still in use" in refusal(cluster, "--rotate-ca", "finish")
-    assert changes(cluster, "--rotate-ca", "issue") == LEAVES | {
+    assert changes(cluster, "--rotate-ca", "issue") == RENEWED | {
         "ca.key",
         "ca-next.key",
         "ca-previous.key",

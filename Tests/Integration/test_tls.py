@@ -206,6 +206,22 @@ def test_revocation_ends_the_open_connections_of_that_certificate_only(cluster):
     assert get(member.client, tls).endswith("CERTIFICATE_REVOKED")
 
 
+def test_a_list_that_appears_after_the_start_revokes_every_certificate_of_a_key():
+    with single() as cluster:
+        member = cluster.members[0]
+        before_renewal = cluster.ssl_context("leaver")
+        cluster.make_certs("--renew")
+        member.stop()
+        (cluster.certs / "ca.crl").unlink()
+        member.start()
+        eventually(lambda: get(member.client, before_renewal).startswith("HTTP/1.1 200"))
+
+        cluster.make_certs("--revoke", "certs/users/leaver.crt")
+
+        eventually(lambda: get(member.client, before_renewal).endswith("CERTIFICATE_REVOKED"))
+        assert get(member.client, cluster.ssl_context()).startswith("HTTP/1.1 200")
+
+
 def test_a_broken_pair_is_reported_once_and_the_old_one_stays_in_use(cluster):
     member, file = cluster.members[0], cluster.certs / "a.crt"
     good = file.read_text()

@@ -47,7 +47,7 @@ struct CertsCommand: ParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Add a certificate to ca.crl. Repeatable.",
+      "Add a certificate, and all others with its key, to ca.crl. Repeatable.",
       discussion: "A member's certificate, or client.crt, is replaced by one with a new key.",
       valueName: "file"),
     completion: .file())

@@ -363,7 +363,10 @@ X509_CRL *tern_crl_from_der(const void *der, size_t length) {
   const unsigned char *place = der;
   X509_CRL *crl = d2i_X509_CRL(NULL, &place, (long)length);
   ERR_clear_error();
-  return crl;
+  if (crl == NULL || place == (const unsigned char *)der + length) return crl;
+  // What follows may be another list, which must not be lost silently.
+  X509_CRL_free(crl);
+  return NULL;
 }
 
 X509_CRL *tern_crl_new(void) { return X509_CRL_new(); }

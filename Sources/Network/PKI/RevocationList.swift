@@ -12,6 +12,10 @@ package struct RevocationList: Hashable, Sendable {
   /// Reads one list in DER, or any number of them in PEM.
   package init(parsing bytes: [UInt8]) throws(PKIError) {
     let blocks = PEM.blocks(bytes).filter { $0.label == Self.label }.map(\.der)
+    // Passing over a damaged list would let its certificates in again.
+    guard blocks.count == bytes.ranges(of: "-----BEGIN \(Self.label)".utf8).count else {
+      throw PKIError("a certificate revocation list is incomplete")
+    }
     for der in blocks.isEmpty ? [bytes] : blocks {
       guard let crl = tern_crl_from_der(der, der.count) else {
         throw PKIError("data does not contain a valid certificate revocation list")

@@ -29,6 +29,8 @@ package struct CertificateIssuer {
   }
 
   private static let revocationFile = "ca.crl"
+  /// The certificates that renewals have replaced. They stay valid, with the same keys, until they expire.
+  private static let supersededFile = "superseded.pem"
 
   private let directory: CertificateDirectory
   private let options: Options
@@ -58,7 +60,7 @@ package struct CertificateIssuer {
         .filter { !revoked.contains($0) && isOurs($0) }
       try ca.rotate(step) { issuer in live.contains { !$0.isIssued(by: issuer) } }
     }
-    for certificate in newlyRevoked { revoked.insert(certificate) }
+    for certificate in try sharingKeys(with: newlyRevoked, leaves) { revoked.insert(certificate) }
     if try !newlyRevoked.isEmpty || options.rotation == .issue || (list == nil && ca.issuer() != nil) {
       let issuer = try ca.requireIssuer(for: "write the revocation list")
       try directory.write(revoked.pem(signedBy: issuer, now: now), to: Self.revocationFile)
@@ -77,6 +79,18 @@ package struct CertificateIssuer {
           + "itself, use --rotate-ca.", status: .usage)
     }
     return certificate
+  }
+
+  /// Whoever has stolen a key can use it with every certificate that was issued for it.
+  private func sharingKeys(with named: [Certificate], _ leaves: [LeafCertificate]) throws -> [Certificate] {
+    guard !named.isEmpty else { return [] }
+    let keys = Set(named.map(\.subjectPublicKeyInfo))
+    let known = try superseded() + leaves.compactMap { try directory.certificates($0.file)?.first }
+    return named + known.filter { keys.contains($0.subjectPublicKeyInfo) && isOurs($0) }
+  }
+
+  private func superseded() throws -> [Certificate] {
+    try directory.certificates(Self.supersededFile) ?? []
   }
 
   private func isOurs(_ certificate: Certificate) -> Bool { ca.trusted.contains(where: certificate.isIssued) }
@@ -103,6 +117,10 @@ package struct CertificateIssuer {
     let certificate = try issuer.issue(
       leaf.template(replacing: present, from: now, until: end),
       for: kept ?? directory.createKey(leaf.keyFile).publicKey)
+    if let present, kept != nil {
+      let earlier = try superseded().filter { $0.notAfter > now - LeafCertificate.clockSkew }
+      try directory.write((earlier + [present]).map(\.pem).joined(), to: Self.supersededFile)
+    }
     try directory.write(certificate.pem, to: leaf.file)
     return CertificateReport.Entry(leaf.file, certificate, present == nil ? .created : .updated)
   }

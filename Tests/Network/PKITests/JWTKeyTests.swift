@@ -60,6 +60,36 @@ import Testing
       """
     ),
     (
+      "ES384",
+      """
+      -----BEGIN PUBLIC KEY-----
+      MHYwEAYHKoZIzj0CAQYFK4EEACIDYgAE7TFHzjOTsvCGWdvcfGSingO8pd/piLnC
+      WKSkvQfc4fVRslYgX9Yqii3j3wqoa9K4Ddt0NXWV30AOYKuT6JOZbpIOTzun8vIc
+      7n8sMXEURXjcMPohIU01dxG++u8YbPh/
+      -----END PUBLIC KEY-----
+      """,
+      """
+      eyJhbGciOiJFUzM4NCJ9.e30.I6Ajr3ebjgh3lkqWl_HtWiPjpp9jbwGY-VGyXS6VMiVLl7_fZM49qQlJv-vEWtnscBKDBEj\
+      4QF_NbSSGm83eH1jn49QRPFrKTRWvFpZ8jDsTKWVYlDRsynUMXQLOfSgE
+      """
+    ),
+    (
+      "ES512",
+      """
+      -----BEGIN PUBLIC KEY-----
+      MIGbMBAGByqGSM49AgEGBSuBBAAjA4GGAAQBKxQBlnOtZw12cXCwFx+9T61O6IIy
+      UzgKbqCsSEii6BXXAdw5UyiVKDR3vWIHT50bhA91auhpvqyTtep42EFgq3MBoxDx
+      vnss5XslNNRHV2JaB6rDzcbmRneTmH8bEA8Az7+QDMna0KBSoUqrS2nO+WjegH7I
+      8cfZ8M9KhRIozOxAX58=
+      -----END PUBLIC KEY-----
+      """,
+      """
+      eyJhbGciOiJFUzUxMiJ9.e30.ATr0k4LYnDUU11qWqqK6YPxGzvhzsv1Iwq1uqPQvd717FBZpi4kvO3sJvd0Y3b5soOrdCl-\
+      rHuD8SQNpEUjuqxnnARC1N1E9nCE_7a8rJijtUjAT9RRmoGO-zZlwkfCGw3MbDFo6hxoUhJua1ksS6u2OIZAd5dnSF2lAx-6\
+      90HTrqVnR
+      """
+    ),
+    (
       "EdDSA",
       """
       -----BEGIN PUBLIC KEY-----

@@ -16,7 +16,7 @@ private final class Pair {
   let channel = EmbeddedChannel()
   private(set) var isServed = false
 
-  init(_ configure: (inout ServerTLS.Options) -> Void = { _ in }) throws {
+  init(hasClientCertificate: Bool = true, _ configure: (inout ServerTLS.Options) -> Void = { _ in }) throws {
     var template = Array("/tmp/tern-tls-XXXXXX".utf8CString)
     directory = try #require(
       template.withUnsafeMutableBufferPointer { $0.baseAddress.flatMap(mkdtemp).map { String(cString: $0) } })
@@ -25,13 +25,14 @@ private final class Pair {
     var options = ServerTLS.Options(files: files)
     configure(&options)
     server = try ServerTLS(options, logger: Logger(label: "") { _ in SwiftLogNoOpLogHandler() })
+    if !hasClientCertificate { files = TLSFiles(ca: files.ca) }
     client = try ClientTLS(ClientTLS.Options(files: files)).makeSession(host: "a.example")
     try server.accept(channel) { [unowned self] in isServed = true }
     try channel.connect(to: SocketAddress(ipAddress: "127.0.0.1", port: 1)).wait()
   }
 
   deinit {
-    for name in ["/cert.pem", "/key.pem", ""] { remove(directory + name) }
+    for name in ["/cert.pem", "/key.pem", "/cert.pem.crl", ""] { remove(directory + name) }
   }
 
   func handshake(in pieces: Int = .max) throws {
@@ -52,6 +53,14 @@ private final class Pair {
       }
     }
   }
+}
+
+/// Returns a list in PEM.
+private func revoking(_ certificate: Certificate?) throws -> [UInt8] {
+  var list = RevocationList()
+  if let certificate { list.insert(certificate) }
+  let ca = try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1, key: .generateP256())
+  return Array(try list.pem(signedBy: ca, now: 0).utf8)
 }
 
 @Suite struct AdmissionTests {
@@ -100,6 +109,65 @@ private final class Pair {
     try? pair.handshake()
 
     #expect(pair.isServed == isAccepted)
+  }
+
+  @Test(arguments: [(false, false, true), (true, true, true), (true, false, false)])
+  func `an optional certificate may be absent, but not untrusted`(
+    isSent: Bool, isTrusted: Bool, isAccepted: Bool
+  ) throws {
+    let stranger = try Pair()
+    let pair = try Pair(hasClientCertificate: isSent) {
+      $0.clientCertificates = .optional
+      if !isTrusted { $0.files.ca = stranger.directory + "/cert.pem" }
+    }
+
+    try? pair.handshake()
+
+    #expect(pair.isServed == isAccepted && (pair.channel.clientCommonName != nil) == (isSent && isTrusted))
+  }
+
+  @Test func `a revocation list takes effect when it appears, and stays when it is deleted`() throws {
+    let pair = try Pair { ($0.files.crl, $0.files.crlMayBeMissing) = (($0.files.ca ?? "") + ".crl", true) }
+    let certificate = try Certificate.all(pem: SmallFile.read(pair.directory + "/cert.pem"))[0]
+    let credentials = pair.server.credentials
+
+    try SmallFile.replace(pair.directory + "/cert.pem.crl", with: revoking(certificate))
+    for _ in 0..<2 { credentials.poll() }
+    remove(pair.directory + "/cert.pem.crl")
+    for _ in 0..<2 { credentials.poll() }
+
+    #expect(credentials.current.revoked.contains(certificate))
+    #expect((try? Pair { $0.files.crl = pair.directory + "/cert.pem.crl" }) == nil)
+  }
+
+  @Test func `a file of revocation lists is read whole or not at all`() throws {
+    let pem = try revoking(nil)
+    let der = PEM.blocks(pem)[0].der
+
+    let files = [pem + pem, der, pem + pem.dropLast(40), der + der, []]
+
+    #expect(files.map { (try? RevocationList(parsing: $0)) != nil } == [true, true, false, false, false])
+  }
+
+  @Test(arguments: [
+    ("*.Example.com", true), ("*.ample.com", false), ("*.a.example.com", false), ("a.example.com", true),
+    ("alias.example.com", true), ("b.example.com", false),
+  ])
+  func `a peer's name must resolve to its address, or the address to the name`(name: String, passes: Bool)
+    throws
+  {
+    let certificate = try CertificateTemplate(
+      subject: DistinguishedName(commonName: "a"), alternativeNames: AlternativeNames(dns: [name]),
+      notBefore: 0,
+      notAfter: 1, forServer: true, forClient: true
+    ).selfSigned(with: .generateP256())
+    let records = ["127.0.0.2": ["a.example.com"], "alias.example.com": ["127.0.0.2"]]
+
+    let result = AddressCheck(certificate, address: "127.0.0.2").passesWithLookup { host, _ in
+      records[host] ?? []
+    }
+
+    #expect(result == passes)
   }
 
   @Test func `handshakes are bounded in time and in rate`() throws {

@@ -145,8 +145,8 @@ final class LiveCredentials<Context: Sendable>: Sendable {
     return Sources(
       identity: identity,
       cas: try WatchedFiles([files.ca ?? ""]) { try parse(files.ca, $0, certificates) },
-      revoked: try WatchedFiles([files.crl ?? ""]) {
-        try parse(files.crl, $0, RevocationList.init(parsing:)) ?? RevocationList()
+      revoked: try WatchedFiles([files.crl ?? ""], mayBeMissing: files.crlMayBeMissing) {
+        try parse($0.keys.first, $0, RevocationList.init(parsing:)) ?? RevocationList()
       })
   }
 

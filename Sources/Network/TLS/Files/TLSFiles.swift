@@ -10,6 +10,8 @@ package struct TLSFiles: Hashable, Sendable {
   package var ca: String?
   /// Revoked certificates, in PEM or DER.
   package var crl: String?
+  /// Whether `crl` need not exist at the start. It then takes effect when it appears.
+  package var crlMayBeMissing = false
 
   package init(certificate: String? = nil, key: String? = nil, ca: String? = nil, crl: String? = nil) {
     self.certificate = certificate

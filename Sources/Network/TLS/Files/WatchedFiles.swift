@@ -16,14 +16,19 @@ package struct WatchedFiles<Value: Sendable>: Sendable {
   /// The content of pipes, such as `<(decrypt tokens.csv)`, which can be read only once.
   private let fixed: Contents
 
-  /// Empty paths stand for flags that are not set, and are left out.
-  package init(_ paths: [String], parse: @escaping @Sendable (Contents) throws -> Value) throws {
+  /// Empty paths stand for flags that are not set, and are left out. With `mayBeMissing`, `parse` gets no
+  /// contents if a file does not exist yet. A file that disappears later is an error either way.
+  package init(
+    _ paths: [String], mayBeMissing: Bool = false, parse: @escaping @Sendable (Contents) throws -> Value
+  ) throws {
     self.paths = paths.filter { !$0.isEmpty }
     self.parse = parse
-    let contents = try Self.read(self.paths, fixed: [:]).get()
-    fixed = contents.filter { !Self.isRegularFile($0.key) }
-    handled = .success(contents)
+    handled = Self.read(self.paths, fixed: [:])
     polled = handled
+    let contents = try handled.flatMapError {
+      mayBeMissing && $0.code == ENOENT ? .success([:]) : .failure($0)
+    }.get()
+    fixed = contents.filter { !Self.isRegularFile($0.key) }
     value = try parse(contents)
   }
 

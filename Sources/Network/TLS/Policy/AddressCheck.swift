@@ -20,12 +20,12 @@ struct AddressCheck: Sendable {
   }
 
   /// Blocks while the resolver works.
-  func passesWithLookup() -> Bool {
+  func passesWithLookup(by lookUp: (String, Int32) -> [String] = Self.lookUp) -> Bool {
     let names = certificate.alternativeNames.dns.filter { !$0.utf8.contains(0) }.map { $0.lowercased() }
     guard !names.isEmpty else { return false }
     let (wildcards, exact) = (names.filter { $0.hasPrefix("*.") }, names.filter { !$0.hasPrefix("*.") })
-    if exact.contains(where: { Self.lookUp($0, as: NI_NUMERICHOST).contains(address) }) { return true }
-    return Self.lookUp(address, as: NI_NAMEREQD).contains { name in
+    if exact.contains(where: { lookUp($0, NI_NUMERICHOST).contains(address) }) { return true }
+    return lookUp(address, NI_NAMEREQD).contains { name in
       exact.contains(name) || wildcards.contains { name.hasSuffix($0.dropFirst()) }
     }
   }

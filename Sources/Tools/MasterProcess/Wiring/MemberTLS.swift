@@ -1,5 +1,4 @@
 import Configuration
-import Glibc
 import Host
 import Logging
 import Member
@@ -55,10 +54,8 @@ struct MemberTLS: Sendable {
       files = try TLSFiles.selfSigned(in: selfSigned.directory, hosts: hosts, years: selfSigned.years)
     }
     files.ca = settings.caFile
-    // A list that exists but cannot be read must be an error.
-    files.crl =
-      settings.revocationListFile
-      ?? settings.defaultRevocationListFile.flatMap { access($0, F_OK) != 0 && errno == ENOENT ? nil : $0 }
+    files.crl = settings.revocationListFile ?? settings.defaultRevocationListFile
+    files.crlMayBeMissing = settings.revocationListFile == nil
     var options = ServerTLS.Options(files: files)
     options.protocols = protocols
     options.clientCertificates = settings.requiresClientCertificate ? .required : .ignored
