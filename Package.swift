@@ -627,6 +627,7 @@ let powerLoss: [Target] = [
 let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
     "Bytes", "Checkers", "ClusterDNS", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace",
+    "Auth", "Authentication", "EtcdFlags", "EtcdGateway", "EtcdSnapshot", "MemberTable", "Monitoring",
     "KubeObject", "KubeletServer", "SPDY",
     "KubePatch", "KubeSchema", "LMDB", "Member", "PKI", "Raft", "WriteAheadLog", logging, nio, nioEmbedded,
     nioPosix, protobuf,

@@ -1,5 +1,7 @@
+import Auth
 import Bytes
 import Keyspace
+import MemberTable
 import Raft
 
 @testable import Member
@@ -17,7 +19,7 @@ extension FuzzTarget {
       again.origin == origin && again.id == id && Array(envelope[again.start...]) == encoded,
       "an envelope that decodes to another")
   } seeds: {
-    try sampleCommands.map { name, command in
+    try (sampleCommands + systemCommands).map { name, command in
       (
         name,
         CommandEnvelope.encode(origin: MemberID(7), id: 9, command: try CommandCodec.encode(command))
@@ -50,5 +52,22 @@ var sampleCommands: [(String, Command)] {
     ("put", .put(put)), ("delete", .delete(delete)), ("txn", .txn(txn)), ("compact", .compact(revision: 100)),
     ("lease-grant", .leaseGrant(id: 5, ttl: 60)), ("lease-revoke", .leaseRevoke(id: 5)),
     ("lease-checkpoint", .leaseCheckpoint([LeaseRemaining(id: 5, seconds: 30)])),
+  ]
+}
+
+/// Commands of format 2.
+private var systemCommands: [(String, Command)] {
+  let founder = MemberRecord(id: 1 << 40, name: "a", peerURLs: ["http://a:1"], isInitial: true)
+  let key = TokenKey(number: 1, createdAt: 5, secret: Secret([3]))
+  return [
+    ("set-level", .setLevel(.v2)), ("alarm", .alarm(.activate, Alarm(member: 1, kind: .noSpace))),
+    ("bootstrap", .members(.bootstrap([founder]))),
+    ("add-member", .members(.add(id: 2 << 40, peerURLs: ["http://b:1"], isLearner: true))),
+    ("publish", .members(.publish(id: 2 << 40, name: "b", clientURLs: ["http://b:2"], peerURLs: []))),
+    ("add-user", .auth(.addUser(.root, password: Secret([1])))),
+    ("grant", .auth(.grantPermission(role: "app", Permission(.readWrite, key: [97], end: [98])))),
+    ("token-key", .asUser(.system, .auth(.addTokenKey(key)))),
+    ("as-user", .asUser(.user(.root, revision: 14), .leaseRevoke(id: 5))),
+    ("as-certificate", .asUser(.certificate(.root), .auth(.enable))),
   ]
 }

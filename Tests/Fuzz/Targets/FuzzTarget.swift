@@ -12,7 +12,8 @@ struct FuzzTarget: Sendable {
     .http2Server, .http2Client, .hpack, .grpc, .plainHTTP, .kv, .watch, .lease, .services, .log, .logRecords,
     .peerFrames, .messages, .membership, .raft, .snapshot, .commands, .records, .clusterConf, .history, json,
     yaml, kubeTexts, kubeProtobuf, patches, .http1Server, .webSocket, .jwt, .grpcGzip, .dns, .spdy,
-    .containerLog,
+    .containerLog, .etcdFlags, .etcdDatabase, .systemState, .hashReport, .jsonSplitter, .revocationList,
+    .tokens,
   ]
 
   static func named(_ name: String) -> FuzzTarget? { all.first { $0.name == name } }

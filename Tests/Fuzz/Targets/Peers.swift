@@ -1,4 +1,5 @@
 import Bytes
+import Keyspace
 import Member
 import NIOCore
 import Raft
@@ -45,6 +46,16 @@ extension FuzzTarget {
       ("snapshot-resume", .snapshotResume(offset: 4)),
       ("snapshot-chunk", .snapshotChunk(offset: 4, bytes: [1, 2, 3])),
       ("snapshot-done", .snapshotDone), ("snapshot-accepted", .snapshotAccepted),
+    ]
+    let announcement = Announcement(level: .v2, slot: MemberID(1), peerURLs: ["http://a:1"], tableIndex: 9)
+    var hello = Hello(
+      clusterID: 1, from: MemberID(2), to: MemberID(3), membershipState: .joining, incarnation: 4, process: 5,
+      purpose: .consensus)
+    hello.offerVersion4(introducing: announcement)
+    let table = TableCopy(clusterID: 1, index: 3, table: try sampleSystemState().members)
+    frames += [
+      ("hello-4", .hello(hello)), ("redirected", .welcomeVersion4(.redirected(reason: "unknown", table))),
+      ("announce", .announce(announcement)), ("report", .report([1])), ("ping", .ping(5)), ("pong", .pong(5)),
     ]
     frames += sampleMessages.map { ("message-\($0)", .consensus(MessageCodec.encode($1))) }
     let plain = frames.map { ($0, [2] + $1.encoded) }

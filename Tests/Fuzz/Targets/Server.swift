@@ -66,7 +66,11 @@ final class Server: Sendable {
 
   /// What watches read of history, and answer with.
   private func awaitHistory() throws {
-    for _ in 0..<4 { try pools.history.runIfActive(eventLoop: loop) {}.wait() }
+    for _ in 0..<4 {
+      let done = loop.makePromise(of: Void.self)
+      pools.history.submit { _ in done.succeed() }
+      try done.futureResult.wait()
+    }
   }
 }
 
