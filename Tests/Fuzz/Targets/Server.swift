@@ -47,8 +47,8 @@ final class Server: Sendable {
     }.wait()
     if rpc == RPC.Watch.watch { try awaitHistory() }
     try loop.submit { bound.value.1?.receivedEnd() }.wait()
-    // Watches outlive the end of their requests.
-    if rpc == RPC.Health.watch || rpc == RPC.Watch.watch {
+    // Watches and observers outlive the end of their requests.
+    if rpc == RPC.Health.watch || rpc == RPC.Watch.watch || rpc == RPC.Election.observe {
       try loop.submit {
         guard !bound.value.0.isEnded else { return }
         bound.value.1?.cancelled()
