@@ -3,6 +3,7 @@
 import concurrent.futures
 import random
 import re
+import shutil
 import time
 
 import pytest
@@ -218,3 +219,20 @@ def test_one_member_grows_to_three_and_hands_everything_over():
         remove(cluster.members[0])
         restart_all(cluster)
         assert cluster.etcdctl()("get", "key", "--print-value-only") == ["from the founder"]
+
+
+def test_a_sole_founder_that_loses_its_disk_does_not_bootstrap_a_second_cluster():
+    with Cluster(size=1, config=TIMING) as cluster:
+        founder = cluster.members[0]
+        cluster.etcdctl()("put", "key", "before the loss")
+        for name in "bc":
+            join(new_member(cluster, name))
+        first_id = ids(cluster)["a"]
+
+        founder.kill()
+        shutil.rmtree(founder.data)
+        founder.start()
+        cluster.wait_healthy()
+
+        assert cluster.etcdctl(founder)("get", "key", "--print-value-only") == ["before the loss"]
+        eventually(lambda: first_id not in run_member(cluster, "list").stdout)

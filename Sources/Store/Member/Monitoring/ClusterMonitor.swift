@@ -129,7 +129,8 @@ final class ClusterMonitor: MemberMonitor, @unchecked Sendable {
         Alarm(member: 0, kind: .corrupt),
         """
         the members' data differs at \(point), and no majority agrees. Writes are refused, and nothing was \
-        changed. Restore a snapshot, or recover from the member that you trust with --force-new-cluster
+        changed. Restore a snapshot, or recover from the member that you trust with --force-new-cluster \
+        and then run `etcdctl alarm disarm`
         """)
     case .disarm(let peer):
       member.proposeAsSystem(.alarm(.deactivate, Alarm(member: peer, kind: .corrupt)))

@@ -86,8 +86,9 @@ extension OpenedData {
     if found == nil, try Quarantine.holdsData(directory) {
       throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
     }
-    if found == nil, options.member.initialClusterState == .existing {
-      // Under an ID of its own it can never bootstrap a cluster.
+    if found == nil, options.configuration.members.contains(where: { $0.initialClusterState == .existing }) {
+      // The cluster exists, and the founders that are still listed may be too few to reveal that: a sole founder
+      // asks nobody. Under an ID of its own the directory can never bootstrap a second cluster.
       try replaceIdentity(options)
       return try open(options, options.readIdentity(), on: platform)
     }
