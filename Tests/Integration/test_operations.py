@@ -1,5 +1,6 @@
-"""A cluster with TLS and authentication grows, shrinks, has a member replaced and all its certificates
-rotated, while clients that know all endpoints see no failed request, and watchers miss no event."""
+"""A cluster with TLS and authentication grows, shrinks, has a killed member replaced and all its
+certificates rotated, while clients that know all endpoints see no failed request, and watchers miss no
+event."""
 
 import shutil
 import socket
@@ -35,6 +36,14 @@ class UserClient(BalancedClient):
             )
             self.metadata = [("token", response.token)]
         return super().call(method, request, timeout)
+
+
+def use_endpoints(load, members):
+    """Returns when every client has ended its request and reconnected."""
+    cluster = load.cluster
+    cluster.all_members = members
+    cluster.rotations += 1
+    eventually(lambda: all(client.rotations == cluster.rotations for client in load.clients))
 
 
 def enable_authentication(ctl):
@@ -93,9 +102,14 @@ def test_routine_operations_fail_no_request():
             rotate_all_certificates(cluster)
             go_on()
 
-            # It is stopped rather than killed: a write that a crash cuts off fails at any client.
-            dead = cluster.members[0]
-            dead.stop()
+            # A write that a crash cuts off has an unknown outcome at any client. So the clients write through
+            # the other members at the moment of the kill, and then have the dead endpoint again.
+            dead = next(member for member in cluster.members if not member.is_leader())
+            everyone = cluster.all_members
+            use_endpoints(load, [member for member in everyone if member is not dead])
+            dead.kill()
+            use_endpoints(load, everyone)
+            go_on()
             shutil.rmtree(dead.data)
             tern_member(cluster, "remove", dead.name)
             forget(dead)
