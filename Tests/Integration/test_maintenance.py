@@ -3,9 +3,9 @@
 import urllib.error
 
 import pytest
-from etcd_rpc import Client, Failure
 
 from cluster import Cluster, eventually
+from etcd_rpc import Client, Failure
 
 pytestmark = pytest.mark.tern
 
@@ -96,6 +96,23 @@ def test_a_downgrade_lowers_the_storage_version_until_it_is_cancelled(cluster, c
     eventually(lambda: not isinstance(client.call("Downgrade", cancel), Failure))
     eventually(lambda: client.call("Status")["storageVersion"] == "3.7.0")
     assert "header" in client.call("RoleAdd", {"name": "reader"})
+
+
+def test_a_downgrade_is_refused_if_the_previous_release_could_not_run_the_cluster():
+    with Cluster(size=1, tls=True) as cluster:
+        member, command = cluster.members[0], cluster.command
+
+        def refusal():
+            with member.channel() as channel:
+                return Client(channel).call("Downgrade", {"version": "3.6"}).message
+
+        assert "has no TLS" in refusal()
+
+        member.stop()
+        cluster.command = lambda member: [*command(member), "--force-new-cluster"]
+        member.start()
+        cluster.wait_healthy()
+        assert "recovered with --force-new-cluster" in refusal()
 
 
 def test_compaction_by_revision_keeps_that_many():

@@ -4,6 +4,7 @@ scripts/build-released builds that release. TERN_RELEASED names another binary o
 """
 
 import os
+import shutil
 import time
 
 import pytest
@@ -96,6 +97,17 @@ def test_upgrade_and_downgrade_under_load():
             assert "previous release: a" in Client(b.channel()).call("Downgrade", {"action": 2}).message
             for member in (b, c):
                 cluster.restart(member, load, upgraded=False)
+            check(load)
+
+        # A new directory must get a snapshot, since it could not apply the entries up to the downgrade.
+        lost = next(line for line in ctl("member", "list") if ", c, " in line)
+        c.stop()
+        shutil.rmtree(c.data)
+        c.start()
+        cluster.wait_healthy()
+        eventually(lambda: lost not in cluster.etcdctl(a)("member", "list"))
+
+        with Load(cluster, clients=3, watchers=2, client=BalancedClient) as load:
             for member in (a, b, c):
                 cluster.restart(member, load, upgraded=True)
             wait_for_storage_version(cluster, "3.7.0")

@@ -43,6 +43,8 @@ package struct ServiceLimits: Sendable {
   /// How long a snapshot's client may leave what was sent to it before the stream ends: until then pages that
   /// the keyspace frees can't be used again.
   package var snapshotStallTimeout: TimeAmount = .seconds(30)
+  /// It limits downgrades. Nil restricts nothing.
+  package var configurationSource: ConfigurationSource?
 
   package init() {}
 

@@ -19,6 +19,13 @@ struct MinorVersion: Hashable, CustomStringConvertible {
   var description: String { "\(major).\(minor)" }
 }
 
+/// How a member is configured, which decides whether the previous release could run in its place.
+package enum ConfigurationSource: Sendable {
+  /// `clusterID` is the ID that the file gives a new cluster, and the only one that the previous release accepts.
+  case file(clusterID: UInt64)
+  case etcdFlags
+}
+
 extension ServiceContext {
   /// Names a feature level as etcd's tools expect it: the previous release is one minor version lower.
   func version(of level: FeatureLevel) -> MinorVersion {
@@ -64,9 +71,25 @@ extension MaintenanceService {
       throw GRPCStatus(.failedPrecondition, "etcdserver: cluster has a downgrade job in progress")
     }
     if let part = system.partNeedingV2 { throw GRPCStatus(preventingDowngrade: part) }
+    if let obstacle = obstacleToPreviousRelease(context) {
+      throw GRPCStatus(
+        .failedPrecondition, "etcdserver: cannot downgrade, because the previous release \(obstacle)")
+    }
     if system.level < .latest {
       try requireCurrentRelease(context, to: "downgrade before the upgrade is complete")
     }
+  }
+
+  /// Returns what would keep the previous release from running this cluster even in its own formats.
+  private static func obstacleToPreviousRelease(_ context: ServiceContext) -> String? {
+    switch context.limits.configurationSource {
+    case .etcdFlags: return "has no `tern etcd`"
+    case .file(let clusterID) where clusterID != context.member.identity.clusterID:
+      return "cannot run a cluster that was restored from a snapshot or recovered with --force-new-cluster"
+    case .file, nil: break
+    }
+    let usesTLS = context.member.status.members.flatMap(\.peerURLs).contains { $0.hasPrefix("https://") }
+    return usesTLS ? "has no TLS; first move all members to plain peer URLs" : nil
   }
 
   /// A member of the previous release would stop at a command that changes the level.

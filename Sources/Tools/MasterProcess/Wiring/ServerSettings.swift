@@ -24,6 +24,7 @@ extension EtcdServerConfiguration {
     limits.snapshotChunkBytes = cluster.limits.snapshotChunkBytes
     gateway = cluster.gateway
     limits.quotaBytes = cluster.quotaBytes
+    limits.configurationSource = cluster.isOnlyInitial ? .etcdFlags : .file(clusterID: cluster.clusterID)
     if let interval = cluster.progressNotifyInterval { limits.progressInterval = TimeAmount(interval) }
     transport.maxConcurrentStreams = UInt32(clamping: cluster.limits.maxConcurrentStreams)
     transport.maxMessageBytes = cluster.limits.maxRequestBytes + (512 << 10)
