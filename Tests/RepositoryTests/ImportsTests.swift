@@ -18,7 +18,8 @@ import Testing
   /// Foundation costs memory and start-up time, and hides allocations.
   private static let withoutFoundation = [
     "Base/Bytes", "Base/Host", "Base/Metrics", "Network/HTTP2", "Network/LoadBalancer", "Store/Raft",
-    "Store/WriteAheadLog", "Store/Keyspace", "Store/LMDB", "Store/Member", "Kubernetes", "APIServer",
+    "Store/WriteAheadLog", "Store/Keyspace", "Store/LMDB", "Store/Member", "Store/Auth", "Store/MemberTable",
+    "Store/Monitoring", "Kubernetes", "APIServer",
     "Controllers", "Node",
   ]
 

@@ -3,7 +3,9 @@ import Testing
 @Suite struct PurityTests {
   /// Code that takes time and input as arguments, so that a seed can replay it.
   private static let pure = [
-    "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply",
+    "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
+    "Store/Auth", "Store/MemberTable", "Store/Monitoring", "Store/Reconfiguration", "Store/EtcdFlags",
+    "Store/Keyspace/System",
     "Store/Keyspace/Model", "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/Watch",
     "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
