@@ -7,6 +7,7 @@ package import Member
 import MemberTable
 import NIOCore
 import Raft
+import Synchronization
 
 /// What all handlers of a member share.
 package final class ServiceContext: Sendable {
@@ -22,6 +23,7 @@ package final class ServiceContext: Sendable {
   let quota: Quota
   let passwords = PasswordQueue()
   let streams = OpenStreams()
+  let reflectionStreams = Atomic(0)
 
   package init(
     member: any ServingMember, limits: ServiceLimits, metrics: ServerMetrics, logger: Logger, version: String,

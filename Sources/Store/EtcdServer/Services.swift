@@ -41,8 +41,10 @@ package final class Services: CallRouter {
   }
 
   /// Handles a call that the member makes on behalf of the caller of another, which may outlast its token.
-  func handler(for call: any ServerCall, as caller: Caller) -> (any CallHandler)? {
-    handler(for: call, credentials: .established(caller))
+  /// Credentials that were ignored while authentication was disabled count once it is enabled.
+  func handler(for call: any ServerCall, as outer: Authorization) -> (any CallHandler)? {
+    let credentials = outer.caller == .anonymous ? outer.credentials : .established(outer.caller)
+    return handler(for: call, credentials: credentials)
   }
 
   /// Every call passes through here, whichever way it came.

@@ -92,6 +92,29 @@ struct LaggingAuthTests {
     }
   }
 
+  @Test("an election call that began before authentication was enabled goes on with its credentials")
+  func enabledDuringCall() async throws {
+    try await run(behind: 0) { server, _ in
+      let key = TokenKey(number: 2, createdAt: 1 << 39, secret: Secret([4]))
+      let before: [AuthCommand] = [.grantRole(user: "ann", role: .root), .disable]
+      let after: [AuthCommand] = [.enable, .addTokenKey(key)]
+      let token = try Self.token(after: Self.setup + before + after)
+      func put(_ name: String) -> Command {
+        .asUser(.system, .put(PutRequest(key: Array(name.utf8), value: [])))
+      }
+      server.member.lag(by: before.map { .asUser(.system, .auth($0)) } + [put("e/1")])
+      server.member.catchUp()
+      let request = V3electionpb_LeaderRequest.with { $0.name = Data("e".utf8) }
+      let stream = try server.open(RPC.Election.observe, metadata: token, last: request)
+      _ = try await stream.next()
+
+      server.member.lag(by: after.map { .asUser(.system, .auth($0)) } + [put("e/1")])
+      server.member.catchUp()
+
+      #expect(try await stream.next() != nil)
+    }
+  }
+
   @Test("a linearizable read is judged by the state that the member catches up to")
   func staleGrant() async throws {
     try await run(behind: 2) { server, _ in

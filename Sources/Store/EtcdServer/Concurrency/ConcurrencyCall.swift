@@ -1,4 +1,3 @@
-import Auth
 import EtcdAPI
 import HTTP2
 import NIOCore
@@ -17,7 +16,7 @@ final class ConcurrencyCall: EndableStream {
   private let context: ServiceContext
   private let counters: MethodCounters
   private let services: Services
-  private let caller: Caller
+  private let authorization: Authorization
   private let eventLoop: any EventLoop
   private var call: (any ServerCall)?
   private var body: Body?
@@ -29,7 +28,7 @@ final class ConcurrencyCall: EndableStream {
     context = incoming.context
     counters = incoming.counters
     services = incoming.services
-    caller = incoming.caller
+    authorization = incoming.authorization
     eventLoop = incoming.call.eventLoop
     self.body = body
     openID = context.streams.enter(self, on: eventLoop, requiresLeader: incoming.call.requiresLeader)
@@ -189,7 +188,7 @@ final class ConcurrencyCall: EndableStream {
   }
 
   private func start(_ inner: InProcessCall, with requests: [some Message]) {
-    inner.start { services.handler(for: $0, as: caller) }
+    inner.start { services.handler(for: $0, as: authorization) }
     do throws(GRPCStatus) {
       for request in requests { inner.write(try serialize(request)) }
       inner.endWriting()

@@ -1,16 +1,20 @@
 import Bytes
 import HTTP2
 import NIOCore
+import Synchronization
 
 /// One `ServerReflectionInfo` stream. Versions v1 and v1alpha of `reflection.proto` have the same messages.
 final class ReflectionCall: EndableStream {
   /// A response is up to a thousand times as large as its request, so flow control alone is no bound.
   private static let maxBufferedBytes = 4 << 20
+  /// Reflection needs no credentials, and one connection alone may open thousands of streams.
+  static let maxStreams = 64
 
   private let context: ServiceContext
   private let counters: MethodCounters
   private var call: (any ServerCall)?
   private var openID: UInt64 = 0
+  private var isCounted = false
 
   init(_ incoming: IncomingCall) {
     call = incoming.call
@@ -22,6 +26,12 @@ final class ReflectionCall: EndableStream {
   func received(_ message: ByteBuffer) {
     guard let call else { return }
     do throws(GRPCStatus) {
+      if !isCounted {
+        isCounted = true
+        guard context.reflectionStreams.add(1, ordering: .relaxed).newValue <= Self.maxStreams else {
+          throw EtcdError.tooManyRequests
+        }
+      }
       guard call.bufferedBytes < Self.maxBufferedBytes else { throw EtcdError.tooManyRequests }
       call.send(ByteBuffer(bytes: try Self.response(to: message)))
     } catch {
@@ -35,6 +45,7 @@ final class ReflectionCall: EndableStream {
 
   func end(_ status: GRPCStatus) {
     guard let call = call.take() else { return }
+    if isCounted { context.reflectionStreams.subtract(1, ordering: .relaxed) }
     context.streams.leave(openID)
     counters.count(status.code)
     call.finish(status)
