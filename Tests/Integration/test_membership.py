@@ -236,3 +236,22 @@ def test_a_sole_founder_that_loses_its_disk_does_not_bootstrap_a_second_cluster(
 
         assert cluster.etcdctl(founder)("get", "key", "--print-value-only") == ["before the loss"]
         eventually(lambda: first_id not in run_member(cluster, "list").stdout)
+
+
+@pytest.mark.slow
+def test_a_learner_that_is_the_only_survivor_becomes_the_only_voter():
+    with Cluster(size=1, config=TIMING) as cluster:
+        founder, learner = cluster.members[0], new_member(cluster, "b")
+        tern_member(cluster, "add", "b", "--peer-urls", peer_url(learner), "--learner")
+        configure(learner)
+        learner.start()
+        eventually(lambda: "b" in run_member(cluster, "list", "--endpoints", learner.url).stdout.split())
+        founder.kill()
+        learner.stop()
+
+        command = cluster.command
+        cluster.command = lambda member: [*command(member), "--force-new-cluster"]
+        learner.start()
+        cluster.wait_healthy([learner])
+
+        assert roles(cluster, learner) == {"b": "voter"}

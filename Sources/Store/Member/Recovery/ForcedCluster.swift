@@ -46,6 +46,10 @@ enum ForcedCluster {
       try data.log.close()
       throw noData(options)
     }
+    // The cached member table counts only under the present cluster ID.
+    let wasVoter = options.storedVoters.directory.records.contains {
+      $0.holds(identity.memberID) && !$0.isLearner
+    }
     // The ID changes first: a single voter must never run where members of the old cluster can reach it.
     try identity.startCluster(ClusterID.replacing(identity.clusterID, entropy: options.seed))
 
@@ -58,9 +62,6 @@ enum ForcedCluster {
         Entry(index: last.index + UInt64(entries.count) + 1, term: term, kind: kind, payload: payload))
     }
     var placeholders: [MemberID] = []
-    let wasVoter = options.storedVoters.directory.records.contains {
-      $0.holds(identity.memberID) && !$0.isLearner
-    }
     if options.configuration.isOnlyInitial || !wasVoter {
       // As in etcd, the other members are removed and have to be added again. This also makes a learner a voter.
       let command = Command.asUser(.system, .members(.keepOnly(id: identity.memberID.rawValue)))
