@@ -11,7 +11,7 @@ from typing import Any
 import grpc
 from etcd3 import etcdrpc
 
-from cluster import Cluster
+from cluster import Cluster, Member, free_ports
 from kube import Kube
 
 PREFIX = b"fixture/"
@@ -35,9 +35,10 @@ log-keep-entries = 10
 
 
 @contextlib.contextmanager
-def stopped_cluster() -> Iterator[Any]:
+def stopped_cluster(names: str = "abc") -> Iterator[Any]:
     """Three members that have not been started, with their directories under data/."""
-    cluster = Cluster(system="tern")
+    cluster = Cluster(size=0, system="tern")
+    cluster.members = [Member(cluster, name, *free_ports(3)) for name in names]
     members = "".join(
         f'[[members]]\nname = "{member.name}"\nclient = "{member.endpoint}"\n'
         f'peer = "{member.address}:{member.peer}"\nmetrics = "{member.address}:{member.metrics}"\n'
