@@ -92,7 +92,7 @@ def test_bench_logs_in(secured, workload):
         (["--cert", "certs/client.crt"], "--cert and --key"),
         (["--cacert", "absent.crt"], "absent.crt"),
         (["--endpoints", "{endpoints}"], "TLS"),
-        (["--endpoints", "{endpoints}", "--cacert", "certs/ca.crt"], "certificate required"),
+        (["--endpoints", "{endpoints}", "--cacert", "certs/ca.crt"], "requires a client certificate"),
     ],
 )
 def test_a_refusal_names_its_cause_and_saves_nothing(secured, flags, cause):
@@ -101,6 +101,7 @@ def test_a_refusal_names_its_cause_and_saves_nothing(secured, flags, cause):
     )
 
     assert done.returncode != 0 and cause in done.stderr
+    assert "--force-new-cluster" not in done.stderr
     assert not list(secured.directory.glob("no.db*"))
 
 

@@ -10,20 +10,31 @@ import SwiftProtobuf
 
 /// `tern snapshot save`: fetches a snapshot from a running cluster.
 package enum SnapshotSave {
+  /// What a mismatch of TLS and wrong credentials give.
+  private static let refusals: [GRPCStatus.Code] = [
+    .failedPrecondition, .invalidArgument, .permissionDenied, .unauthenticated,
+  ]
+
   /// Tries the endpoints in order. A file at `path` is replaced only by a complete and verified snapshot.
   package static func run(to path: String, from store: StoreAccess) async throws(CommandFailure)
     -> SnapshotStatus
   {
+    var wasRefused = false
     for endpoint in store.endpoints {
       do {
         return try await save(to: path, from: store.to([endpoint]))
       } catch let status as GRPCStatus {
         StandardError.print("no snapshot from \(endpoint): \(status.message)")
+        wasRefused = wasRefused || refusals.contains(status.code)
       } catch SnapshotFileError.invalid(_, let reason) {
         StandardError.print("the snapshot from \(endpoint) is not valid: \(reason)")
       } catch {
         throw CommandFailure(reporting: error, advice: ". No snapshot was saved.")
       }
+    }
+    if wasRefused {
+      throw CommandFailure(
+        "No snapshot was saved. Check --cacert, --cert and --key, and that the user has the role root.")
     }
     throw CommandFailure(
       """
