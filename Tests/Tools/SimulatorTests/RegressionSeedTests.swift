@@ -41,6 +41,8 @@ import Testing
     Regression(seed: 5_915_169_111_176),
     // The `AcknowledgedIsDurable` invariant compared log lengths and ignored terms.
     Regression(seed: 6_907_142_103_131, faults: [.powerCut]),
+    // A lost announcement was never repeated, so the feature level was never raised.
+    Regression(seed: 122, faults: [.lossyNetwork, .transfer, .upgrade]),
   ]
 
   /// The simulator keeps LMDB's files here, preferably in memory.

@@ -16,6 +16,7 @@ struct Reconciler {
   /// Set while this member leads and the membership is not settled.
   var planTimer: Scheduled<Void>?
   var tickTimer: Scheduled<Void>?
+  var ticks = 0
   /// What the file `members` holds.
   var cached: TableCopy?
   /// The entry that brought the membership that is published.
@@ -29,6 +30,8 @@ struct Reconciler {
 extension ConsensusLoop {
   private static let planInterval = TimeAmount.milliseconds(100)
   private static let tickInterval = TimeAmount.seconds(1)
+  /// An unchanged announcement is repeated, so that nothing depends on the delivery of one frame.
+  private static let ticksPerAnnouncement = 5
   private static let drainTime = TimeAmount.seconds(1)
   /// Lets the response to a member's own removal leave before the member stops.
   private static let removalGrace = TimeAmount.milliseconds(500)
@@ -116,6 +119,8 @@ extension ConsensusLoop {
     guard !hasStopped else { return }
     reconciler.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
       self.peers.broadcast(.ping(self.now.nanoseconds))
+      self.reconciler.ticks += 1
+      if self.reconciler.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }
       self.reconcile()
       self.endTurn()
       self.scheduleTick()
