@@ -161,7 +161,7 @@ package struct SimulationArguments: ParsableArguments {
 
   private func adjustment() throws -> @Sendable (inout SimulationOptions) -> Void {
     let selected = try selectedFaults()
-    let bug = planted.flatMap(PlantedBug.init)
+    let bug = planted.flatMap { PlantedBug(rawValue: $0) }
     return { [duration, maxFaults, members, clients, watchers] options in
       if let bug { options.focus(on: bug) }
       if let selected { options.faults = selected }

@@ -118,14 +118,17 @@ final class Watcher {
     isCreated = false
   }
 
+  func requestProgress() {
+    guard isCreated else { return }
+    stream?.request(ProtobufBytes.encode(Etcdserverpb_WatchRequest.with { $0.progressRequest = .init() }))
+  }
+
   /// Now and then it asks for progress, or goes to another member.
   private func disturb() {
     world.timeline.plan(after: random.next() % 4_000_000_000) { [self] in
       guard !isStopping else { return }
-      if isCreated, random.chance(0.6) {
-        stream?.request(ProtobufBytes.encode(Etcdserverpb_WatchRequest.with { $0.progressRequest = .init() }))
-      } else if isCreated {
-        reconnect(generation, after: 0)
+      if isCreated {
+        if random.chance(0.6) { requestProgress() } else { reconnect(generation, after: 0) }
       }
       disturb()
     }

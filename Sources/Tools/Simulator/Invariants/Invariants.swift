@@ -50,6 +50,8 @@ final class Invariants {
   func check(_ owner: SimulatedMember, _ member: Member) {
     let index = owner.process.machine
     let status = member.status
+    // The last voter may hear of a commit from a leader that is leaving, and take over in the same event.
+    let wasLeader = seen[index].role == .leader && seen[index].term == status.raft.term
     if status.raft.term != seen[index].term || status.raft.role != seen[index].role {
       statusChanged(owner, member, from: seen[index], to: status.raft)
       seen[index].term = status.raft.term
@@ -58,7 +60,7 @@ final class Invariants {
     if status.commitIndex < seen[index].commit {
       world.violated("CommitMonotonic", "\(owner.name)'s commit index decreased to \(status.commitIndex)")
     }
-    if status.raft.role == .leader, status.commitIndex > seen[index].commit {
+    if wasLeader, status.raft.role == .leader, status.commitIndex > seen[index].commit {
       checkCommit(owner, member, status)
       checkQuorum(owner, member, status, before: seen[index].membership)
     }

@@ -32,7 +32,10 @@ enum Liveness {
     }
     world.coverage.reach(.livenessReached)
     for client in world.clients { client.stop() }
-    Simulation.run(world, for: 8 * second)
+    let last = world.now + 8 * second
+    while world.violations.isEmpty, world.clients.contains(where: { $0.underWay != nil }),
+      world.step(until: last)
+    {}
     for client in world.clients {
       if let since = client.underWay {
         world.violated("Liveness", "a call started at \(since / 1_000_000) ms has not completed")
@@ -48,10 +51,10 @@ enum Liveness {
       Set(world.members.map { $0.member?.keyspace.position.appliedIndex ?? 0 })
     }
     func areTogether() -> Bool { applied().count == 1 && disagreement(world) == nil }
-    while world.violations.isEmpty, !areTogether() {
+    while world.violations.isEmpty, world.now < end, !areTogether() {
       // Damage may show only when what is damaged is read.
       for host in world.hosts where !host.isRunning { host.start() }
-      guard world.step(until: end) else { break }
+      Simulation.run(world, for: second / 20)
     }
     world.nemesis.stop()
     guard world.violations.isEmpty, !areTogether() else { return }
@@ -76,9 +79,12 @@ enum Liveness {
 
   static func finish(_ world: World) -> [History.Watch] {
     let last = world.truth.lastRevision
-    let end = world.now + 20 * second
-    func areThrough() -> Bool { world.watchers.allSatisfy { $0.delivered >= last } }
-    while world.violations.isEmpty, !areThrough(), world.step(until: end) {}
+    // A watcher that lacks a permission never gets there.
+    let end = world.now + 5 * second
+    while world.violations.isEmpty, world.now < end, world.watchers.contains(where: { $0.delivered < last }) {
+      for watcher in world.watchers { watcher.requestProgress() }
+      Simulation.run(world, for: second / 5)
+    }
     return world.watchers.flatMap { $0.stop(completeThrough: $0.delivered >= last ? last : nil) }
   }
 }
