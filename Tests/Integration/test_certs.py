@@ -104,6 +104,18 @@ def test_revoking_an_earlier_certificate_replaces_the_key_that_is_still_in_use(c
     assert not verifies(cluster, "../second.crt", "-crl_check", "-CRLfile", "ca.crl")
 
 
+def test_a_lost_revocation_list_is_replaced_only_on_request(cluster):
+    cluster.make_certs("--user", "alice")
+    cluster.make_certs("--revoke", "certs/users/alice.crt")
+    assert changes(cluster, "--new-crl") == set()
+
+    (cluster.certs / "ca.crl").unlink()
+
+    for arguments in [(), ("--renew",), ("--revoke", "certs/a.crt"), ("--rotate-ca", "trust")]:
+        assert "undo every revocation" in refusal(cluster, *arguments)
+    assert changes(cluster, "--new-crl") == {"ca.crl"}
+
+
 def test_the_ca_is_rotated_in_order(cluster):
     (cluster.directory / "old.crt").write_bytes(contents(cluster)["ca.crt"])
     assert "--rotate-ca trust" in refusal(cluster, "--rotate-ca", "issue")

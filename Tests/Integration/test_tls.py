@@ -216,7 +216,7 @@ def test_a_list_that_appears_after_the_start_revokes_every_certificate_of_a_key(
         member.start()
         eventually(lambda: get(member.client, before_renewal).startswith("HTTP/1.1 200"))
 
-        cluster.make_certs("--revoke", "certs/users/leaver.crt")
+        cluster.make_certs("--new-crl", "--revoke", "certs/users/leaver.crt")
 
         eventually(lambda: get(member.client, before_renewal).endswith("CERTIFICATE_REVOKED"))
         assert get(member.client, cluster.ssl_context()).startswith("HTTP/1.1 200")

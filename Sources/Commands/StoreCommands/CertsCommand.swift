@@ -53,6 +53,9 @@ struct CertsCommand: ParsableCommand {
     completion: .file())
   var revoke: [String] = []
 
+  @Flag(help: "Write an empty ca.crl if it is missing. Whatever the lost one revoked becomes valid again.")
+  var newCrl = false
+
   @Option(
     help: ArgumentHelp(
       "Take one step of replacing the CA.",
@@ -86,6 +89,7 @@ struct CertsCommand: ParsableCommand {
     options.renewsAll = renew
     options.validDays = days
     options.revoking = revoke
+    options.createsRevocationList = newCrl
     options.rotation = rotateCa
     let report = try CertificateIssuer.update(path, for: cluster, options: options)
     try output.print(report, text: "Certificates in \(path):\n\n\(report.text)\(advice(cluster, path))")

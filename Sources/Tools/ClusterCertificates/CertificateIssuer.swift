@@ -24,6 +24,8 @@ package struct CertificateIssuer {
     /// The paths of certificates to revoke.
     package var revoking: [String] = []
     package var rotation: RotationStep?
+    /// Allows an empty revocation list in place of one that is missing.
+    package var createsRevocationList = false
 
     package init() {}
   }
@@ -53,6 +55,7 @@ package struct CertificateIssuer {
 
   private mutating func update(_ leaves: [LeafCertificate]) throws -> [CertificateReport.Entry] {
     let list = try directory.read(Self.revocationFile, RevocationList.init(parsing:))
+    if list == nil { try checkMayCreateRevocationList() }
     revoked = list ?? RevocationList()
     let newlyRevoked = try options.revoking.map(readRevocable)
     if let step = options.rotation {
@@ -68,6 +71,16 @@ package struct CertificateIssuer {
     return try ca.trusted.map { CertificateReport.Entry(DirectoryCA.file, $0, ca.action) }
       + zip(options.revoking, newlyRevoked).map { CertificateReport.Entry($0, $1, .revoked) }
       + leaves.compactMap(update)
+  }
+
+  /// The list is the only record of revocations. Without it, revoked keys would be admitted and even renewed.
+  private func checkMayCreateRevocationList() throws {
+    guard ca.action != .created, !options.createsRevocationList,
+      try options.rotation != nil || ca.issuer() != nil
+    else { return }
+    throw CommandFailure(
+      "\(directory.path(Self.revocationFile)) is missing, and a new one would undo every revocation. Copy it "
+        + "back from a member, or pass --new-crl to start with an empty list.")
   }
 
   private func readRevocable(_ path: String) throws -> Certificate {
