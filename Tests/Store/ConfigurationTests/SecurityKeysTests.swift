@@ -53,6 +53,12 @@ import Testing
       cluster.auth.token == .jwt(.init(method: .es256, privateKeyFile: "jwt.key", publicKeyFile: "jwt.pub")))
   }
 
+  @Test func `a wildcard that is advertised on purpose is accepted`() throws {
+    let cluster = try parse("", client: "'0.0.0.0:1', advertise-client = '0.0.0.0:1'")
+
+    #expect(cluster.members[0].clientURL == "http://0.0.0.0:1")
+  }
+
   @Test(arguments: [(1, "new", 0), (2, "new", 1), (2, "existing", 0)])
   func `an even number of founders is only warned of`(count: Int, last: String, warnings: Int) throws {
     let members = (1...count).map {

@@ -57,13 +57,13 @@ extension ClusterConfiguration {
   /// 0.0.0.0 is where one can listen, not where others can connect to.
   private func reportUnreachable(_ findings: inout Findings) {
     for (index, member) in members.enumerated() {
-      if Self.lacksAdvertised(member.listenPeerURLs, member.peerURLs), members.count > 1 {
+      if Self.lacksAdvertised(member.listenPeerURLs, member.advertisedPeerURLs, tls.peer), members.count > 1 {
         findings.add(
           .missingKey, "members[\(index)].advertise-peer",
           "is required when peer listens on all addresses, so that other members know where to connect",
           "Add advertise-peer = \"HOST:\(member.peer.port)\" with this member's host name or address.")
       }
-      if Self.lacksAdvertised(member.listenClientURLs, member.clientURLs) {
+      if Self.lacksAdvertised(member.listenClientURLs, member.advertisedClientURLs, tls.client) {
         findings.add(
           .missingKey, "members[\(index)].advertise-client",
           "is required when client listens on all addresses, so that clients know where to connect",
@@ -72,8 +72,12 @@ extension ClusterConfiguration {
     }
   }
 
-  private static func lacksAdvertised(_ listen: [MemberURL], _ reached: [MemberURL]) -> Bool {
-    listen.map(\.address) == reached.map(\.address) && listen.contains(where: \.address.isWildcard)
+  /// In the mode "optional", the reader fills in the listen addresses as the advertised ones, without TLS.
+  private static func lacksAdvertised(
+    _ listen: [MemberURL], _ advertised: [MemberURL], _ tls: TLSSettings?
+  ) -> Bool {
+    let isFilledIn = tls?.isOptional == true && listen.map(\.address) == advertised.map(\.address)
+    return (advertised.isEmpty || isFilledIn) && listen.contains(where: \.address.isWildcard)
   }
 
   /// Two members may listen on the same wildcard address, on machines of their own; what they are reached at
