@@ -15,6 +15,8 @@ from etcdctl import Etcdctl
 
 pytestmark = pytest.mark.tern
 
+ANY_PORTS = ["--listen-client-urls=http://127.0.0.1:0", "--listen-peer-urls=http://127.0.0.1:0"]
+
 
 class FlagCluster(Cluster):
     """Tern with the command lines that the suites give to etcd."""
@@ -197,6 +199,29 @@ def test_it_refuses_the_directory_of_etcd_and_starts_from_its_snapshot(tmp_path)
     with cluster:
         assert cluster.etcdctl()("get", "key") == ["key", "value"]
 
+    # Without --initial-cluster, each member gets a directory below --data-dir.
+    subprocess.run(
+        [tern_binary(), "snapshot", "restore", snapshot, "--data-dir=nested"], cwd=tmp_path, check=True
+    )
+    refused = etcd(tmp_path, "--data-dir=nested", *ANY_PORTS)
+    assert refused.returncode == 78
+    assert "nested/a holds a member's" in refused.stderr
+    assert sorted(os.listdir(tmp_path / "nested")) == ["a", "b", "c"]
+
+
+def test_it_refuses_a_directory_of_etcd_that_it_cannot_look_into(tmp_path):
+    member = tmp_path / "default.etcd/member"
+    (member / "wal").mkdir(parents=True)
+    member.chmod(0)
+    unprivileged = ["setpriv", "--bounding-set=-all", "--inh-caps=-all"] if os.geteuid() == 0 else []
+
+    command = [*unprivileged, tern_binary(), "etcd", *ANY_PORTS]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=30, check=False)
+
+    member.chmod(0o700)
+    assert done.returncode == 78
+    assert "holds data of etcd" in done.stderr
+
 
 @pytest.mark.parametrize(
     ("flags", "message"),
@@ -207,12 +232,7 @@ def test_it_refuses_the_directory_of_etcd_and_starts_from_its_snapshot(tmp_path)
     ],
 )
 def test_a_mistake_stops_it_before_it_has_data(tmp_path, flags, message):
-    done = etcd(
-        tmp_path,
-        "--listen-client-urls=http://127.0.0.1:0",
-        "--listen-peer-urls=http://127.0.0.1:0",
-        *flags.split(),
-    )
+    done = etcd(tmp_path, *ANY_PORTS, *flags.split())
 
     assert done.returncode == 78
     assert message in done.stderr

@@ -5,7 +5,9 @@ import Host
 enum EtcdData {
   static func refuse(in directory: String, walDirectory: String? = nil) throws(CommandFailure) {
     let paths: [String] = [directory + "/member/wal", directory + "/member/snap"]
-    var found = paths.first { access($0, F_OK) == 0 }
+    // Only etcd's user can look into `member`, and Tern may run as another.
+    let hasMember = access(directory + "/member", F_OK) == 0
+    var found = paths.first { access($0, F_OK) == 0 || (errno == EACCES && hasMember) }
     if found == nil, let walDirectory, holdsLog(walDirectory) { found = walDirectory }
     guard let found else { return }
     throw CommandFailure(
@@ -19,14 +21,6 @@ enum EtcdData {
   }
 
   private static func holdsLog(_ directory: String) -> Bool {
-    guard let stream = opendir(directory) else { return false }
-    defer { closedir(stream) }
-    while let entry = readdir(stream) {
-      let name = withUnsafeBytes(of: entry.pointee.d_name) {
-        String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
-      }
-      if name.hasSuffix(".wal") { return true }
-    }
-    return false
+    DirectoryListing.names(in: directory).contains { $0.hasSuffix(".wal") }
   }
 }

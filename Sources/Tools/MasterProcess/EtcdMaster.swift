@@ -29,9 +29,9 @@ package enum EtcdMaster {
     let daemon = Daemon()
     let directory = settings.dataDirectory
     try EtcdData.refuse(in: directory, walDirectory: settings.walDirectory)
-    let hasData = ["/log", "/keyspace"].contains { access(directory + $0, F_OK) == 0 }
-    if let error = settings.bootstrapError, !hasData {
-      throw CommandFailure("\(error)", status: .configuration)
+    if !hasData(directory) {
+      try refuseNestedData(in: directory)
+      if let error = settings.bootstrapError { throw CommandFailure("\(error)", status: .configuration) }
     }
     try redirectLog(to: settings.logOutput)
     let logger = makeLogger(settings.configuration.logging)
@@ -41,6 +41,25 @@ package enum EtcdMaster {
       configuration: settings.configuration, member: settings.member, directory: directory,
       forcesNewCluster: settings.forcesNewCluster, waitsForLeader: true, logger: logger)
     try await launch.run(daemon, version: version, source: "etcd's flags")
+  }
+
+  private static func hasData(_ directory: String) -> Bool {
+    ["/log", "/keyspace"].contains { access(directory + $0, F_OK) == 0 }
+  }
+
+  /// Without `--initial-cluster`, a restore writes one directory for each member below `--data-dir`. To start
+  /// empty beside them would look to clients like the loss of all data. Quarantined data does not count.
+  private static func refuseNestedData(in directory: String) throws(CommandFailure) {
+    let nested = DirectoryListing.names(in: directory).first {
+      !$0.hasPrefix("damaged-") && access("\(directory)/\($0)/keyspace", F_OK) == 0
+    }
+    guard let nested else { return }
+    throw CommandFailure(
+      """
+      \(directory) has no data of its own, but \(directory)/\(nested) holds a member's; nothing was changed. \
+      If `tern snapshot restore` wrote it, empty \(directory) and restore again with --name and \
+      --initial-cluster. Otherwise correct --data-dir, or move \(nested) elsewhere to start empty.
+      """, status: .configuration)
   }
 
   /// Replaces standard error, so that the report of a crash goes to the same place.

@@ -38,7 +38,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     }
   return [
     "directory \(settings.dataDirectory)", "listen \(member.listenClientURLs)",
-    "advertise \(member.clientURLs)",
+    "metrics \(member.listenMetricsURLs)", "advertise \(member.clientURLs)",
     "members \(cluster.members.map { "\($0.name)=\($0.peerURL)" }.joined(separator: ","))",
     "founders \(cluster.founders.count)", "timing \(timing)", "quota \(cluster.quotaBytes ?? -1)",
     "compaction \(compaction)", "progress \(cluster.progressNotifyInterval ?? .zero)",
@@ -70,6 +70,11 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     (
       "--listen-client-urls unix://a:1,unix:///s,http://[::1]:0",
       "listen [unix://a:1, unix:///s, http://[::1]:0]"
+    ),
+    ("--listen-client-http-urls http://h:1", "listen [http://127.0.0.1:2379, http://h:1]; metrics []"),
+    (
+      "--listen-client-http-urls http://h:1 --enable-grpc-gateway=false",
+      "listen [http://127.0.0.1:2379]; metrics [http://h:1]"
     ),
     ("--listen-client-urls http://0.0.0.0:1", "advertise [http://localhost:1]; warnings 1"),
     ("--log-level warn --log-format console --log-output stdout", "log warning text standardOutput"),

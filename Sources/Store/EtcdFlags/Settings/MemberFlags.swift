@@ -7,10 +7,13 @@ extension FlagValues {
     guard name.utf8.count <= 255 else { throw error(.name, "is longer than 255 bytes.") }
     let client = try urls(.listenClientURLs, or: Self.localhost(2379))
     let peer = try urls(.listenPeerURLs, or: Self.localhost(2380))
+    // Without the gateway, etcd serves no keys at its HTTP URLs, so they may be more exposed than the others.
+    let http = try urls(.listenClientHTTPURLs)
+    let httpServesKeys = boolean(.enableGRPCGateway) ?? true
     var member = MemberConfiguration(
-      name: name, listenClientURLs: Self.bound(client + (try urls(.listenClientHTTPURLs))),
+      name: name, listenClientURLs: Self.bound(client + (httpServesKeys ? http : [])),
       listenPeerURLs: Self.bound(peer))
-    member.listenMetricsURLs = Self.bound(try urls(.listenMetricsURLs))
+    member.listenMetricsURLs = Self.bound(try urls(.listenMetricsURLs) + (httpServesKeys ? [] : http))
     member.advertisedPeerURLs = try urls(.initialAdvertisePeerURLs, or: Self.reachable(peer))
     member.advertisedClientURLs = try urls(.advertiseClientURLs, or: Self.reachable(client))
     if text(.advertiseClientURLs) == nil, client.contains(where: \.address.isWildcard) {

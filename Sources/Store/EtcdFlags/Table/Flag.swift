@@ -67,7 +67,7 @@ enum Flag: String, CaseIterable {
     case .configFile: (.text, "A YAML file, which replaces all other flags and variables")
     case .version: (.boolean, "Print the version of etcd that is reported to clients")
     case .listenClientURLs: (.list, "Where clients are served (http://localhost:2379)")
-    case .listenClientHTTPURLs: (.list, "More of the same")
+    case .listenClientHTTPURLs: (.list, "More of these; without the gateway, more metrics URLs")
     case .listenPeerURLs: (.list, "Where peers are served (http://localhost:2380)")
     case .listenMetricsURLs: (.list, "Where only /metrics and the health checks are served")
     case .advertiseClientURLs: (.list, "Where clients reach the member")

@@ -135,14 +135,5 @@ final class SnapshotScheduler: Sendable {
 
   private func path(_ name: String) -> String { "\(configuration.directory)/\(name)" }
 
-  private func fileNames() -> [String] {
-    guard let entries = opendir(configuration.directory) else { return [] }
-    defer { closedir(entries) }
-    var names: [String] = []
-    while let entry = readdir(entries) {
-      names.append(
-        withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) })
-    }
-    return names
-  }
+  private func fileNames() -> [String] { DirectoryListing.names(in: configuration.directory) }
 }
