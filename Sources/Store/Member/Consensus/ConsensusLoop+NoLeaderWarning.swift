@@ -42,6 +42,9 @@ extension ConsensusLoop {
         silent.append(name)
       } else if link?.peerState?.isMember == true {
         holders.append(name)
+      } else if link?.peerState == .joining, link?.peer.map(appliedMembership.isVoter) == true {
+        // It has been promoted since the handshake.
+        holders.append(name)
       } else {
         others.append(name)
       }
