@@ -57,13 +57,15 @@ final class MemberAdministrator {
   /// Sooner or later starts a member that was added, moves one that was updated, and retires one that was removed.
   private func tend(_ host: SimulatedMember) {
     guard isStopped || random.chance(0.6) else { return }
+    // A member that is leaving still votes, so it must be where the others look for it too.
+    let record = (table.members + table.leaving).first { host.holds(MemberID($0.id)) }
+    if let url = record?.peerURLs.first.flatMap({ MemberURL($0) }), url.address != host.configuration.peer {
+      host.move(to: url)
+    }
     switch host.standing {
     case .spare:
       let added = table.members.first { $0.peerURLs.contains(host.configuration.peerURL) }
       if let added { host.provision(as: added.id) }
-    case .member where host.record != nil:
-      guard let url = host.record?.peerURLs.first.flatMap({ MemberURL($0) }) else { return }
-      if url.address != host.configuration.peer { host.move(to: url) }
     case .member, .broken, .removed:
       guard !table.isEmpty, host.record == nil, world.members.contains(where: { $0 !== host }) else { return }
       if host.standing == .member { host.standing = .removed }
