@@ -62,6 +62,7 @@ final class MemberAdministrator {
     if let url = record?.peerURLs.first.flatMap({ MemberURL($0) }), url.address != host.configuration.peer {
       host.move(to: url)
     }
+    host.restartIfFileIsStale()
     switch host.standing {
     case .spare:
       let added = table.members.first { $0.peerURLs.contains(host.configuration.peerURL) }

@@ -90,7 +90,20 @@ final class SimulatedMember {
     guard !table.isEmpty, standing == .member, world.memberAdministrator != nil else { return }
     guard configuration.initialClusterState == .existing || isEndangered || random.chance(0.3) else { return }
     if !table.isInitial { configuration.initialClusterState = .existing }
-    settings.members = world.hosts.filter { $0 === self || $0.record != nil }.map(\.configuration)
+    settings.members = presentMembers
+  }
+
+  private var presentMembers: [MemberConfiguration] {
+    world.hosts.filter { $0 === self || $0.record != nil }.map(\.configuration)
+  }
+
+  /// A member that has never heard from a leader finds the cluster only through its file, as in etcd.
+  func restartIfFileIsStale() {
+    guard isRunning, standing == .member, configuration.initialClusterState == .existing,
+      member?.status.raft.term ?? 0 == 0, settings.members != presentMembers
+    else { return }
+    kill()
+    start()
   }
 
   /// Makes a spare the member that was added at its address.
