@@ -502,7 +502,7 @@ let moduleTests: [Target] = [
   tests(
     "APIServer", in: .apiServer,
     [
-      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies",
+      "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "TLS",
       "ValidationCore",
     ]),
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),

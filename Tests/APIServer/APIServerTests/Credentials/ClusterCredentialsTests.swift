@@ -2,6 +2,7 @@ import Bytes
 import Foundation
 import Host
 import PKI
+import TLS
 import Testing
 
 @testable import APIServer
