@@ -106,6 +106,9 @@ struct FailoverTests {
       if index == 2 {
         cluster.kill(0)
         try cluster.start(0)
+        // A write that is sent before the client has seen the connection close fails, because its outcome is
+        // unknown. A read is retried until the member is back.
+        _ = try await store.currentRevision()
       }
     }
 
