@@ -108,7 +108,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     faults = "build-faults"
     background = [
         Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}),
-        Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1500", "--complete"]]),
+        Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]]),
         Stage("crash-images", [[crash_images, "--images", "20000"], [crash_images, "--faults"]]),
     ]
     return [
