@@ -43,6 +43,8 @@ import Testing
     Regression(seed: 6_907_142_103_131, faults: [.powerCut]),
     // A lost announcement was never repeated, so the feature level was never raised.
     Regression(seed: 122, faults: [.lossyNetwork, .transfer, .upgrade]),
+    // A corrupt member waited for a voter that had been removed, and ignored the learner that had been promoted.
+    Regression(seed: 491),
   ]
 
   /// The simulator keeps LMDB's files here, preferably in memory.

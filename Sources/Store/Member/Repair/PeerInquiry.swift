@@ -54,7 +54,10 @@ package final class PeerInquiry: @unchecked Sendable {
     self.options = options
     self.corruption = corruption
     self.platform = platform
-    (directory, peers, needed) = options.storedVoters
+    let stored = options.storedVoters
+    (directory, needed) = (stored.directory, stored.quorum)
+    // A learner may have taken a voter's place since the list was stored. It counts only if it says so itself.
+    peers = stored.peers + stored.directory.records.filter { $0.isLearner && $0.name != options.member.name }
     clusterID = options.storedClusterID
   }
 
