@@ -62,6 +62,9 @@ def is_comparable(method, request, user, pair):
     # etcd overlooks the puts of nested transactions when it is out of space.
     if pair.lacks_space and has_field(request, "request_txn"):
         return False
+    # It looks for space before it checks a TTL.
+    if pair.lacks_space and method == "LeaseGrant" and request["TTL"] > 9_000_000_000:
+        return False
     # It stores any text as a member's URL.
     if method == "MemberUpdate" and request["peerURLs"] != ["http://127.0.0.1:1"]:
         return False
@@ -70,14 +73,18 @@ def is_comparable(method, request, user, pair):
         return False
     if is_old and method == "RoleGet" and request["role"] == "root":
         return False
-    # It used to count the revision of the compaction as compacted.
-    if is_old and method == "HashKV" and request["revision"] == pair.generator.compacted:
+    # For the revision of a compaction, it returns the hash from before it, or used to refuse. It hashes
+    # nothing for a negative one, which Tern takes for the newest.
+    if method == "HashKV" and request["revision"] in (pair.generator.compacted, -1):
         return False
     # It used to check no permissions while it was out of space.
     if is_old and pair.has_auth and method == "Alarm" and request["action"] == 1:
         return False
     if not pair.has_auth or user == "root":
         return True
+    # Tern refuses the caller first. etcd first validates a new member's URLs, and looks for space.
+    if method == "MemberAdd" or (pair.lacks_space and method in ("Put", "Txn", "LeaseGrant")):
+        return False
     # It lets anybody learn the revision from a transaction that names no key, and may deny a range that
     # holds no key.
     if (method == "Txn" and not has_field(request, "key")) or has_empty_range(request):
