@@ -115,14 +115,16 @@ package struct FailoverRun: Sendable {
       throw CommandFailure("cannot find the process of the leader, member \(leader), on this machine")
     }
     let survivors = target.members.filter { $0.name != leader }.map(\.endpoint)
+    let observer = ElectionObserver(
+      survivors: target.store.to(survivors), formerLeader: leadership.leader, formerTerm: leadership.term)
+    async let observed = observer.watch(until: .now() + Self.timeout)
+    // The observer connects first, so that its handshakes do not compete with the election.
+    try await Task.sleep(for: .milliseconds(50))
     let time = CurrentTime.rfc3339()
     let began = try await eventLoop.submit {
       writers.value.injectFault { _ = kill(process, fault.signal) }
     }.get()
-    let watch = ElectionObserver(
-      survivors: target.store.to(survivors), formerLeader: leadership.leader,
-      formerTerm: leadership.term)
-    let observation = await watch.watch(until: began + Self.timeout)
+    let observation = await observed
     var effect = try await waitForFirstWrite(writers, eventLoop, until: began + Self.timeout)
     // Trouble that comes a little later is the fault's, too.
     try await Task.sleep(for: .milliseconds(300))
