@@ -52,7 +52,7 @@ enum Responses {
   }
 
   /// Upstream's bounds: some 4 KiB of warnings in all.
-  private static func bounded(_ warnings: [String]) -> [String] {
+  static func bounded(_ warnings: [String]) -> [String] {
     var remainingBytes = 4096
     var included: [String] = []
     var seen: Set<ExactText> = []

@@ -3,6 +3,7 @@ internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
+internal import KubeStorage
 internal import NIOCore
 
 /// The way of a request, in its order:
@@ -25,18 +26,27 @@ final class RequestPipeline: Sendable {
   let storeOutage: @Sendable () -> String?
 
   init(
-    authenticate: @escaping Authenticate, authorizer: any Authorizer, router: Router, metrics: RequestMetrics,
-    maxInFlight: MaxInFlight, storeOutage: @escaping @Sendable () -> String?
+    _ context: ServerContext, access: AccessComponents, flowControl: FlowControlComponents,
+    audit: AuditComponents,
+    router: Router
   ) {
-    self.authenticate = authenticate
-    self.authorizer = authorizer
+    authenticate = access.identity.user
+    authorizer = access.authorizer
     self.router = router
-    self.metrics = metrics
-    self.maxInFlight = maxInFlight
-    self.storeOutage = storeOutage
+    metrics = context.metrics
+    maxInFlight = MaxInFlight(
+      readOnly: context.options.flowControl.maxReadOnlyInFlight,
+      mutating: context.options.flowControl.maxMutatingInFlight, metrics: metrics)
+    storeOutage = { [store = context.store] in store.outage }
   }
 
   func respond(_ request: WebRequest) async -> WebResponse {
+    let notes = RequestNotes()
+    let response = await RequestNotes.$current.withValue(notes) { await observedResponse(request) }
+    return Responses.bounded(notes.warnings).reduce(response, Responses.warned)
+  }
+
+  private func observedResponse(_ request: WebRequest) async -> WebResponse {
     let began = NIODeadline.now()
     let query = QueryItems(request.query)
     let info = RequestInfo(method: request.method, path: request.path, query: query)

@@ -8,6 +8,7 @@ internal import WatchCache
 struct MetricsPage: Sendable {
   let requests: RequestMetrics
   let handlers: HandlerTable
+  let extensions: [any ServerExtension]
 
   @Sendable func page() -> [UInt8] {
     var text = MetricText()
@@ -37,6 +38,7 @@ struct MetricsPage: Sendable {
     for (labels, figures) in figures {
       text.sample("apiserver_resource_size_estimate_bytes", labels, Double(figures.storedBytes))
     }
+    for part in extensions { part.writeMetrics(into: &text) }
     ProcessMetrics.write(into: &text)
     return text.bytes
   }

@@ -82,3 +82,16 @@ struct ServerDocuments: Sendable {
     return .full(status: response.code, headers: headers, body: response.body)
   }
 }
+
+extension ServerDocuments {
+  init(
+    _ context: ServerContext, access: AccessComponents, aggregation: AggregationComponents,
+    metrics: MetricsPage
+  ) {
+    self.init(
+      discovery: DiscoveryHandler(serverAddress: context.serverAddress, serverVersion: ServerVersion.git),
+      handlers: context.handlers, gate: context.gate, health: context.health, metrics: metrics.page,
+      tokenKeys: access.tokenKeys, issuer: context.options.accountIssuer, serverAddress: context.serverAddress
+    )
+  }
+}

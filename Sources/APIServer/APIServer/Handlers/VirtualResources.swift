@@ -102,3 +102,11 @@ struct VirtualResources: Sendable {
     return try ResourceHandler.respond(200, store, format)
   }
 }
+
+extension VirtualResources {
+  init(_ context: ServerContext, access: AccessComponents, admission: AdmissionComponents) {
+    self.init(
+      gate: context.gate, handlers: context.handlers, authenticator: access.authenticator,
+      reviews: access.reviews, issuer: access.tokenIssuer, health: context.health)
+  }
+}

@@ -3,6 +3,7 @@ internal import CustomResources
 internal import KubeSchema
 internal import KubeStorage
 internal import Registry
+internal import ResourceMetrics
 internal import ServiceAllocation
 internal import Synchronization
 internal import WatchCache
@@ -117,4 +118,21 @@ private struct NoCache: ResourceCache {
   ) async throws(CacheFailure) -> (object: CachedObject?, revision: Int64) { throw .stopped }
   func list(_ request: ListRequest) async throws(CacheFailure) -> ListPage { throw .stopped }
   func watch(_ request: WatchRequest) async throws(CacheFailure) -> any CacheWatcher { throw .stopped }
+}
+
+extension HandlerBuilder {
+  convenience init(
+    _ context: ServerContext, environment: RegistryEnvironment, allocator: any ServiceAllocator
+  ) {
+    let memory = DerivedMemory()
+    self.init(
+      store: context.store, storePrefix: context.options.storePrefix, environment: environment,
+      allocator: allocator,
+      additional: context.options.servesResourceMetrics ? MetricsResources.all : []
+    ) { [store = context.store] prefix, attributes in
+      StoreCache(
+        store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
+        attributes: attributes.read)
+    }
+  }
 }

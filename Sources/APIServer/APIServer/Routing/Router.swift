@@ -22,21 +22,20 @@ final class Router: Sendable {
   let metrics: RequestMetrics
 
   init(
-    handlers: HandlerTable, documents: ServerDocuments, virtualResources: VirtualResources,
-    connections: ForwardedConnections, resourceMetrics: ResourceMetricsHandler,
-    budgets: any DisruptionBudgets,
-    watches: OpenWatches, gate: StartupGate, timers: any EventLoopGroup, metrics: RequestMetrics
+    _ context: ServerContext, documents: ServerDocuments, virtualResources: VirtualResources,
+    connections: ForwardedConnections, aggregation: AggregationComponents, watches: OpenWatches
   ) {
-    self.handlers = handlers
+    handlers = context.handlers
     self.documents = documents
     self.virtualResources = virtualResources
     self.connections = connections
-    self.resourceMetrics = resourceMetrics
-    self.budgets = budgets
+    resourceMetrics = ResourceMetricsHandler(
+      handlers: handlers, forwarder: connections.forwarder, logger: context.logger)
+    budgets = StoredBudgets(handlers: handlers)
     self.watches = watches
-    self.gate = gate
-    self.timers = timers
-    self.metrics = metrics
+    gate = context.gate
+    timers = context.group
+    metrics = context.metrics
   }
 
   func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {

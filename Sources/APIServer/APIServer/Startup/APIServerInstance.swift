@@ -38,7 +38,8 @@ package enum APIServerInstance {
       options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
     let store = EtcdStore(StoreAccess(endpoints: options.stores, tls: storeTLS), on: group)
-    let components = try ServerComponents(options, credentials, store: store, group: group, logger: logger)
+    let components = try ServerComponents(
+      ServerContext(options, store: store, group: group, logger: logger), credentials)
     let clientCAs = credentials.clientCA.value.certificates
     let tls = try TLSServerContext(
       chain: credentials.serving.value.chain, key: credentials.serving.value.key,
@@ -82,6 +83,7 @@ package enum APIServerInstance {
         components.watches.close()
       }
       await work.value
+      for part in components.extensions { await part.shutDown() }
       components.stopCaches()
       await store.shutdown()
     }.value

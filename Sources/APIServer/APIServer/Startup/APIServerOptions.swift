@@ -1,7 +1,4 @@
 package import EtcdClient
-internal import Glibc
-package import KubeAccess
-internal import KubeObject
 internal import ServiceAllocation
 package import TLS
 
@@ -33,13 +30,16 @@ package struct APIServerOptions: Sendable {
   /// Empty: the issuer.
   package var audiences: [String] = []
   package var tokenFile = ""
-  package var allowsAnonymous = true
   /// Also signs cluster-info with them, and deletes those that have expired.
   package var acceptsBootstrapTokens = false
   /// Whether nodes may read what their proxy, DNS server and network agent need.
   package var authorizesNodeComponents = false
-  /// A request is allowed when one of them allows it.
-  package var authorizationModes: [ClusterAuthorizer.Mode] = [.node, .rbac]
+
+  package var access = AccessOptions()
+  package var admission = AdmissionOptions()
+  package var aggregation = AggregationOptions()
+  package var flowControl = FlowControlOptions()
+  package var audit = AuditOptions()
 
   package var serviceRanges = ["10.96.0.0/12"]
   package var nodePorts = 30000...32767
@@ -56,8 +56,6 @@ package struct APIServerOptions: Sendable {
   package static let addressTypes = ["InternalIP", "ExternalIP", "Hostname", "InternalDNS", "ExternalDNS"]
   package var servesResourceMetrics = false
 
-  package var maxReadOnlyInFlight = 3000
-  package var maxMutatingInFlight = 3000
   /// Threads that serve connections.
   package var threads = 2
   /// The time between saying that it is no longer ready and taking no more connections.
@@ -71,35 +69,6 @@ package struct APIServerOptions: Sendable {
 }
 
 extension APIServerOptions {
-  /// Takes all keys and certificates from one directory, creates those that are missing, and returns
-  /// warnings. Set `serviceRanges` first: the serving certificate names the address of the service `kubernetes`.
-  /// - server: the URL that the kubeconfig names.
-  package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws
-    -> [String]
-  {
-    let serviceIPs = serviceRanges.compactMap { AddressRange($0) }.map {
-      IPAddress($0.family, $0.first).mixedText
-    }
-    let names = [
-      "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local",
-      "localhost", "127.0.0.1", "::1",
-    ]
-    certificateDirectory = credentials
-    certificateHosts = names + serviceIPs + hosts
-    let warnings = try credentials.ensure(
-      server: server, hosts: certificateHosts, now: SystemClock.now().seconds)
-    certificateFile = credentials.serverFile
-    keyFile = credentials.serverKeyFile
-    clientCAFile = credentials.caFile
-    accountSigningKeyFile = credentials.accountKeyFile
-    // With an external CA it may not have been issued.
-    if access(credentials.kubeletClientFile, F_OK) == 0 {
-      kubeletCertificateFile = credentials.kubeletClientFile
-      kubeletKeyFile = credentials.kubeletClientKeyFile
-    }
-    return warnings
-  }
-
   /// Returns why these service ranges cannot be used, or nil if they can.
   package static func problem(ofServiceRanges texts: [String]) -> String? {
     if let invalid = texts.first(where: { AddressRange($0) == nil }) {

@@ -5,9 +5,8 @@ internal import KubeStorage
 internal import Logging
 internal import ServiceAllocation
 internal import Synchronization
-internal import TLS
 
-/// The background tasks of an API server: the authorizer's informers, the CRD controller, the system objects,
+/// The background tasks of an API server: those of its extensions, the CRD controller, the system objects,
 /// the endpoint reconciler, the repair of allocations, compaction, and the reloading of credentials.
 struct PostStartHooks: Sendable {
   private let components: ServerComponents
@@ -17,7 +16,6 @@ struct PostStartHooks: Sendable {
   private let isPrepared: ReadyFlag
   private let hasRoles: ReadyFlag
   private let reachesStore: ReadyFlag
-  private let informers: [(resource: GroupResource, hasSynced: ReadyFlag)]
   private let crdController: CRDController
 
   /// Before the server listens: without the checks that this adds, `/readyz` says yes.
@@ -32,23 +30,25 @@ struct PostStartHooks: Sendable {
     isPrepared = ReadyFlag(components.health, "poststarthook/bootstrap-controller")
     hasRoles = ReadyFlag(components.health, "poststarthook/rbac/bootstrap-roles")
     reachesStore = ReadyFlag(components.health, "etcd")
-    informers = ClusterAuthorizer.resources.map { ($0, ReadyFlag(components.health, "informer-sync/\($0)")) }
     crdController = CRDController(components: components, logger: logger)
   }
 
-  private var writer: SystemWriter { SystemWriter(handlers: components.handlers) }
+  private var writer: SystemWriter { components.context.writer }
+  private var systemObjects: SystemObjectsWriter {
+    SystemObjectsWriter(components: components, credentials: credentials)
+  }
 
   /// Until the task is cancelled. `companion` runs from when the cluster is complete.
   func run(_ companion: @escaping @Sendable () async -> Void) async {
     await withTaskGroup { group in
       group.addTask { await watchStore() }
       group.addTask { await components.store.monitorAvailability() }
-      for (resource, hasSynced) in informers { group.addTask { await runInformer(resource, hasSynced) } }
+      for part in components.extensions { group.addTask { await part.run() } }
       group.addTask { await crdController.run() }
       group.addTask { await credentials.run() }
       group.addTask {
         await untilDone("system objects") { () async throws(APIStatus) in
-          try await writeSystemObjects()
+          try await systemObjects.write()
         }
         isPrepared.set()
         await untilDone("default RBAC roles and bindings") { () async throws(APIStatus) in
@@ -77,20 +77,6 @@ struct PostStartHooks: Sendable {
     }
   }
 
-  private func runInformer(_ resource: GroupResource, _ hasSynced: ReadyFlag) async {
-    guard let handler = components.handlers.current.handler(resource) else {
-      components.gate.markAuthorizationResourceSynced()
-      return hasSynced.set()
-    }
-    let authorizer = components.authorizer
-    await CacheInformer(handler: handler).run { namespace, name, object in
-      authorizer.apply(resource, namespace: namespace, name: name, object: object)
-    } hasSynced: {
-      components.gate.markAuthorizationResourceSynced()
-      hasSynced.set()
-    }
-  }
-
   private func watchStore() async {
     while !Task.isCancelled {
       do throws(StoreFailure) {
@@ -116,31 +102,13 @@ struct PostStartHooks: Sendable {
     }
   }
 
-  private func writeSystemObjects() async throws(APIStatus) {
-    try await components.allocator.ensureDefaults()
-    var system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
-    let clientCA = credentials.current.clientCA.value
-    system.clientCABundle = clientCA.pem
-    for (resource, object) in SystemObjects.all(system, now: SystemClock.now()) {
-      try await writer.create(resource, object)
-    }
-    try await writer.put(
-      GroupVersionResource(group: "", version: "v1", resource: "configmaps"),
-      namespace: PublishedClientCA.namespace, name: PublishedClientCA.name
-    ) { existing in
-      existing.flatMap {
-        PublishedClientCA.merging(clientCA.certificates, into: $0, now: SystemClock.now().seconds)
-      }
-    }
-  }
-
   /// Whoever deletes all services also deletes the one that leads to this server.
   private func restoreSystemObjects() async {
     while !Task.isCancelled {
       try? await Task.sleep(for: .seconds(10))
       guard !Task.isCancelled else { return }
       do throws(APIStatus) {
-        try await writeSystemObjects()
+        try await systemObjects.write()
       } catch {
         logger.debug("failed to restore system objects", metadata: ["error": "\(error.message)"])
       }

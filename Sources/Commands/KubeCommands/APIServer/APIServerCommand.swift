@@ -7,7 +7,6 @@ import ControllerRuntime
 import CoreControllers
 import EtcdClient
 import Host
-import KubeAccess
 import KubeClient
 import KubeObject
 import Logging
@@ -114,12 +113,6 @@ struct APIServerCommand: AsyncParsableCommand {
   var tokenAuthFile: String?
 
   @Option(
-    help: ArgumentHelp(
-      "Allow unauthenticated requests as system:anonymous. Always off with AlwaysAllow.",
-      valueName: "true|false"))
-  var anonymousAuth = true
-
-  @Option(
     defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Accept the bootstrap tokens in kube-system, with which nodes join. Off by default.",
@@ -132,11 +125,6 @@ struct APIServerCommand: AsyncParsableCommand {
       `tern token create` grants the same.
       """)
   var authorizeNodeComponents = false
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated list of authorizers: Node, RBAC, AlwaysAllow.", valueName: "modes"))
-  var authorizationMode = "Node,RBAC"
 
   @Option(
     help: ArgumentHelp(
@@ -223,6 +211,12 @@ struct APIServerCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
   var logLevel = LogConfiguration.Level.info
 
+  @OptionGroup(title: "Authentication and authorization") var access: AccessFlags
+  @OptionGroup(title: "Admission") var admission: AdmissionFlags
+  @OptionGroup(title: "Aggregation") var aggregation: AggregationFlags
+  @OptionGroup(title: "Priority and fairness") var flowControl: FlowControlFlags
+  @OptionGroup(title: "Audit") var audit: AuditFlags
+
   func run() async throws {
     let daemon = Daemon()
     FileLimit.raise()
@@ -303,15 +297,6 @@ struct APIServerCommand: AsyncParsableCommand {
     options.accountKeyFiles = serviceAccountKeyFile
     options.accountIssuer = serviceAccountIssuer
     options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
-    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
-    options.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
-    guard options.authorizationModes.count == modes.count else {
-      throw ValidationError(
-        "--authorization-mode: '\(authorizationMode)' is not supported; "
-          + "valid modes are Node, RBAC and AlwaysAllow")
-    }
-    // As upstream: else the cluster would be anybody's who reaches the port.
-    options.allowsAnonymous = anonymousAuth && !options.authorizationModes.contains(.alwaysAllow)
     options.serviceRanges = serviceClusterIPRange.split(separator: ",").map { $0.filter { $0 != " " } }
     if let problem = APIServerOptions.problem(ofServiceRanges: options.serviceRanges) {
       throw ValidationError("--service-cluster-ip-range: \(problem)")
@@ -323,6 +308,11 @@ struct APIServerCommand: AsyncParsableCommand {
     options.unreachableTolerationSeconds = Int64(defaultUnreachableTolerationSeconds)
     options.threads = threads
     try addNodeOptions(to: &options)
+    try access.apply(to: &options)
+    try admission.apply(to: &options)
+    try aggregation.apply(to: &options)
+    try flowControl.apply(to: &options)
+    try audit.apply(to: &options)
     return options
   }
 

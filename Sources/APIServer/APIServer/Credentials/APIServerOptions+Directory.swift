@@ -1,0 +1,34 @@
+internal import Glibc
+internal import KubeObject
+internal import ServiceAllocation
+
+extension APIServerOptions {
+  /// Takes all keys and certificates from one directory, creates those that are missing, and returns
+  /// warnings. Set `serviceRanges` first: the serving certificate names the address of the service `kubernetes`.
+  /// - server: the URL that the kubeconfig names.
+  package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws
+    -> [String]
+  {
+    let serviceIPs = serviceRanges.compactMap { AddressRange($0) }.map {
+      IPAddress($0.family, $0.first).mixedText
+    }
+    let names = [
+      "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local",
+      "localhost", "127.0.0.1", "::1",
+    ]
+    certificateDirectory = credentials
+    certificateHosts = names + serviceIPs + hosts
+    let warnings = try credentials.ensure(
+      server: server, hosts: certificateHosts, now: SystemClock.now().seconds)
+    certificateFile = credentials.serverFile
+    keyFile = credentials.serverKeyFile
+    clientCAFile = credentials.caFile
+    accountSigningKeyFile = credentials.accountKeyFile
+    // With an external CA it may not have been issued.
+    if Glibc.access(credentials.kubeletClientFile, F_OK) == 0 {
+      kubeletCertificateFile = credentials.kubeletClientFile
+      kubeletKeyFile = credentials.kubeletClientKeyFile
+    }
+    return warnings
+  }
+}

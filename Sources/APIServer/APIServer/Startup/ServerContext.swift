@@ -1,0 +1,55 @@
+internal import Catalog
+internal import KubeAccess
+internal import KubeObject
+internal import KubeSchema
+internal import KubeStorage
+internal import Logging
+internal import NIOCore
+
+/// What all components of one API server share.
+final class ServerContext: Sendable {
+  let options: APIServerOptions
+  let store: EtcdStore
+  /// Empty while the components are being made; it has the built-in resources before any of them runs.
+  let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
+  let reader: CachedObjectReader
+  let health = HealthChecks()
+  let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
+  let metrics = RequestMetrics()
+  let group: any EventLoopGroup
+  let logger: Logger
+
+  init(_ options: APIServerOptions, store: EtcdStore, group: any EventLoopGroup, logger: Logger) {
+    self.options = options
+    self.store = store
+    self.group = group
+    self.logger = logger
+    reader = CachedObjectReader(handlers)
+  }
+
+  var writer: SystemWriter { SystemWriter(handlers: handlers) }
+  var serverAddress: String { "\(options.advertisedAddress):\(options.port)" }
+
+  /// Call this before the server listens: `/readyz` fails until the informer has synced.
+  func informer(_ resource: GroupResource) -> ResourceInformer {
+    ResourceInformer(
+      resource: resource, handlers: handlers, hasSynced: ReadyFlag(health, "informer-sync/\(resource)"))
+  }
+}
+
+/// An informer of a built-in resource that counts towards the server's readiness.
+struct ResourceInformer: Sendable {
+  let resource: GroupResource
+  fileprivate let handlers: HandlerTable
+  fileprivate let hasSynced: ReadyFlag
+
+  /// Reports every object and then every change, until the task is cancelled.
+  func run(_ change: CacheInformer.Change, onSync: @Sendable () -> Void = {}) async {
+    @Sendable func markSynced() {
+      onSync()
+      hasSynced.set()
+    }
+    guard let handler = handlers.current.handler(resource) else { return markSynced() }
+    await CacheInformer(handler: handler).run(change, hasSynced: markSynced)
+  }
+}

@@ -1,0 +1,30 @@
+import APIServer
+import ArgumentParser
+import KubeAccess
+
+/// The flags of `tern apiserver` for authentication and authorization.
+struct AccessFlags: ParsableArguments {
+  @Option(
+    help: ArgumentHelp(
+      "Allow unauthenticated requests as system:anonymous. Always off with AlwaysAllow.",
+      valueName: "true|false"))
+  var anonymousAuth = true
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated list of authorizers: Node, RBAC, AlwaysAllow.", valueName: "modes"))
+  var authorizationMode = "Node,RBAC"
+
+  func apply(to options: inout APIServerOptions) throws {
+    let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
+    options.access.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
+    guard options.access.authorizationModes.count == modes.count else {
+      throw ValidationError(
+        "--authorization-mode: '\(authorizationMode)' is not supported; "
+          + "valid modes are Node, RBAC and AlwaysAllow")
+    }
+    // As upstream: else the cluster would be anybody's who reaches the port.
+    options.access.allowsAnonymous =
+      anonymousAuth && !options.access.authorizationModes.contains(.alwaysAllow)
+  }
+}
