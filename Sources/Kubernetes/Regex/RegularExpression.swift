@@ -1,52 +1,88 @@
-/// A regular expression in Go's syntax (RE2's), as schemas have them. Matching takes time in proportion to
-/// the text, whatever the pattern: both come from outside.
-package struct RegularExpression: Sendable {
-  private let program: RegexProgram
-  /// nil where it would be too large; the program is walked then.
-  private let table: RegexTable?
+internal import CRE2
 
-  /// Throws for a text that is no regular expression, in Go's words.
-  package init(_ text: String) throws(RegexError) {
-    program = try RegexProgram(RegexParser.parse(text), of: text)
-    table = RegexTable(program)
+/// A regular expression in Go's syntax, run by RE2. Matching takes time in proportion to the text, whatever
+/// the pattern: both come from outside.
+package final class RegularExpression: @unchecked Sendable {
+  /// The memory that one expression may take, in bytes.
+  ///
+  /// RE2's programs read bytes, so each copy of a Unicode class such as `\pL` takes about 16 KiB.
+  package enum Limit: Int, Sendable {
+    /// For patterns in CEL expressions, which any user may supply.
+    case expression = 8_388_608
+    /// For patterns in the schemas of CRDs. It admits 10,000 copies of a Unicode class.
+    case schema = 402_653_184
   }
 
-  /// Whether the text, or a part of it, matches.
-  package func matches(_ text: String) -> Bool { table?.matches(text) ?? program.matches(text) }
+  /// Most patterns get only this much, so that the cache of their automaton stays small.
+  private static let usualMemory = 2 << 20
 
-  /// Whether each character of a text costs one look into a table.
-  var isTabled: Bool { table != nil }
-}
+  /// RE2 synchronizes its own caches.
+  private let compiled: OpaquePointer
+  private let mayMatchInsideCharacter: Bool
 
-package struct RegexError: Error, Sendable, CustomStringConvertible {
-  package let message: String
-
-  /// The part of the expression at fault is shown behind what is wrong with it.
-  init(_ what: String, _ part: String) { message = "error parsing regexp: \(what): `\(part)`" }
-
-  package var description: String { message }
-}
-
-/// A place in the text that takes no character.
-enum RegexAssertion: Sendable {
-  case textBegin, textEnd, lineBegin, lineEnd, wordEdge, noWordEdge
-}
-
-/// A pattern as it is read.
-indirect enum RegexNode: Sendable {
-  case set(ScalarSet)
-  case check(RegexAssertion)
-  case sequence([RegexNode])
-  case choice([RegexNode])
-  /// No `max`: without end.
-  case repetition(RegexNode, min: Int, max: Int?)
-
-  /// How often the innermost part may stand in the program, for repetitions of repetitions.
-  var copies: Int {
-    switch self {
-    case .set, .check: 1
-    case .sequence(let parts), .choice(let parts): parts.map(\.copies).max() ?? 1
-    case .repetition(let part, let min, let max): Swift.max(max ?? min, 1) * part.copies
+  /// Throws Go's error for a text that is not a regular expression.
+  package init(_ text: String, limit: Limit = .expression) throws(RegexError) {
+    // Parsing is not bounded by the memory limit, and is quadratic at worst.
+    guard text.utf8.count <= min(limit.rawValue / 256, 1 << 19) else {
+      throw RegexError("expression too large", text)
     }
+    let pattern = try RE2Pattern(text)
+    var memory = Self.usualMemory
+    var compiled: OpaquePointer = tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
+    while tern_re2_get_status(compiled) == tern_re2_too_large, memory < limit.rawValue {
+      tern_re2_free(compiled)
+      memory = min(memory * 4, limit.rawValue)
+      compiled = tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
+    }
+    if let error = RegexError(of: compiled, pattern: text) {
+      tern_re2_free(compiled)
+      throw error
+    }
+    self.compiled = compiled
+    mayMatchInsideCharacter = pattern.hasNonBoundary
+  }
+
+  deinit { tern_re2_free(compiled) }
+
+  /// Whether the text, or a part of it, matches.
+  package func matches(_ text: String) -> Bool {
+    var text = text
+    return text.withUTF8 { bytes in
+      if mayMatchInsideCharacter { return match(in: bytes, from: 0) != nil }
+      return tern_re2_matches(compiled, bytes.baseAddress, bytes.count)
+    }
+  }
+
+  /// The leftmost match.
+  package func find(in text: String) -> String? { findAll(in: text, limit: 1).first }
+
+  /// Successive matches that don't overlap. As in Go, an empty match right after another match is left out.
+  package func findAll(in text: String, limit: Int = .max) -> [String] {
+    var text = text
+    return text.withUTF8 { bytes in
+      var found: [String] = []
+      var position = 0
+      var previousEnd = -1
+      while found.count < limit, let range = match(in: bytes, from: position) {
+        if !range.isEmpty || range.lowerBound != previousEnd {
+          found.append(String(decoding: bytes[range], as: UTF8.self))
+        }
+        previousEnd = range.upperBound
+        position = range.upperBound + (range.isEmpty ? 1 : 0)
+      }
+      return found
+    }
+  }
+
+  /// Skips the empty matches that RE2 finds between the bytes of one character.
+  private func match(in bytes: UnsafeBufferPointer<UInt8>, from position: Int) -> Range<Int>? {
+    var (position, start, end) = (position, 0, 0)
+    while position <= bytes.count,
+      tern_re2_find(compiled, bytes.baseAddress, bytes.count, position, &start, &end)
+    {
+      if start == bytes.count || !UTF8.isContinuation(bytes[start]) { return start..<end }
+      position = start + 1
+    }
+    return nil
   }
 }
