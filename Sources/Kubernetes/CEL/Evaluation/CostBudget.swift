@@ -1,0 +1,31 @@
+/// The runtime cost that a group of evaluations may have. The defaults are Kubernetes' limits.
+package struct CostBudget: Sendable {
+  /// An evaluation that costs more than this is aborted with `costLimit`.
+  package var perCall: UInt64
+  /// The limit of all evaluations together. It aborts none: the caller tests `isExceeded` after each, as upstream does.
+  package var total: UInt64
+  package private(set) var spent: UInt64 = 0
+
+  package init(perCall: UInt64 = 1_000_000, total: UInt64 = 10_000_000) {
+    self.perCall = perCall
+    self.total = total
+  }
+
+  package var isExceeded: Bool { spent > total }
+
+  package mutating func charge(_ cost: UInt64) {
+    let (sum, overflows) = spent.addingReportingOverflow(cost)
+    spent = overflows ? .max : sum
+  }
+}
+
+/// Counts the steps that cel-go's costs leave out, such as those of `+` and `==` on nested lists. Without it, an
+/// expression that doubles a list thirty times would be within its budget.
+struct Work {
+  private var remaining = 20_000_000
+
+  mutating func add(_ steps: Int) throws(EvaluationError) {
+    remaining -= steps
+    if remaining < 0 { throw .costLimit }
+  }
+}
