@@ -16,7 +16,8 @@ struct RequestIdentity: Sendable {
     let authorization = try Self.authorization(of: request)
     let user = try await authenticator.user(
       AuthenticationInput(
-        certificates: request.clientCertificates, authorization: authorization, now: SystemClock.now()))
+        certificates: request.clientCertificates, authorization: authorization,
+        headers: request.headers.fields, path: info.path, now: SystemClock.now()))
     guard request.headers.fields.contains(where: { $0.name.hasPrefix("impersonate-") }),
       let impersonation = try Impersonation(headers: request.headers.fields)
     else { return user }

@@ -45,7 +45,7 @@ struct VirtualResources: Sendable {
     case "SelfSubjectReview": AccessReviews.identity(review, of: user, now: SystemClock.now())
     case "SelfSubjectRulesReview": try reviews.rules(review, of: user)
     case "SubjectAccessReview", "LocalSubjectAccessReview", "SelfSubjectAccessReview":
-      reviews.access(review, by: user)
+      await reviews.access(review, by: user)
     default: throw .methodNotAllowed
     }
   }

@@ -9,9 +9,18 @@ package struct AuthenticationInput: Sendable {
   package var certificates: [[UInt8]]
   /// The header of that name.
   package var authorization: String?
+  /// All headers, with their names in lower case.
+  package var headers: [(name: String, value: String)]
+  /// The decoded path, without the query.
+  package var path: String
   package var now: Timestamp
 
-  package init(certificates: [[UInt8]] = [], authorization: String? = nil, now: Timestamp) {
+  package init(
+    certificates: [[UInt8]] = [], authorization: String? = nil, headers: [(name: String, value: String)] = [],
+    path: String = "", now: Timestamp
+  ) {
+    self.headers = headers
+    self.path = path
     self.certificates = certificates
     self.authorization = authorization
     self.now = now
@@ -33,7 +42,23 @@ package final class Authenticator: Sendable {
     init(_ fixed: StaticTokens?) { self.fixed = fixed }
   }
 
-  private let certificates: Mutex<ClientCertificates>
+  /// The verifiers of users' and of proxies' certificates, and the bundles that they were made from.
+  private final class Certificates: Sendable {
+    let clientCAs: [Certificate]
+    let proxyCAs: [Certificate]
+    let clients: ClientCertificates
+    let proxies: RequestHeaders?
+
+    init(clientCAs: [Certificate], proxyCAs: [Certificate], _ options: RequestHeaderOptions) {
+      self.clientCAs = clientCAs
+      self.proxyCAs = proxyCAs
+      clients = ClientCertificates(caBundle: clientCAs)
+      proxies = RequestHeaders(options, caBundle: proxyCAs, clientCAs: clientCAs)
+    }
+  }
+
+  private let certificates: Mutex<Certificates>
+  private let requestHeader: RequestHeaderOptions
   private let tokens: Mutex<Tokens>
   private let serviceAccounts: ServiceAccountTokens
   private let bootstrapTokens: BootstrapTokenAuthenticator?
@@ -48,9 +73,11 @@ package final class Authenticator: Sendable {
   package init(
     clientCAs: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
     audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true,
-    acceptsBootstrapTokens: Bool = false, onRejection: @escaping @Sendable (String) -> Void = { _ in }
+    acceptsBootstrapTokens: Bool = false, requestHeader: RequestHeaderOptions = RequestHeaderOptions(),
+    requestHeaderCAs: [Certificate] = [], onRejection: @escaping @Sendable (String) -> Void = { _ in }
   ) {
-    certificates = Mutex(ClientCertificates(caBundle: clientCAs))
+    certificates = Mutex(Certificates(clientCAs: clientCAs, proxyCAs: requestHeaderCAs, requestHeader))
+    self.requestHeader = requestHeader
     tokens = Mutex(Tokens(staticTokens))
     self.onRejection = onRejection
     self.audiences = audiences ?? issuers
@@ -62,7 +89,13 @@ package final class Authenticator: Sendable {
 
   /// Takes effect with the next request, on open connections too.
   package func reload(clientCAs: [Certificate]) {
-    certificates.withLock { $0 = ClientCertificates(caBundle: clientCAs) }
+    certificates.withLock { $0 = Certificates(clientCAs: clientCAs, proxyCAs: $0.proxyCAs, requestHeader) }
+  }
+
+  package func reload(requestHeaderCAs: [Certificate]) {
+    certificates.withLock {
+      $0 = Certificates(clientCAs: $0.clientCAs, proxyCAs: requestHeaderCAs, requestHeader)
+    }
   }
 
   package func reload(staticTokens: StaticTokens) {
@@ -78,13 +111,18 @@ package final class Authenticator: Sendable {
   /// Throws 401 for credentials that are wrong, and where there are none but somebody must show some.
   package func user(_ input: AuthenticationInput) async throws(APIStatus) -> UserInfo {
     var failure: CredentialError?
+    let certificates = certificates.withLock { $0 }
     do {
-      let certificates = certificates.withLock { $0 }
-      if let user = try certificates.user(of: input.certificates, now: input.now.seconds) {
+      if let user = try certificates.proxies?.user(of: input) { return user.asAuthenticated }
+    } catch {
+      failure = error
+    }
+    do {
+      if let user = try certificates.clients.user(of: input.certificates, now: input.now.seconds) {
         return user.asAuthenticated
       }
     } catch {
-      failure = error
+      failure = failure ?? error
     }
     if let token = Self.bearerToken(input.authorization) {
       do {

@@ -34,7 +34,7 @@ package struct Impersonation: Sendable {
   }
 
   /// Percent-encoded bytes decoded; a text that isn't well encoded stays as it is.
-  private static func unescaped(_ text: String) -> String {
+  static func unescaped(_ text: String) -> String {
     guard text.utf8.contains(UInt8(ascii: "%")) else { return text }
     var bytes: [UInt8] = []
     var rest = Array(text.utf8)[...]

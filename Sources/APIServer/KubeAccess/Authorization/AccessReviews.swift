@@ -10,7 +10,7 @@ package struct AccessReviews: Sendable {
   /// A SubjectAccessReview, LocalSubjectAccessReview or SelfSubjectAccessReview: may they do that?
   ///
   /// - user: who asks, and of whom the third kind is.
-  package func access(_ review: JSONValue, by user: UserInfo) -> JSONValue {
+  package func access(_ review: JSONValue, by user: UserInfo) async -> JSONValue {
     let spec = review["spec"] ?? .null
     let isSelf = review.kind == "SelfSubjectAccessReview"
     let decision = authorizer.decide(Self.attributes(spec, isSelf ? user : Self.subject(spec)))

@@ -20,11 +20,13 @@ package struct RequestAttributes: Sendable, Equatable {
   package var name: String
   /// Of collections: nodes may list what selects them.
   package var fieldSelector: FieldSelector
+  /// The label selector of a request for a collection. It stays text, because only webhooks look at it.
+  package var labelSelector: String
 
   package init(
     user: UserInfo, verb: String, isResource: Bool = true, path: String = "", group: String = "",
     version: String = "", resource: String = "", subresource: String = "", namespace: String = "",
-    name: String = "", fieldSelector: FieldSelector = .everything
+    name: String = "", fieldSelector: FieldSelector = .everything, labelSelector: String = ""
   ) {
     self.user = user
     self.verb = verb
@@ -37,6 +39,7 @@ package struct RequestAttributes: Sendable, Equatable {
     self.namespace = namespace
     self.name = name
     self.fieldSelector = fieldSelector
+    self.labelSelector = labelSelector
   }
 }
 
