@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import Regex
+internal import StringFormats
 
 /// What a schema asks of a value besides its kind.
 final class SchemaConstraints: Sendable {

@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import Regex
+internal import StringFormats
 
 extension SchemaValidation {
   mutating func checkText(_ text: String, _ rules: SchemaConstraints) {

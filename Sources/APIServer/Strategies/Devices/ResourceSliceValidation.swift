@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import Regex
+internal import StringFormats
 internal import ValidationCore
 internal import WorkloadStrategies
 
@@ -10,19 +10,6 @@ enum ResourceSliceValidation {
   private static let valueFields = [
     "bool", "int", "string", "version", "bools", "ints", "strings", "versions",
   ]
-
-  /// Semantic Versioning 2.0.0.
-  private static let version: RegularExpression = {
-    let number = "(0|[1-9][0-9]*)"
-    let prerelease = "(\(number)|[0-9]*[A-Za-z-][0-9A-Za-z-]*)"
-    let build = "[0-9A-Za-z-]+"
-    let pattern =
-      "^\(number)[.]\(number)[.]\(number)(-\(prerelease)([.]\(prerelease))*)?([+]\(build)([.]\(build))*)?$"
-    guard let expression = try? RegularExpression(pattern) else {
-      preconditionFailure("invalid version pattern")
-    }
-    return expression
-  }()
 
   static func check(_ slice: JSONValue, _ errors: inout FieldErrors) {
     Checks.csiDriverName(slice.string(at: "driver"), spec.child("driver"), &errors)
@@ -139,7 +126,7 @@ enum ResourceSliceValidation {
     for field in ["string", "version"] {
       Checks.maxLength(attribute.string(at: field), 64, path.child(field), &errors)
     }
-    if let text = attribute.optionalString(at: "version"), !version.matches(text) {
+    if let text = attribute.optionalString(at: "version"), (try? SemanticVersion(text)) == nil {
       errors.invalid(
         path.child("version"), .string(text), "must be a string compatible with semver.org spec 2.0.0")
     }

@@ -2,19 +2,19 @@ internal import KubeObject
 internal import Regex
 
 /// The formats of texts that schemas may name, and what each lets in: upstream's choice, with its liberties.
-enum TextFormat: String, Sendable {
+package enum TextFormat: String, Sendable {
   case bsonobjectid, uri, email, hostname, ipv4, ipv6, cidr, mac, uuid, uuid3, uuid4, uuid5, isbn, isbn10,
     isbn13
   case creditcard, ssn, hexcolor, rgbcolor, byte, password, date, duration, datetime, k8sshortname,
     k8slongname
 
   /// Dashes in the name don't count.
-  init?(name: String) { self.init(rawValue: name.filter { $0 != "-" }) }
+  package init?(name: String) { self.init(rawValue: name.filter { $0 != "-" }) }
 
-  func accepts(_ text: String) -> Bool {
+  package func accepts(_ text: String) -> Bool {
     switch self {
     case .password: true
-    case .uri: URIText.isRequestURI(text)
+    case .uri: (try? RequestURL.check(text)) != nil
     case .email: EmailText.isAddress(text)
     case .hostname:
       text.utf8.count <= 255 && matches(text)
@@ -47,8 +47,9 @@ enum TextFormat: String, Sendable {
     let color = #"\s*(0|[1-9]\d?|1\d\d?|2[0-4]\d|25[0-5])\s*"#
     let texts: [TextFormat: String] = [
       .bsonobjectid: "^[0-9a-fA-F]{24}$",
-      .hostname: #"^(\#(letter)(-?\#(letter){0,62})?|"#
-        + #"(\#(letter)([-a-zA-Z0-9\p{S}\p{L}]{0,61}\#(letter))?\.)+[a-zA-Z\p{L}]{2,63})$"#,
+      // `accepts` checks the lengths of the labels: counted Unicode classes make a large program.
+      .hostname: #"^(\#(letter)(-?\#(letter)*)?|"#
+        + #"(\#(letter)([-a-zA-Z0-9\p{S}\p{L}]*\#(letter))?\.)+[a-zA-Z\p{L}]{2,})$"#,
       .mac: "^(([0-9a-fA-F]{2}:){5}|([0-9a-fA-F]{2}:){7}|([0-9a-fA-F]{2}:){19}|([0-9a-fA-F]{2}-){5}"
         + "|([0-9a-fA-F]{2}-){7}|([0-9a-fA-F]{2}-){19})[0-9a-fA-F]{2}$"
         + #"|^(([0-9a-fA-F]{4}\.){2}|([0-9a-fA-F]{4}\.){3}|([0-9a-fA-F]{4}\.){9})[0-9a-fA-F]{4}$"#,
