@@ -23,10 +23,10 @@ struct AccessReviewTests {
   }
 
   @Test("a review says whether, and by which binding")
-  func access() {
+  func access() async {
     let reviews = AccessReviews(authorizer: authorizer)
     let pods: JSONValue = ["verb": "get", "resource": "pods", "namespace": "dev"]
-    let own = reviews.access(
+    let own = await reviews.access(
       ["kind": "SelfSubjectAccessReview", "spec": ["resourceAttributes": pods]], by: ann)
     let allowed: JSONValue = [
       "allowed": true,
@@ -34,10 +34,10 @@ struct AccessReviewTests {
     ]
     #expect(own["status"] == allowed)
     #expect(own["spec"]?["resourceAttributes"] == pods)
-    let other = reviews.access(
+    let other = await reviews.access(
       ["kind": "SubjectAccessReview", "spec": ["user": "bob", "resourceAttributes": pods]], by: ann)
     #expect(other["status"] == ["allowed": false])
-    let path = reviews.access(
+    let path = await reviews.access(
       [
         "kind": "SubjectAccessReview",
         "spec": ["user": "ann", "nonResourceAttributes": ["path": "/logs", "verb": "get"]],

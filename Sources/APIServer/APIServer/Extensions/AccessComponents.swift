@@ -8,7 +8,8 @@ internal import TLS
 package struct AccessOptions: Sendable {
   package var allowsAnonymous = true
   /// A request is allowed when one of them allows it.
-  package var authorizationModes: [ClusterAuthorizer.Mode] = [.node, .rbac]
+  package var authorizationModes: [AuthorizationMode] = [.node, .rbac]
+  package var requestHeader = RequestHeaderOptions()
 }
 
 /// The authenticators and authorizers of a server.
@@ -33,7 +34,7 @@ final class AccessComponents: ServerExtension {
       clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
       issuers: issuers, audiences: audiences, keys: tokenKeys, reader: context.reader,
       allowsAnonymous: options.access.allowsAnonymous, acceptsBootstrapTokens: options.acceptsBootstrapTokens,
-      onRejection: { rejections.record($0) })
+      requestHeader: options.access.requestHeader, onRejection: { rejections.record($0) })
     tokenIssuer = TokenIssuer(
       issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,
       reader: context.reader)

@@ -10,17 +10,28 @@ struct RequestIdentity: Sendable {
   let authorizer: any Authorizer
 
   func user(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
+    let user = try await authenticate(request, info)
+    return try await impersonated(by: user, request, info) ?? user
+  }
+
+  func authenticate(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
     guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
       throw .badRequest("address not allowed")
     }
     let authorization = try Self.authorization(of: request)
-    let user = try await authenticator.user(
+    return try await authenticator.user(
       AuthenticationInput(
         certificates: request.clientCertificates, authorization: authorization,
         headers: request.headers.fields, path: info.path, now: SystemClock.now()))
+  }
+
+  /// Returns nil if the request impersonates nobody.
+  func impersonated(by user: UserInfo, _ request: WebRequest, _ info: RequestInfo) async throws(APIStatus)
+    -> UserInfo?
+  {
     guard request.headers.fields.contains(where: { $0.name.hasPrefix("impersonate-") }),
       let impersonation = try Impersonation(headers: request.headers.fields)
-    else { return user }
+    else { return nil }
     return try await impersonation.user(for: info.attributes(of: user), by: authorizer)
   }
 

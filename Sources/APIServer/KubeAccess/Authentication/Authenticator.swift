@@ -27,19 +27,24 @@ package struct AuthenticationInput: Sendable {
   }
 }
 
-/// Finds out who sends a request: by client certificate, by a token of the file, by a service account's
-/// token, by a bootstrap token, and else nobody in particular. A credential that is wrong isn't taken for none.
+/// Finds out who sends a request: by a front proxy's headers, a client certificate, a static token, a bootstrap
+/// token, a service account token or an external token, in this order. A request with a wrong credential is
+/// never treated as anonymous.
 package final class Authenticator: Sendable {
   /// How long a token that was right is taken for right without a look, in seconds.
   private static let tokenSeconds: Int64 = 10
 
-  /// The static tokens and the cache of verified tokens. A reload replaces the whole object, so that a
+  /// The sources of tokens and the cache of verified tokens. A reload replaces the whole object, so that a
   /// verification that is still under way cannot put a revoked token into the new cache.
   private final class Tokens: Sendable {
     let fixed: StaticTokens?
+    let external: [any TokenAuthenticator]
     let known = Mutex(ExpiringCache<TokenIdentity>(capacity: 4096))
 
-    init(_ fixed: StaticTokens?) { self.fixed = fixed }
+    init(_ fixed: StaticTokens?, _ external: [any TokenAuthenticator]) {
+      self.fixed = fixed
+      self.external = external
+    }
   }
 
   /// The verifiers of users' and of proxies' certificates, and the bundles that they were made from.
@@ -64,27 +69,31 @@ package final class Authenticator: Sendable {
   private let bootstrapTokens: BootstrapTokenAuthenticator?
   private let audiences: [String]
   private let allowsAnonymous: Bool
+  private let anonymousPaths: [String]
   private let onRejection: @Sendable (String) -> Void
 
   /// - clientCAs: who may sign clients' certificates.
   /// - issuers: of service-account tokens; all are taken, the first gives new ones.
   /// - audiences: the server's own names in tokens, by default the issuers.
+  /// - anonymousPaths: the only paths that allow anonymous requests. If it is empty, all paths do.
   /// - onRejection: receives the reason for each 401, which contains no secret.
   package init(
     clientCAs: [Certificate], staticTokens: StaticTokens? = nil, issuers: [String],
     audiences: [String]? = nil, keys: TokenKeys, reader: any ObjectReader, allowsAnonymous: Bool = true,
+    anonymousPaths: [String] = [],
     acceptsBootstrapTokens: Bool = false, requestHeader: RequestHeaderOptions = RequestHeaderOptions(),
     requestHeaderCAs: [Certificate] = [], onRejection: @escaping @Sendable (String) -> Void = { _ in }
   ) {
     certificates = Mutex(Certificates(clientCAs: clientCAs, proxyCAs: requestHeaderCAs, requestHeader))
     self.requestHeader = requestHeader
-    tokens = Mutex(Tokens(staticTokens))
+    tokens = Mutex(Tokens(staticTokens, []))
     self.onRejection = onRejection
     self.audiences = audiences ?? issuers
     serviceAccounts = ServiceAccountTokens(
       issuers: issuers, audiences: self.audiences, keys: keys, reader: reader)
     bootstrapTokens = acceptsBootstrapTokens ? BootstrapTokenAuthenticator(reader: reader) : nil
     self.allowsAnonymous = allowsAnonymous
+    self.anonymousPaths = anonymousPaths
   }
 
   /// Takes effect with the next request, on open connections too.
@@ -99,13 +108,18 @@ package final class Authenticator: Sendable {
   }
 
   package func reload(staticTokens: StaticTokens) {
-    tokens.withLock { $0 = Tokens(staticTokens) }
+    tokens.withLock { $0 = Tokens(staticTokens, $0.external) }
+  }
+
+  /// Sets the authenticators that are asked, in order, about tokens that this server does not accept by itself.
+  package func reload(external: [any TokenAuthenticator]) {
+    tokens.withLock { $0 = Tokens($0.fixed, external) }
   }
 
   /// Replaces the content of the `TokenKeys` that this authenticator was created with.
   package func reload(keys: [PublicKey]) {
     serviceAccounts.keys.replace(with: keys)
-    tokens.withLock { $0 = Tokens($0.fixed) }
+    tokens.withLock { $0 = Tokens($0.fixed, $0.external) }
   }
 
   /// Throws 401 for credentials that are wrong, and where there are none but somebody must show some.
@@ -135,7 +149,9 @@ package final class Authenticator: Sendable {
     }
     switch failure {
     case nil:
-      guard allowsAnonymous else { throw .unauthorized }
+      guard allowsAnonymous, anonymousPaths.isEmpty || anonymousPaths.has(input.path) else {
+        throw .unauthorized
+      }
       return .anonymous
     case .unreadable(let status): throw status
     case .refused(let reason):
@@ -158,34 +174,49 @@ package final class Authenticator: Sendable {
   private func identity(
     of token: String, for requested: [String], _ now: Timestamp
   ) async throws(CredentialError) -> TokenIdentity {
-    // Parted by a byte that no text has.
-    let digest = Digest(of: Array(([token] + requested).map(\.utf8).joined(separator: [0xFF])))
+    let digest = Digest(of: [token] + requested)
     let tokens = tokens.withLock { $0 }
     if let identity = tokens.known.withLock({ $0.value(digest, now: now.seconds) }) { return identity }
-    let identity: TokenIdentity
-    var until = now.adding(seconds: Self.tokenSeconds).seconds
-    if let user = tokens.fixed?.user(of: token) {
-      identity = try identityForThisServer(user, requested)
-    } else if let bootstrapTokens, let token = BootstrapToken(token) {
-      // It is not cached, so that deleting its Secret revokes it at once.
-      return try identityForThisServer(await bootstrapTokens.user(of: token, now: now), requested)
-    } else if let account = try await serviceAccounts.identity(of: token, for: requested, now: now) {
-      identity = TokenIdentity(user: account.user.asAuthenticated, audiences: account.audiences)
-      if let expires = account.expires { until = min(until, expires) }
-    } else {
-      throw .refused("invalid bearer token")
+    let identity = try await verify(token, for: requested, tokens, now)
+    let until = min(now.adding(seconds: Self.tokenSeconds).seconds, identity.expires)
+    if until > now.seconds {
+      tokens.known.withLock { $0.set(digest, identity, now: now.seconds, until: until) }
     }
-    tokens.known.withLock { [until] in $0.set(digest, identity, now: now.seconds, until: until) }
     return identity
   }
 
-  /// A token without audiences of its own is valid only for those of the server.
-  private func identityForThisServer(_ user: UserInfo, _ requested: [String]) throws(CredentialError)
-    -> TokenIdentity
-  {
-    let shared = requested.filter { audiences.has($0) }
-    guard !shared.isEmpty || audiences.isEmpty else { throw .refused("invalid bearer token") }
-    return TokenIdentity(user: user.asAuthenticated, audiences: shared)
+  /// A token that one authenticator refuses is still shown to the next, since formats can overlap.
+  private func verify(
+    _ token: String, for requested: [String], _ tokens: Tokens, _ now: Timestamp
+  ) async throws(CredentialError) -> TokenIdentity {
+    var refusals: [String] = []
+    for source in [nil] + tokens.external {
+      do throws(CredentialError) {
+        let found =
+          if let source { try await source.identity(of: token, for: requested, now: now) } else {
+            try await ownIdentity(of: token, for: requested, tokens.fixed, now)
+          }
+        guard let found else { continue }
+        let shared = requested.filter { (found.audiences ?? audiences).has($0) }
+        guard !shared.isEmpty || audiences.isEmpty else { continue }
+        return TokenIdentity(user: found.user.asAuthenticated, audiences: shared, expires: found.expires)
+      } catch {
+        guard case .refused(let reason) = error else { throw error }
+        refusals.append(reason)
+      }
+    }
+    throw .refused(refusals.isEmpty ? "invalid bearer token" : aggregated(refusals))
+  }
+
+  private func ownIdentity(
+    of token: String, for requested: [String], _ fixed: StaticTokens?, _ now: Timestamp
+  ) async throws(CredentialError) -> TokenIdentity? {
+    if let user = fixed?.user(of: token) { return TokenIdentity(user: user) }
+    if let bootstrapTokens, let token = BootstrapToken(token) {
+      // It is not cached, so that deleting its Secret revokes it at once.
+      return TokenIdentity(user: try await bootstrapTokens.user(of: token, now: now), expires: now.seconds)
+    }
+    return try await serviceAccounts.identity(of: token, for: requested, now: now)
   }
 
   /// A TokenReview (authentication.k8s.io/v1) with its status: whose the token is.
@@ -198,7 +229,9 @@ package final class Authenticator: Sendable {
     do {
       let identity = try await identity(of: token, for: requested, now)
       response["status"] = ["authenticated": true, "user": identity.user.json]
-      if !identity.audiences.isEmpty { response.set("status", "audiences", to: .strings(identity.audiences)) }
+      if let shared = identity.audiences, !shared.isEmpty {
+        response.set("status", "audiences", to: .strings(shared))
+      }
     } catch {
       switch error {
       case .unreadable(let status): throw status
@@ -207,10 +240,4 @@ package final class Authenticator: Sendable {
     }
     return response
   }
-}
-
-/// Whose a token is, and for which of the audiences asked about.
-struct TokenIdentity: Sendable {
-  let user: UserInfo
-  let audiences: [String]
 }

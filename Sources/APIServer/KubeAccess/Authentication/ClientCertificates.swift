@@ -56,12 +56,3 @@ final class ClientCertificates: Sendable {
     return user
   }
 }
-
-/// Why a credential brings nobody in.
-enum CredentialError: Error, Sendable {
-  case refused(String)
-  /// A certificate has expired or is not valid yet. Its holder may be told so.
-  case outOfDate(String)
-  /// What it must be held against can't be read at the moment.
-  case unreadable(APIStatus)
-}

@@ -2,10 +2,10 @@ internal import PKI
 
 /// Answers that hold for a while, in bounded memory: of two generations the older one goes when the younger
 /// is full. What is still asked for moves into the younger.
-struct ExpiringCache<Value: Sendable>: Sendable {
+package struct ExpiringCache<Value: Sendable>: Sendable {
   private struct Entry: Sendable {
     let value: Value
-    /// Seconds since 1970.
+    /// In the unit of the caller's clock.
     let from: Int64
     let until: Int64
   }
@@ -15,10 +15,10 @@ struct ExpiringCache<Value: Sendable>: Sendable {
   private var old: [Digest: Entry] = [:]
 
   /// At most twice `capacity` answers are held.
-  init(capacity: Int) { self.capacity = capacity }
+  package init(capacity: Int) { self.capacity = capacity }
 
   /// nil as well when the clock went back behind the moment at which the answer was found.
-  mutating func value(_ key: Digest, now: Int64) -> Value? {
+  package mutating func value(_ key: Digest, now: Int64) -> Value? {
     let entry: Entry
     if let known = young[key] {
       entry = known
@@ -31,7 +31,7 @@ struct ExpiringCache<Value: Sendable>: Sendable {
     return entry.from <= now && now < entry.until ? entry.value : nil
   }
 
-  mutating func set(_ key: Digest, _ value: Value, now: Int64, until: Int64) {
+  package mutating func set(_ key: Digest, _ value: Value, now: Int64, until: Int64) {
     insert(key, Entry(value: value, from: now, until: until))
   }
 
@@ -45,13 +45,16 @@ struct ExpiringCache<Value: Sendable>: Sendable {
 }
 
 /// A SHA-256.
-struct Digest: Sendable, Hashable {
+package struct Digest: Sendable, Hashable {
   let bytes: [UInt8]
 
-  init(of bytes: [UInt8]) { self.bytes = SHA256.hash(bytes) }
+  package init(of bytes: [UInt8]) { self.bytes = SHA256.hash(bytes) }
+
+  /// The texts are separated by a byte that UTF-8 never has.
+  package init(of texts: [String]) { self.init(of: Array(texts.map(\.utf8).joined(separator: [0xFF]))) }
 
   /// The bytes are random enough as they are.
-  func hash(into hasher: inout Hasher) {
+  package func hash(into hasher: inout Hasher) {
     hasher.combine(bytes.prefix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
   }
 }

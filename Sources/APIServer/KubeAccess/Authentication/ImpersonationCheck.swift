@@ -36,7 +36,13 @@ struct ImpersonationCheck {
   }
 
   private func require(_ attributes: RequestAttributes) async throws(APIStatus) {
-    switch try await authorizer.authorize(attributes) {
+    let decision: Decision
+    do {
+      decision = try await authorizer.authorize(attributes)
+    } catch {
+      decision = .deny(error.message)
+    }
+    switch decision {
     case .allow: return
     case .deny(let reason), .noOpinion(let reason): throw .forbidden(attributes, reason: reason)
     }

@@ -6,14 +6,6 @@ internal import PKI
 /// Service accounts by their tokens (RFC 7519): those that `TokenIssuer` gives, and the older ones that lie
 /// in secrets and never end. What a token is bound to must still be there.
 struct ServiceAccountTokens: Sendable {
-  struct Identity: Sendable {
-    let user: UserInfo
-    /// Of those that were asked for, the ones that the token is for.
-    let audiences: [String]
-    /// Seconds since 1970; nil: never.
-    let expires: Int64?
-  }
-
   /// Of tokens in secrets.
   private static let legacyIssuer = "kubernetes/serviceaccount"
   /// How far clocks may be apart, in seconds.
@@ -28,7 +20,7 @@ struct ServiceAccountTokens: Sendable {
   /// nil for what isn't a token of one of our issuers.
   func identity(
     of token: String, for requested: [String], now: Timestamp
-  ) async throws(CredentialError) -> Identity? {
+  ) async throws(CredentialError) -> TokenIdentity? {
     guard let parsed = JWT.parse(token.utf8), let claims = try? JSONValue.parse(parsed.claims) else {
       return nil
     }
@@ -45,8 +37,8 @@ struct ServiceAccountTokens: Sendable {
     let user =
       exactly(issuer, Self.legacyIssuer)
       ? try await legacyUser(token, claims) : try await boundUser(claims, now)
-    return Identity(
-      user: user, audiences: shared, expires: Self.seconds(claims["exp"]).map { $0 &+ Self.leeway })
+    return TokenIdentity(
+      user: user, audiences: shared, expires: Self.seconds(claims["exp"]).map { $0 &+ Self.leeway } ?? .max)
   }
 
   private func check(_ token: JWT.Token) throws(CredentialError) {

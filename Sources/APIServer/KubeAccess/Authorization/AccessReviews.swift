@@ -13,10 +13,10 @@ package struct AccessReviews: Sendable {
   package func access(_ review: JSONValue, by user: UserInfo) async -> JSONValue {
     let spec = review["spec"] ?? .null
     let isSelf = review.kind == "SelfSubjectAccessReview"
-    let decision = authorizer.decide(Self.attributes(spec, isSelf ? user : Self.subject(spec)))
+    let verdict = await authorizer.verdict(on: Self.attributes(spec, isSelf ? user : Self.subject(spec)))
     var status: JSONValue = ["allowed": false]
     let why: String
-    switch decision {
+    switch verdict.decision {
     case .allow(let reason):
       status["allowed"] = true
       why = reason
@@ -26,6 +26,7 @@ package struct AccessReviews: Sendable {
     case .noOpinion(let reason): why = reason
     }
     status.setUnlessEmpty("reason", why)
+    status.setUnlessEmpty("evaluationError", verdict.error ?? "")
     var response = review
     response["status"] = status
     return response
@@ -51,7 +52,23 @@ package struct AccessReviews: Sendable {
       user: user, verb: resource.string(at: "verb"), group: resource.string(at: "group"),
       version: version.isEmpty ? "*" : version, resource: resource.string(at: "resource"),
       subresource: resource.string(at: "subresource"), namespace: resource.string(at: "namespace"),
-      name: resource.string(at: "name"), fieldSelector: fieldSelector(resource["fieldSelector"] ?? .null))
+      name: resource.string(at: "name"), fieldSelector: fieldSelector(resource["fieldSelector"] ?? .null),
+      labelSelector: labelSelector(resource["labelSelector"] ?? .null))
+  }
+
+  /// A requirement that is invalid is left out, which can only widen the request.
+  private static func labelSelector(_ selector: JSONValue) -> String {
+    let raw = selector.string(at: "rawSelector")
+    guard raw.isEmpty else { return raw }
+    let valid: [String] = selector.array(at: "requirements").compactMap { json in
+      // A key or value with punctuation in it would read as something else.
+      guard let wanted = try? LabelSelector(["matchExpressions": [json]]),
+        let parsed = try? LabelSelector.parse(wanted.text), parsed.requirements.count == 1,
+        Set(parsed.requirements[0].values) == Set(wanted.requirements[0].values)
+      else { return nil }
+      return wanted.text
+    }
+    return valid.joined(separator: ",")
   }
 
   /// A selector that can't be read narrows nothing down, and so allows nothing more.
@@ -72,14 +89,24 @@ package struct AccessReviews: Sendable {
   package func rules(_ review: JSONValue, of user: UserInfo) throws(APIStatus) -> JSONValue {
     let namespace = review.string(at: "spec", "namespace")
     guard !namespace.isEmpty else { throw .badRequest("no namespace on request") }
-    let (rules, missing) =
-      authorizer.modes.contains(.rbac) ? authorizer.roles.rules(of: user, in: namespace) : ([], [])
+    var rules: [PolicyRule] = []
+    var faults: [String] = []
+    var isIncomplete = false
+    for step in authorizer.steps {
+      switch step.mode {
+      case .alwaysAllow: rules += PolicyRule.everything
+      case .rbac:
+        let (granted, missing) = authorizer.roles.rules(of: user, in: namespace)
+        rules += granted
+        if !missing.isEmpty { faults.append(aggregated(missing)) }
+      case .node where user.nodeName != nil, .webhook:
+        isIncomplete = true
+        faults.append("\(step.mode.rawValue.lowercased()) authorizer does not support user rule resolution")
+      case .node, .alwaysDeny: break
+      }
+    }
     var resources: [JSONValue] = []
     var paths: [JSONValue] = []
-    if authorizer.modes.contains(.alwaysAllow) {
-      resources.append(["verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]])
-      paths.append(["nonResourceURLs": ["*"], "verbs": ["*"]])
-    }
     for rule in rules {
       if !rule.resources.isEmpty {
         var part = rule
@@ -92,11 +119,9 @@ package struct AccessReviews: Sendable {
         ])
       }
     }
-    let isNode = user.nodeName != nil && authorizer.modes.contains(.node)
-    var faults = isNode ? ["node authorizer does not support user rule resolution"] : []
-    if !missing.isEmpty { faults.append(aggregated(missing)) }
     var status: JSONValue = [
-      "resourceRules": .array(resources), "nonResourceRules": .array(paths), "incomplete": .bool(isNode),
+      "resourceRules": .array(resources), "nonResourceRules": .array(paths),
+      "incomplete": .bool(isIncomplete),
     ]
     if !faults.isEmpty { status["evaluationError"] = .string(aggregated(faults)) }
     return [

@@ -4,11 +4,6 @@ internal import KubeSchema
 /// Lets nobody give away by roles and bindings what they don't have themselves.
 package struct EscalationCheck: Sendable {
   private static let group = "rbac.authorization.k8s.io"
-  /// What `cluster-admin` has.
-  private static let everything = [
-    PolicyRule(["verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]]),
-    PolicyRule(["verbs": ["*"], "nonResourceURLs": ["*"]]),
-  ]
 
   private let authorizer: ClusterAuthorizer
   private let reader: any ObjectReader
@@ -31,7 +26,7 @@ package struct EscalationCheck: Sendable {
     else { return }
     if let old, Self.sameButForCollection(object, old) { return }
     switch request.resource {
-    case "roles", "clusterroles": try checkRole(object, old, request)
+    case "roles", "clusterroles": try await checkRole(object, old, request)
     case "rolebindings", "clusterrolebindings": try await checkBinding(object, request)
     default: return
     }
@@ -48,10 +43,10 @@ package struct EscalationCheck: Sendable {
 
   private func checkRole(
     _ role: JSONValue, _ old: JSONValue?, _ request: RequestAttributes
-  ) throws(APIStatus) {
+  ) async throws(APIStatus) {
     var escalation = request
     escalation.verb = "escalate"
-    if case .allow = authorizer.decide(escalation) { return }
+    if case .allow = await authorizer.verdict(on: escalation).decision { return }
     let resource = GroupResource(group: request.group, resource: request.resource)
     try checkRules(PolicyRule.all(of: role), resource, role.name, request)
     let gathers = [role, old ?? .null].contains {
@@ -59,7 +54,7 @@ package struct EscalationCheck: Sendable {
     }
     guard gathers, request.resource == "clusterroles" else { return }
     let held = authorizer.roles.rules(of: request.user, in: "").rules
-    guard RuleCoverage(held: held, wanted: Self.everything).missing.isEmpty else {
+    guard RuleCoverage(held: held, wanted: PolicyRule.everything).missing.isEmpty else {
       throw .forbidden(resource, role.name, "must have cluster-admin privileges to use the aggregationRule")
     }
   }
@@ -71,7 +66,7 @@ package struct EscalationCheck: Sendable {
     let question = RequestAttributes(
       user: request.user, verb: "bind", group: role.group, version: "*", resource: role.resource,
       namespace: request.namespace, name: name)
-    if case .allow = authorizer.decide(question) { return }
+    if case .allow = await authorizer.verdict(on: question).decision { return }
     let namespace = isOfCluster ? "" : request.namespace
     // The role may have been made a moment ago, by the same manifest.
     guard let object = try await reader.object(role, namespace: namespace, name: name, isNewest: true) else {

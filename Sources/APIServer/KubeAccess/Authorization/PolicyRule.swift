@@ -62,3 +62,11 @@ struct PolicyRule: Sendable, Hashable {
     return path.utf8.starts(with: start)
   }
 }
+
+extension PolicyRule {
+  /// The rules of `cluster-admin`.
+  static let everything = [
+    PolicyRule(["verbs": ["*"], "apiGroups": ["*"], "resources": ["*"]]),
+    PolicyRule(["verbs": ["*"], "nonResourceURLs": ["*"]]),
+  ]
+}

@@ -13,10 +13,10 @@ extension String {
 }
 
 extension [String] {
-  func has(_ text: String) -> Bool { contains { exactly($0, text) } }
+  package func has(_ text: String) -> Bool { contains { exactly($0, text) } }
 
   /// As Go's `%q` shows a list.
-  var goList: String { "[" + map { goQuoted($0) }.joined(separator: " ") + "]" }
+  package var goList: String { "[" + map { goQuoted($0) }.joined(separator: " ") + "]" }
 }
 
 extension Hasher {
@@ -29,7 +29,7 @@ extension Hasher {
 }
 
 /// Several messages as Go's aggregated errors have them: each once, in brackets where they are more than one.
-func aggregated(_ messages: [String]) -> String {
+package func aggregated(_ messages: [String]) -> String {
   var known: Set<ExactText> = []
   let once = messages.filter { known.insert(ExactText($0)).inserted }
   return once.count == 1 ? once[0] : "[" + once.joined(separator: ", ") + "]"

@@ -1,12 +1,12 @@
-internal import KubeObject
+package import KubeObject
 
 extension JSONValue {
   /// Sets a field that Go's `omitempty` would leave out when it is empty.
-  mutating func setUnlessEmpty(_ name: String, _ text: String) {
+  package mutating func setUnlessEmpty(_ name: String, _ text: String) {
     if !text.isEmpty { self[name] = .string(text) }
   }
 
-  mutating func setUnlessEmpty(_ name: String, _ texts: [String]) {
+  package mutating func setUnlessEmpty(_ name: String, _ texts: [String]) {
     if !texts.isEmpty { self[name] = .strings(texts) }
   }
 }

@@ -15,9 +15,14 @@ struct AccessFlags: ParsableArguments {
       "Comma-separated list of authorizers: Node, RBAC, AlwaysAllow.", valueName: "modes"))
   var authorizationMode = "Node,RBAC"
 
+  @OptionGroup var requestHeader: RequestHeaderFlags
+
   func apply(to options: inout APIServerOptions) throws {
+    options.access.requestHeader = try requestHeader.options()
     let modes = authorizationMode.split(separator: ",", omittingEmptySubsequences: false)
-    options.access.authorizationModes = modes.compactMap { ClusterAuthorizer.Mode(rawValue: String($0)) }
+    options.access.authorizationModes = modes.compactMap { AuthorizationMode(rawValue: String($0)) }.filter {
+      $0 != .webhook
+    }
     guard options.access.authorizationModes.count == modes.count else {
       throw ValidationError(
         "--authorization-mode: '\(authorizationMode)' is not supported; "
