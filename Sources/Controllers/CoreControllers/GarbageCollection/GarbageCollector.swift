@@ -27,6 +27,8 @@ struct GarbageCollector: Reconciler {
   static let discoveryKey = ObjectKey(name: "discovery")
   private static let discoveryAfterChangeKey = ObjectKey(name: "discovery-after-change")
   static let startKey = ObjectKey(name: "start")
+  /// Any change of these may change what is served.
+  private static let definitions: [GroupVersionResource] = [.customResourceDefinitions, .apiServices]
   private static let discoveryPeriod = Duration.seconds(30)
   /// After this time the collector starts without the resources that cannot be watched.
   private static let syncTimeout = Duration.seconds(30)
@@ -52,7 +54,7 @@ struct GarbageCollector: Reconciler {
   // MARK: Changes
 
   mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
-    let isDefinition = change.resource == .customResourceDefinitions
+    let isDefinition = Self.definitions.contains(change.resource)
     let keys = affectedObjects(change, in: context.cache).map(\.workKey)
     return isDefinition ? keys + [Self.discoveryAfterChangeKey] : keys
   }
@@ -131,7 +133,7 @@ struct GarbageCollector: Reconciler {
     case Self.discoveryKey:
       return .awaiting(.discovery, then: .discovered)
     case Self.discoveryAfterChangeKey:
-      // It takes the API servers a moment to serve what a new CRD defines.
+      // It takes the API servers a moment to serve what a new CRD or APIService defines.
       plan.enqueue(Self.discoveryKey, after: .seconds(1))
       return plan
     case Self.startKey:
@@ -184,8 +186,7 @@ struct GarbageCollector: Reconciler {
     let (removed, added) = resources.update(to: discovery)
     for resource in removed { plan.unsubscribe(resource) }
     for resource in added {
-      // Any change of a CRD may change what is served.
-      plan.subscribe(resource, onlyOwnership: resource != .customResourceDefinitions)
+      plan.subscribe(resource, onlyOwnership: !Self.definitions.contains(resource))
     }
     discoveredAt = discoveredAt ?? uptime
     if !hasStarted { plan.enqueue(Self.startKey) }

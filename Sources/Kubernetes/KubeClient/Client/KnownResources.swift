@@ -17,4 +17,6 @@ extension GroupVersionResource {
     group: "rbac.authorization.k8s.io", version: "v1", resource: "clusterroles")
   package static let customResourceDefinitions = Self(
     group: "apiextensions.k8s.io", version: "v1", resource: "customresourcedefinitions")
+  package static let apiServices = Self(
+    group: "apiregistration.k8s.io", version: "v1", resource: "apiservices")
 }

@@ -104,7 +104,8 @@ final class Transport: Sendable {
       }
       var verdict = attempts.judge(outcome, from: index)
       if case .wait = verdict, !call.waitsToRetry { verdict = .accept }
-      note(outcome, verdict, index)
+      // The failure of an aggregated server says nothing about the API server in front of it.
+      if (try? result.get())?.headers["tern-aggregated"] == nil { note(outcome, verdict, index) }
       switch verdict {
       case .accept:
         switch result {
