@@ -90,6 +90,8 @@ let cModules: [Target] = [
     name: "CBuildInfo", path: "Sources/Commands/CBuildInfo",
     cSettings: Context.environment["TERN_COMMIT"].map { [.define("TERN_COMMIT", to: "\"\($0)\"")] }),
   cLibrary("COpenSSL", in: .network, links: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
+  cLibrary("CRE2", in: .kubernetes, links: [.linkedLibrary("re2")]),
+  cLibrary("CCiphers", in: .apiServer, links: [.linkedLibrary("crypto"), .linkedLibrary("sodium")]),
   cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
   .systemLibrary(
     name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
@@ -677,5 +679,6 @@ let package = Package(
     .testTarget(name: "RepositoryTests", dependencies: ["TestSupport"], swiftSettings: strict),
     fuzz,
   ],
-  swiftLanguageModes: [.v6]
+  swiftLanguageModes: [.v6],
+  cxxLanguageStandard: .cxx17
 )

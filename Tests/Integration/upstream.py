@@ -50,7 +50,7 @@ class Component(Replica):
         self.kill()
 
 
-def real_apiserver(kube, prefix, modes="Node,RBAC"):
+def real_apiserver(kube, prefix, modes="Node,RBAC", flags=()):
     keys = kube.credentials
     return Component(
         kube, "kube-apiserver", f"--etcd-servers={kube.masters.endpoints}", f"--etcd-prefix={prefix}",
@@ -59,7 +59,7 @@ def real_apiserver(kube, prefix, modes="Node,RBAC"):
         f"--client-ca-file={keys}/ca.crt", f"--service-account-key-file={keys}/sa.key",
         f"--service-account-signing-key-file={keys}/sa.key", "--service-cluster-ip-range=10.96.0.0/12",
         "--service-account-issuer=https://kubernetes.default.svc.cluster.local", "--allow-privileged",
-        "--enable-admission-plugins=NodeRestriction",
+        "--enable-admission-plugins=NodeRestriction", *flags,
         # The one that Tern doesn't have yet (AdmissionChain.swift).
         "--disable-admission-plugins=StorageObjectInUseProtection",
         port=free_ports(1)[0])

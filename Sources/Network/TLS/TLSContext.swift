@@ -53,6 +53,7 @@ package final class TLSServerContext: Sendable {
     var clientCAs: [Certificate]?
     var requiresClientCertificate: Bool
     var offersHTTP2: Bool
+    var protocols: TLSProtocols?
     var handle: TLSContextHandle?
   }
 
@@ -64,11 +65,11 @@ package final class TLSServerContext: Sendable {
   /// handshake fails without one (RequireAnyClientCert).
   package init(
     chain: [Certificate], key: PrivateKey, named: [TLSIdentity] = [], clientCAs: [Certificate]? = nil,
-    requiresClientCertificate: Bool = false, offersHTTP2: Bool = true
+    requiresClientCertificate: Bool = false, offersHTTP2: Bool = true, protocols: TLSProtocols? = nil
   ) throws(TLSError) {
     var state = State(
       standard: TLSIdentity(chain: chain, key: key), named: named, clientCAs: clientCAs,
-      requiresClientCertificate: requiresClientCertificate, offersHTTP2: offersHTTP2)
+      requiresClientCertificate: requiresClientCertificate, offersHTTP2: offersHTTP2, protocols: protocols)
     state.handle = try Self.make(state)
     self.state = Mutex(state)
   }
@@ -124,6 +125,7 @@ package final class TLSServerContext: Sendable {
 
   private static func make(_ identity: TLSIdentity, _ state: State) throws(TLSError) -> TLSContextHandle {
     guard let handle = TLSContextHandle(isServer: true) else { throw TLSError("cannot create a TLS context") }
+    try state.protocols?.apply(to: handle)
     try handle.use(identity.chain, identity.key)
     tern_tls_alpn_accept(
       handle.pointer, Int32(state.offersHTTP2 ? TERN_ALPN_HTTP2_FIRST : TERN_ALPN_HTTP1_ONLY))

@@ -43,7 +43,7 @@ package enum APIServerInstance {
     let clientCAs = credentials.clientCA.value.certificates
     let tls = try TLSServerContext(
       chain: credentials.serving.value.chain, key: credentials.serving.value.key,
-      clientCAs: clientCAs.isEmpty ? nil : clientCAs)
+      clientCAs: clientCAs.isEmpty ? nil : clientCAs, protocols: options.tlsProtocols)
     let controller = CredentialsController(
       credentials, options: options, components: components, tls: tls, logger: logger)
     let hooks = PostStartHooks(

@@ -17,13 +17,16 @@ package struct APIServerOptions: Sendable {
   package var advertisedAddress = "127.0.0.1"
   package var certificateFile = ""
   package var keyFile = ""
+  package var tlsProtocols: TLSProtocols?
   /// Whose certificates tell who a client is; empty: nobody's.
   package var clientCAFile = ""
   /// The directory whose certificates this server renews, and the names that the serving certificate needs.
   var certificateDirectory: ClusterCredentials?
   var certificateHosts: [String] = []
 
-  package var accountIssuer = "https://kubernetes.default.svc.cluster.local"
+  /// The first issues tokens, and the tokens of all are accepted. It is never empty.
+  package var accountIssuers = ["https://kubernetes.default.svc.cluster.local"]
+  var accountIssuer: String { accountIssuers[0] }
   package var accountSigningKeyFile = ""
   /// Besides the signing key's own: of which tokens are still taken.
   package var accountKeyFiles: [String] = []
@@ -39,6 +42,7 @@ package struct APIServerOptions: Sendable {
   package var admission = AdmissionOptions()
   package var aggregation = AggregationOptions()
   package var flowControl = FlowControlOptions()
+  package var encryption = EncryptionOptions()
   package var audit = AuditOptions()
 
   package var serviceRanges = ["10.96.0.0/12"]

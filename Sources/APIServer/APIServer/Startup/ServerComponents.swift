@@ -1,3 +1,4 @@
+internal import Encryption
 internal import Forwarding
 internal import KubeAccess
 internal import KubeObject
@@ -34,10 +35,12 @@ final class ServerComponents: Sendable {
     aggregation = try AggregationComponents(context, credentials)
     let flowControl = try FlowControlComponents(context)
     let audit = try AuditComponents(context)
-    extensions = [access, admission, aggregation, flowControl, audit] + admission.parts
+    extensions =
+      [try EncryptionComponents(context), access, admission, aggregation, flowControl, audit]
+      + admission.parts
 
     allocator = StoredServiceAllocator(
-      context.store, prefix: options.storePrefix,
+      context.objects, prefix: options.storePrefix,
       ranges: options.serviceRanges.compactMap { AddressRange($0) },
       nodePorts: options.nodePorts,
       environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))

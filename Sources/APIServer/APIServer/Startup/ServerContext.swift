@@ -1,4 +1,5 @@
 internal import Catalog
+internal import Encryption
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -10,6 +11,8 @@ internal import NIOCore
 final class ServerContext: Sendable {
   let options: APIServerOptions
   let store: EtcdStore
+  /// The store as API objects reach it, through encryption.
+  let objects: EncryptedStore
   /// Empty while the components are being made; it has the built-in resources before any of them runs.
   let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
   let reader: CachedObjectReader
@@ -22,6 +25,7 @@ final class ServerContext: Sendable {
   init(_ options: APIServerOptions, store: EtcdStore, group: any EventLoopGroup, logger: Logger) {
     self.options = options
     self.store = store
+    objects = EncryptedStore(store, prefix: options.storePrefix)
     self.group = group
     self.logger = logger
     reader = CachedObjectReader(handlers)

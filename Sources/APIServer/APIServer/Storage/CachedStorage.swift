@@ -25,6 +25,12 @@ struct CachedStorage: Storage {
     }
   }
 
+  func isStale(_ key: String) async throws(APIStatus) -> Bool {
+    do throws(StoreFailure) { return try await store.isStale(Array(key.utf8)) } catch {
+      throw error.readStatus
+    }
+  }
+
   func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) async throws(APIStatus) -> WriteOutcome {
     try await write { () throws(StoreFailure) in
       try await store.create(Array(key.utf8), value: bytes, ttl: ttl)

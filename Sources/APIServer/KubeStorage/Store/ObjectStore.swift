@@ -118,4 +118,11 @@ package protocol ObjectStore: Sendable {
 
   /// The store's revision now, read linearizably and without values.
   func currentRevision() async throws(StoreFailure) -> Int64
+
+  /// Whether the value is stored under another encryption key than a write would use now.
+  func isStale(_ key: [UInt8]) async throws(StoreFailure) -> Bool
+}
+
+extension ObjectStore {
+  package func isStale(_ key: [UInt8]) async throws(StoreFailure) -> Bool { false }
 }

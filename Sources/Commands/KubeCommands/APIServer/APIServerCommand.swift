@@ -97,8 +97,11 @@ struct APIServerCommand: AsyncParsableCommand {
     completion: .file())
   var serviceAccountKeyFile: [String] = []
 
-  @Option(help: ArgumentHelp("Issuer (`iss` claim) of service account tokens.", valueName: "url"))
-  var serviceAccountIssuer = "https://kubernetes.default.svc.cluster.local"
+  @Option(
+    help: ArgumentHelp(
+      "Issuer (`iss` claim) of service account tokens. If repeated, the first issues and all are accepted.",
+      valueName: "url"))
+  var serviceAccountIssuer = ["https://kubernetes.default.svc.cluster.local"]
 
   @Option(
     help: ArgumentHelp(
@@ -215,7 +218,9 @@ struct APIServerCommand: AsyncParsableCommand {
   @OptionGroup(title: "Admission") var admission: AdmissionFlags
   @OptionGroup(title: "Aggregation") var aggregation: AggregationFlags
   @OptionGroup(title: "Priority and fairness") var flowControl: FlowControlFlags
+  @OptionGroup(title: "Encryption at rest") var encryption: EncryptionFlags
   @OptionGroup(title: "Audit") var audit: AuditFlags
+  @OptionGroup(title: "Other flags of kube-apiserver") var compatibility: CompatibilityFlags
 
   func run() async throws {
     let daemon = Daemon()
@@ -223,8 +228,9 @@ struct APIServerCommand: AsyncParsableCommand {
     var options = try options()
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
+    let level = compatibility.verbosity >= 4 ? .debug : logLevel
     let logger = Logger(
-      label: "tern.apiserver", name: "apiserver", LogConfiguration(level: logLevel, format: logFormat))
+      label: "tern.apiserver", name: "apiserver", LogConfiguration(level: level, format: logFormat))
     try selectCredentials(&options, logger)
     try await daemon.run(logger: logger) { [options, controllers] in
       try await APIServerInstance.run(options, logger: logger) { loopback in
@@ -286,7 +292,7 @@ struct APIServerCommand: AsyncParsableCommand {
         throw ValidationError("\(flag): expected an IP address without a port, not '\(host)'")
       }
     }
-    guard !serviceAccountIssuer.isEmpty else {
+    guard !serviceAccountIssuer.isEmpty, !serviceAccountIssuer.contains("") else {
       throw ValidationError("--service-account-issuer must not be empty")
     }
     options.nodePorts = try nodePorts()
@@ -295,7 +301,7 @@ struct APIServerCommand: AsyncParsableCommand {
     options.port = securePort
     options.advertisedAddress = advertiseAddress
     options.accountKeyFiles = serviceAccountKeyFile
-    options.accountIssuer = serviceAccountIssuer
+    options.accountIssuers = serviceAccountIssuer
     options.audiences = apiAudiences.flatMap { $0.split(separator: ",").map(String.init) }
     options.serviceRanges = serviceClusterIPRange.split(separator: ",").map { $0.filter { $0 != " " } }
     if let problem = APIServerOptions.problem(ofServiceRanges: options.serviceRanges) {
@@ -312,6 +318,8 @@ struct APIServerCommand: AsyncParsableCommand {
     try admission.apply(to: &options)
     try aggregation.apply(to: &options)
     try flowControl.apply(to: &options)
+    try encryption.apply(to: &options)
+    try compatibility.apply(to: &options)
     try audit.apply(to: &options)
     return options
   }

@@ -1,0 +1,86 @@
+import ComponentConfig
+import KubeSchema
+import Testing
+
+@testable import Encryption
+
+private let secret = "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3ODlhYmNkZWY="
+private let secrets = GroupResource(group: "", resource: "secrets")
+private let storeKey = Array("/registry/secrets/default/a".utf8)
+private let object = Array("k8s\0an object".utf8)
+
+private func configuration(_ entries: String) throws(ConfigurationFieldError) -> EncryptionConfiguration {
+  let text =
+    "{apiVersion: apiserver.config.k8s.io/v1, kind: EncryptionConfiguration, resources: [\(entries)]}"
+  return try EncryptionConfiguration(parsing: Array(text.utf8))
+}
+
+private func provider(_ cipher: String, _ name: String = "one", _ key: String = secret) -> String {
+  "{\(cipher): {keys: [{name: \(name), secret: '\(key)'}]}}"
+}
+
+private func providers(_ list: String...) throws -> ProviderList {
+  try configuration("{resources: [secrets], providers: [\(list.joined(separator: ","))]}").providers(
+    of: secrets)
+}
+
+@Suite struct EncryptionConfigurationTests {
+  @Test(arguments: ["aescbc", "aesgcm", "secretbox"])
+  func `only the key that wrote a value reads it, and no part of the value`(cipher: String) throws {
+    let list = try providers(provider(cipher))
+    let stored = try #require(list.encrypt(object, key: storeKey))
+    #expect(stored != list.encrypt(object, key: storeKey))
+    #expect(list.decrypt(stored, key: storeKey) == .value(object, isStale: false))
+
+    let other = provider(cipher, "one", "eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHh4eHg=")
+    let rotated = try providers("{identity: {}}", other, provider(cipher))
+    #expect(rotated.decrypt(stored, key: storeKey) == .value(object, isStale: true))
+
+    var results = try [providers(other), .identity].map { $0.decrypt(stored, key: storeKey) }
+    results += stored.indices.map { list.decrypt(Array(stored[..<$0]), key: storeKey) }
+    for case .value(let plain, _) in results { Issue.record("decrypted to \(plain)") }
+  }
+
+  @Test func `a value of AES-GCM cannot be moved to another key`() throws {
+    let list = try providers(provider("aesgcm"))
+    let stored = try #require(list.encrypt(object, key: storeKey))
+    #expect(list.decrypt(stored, key: storeKey + [0x62]) != .value(object, isStale: false))
+  }
+
+  @Test func `keys of the store lead to their resources`() {
+    let cases: KeyValuePairs<String, String> = [
+      "secrets/default/a": "secrets", "minions/a": "nodes", "services/specs/default/a": "services",
+      "services/endpoints/default/a": "endpoints", "events/default/a": "events",
+      "deployments/default/a": "deployments.apps", "example.com/widgets/a": "widgets.example.com",
+      "apiextensions.k8s.io/customresourcedefinitions/a": "customresourcedefinitions.apiextensions.k8s.io",
+      "masterleases/10.0.0.1": "", "ranges/servicenodeports": "",
+    ]
+    let layout = KeyLayout(prefix: "/other/prefix")
+    for (path, expected) in cases {
+      #expect((layout.resource(of: Array("/other/prefix/\(path)".utf8)).map { "\($0)" } ?? "") == expected)
+    }
+  }
+
+  @Test func `an error names the field, and never a secret`() {
+    let identity = "providers: [{identity: {}}]"
+    let cases: KeyValuePairs<String, String> = [
+      "": "resources: needs at least one entry",
+      "{resources: ['*'], \(identity)}": "resources[0].resources[0]: use '*.'",
+      "{resources: [secrets, '*.'], \(identity)}": "resources[0].resources[1]: overlaps",
+      "{resources: ['*.*'], \(identity)}, {resources: [secrets], \(identity)}":
+        "resources[1].resources[0]: is masked",
+      "{resources: [secrets], providers: [{identity: null}]}": "resources[0].providers[0]: needs exactly one",
+      "{resources: [secrets], providers: [{kms: {name: a}}]}":
+        "resources[0].providers[0].kms: is not supported",
+      "{resources: [secrets], providers: [\(provider("secretbox", "a", "MDEyMzQ1Njc4OWFiY2RlZg=="))]}":
+        "resources[0].providers[0].secretbox.keys[0].secret: has 16 bytes",
+      "{resources: [secrets], providers: [{aescbc: {keys: {name: a, secret: \(secret)}}}]}":
+        "resources[0].providers[0].aescbc.keys: must be a list",
+    ]
+    for (entries, expected) in cases {
+      let message =
+        #expect(throws: ConfigurationFieldError.self) { try configuration(entries) }?.description ?? ""
+      #expect(message.hasPrefix(expected) && !message.contains("MDEy"), "\(message)")
+    }
+  }
+}

@@ -1,0 +1,108 @@
+"""Encryption at rest, with a real kube-apiserver on the same keys of the same store."""
+
+import base64
+import json
+import os
+import subprocess
+
+import pytest
+
+from cluster import Cluster, eventually
+from kube import Kube
+from upstream import Client, binary, real_apiserver
+
+pytestmark = pytest.mark.tern
+
+CORE = "/api/v1/namespaces/default"
+MARK = "never-in-the-store"
+KEYS = {name: base64.b64encode(os.urandom(32)).decode() for name in ("old", "new")}
+IDENTITY = {"identity": {}}
+
+
+def provider(cipher, *names):
+    return {cipher: {"keys": [{"name": name, "secret": KEYS[name]} for name in names]}}
+
+
+def configure(path, rules):
+    resources = [{"resources": [name], "providers": providers} for name, providers in rules.items()]
+    header = {"apiVersion": "apiserver.config.k8s.io/v1", "kind": "EncryptionConfiguration"}
+    path.write_text(json.dumps({**header, "resources": resources}))
+
+
+def stored(kube, key):
+    command = [
+        "etcdctl",
+        f"--endpoints={kube.masters.endpoints}",
+        "get",
+        "--print-value-only",
+        f"/registry/{key}",
+    ]
+    return subprocess.run(command, capture_output=True, check=True).stdout
+
+
+@pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
+def test_each_server_reads_what_the_other_encrypted(tmp_path):
+    ciphers = {"secrets": "aescbc", "configmaps": "aesgcm", "serviceaccounts": "secretbox"}
+    rules = {resource: [provider(cipher, "old")] for resource, cipher in ciphers.items()}
+    configure(tmp_path / "keys", {**rules, "*.*": [provider("aesgcm", "new")]})
+    flag = f"--encryption-provider-config={tmp_path}/keys"
+
+    with (
+        Kube(options=["--no-controllers", flag]) as kube,
+        real_apiserver(kube, "/registry", flags=[flag]) as real,
+    ):
+        kube.wait_ready(real)
+        clients = {"tern": Client(kube.replicas[0]), "real": Client(real)}
+        for name, client in clients.items():
+            for resource in ciphers:
+                client.create(f"{CORE}/{resource}", name, {"mark": MARK})
+            client.create(f"{CORE}/services", name, spec={"type": "NodePort", "ports": [{"port": 80}]})
+
+        for name, reader in zip(clients, reversed(clients.values()), strict=True):
+            for resource, cipher in ciphers.items():
+                value = stored(kube, f"{resource}/default/{name}")
+                assert value.startswith(f"k8s:enc:{cipher}:v1:old:".encode())
+                assert MARK.encode() not in value
+                assert len(reader.read(f"{CORE}/{resource}?labelSelector=mark={MARK}")["items"]) == 2
+            address = reader.read(f"{CORE}/services/{name}")["spec"]["clusterIP"]
+            assert stored(kube, f"ipaddresses/{address}").startswith(b"k8s:enc:aesgcm:v1:new:")
+
+
+def test_keys_are_rotated_without_a_restart_and_a_missing_key_hides_nothing(tmp_path):
+    file = tmp_path / "keys"
+    configure(file, {"secrets": [IDENTITY]})
+    flags = [f"--encryption-provider-config={file}", "--encryption-provider-config-automatic-reload"]
+    with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers", *flags]) as kube:
+        api, server = Client(kube.replicas[0]), kube.replicas[0]
+        secret = f"{CORE}/secrets/a"
+        api.create(f"{CORE}/secrets", "a", stringData={"mark": MARK})
+
+        def rewritten(prefix):
+            api.done("PUT", secret, api.read(secret))
+            return stored(kube, "secrets/default/a").startswith(prefix)
+
+        # An update that changes nothing moves the value to the first key, and only once.
+        configure(file, {"secrets": [provider("secretbox", "old"), IDENTITY]})
+        eventually(lambda: rewritten(b"k8s:enc:secretbox:v1:old:"))
+        configure(file, {"secrets": [provider("secretbox", "new", "old")]})
+        eventually(lambda: rewritten(b"k8s:enc:secretbox:v1:new:"))
+        before = api.read(secret)
+        assert api.done("PUT", secret, before) == before
+
+        file.write_text("resources: [")
+        eventually(lambda: "so the previous one stays in use" in server.log_tail())
+        assert api.read(secret) == before
+
+        # A server that lacks the key fails the list, and recovers when it gets the key.
+        server.kill()
+        configure(file, {"secrets": [provider("secretbox", "old")]})
+        server.start()
+        kube.wait_ready(server)
+        api = Client(server)
+        for path in (secret, f"{CORE}/secrets"):
+            failure = api.read(path)
+            assert failure["code"] == 500
+            assert "encrypted with the secretbox key 'new'" in failure["message"]
+        configure(file, {"secrets": [provider("secretbox", "new")]})
+        eventually(lambda: api.read(secret) == before)
+        assert len(api.read(f"{CORE}/secrets?resourceVersion=0")["items"]) == 1
