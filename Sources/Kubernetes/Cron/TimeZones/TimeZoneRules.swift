@@ -29,6 +29,9 @@ package struct TimeZoneRules: Sendable {
     return recurring?.period(at: time) ?? Period(offset: offset, end: .max)
   }
 
+  /// Returns the seconds east of UTC at a time.
+  package func offset(at time: Timestamp) -> Int64 { period(at: CivilDate.clamped(time.seconds)).offset }
+
   /// Returns the local time with its offset, such as `2026-03-29T03:00:00+02:00`.
   package func rfc3339(_ time: Timestamp) -> String {
     let minutes = period(at: CivilDate.clamped(time.seconds)).offset / 60

@@ -1,7 +1,8 @@
 /// Durations as Go writes them, `1h2m3.5s`; in nanoseconds.
 package enum GoDuration {
   private static let units: [(String, Int64)] = [
-    ("ns", 1), ("us", 1000), ("µs", 1000), ("ms", 1_000_000), ("s", 1_000_000_000), ("m", 60_000_000_000),
+    ("ns", 1), ("us", 1000), ("µs", 1000), ("\u{3BC}s", 1000), ("ms", 1_000_000), ("s", 1_000_000_000),
+    ("m", 60_000_000_000),
     ("h", 3_600_000_000_000),
   ]
 
@@ -15,19 +16,24 @@ package enum GoDuration {
     }
     if rest == "0" { return 0 }
     guard !rest.isEmpty else { return nil }
-    var total = 0.0
+    var total: Int128 = 0
     while !rest.isEmpty {
       let number = rest.prefix { $0.isASCII && ($0.isNumber || $0 == ".") }
       rest.removeFirst(number.count)
       let unit = rest.prefix { !($0.isASCII && ($0.isNumber || $0 == ".")) }
       rest.removeFirst(unit.count)
-      guard let value = Double(number), let scale = units.first(where: { $0.0 == unit })?.1 else {
-        return nil
+      let parts = number.split(separator: ".", omittingEmptySubsequences: false)
+      guard !number.isEmpty, number != ".", parts.count <= 2, let whole = UInt64("0" + parts[0]),
+        let scale = units.first(where: { $0.0 == unit })?.1
+      else { return nil }
+      // In integers, because a Double has too few digits for the nanoseconds of more than 104 days.
+      let fraction = parts.dropFirst().joined().utf8.reversed().reduce(0) {
+        ($0 + Int64($1 - 48) * scale) / 10
       }
-      total += value * Double(scale)
+      total += Int128(whole) * Int128(scale) + Int128(fraction)
+      guard total <= 1 << 63 else { return nil }
     }
-    guard total < 9.2e18 else { return nil }
-    return Int64(isNegative ? -total : total)
+    return Int64(exactly: isNegative ? -total : total)
   }
 
   package static func text(_ nanoseconds: Int64) -> String {

@@ -89,7 +89,7 @@ package struct Timestamp: Sendable, Hashable, Comparable {
 
   /// Days since 1970-01-01, of the proleptic Gregorian calendar. Years begin in March here, so that a leap day is a
   /// year's last.
-  private static func day(_ year: Int, _ month: Int, _ day: Int) -> Int64 {
+  package static func day(_ year: Int, _ month: Int, _ day: Int) -> Int64 {
     let shifted = month <= 2 ? year - 1 : year
     let era = (shifted >= 0 ? shifted : shifted - 399) / 400
     let yearOfEra = shifted - era * 400
@@ -98,7 +98,8 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     return Int64(era * 146_097 + dayOfEra - 719_468)
   }
 
-  private static func civil(_ day: Int64) -> (year: Int, month: Int, day: Int) {
+  /// The date of a day, counted from 1970-01-01.
+  package static func civil(_ day: Int64) -> (year: Int, month: Int, day: Int) {
     let shifted = Int(day) + 719_468
     let era = (shifted >= 0 ? shifted : shifted - 146_096) / 146_097
     let dayOfEra = shifted - era * 146_097
