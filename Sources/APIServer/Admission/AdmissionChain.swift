@@ -1,25 +1,36 @@
-internal import Catalog
+package import Catalog
 package import KubeAccess
 package import KubeObject
 internal import KubeSchema
 
-/// The plugins that are in force, in kube-apiserver's order.
-///
-/// Those of its standard set that aren't here yet have their places:
-/// - PodSecurity: after TaintNodesByCondition.
-/// - StorageObjectInUseProtection: after DefaultStorageClass. It sets finalizers, so it must come together
-///   with the controllers that remove them.
-/// - Mutating policies and webhooks: after PodResize. What they change must go through `validate` of
-///   all.
-/// - Validating policies and webhooks: before ResourceQuota.
-///
-/// Objects that would configure what isn't there are refused (`UnsupportedKinds`), or kept with a warning
-/// (`Unenforced`).
+/// The plugins that are in force, in kube-apiserver's order: the compiled-in ones, then policies, then webhooks,
+/// and last the quota.
 package struct AdmissionChain: AdmissionSteps {
-  /// By what they look at, each list in order.
+  /// The plugins that higher modules implement, and the choice of plugins.
+  package struct Extensions: Sendable {
+    package var podSecurity: (any AdmissionPlugin)?
+    package var storageProtection: (any AdmissionPlugin)?
+    /// Checks that the author of a policy or binding may read its parameters. It cannot be disabled.
+    package var parameterAccess: (any AdmissionPlugin)?
+    package var mutatingPolicies: (any DynamicAdmission)?
+    package var mutatingWebhooks: (any DynamicAdmission)?
+    package var validatingPolicies: (any DynamicAdmission)?
+    package var validatingWebhooks: (any DynamicAdmission)?
+    package var disabled: Set<AdmissionPluginName> = []
+    package var equivalents: @Sendable (ServedResource) -> [ServedResource] = { _ in [] }
+
+    package init() {}
+  }
+
+  /// The plugins that look at a resource, in order.
   private let plugins: [GroupResource: [any AdmissionPlugin]]
-  /// Those that look at everything.
+  /// The plugins that look at every resource.
   private let general: [any AdmissionPlugin]
+  private let mutators: [any DynamicAdmission]
+  private let validators: [any DynamicAdmission]
+  private let extensions: Extensions
+  private let escalation: RoleEscalation
+  private let quota: QuotaAdmission?
 
   /// - random: a number below the one given; names of volumes are made with it.
   /// - accountPause: how long the service account "default" of a new namespace is waited for, ten times at
@@ -28,48 +39,97 @@ package struct AdmissionChain: AdmissionSteps {
     reader: any ObjectReader, quotas: any QuotaStore, authorizer: ClusterAuthorizer,
     random: @escaping @Sendable (Int) -> Int,
     accountPause: Duration = .milliseconds(150),
-    tolerationSeconds: DefaultTolerationSeconds = DefaultTolerationSeconds()
+    tolerationSeconds: DefaultTolerationSeconds = DefaultTolerationSeconds(),
+    extensions: Extensions = Extensions()
   ) {
+    func enabled<Plugin>(_ named: [(AdmissionPluginName, Plugin?)]) -> [Plugin] {
+      named.compactMap { extensions.disabled.contains($0.0) ? nil : $0.1 }
+    }
     let signers = SignerPermission(authorizer: authorizer)
-    let all: [any AdmissionPlugin] = [
-      UnsupportedKinds(),
-      NamespaceLifecycle(reader: reader),
-      LimitRanger(reader: reader),
-      ServiceAccountAdmission(reader: reader, random: random, pause: accountPause),
-      NodeRestriction(reader: reader, authorizer: authorizer),
-      TaintNodesByCondition(),
-      PodPriority(reader: reader),
-      tolerationSeconds,
-      DefaultStorageClass(reader: reader),
-      ClaimResize(reader: reader),
-      RuntimeClassAdmission(reader: reader),
-      CertificateApproval(signers: signers),
-      CertificateSigning(signers: signers),
-      ClusterTrustBundleAttest(signers: signers),
-      CertificateSubjectRestriction(),
-      DefaultIngressClass(reader: reader),
-      PodTopologyLabels(reader: reader),
-      PodResize(reader: reader),
-      AdminAccess(reader: reader),
-      ClaimStatusAuthorization(authorizer: authorizer),
-      // Upstream asks this where roles are stored, after all that may change them.
-      RoleEscalation(check: EscalationCheck(authorizer: authorizer, reader: reader)),
-      // It is last because it writes: a request that is refused must not be charged.
-      QuotaAdmission(reader: reader, store: quotas),
+    let named: [(AdmissionPluginName, (any AdmissionPlugin)?)] = [
+      (.namespaceLifecycle, NamespaceLifecycle(reader: reader)),
+      (.limitRanger, LimitRanger(reader: reader)),
+      (.serviceAccount, ServiceAccountAdmission(reader: reader, random: random, pause: accountPause)),
+      (.nodeRestriction, NodeRestriction(reader: reader, authorizer: authorizer)),
+      (.taintNodesByCondition, TaintNodesByCondition()),
+      (.podSecurity, extensions.podSecurity),
+      (.priority, PodPriority(reader: reader)),
+      (.defaultTolerationSeconds, tolerationSeconds),
+      (.defaultStorageClass, DefaultStorageClass(reader: reader)),
+      (.storageObjectInUseProtection, extensions.storageProtection),
+      (.persistentVolumeClaimResize, ClaimResize(reader: reader)),
+      (.runtimeClass, RuntimeClassAdmission(reader: reader)),
+      (.certificateApproval, CertificateApproval(signers: signers)),
+      (.certificateSigning, CertificateSigning(signers: signers)),
+      (.clusterTrustBundleAttest, ClusterTrustBundleAttest(signers: signers)),
+      (.certificateSubjectRestriction, CertificateSubjectRestriction()),
+      (.defaultIngressClass, DefaultIngressClass(reader: reader)),
+      (.podTopologyLabels, PodTopologyLabels(reader: reader)),
+      (.podResizeValidator, PodResize(reader: reader)),
     ]
+    // Upstream makes these checks in its strategies, so they cannot be disabled.
+    let fixed: [(any AdmissionPlugin)?] = [
+      AdminAccess(reader: reader), ClaimStatusAuthorization(authorizer: authorizer),
+      extensions.parameterAccess,
+    ]
+    let all = enabled(named) + fixed.compactMap { $0 }
     general = all.filter { $0.resources == nil }
     let known = Set(all.flatMap { $0.resources ?? [] })
     plugins = Dictionary(
       uniqueKeysWithValues: known.map { resource in
         (resource, all.filter { $0.resources?.contains(resource) ?? true })
       })
+    self.extensions = extensions
+    mutators = enabled([
+      (.mutatingAdmissionPolicy, extensions.mutatingPolicies),
+      (.mutatingAdmissionWebhook, extensions.mutatingWebhooks),
+    ])
+    validators = enabled([
+      (.validatingAdmissionPolicy, extensions.validatingPolicies),
+      (.validatingAdmissionWebhook, extensions.validatingWebhooks),
+    ])
+    escalation = RoleEscalation(rules: EscalationCheck(authorizer: authorizer, reader: reader))
+    quota = extensions.disabled.contains(.resourceQuota) ? nil : QuotaAdmission(reader: reader, store: quotas)
   }
 
+  package func equivalents(of served: ServedResource) -> [ServedResource] { extensions.equivalents(served) }
+
   package func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
-    for plugin in plugins[request.scope.resource] ?? general { try await plugin.mutate(&object, request) }
+    let isWrite = request.operation == .create || request.operation == .update
+    let compiledIn = isWrite ? plugins[request.scope.resource] ?? general : []
+    for plugin in compiledIn { try await plugin.mutate(&object, request) }
+    if mutators.contains(where: { $0.isActive }), !request.isServersOwn {
+      try await mutateDynamically(&object, request, reinvoking: compiledIn)
+    }
+    // It judges the final rules, but before they are validated, as upstream does.
+    if isWrite, RoleEscalation.applies(to: request) { try await escalation.check(object, request) }
+  }
+
+  private func mutateDynamically(
+    _ object: inout JSONValue, _ request: AdmissionRequest, reinvoking compiledIn: [any AdmissionPlugin]
+  ) async throws(APIStatus) {
+    var ran: [(mutator: any DynamicAdmission, reinvocation: Reinvocation, output: JSONValue)] = []
+    for mutator in mutators where mutator.isActive {
+      var reinvocation = Reinvocation()
+      try await mutator.mutate(&object, request, &reinvocation)
+      ran.append((mutator, reinvocation, object))
+    }
+    guard ran.contains(where: { $0.reinvocation.hasChanged }) else { return }
+    for plugin in compiledIn { try await plugin.mutate(&object, request) }
+    for var first in ran {
+      first.reinvocation.beginSecondRound(isChanged: object != first.output)
+      try await first.mutator.mutate(&object, request, &first.reinvocation)
+    }
   }
 
   package func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
-    for plugin in plugins[request.scope.resource] ?? general { try await plugin.validate(object, request) }
+    if request.operation != .connect {
+      for plugin in plugins[request.scope.resource] ?? general { try await plugin.validate(object, request) }
+    }
+    for validator in validators where validator.isActive && !request.isServersOwn {
+      try await validator.validate(object, request)
+    }
+    // It is last because it writes: a request that is refused must not be charged.
+    try await quota?.validate(object, request)
   }
 }

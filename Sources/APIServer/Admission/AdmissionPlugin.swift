@@ -1,10 +1,10 @@
 internal import Catalog
-internal import KubeAccess
-internal import KubeObject
-internal import KubeSchema
+package import KubeAccess
+package import KubeObject
+package import KubeSchema
 
 /// One rule of admission, with the name and the meaning that it has in kube-apiserver.
-protocol AdmissionPlugin: Sendable {
+package protocol AdmissionPlugin: Sendable {
   /// What it looks at; nil: everything. Others cost it nothing.
   var resources: [GroupResource]? { get }
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus)
@@ -12,15 +12,15 @@ protocol AdmissionPlugin: Sendable {
 }
 
 extension AdmissionPlugin {
-  func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {}
-  func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {}
+  package func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {}
+  package func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {}
 }
 
 extension AdmissionRequest {
   /// Whether it is the creation of an object itself, not of something under it.
-  var isCreation: Bool { operation == .create && scope.subresource.isEmpty }
+  package var isCreation: Bool { operation == .create && scope.subresource.isEmpty }
 
-  func forbidden(_ object: JSONValue?, _ why: String) -> APIStatus {
+  package func forbidden(_ object: JSONValue?, _ why: String) -> APIStatus {
     .forbidden(scope.resource, shownName(object), why)
   }
 
@@ -34,7 +34,7 @@ extension AdmissionRequest {
   }
 
   /// As an authorizer is asked about this request.
-  var attributes: RequestAttributes {
+  package var attributes: RequestAttributes {
     let verb =
       switch operation {
       case .create: "create"

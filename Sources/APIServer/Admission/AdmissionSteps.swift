@@ -21,6 +21,13 @@ package struct AdmissionRequest: Sendable {
   package var isNamedByPath: Bool
   /// Whether the request is a PATCH. Some permissions are checked with the request's own verb.
   package var isPatch = false
+  /// The source of the request's `CreateOptions`, `UpdateOptions` or `DeleteOptions`.
+  package var options: (any AdmissionOptions)?
+  /// Without one, objects are passed on as they are.
+  package var converter: (any AdmissionConverter)?
+
+  /// Where warnings and audit annotations go. The server's own writes have none.
+  package var notes: RequestNotes? { RequestNotes.current }
 
   package init(
     operation: Operation, scope: ObjectScope, user: UserInfo, isDryRun: Bool, old: JSONValue?,
@@ -35,12 +42,23 @@ package struct AdmissionRequest: Sendable {
   }
 }
 
-/// The steps between reading a request and storing its object. Objects come in the storage version of their
-/// kind.
+/// The options of a request. They are rendered only for a webhook or a policy that is called.
+package protocol AdmissionOptions: Sendable {
+  func json(for operation: AdmissionRequest.Operation) -> JSONValue
+}
+
+/// The steps between reading a request and storing its object. Built-in objects come in the storage version of
+/// their kind.
 package protocol AdmissionSteps: Sendable {
   /// Completes or refuses. Runs before the object is prepared and checked; maybe several times for one
-  /// request, once for each state of the object that the write meets.
+  /// request, once for each state of the object that the write meets. The object of a deletion is null.
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus)
   /// Refuses. Runs after the object's own checks, on what would be stored; nil for a deletion.
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus)
+  /// Returns the other groups and versions in which the objects of a resource are served.
+  func equivalents(of served: ServedResource) -> [ServedResource]
+}
+
+extension AdmissionSteps {
+  package func equivalents(of served: ServedResource) -> [ServedResource] { [] }
 }

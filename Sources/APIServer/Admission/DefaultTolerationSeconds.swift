@@ -1,6 +1,6 @@
 internal import Catalog
-internal import KubeObject
-internal import KubeSchema
+package import KubeObject
+package import KubeSchema
 
 /// Gives pods a time for which they stay on a node that is not ready or has gone silent, unless they have one.
 package struct DefaultTolerationSeconds: Sendable {
@@ -11,9 +11,9 @@ package struct DefaultTolerationSeconds: Sendable {
 }
 
 extension DefaultTolerationSeconds: AdmissionPlugin {
-  var resources: [GroupResource]? { [.pods] }
+  package var resources: [GroupResource]? { [.pods] }
 
-  func mutate(_ pod: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
+  package func mutate(_ pod: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     guard request.scope.subresource.isEmpty else { return }
     var tolerations = pod.array(at: "spec", "tolerations")
     let given = tolerations.count

@@ -1,20 +1,19 @@
+internal import Catalog
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 
 /// Roles and bindings give nobody more than who writes them has.
-struct RoleEscalation: AdmissionPlugin {
-  let check: EscalationCheck
+struct RoleEscalation: Sendable {
+  let rules: EscalationCheck
 
-  var resources: [GroupResource]? {
-    ["roles", "clusterroles", "rolebindings", "clusterrolebindings"].map {
-      GroupResource(group: "rbac.authorization.k8s.io", resource: $0)
-    }
+  static func applies(to request: AdmissionRequest) -> Bool {
+    request.scope.served.name.group == "rbac.authorization.k8s.io" && request.scope.served.custom == nil
   }
 
-  func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
+  func check(_ object: JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     var attributes = request.attributes
     if !request.isNamedByPath { attributes.name = "" }
-    try await check.check(object, old: request.old, attributes)
+    try await rules.check(object, old: request.old, attributes)
   }
 }

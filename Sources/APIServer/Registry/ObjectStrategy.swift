@@ -1,4 +1,3 @@
-internal import Admission
 internal import Catalog
 internal import CustomResources
 internal import KubeObject
@@ -61,7 +60,7 @@ final class ObjectStrategy: Sendable {
   }
 
   func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
-    custom?.warnings(new, old) ?? builtIn.warnings(new, old) + Unenforced.warnings(new, of: kind)
+    custom?.warnings(new, old) ?? builtIn.warnings(new, old)
   }
 }
 

@@ -158,7 +158,13 @@ extension Registry {
   ) async throws(APIStatus) -> WriteAttempt {
     let content: WrittenObject.Content
     switch prepared.action {
-    case .unchanged(let stored): content = .stored(stored)
+    case .unchanged(let stored):
+      // Encryption keys are rotated by updates that change nothing.
+      if try await storage.isStale(key) {
+        let rewrite = PreparedWrite(action: .put(stored.value), warnings: prepared.warnings)
+        return try await commit(rewrite, at: key, over: stored)
+      }
+      content = .stored(stored)
     case .dryRun(let object):
       // No transaction will report that the name is taken.
       if stored == nil, let existing = try await storage.get(key) { return .conflict(existing) }

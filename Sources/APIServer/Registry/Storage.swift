@@ -14,4 +14,10 @@ package protocol Storage: Sendable {
   func update(_ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?) async throws(APIStatus)
     -> WriteOutcome
   func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome
+  /// Whether the object is stored under another encryption key than new writes use.
+  func isStale(_ key: String) async throws(APIStatus) -> Bool
+}
+
+extension Storage {
+  package func isStale(_ key: String) async throws(APIStatus) -> Bool { false }
 }

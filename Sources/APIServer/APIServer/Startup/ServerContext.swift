@@ -6,6 +6,7 @@ internal import KubeSchema
 internal import KubeStorage
 internal import Logging
 internal import NIOCore
+internal import WebhookClient
 
 /// What all components of one API server share.
 final class ServerContext: Sendable {
@@ -16,6 +17,7 @@ final class ServerContext: Sendable {
   /// Empty while the components are being made; it has the built-in resources before any of them runs.
   let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
   let reader: CachedObjectReader
+  let webhooks: WebhookClients
   let health = HealthChecks()
   let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
   let metrics = RequestMetrics()
@@ -29,6 +31,7 @@ final class ServerContext: Sendable {
     self.group = group
     self.logger = logger
     reader = CachedObjectReader(handlers)
+    webhooks = WebhookClients(group: group, services: EndpointResolver(reader: reader))
   }
 
   var writer: SystemWriter { SystemWriter(handlers: handlers) }

@@ -29,6 +29,16 @@ extension KubeConfig {
     return try files.config(context: context)
   }
 
+  /// Returns the credentials of each user in a file, which need not have a context or a cluster. The user of
+  /// the current context also has the empty name. `server` stands in for the missing cluster.
+  package static func users(
+    path: String, server: ServerAddress
+  ) throws(KubeConfigError) -> [String: KubeConfig] {
+    var files = KubeConfigFiles()
+    try files.add(path)
+    return try files.users(server)
+  }
+
   /// As a pod's service account.
   package static func inCluster(
     directory: String = "/var/run/secrets/kubernetes.io/serviceaccount",
@@ -111,6 +121,19 @@ struct KubeConfigFiles {
       try Self.add(user.value, user.directory, userName, to: &config)
     }
     return config
+  }
+
+  func users(_ server: ServerAddress) throws(KubeConfigError) -> [String: KubeConfig] {
+    var users: [String: KubeConfig] = [:]
+    for (key, entry) in entries.sorted(by: { $0.key < $1.key }) where key.text.hasPrefix("user/") {
+      let name = String(key.text.dropFirst("user/".count))
+      var config = KubeConfig(server: server)
+      try Self.add(entry.value, entry.directory, name, to: &config)
+      users[name] = config
+    }
+    let current = entries[ExactText("context/" + currentContext)]?.value["user"]?.string
+    users[""] = current.flatMap { users[$0] }
+    return users
   }
 
   private static func config(

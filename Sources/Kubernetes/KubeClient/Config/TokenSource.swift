@@ -1,7 +1,7 @@
 internal import Synchronization
 
 /// The bearer token of a client: one that stands, or a file's, which is read again each minute.
-final class TokenSource: Sendable {
+package final class TokenSource: Sendable {
   private struct State {
     var text: String
     var readAt: ContinuousClock.Instant?
@@ -12,7 +12,7 @@ final class TokenSource: Sendable {
   private let path: String?
   private let state: Mutex<State>
 
-  init(_ token: KubeConfig.Token) {
+  package init(_ token: KubeConfig.Token) {
     switch token {
     case .text(let text):
       path = nil
@@ -23,7 +23,7 @@ final class TokenSource: Sendable {
     }
   }
 
-  func current(_ now: ContinuousClock.Instant = .now) -> String {
+  package func current(_ now: ContinuousClock.Instant = .now) -> String {
     state.withLock { state in
       if let path, state.readAt.map({ now - $0 >= Self.period }) ?? true { Self.read(path, now, &state) }
       return state.text

@@ -1,16 +1,16 @@
 internal import PKI
-internal import TLS
+package import TLS
 
 /// The certificates and the key that a client's connections are made with, as bytes, so that a change of
 /// their files is seen.
-struct TLSMaterial: Sendable, Equatable {
+package struct TLSMaterial: Sendable, Equatable {
   private var caBundle: [UInt8]?
   private var certificate: [UInt8]?
   private var key: [UInt8]?
   /// The file of a client certificate that has not been issued yet.
   private(set) var awaitedFile: String?
 
-  init(_ config: KubeConfig) throws(KubeConfigError) {
+  package init(_ config: KubeConfig) throws(KubeConfigError) {
     if case .caBundle(let material) = config.trust { caBundle = try material.read() }
     if let path = config.identity?.combinedFile {
       guard FileReading.exists(path) else {
@@ -26,7 +26,7 @@ struct TLSMaterial: Sendable, Equatable {
     }
   }
 
-  func context(_ config: KubeConfig) throws(KubeConfigError) -> TLSClientContext {
+  package func context(_ config: KubeConfig) throws(KubeConfigError) -> TLSClientContext {
     let trust: TLSClientContext.Trust
     switch config.trust {
     case .system: trust = .system

@@ -1,0 +1,69 @@
+internal import Bytes
+package import KubeClient
+package import KubeObject
+
+/// Where a webhook is, how it is verified, and which credentials it gets.
+package struct WebhookEndpoint: Sendable {
+  /// The host, port and TLS settings. The host of a Service is its DNS name, which its certificate must have.
+  package var config: KubeConfig
+  /// If set, connections go to an endpoint of this Service.
+  package private(set) var service: ServiceReference?
+  /// The path and the query, percent-encoded.
+  package private(set) var path: String
+
+  package init(_ config: KubeConfig) {
+    self.config = config
+    path = Self.escaped(config.servers[0].prefix)
+  }
+
+  /// Reads the cluster and the user of a kubeconfig file's current context.
+  package init(kubeconfig path: String) throws(WebhookError) {
+    do {
+      self.init(try KubeConfig.load(path: path))
+    } catch {
+      throw WebhookError(error.message)
+    }
+  }
+
+  /// An empty `caBundle` (PEM) stands for the system's CAs.
+  package init(url: String, caBundle: [UInt8] = []) throws(WebhookError) {
+    guard let address = ServerAddress(url: url), address.isSecure else {
+      throw WebhookError("\(goQuoted(url)) is not a valid https URL")
+    }
+    self.init(KubeConfig(server: address, trust: Self.trust(caBundle)))
+  }
+
+  package init(service: ServiceReference, path: String = "", caBundle: [UInt8] = []) {
+    let prefix = path.split(separator: "/").map { "/" + $0 }.joined()
+    let address = ServerAddress(host: service.hostName, port: service.port, prefix: prefix)
+    self.init(KubeConfig(server: address, trust: Self.trust(caBundle)))
+    self.service = service
+  }
+
+  /// Reads the `clientConfig` of an admission or conversion webhook.
+  package init(clientConfig: JSONValue) throws(WebhookError) {
+    let caBundle = Base64.decode(clientConfig.string(at: "caBundle").utf8) ?? []
+    if let service = clientConfig.optionalValue(at: "service") {
+      self.init(service: ServiceReference(service), path: service.string(at: "path"), caBundle: caBundle)
+    } else if let url = clientConfig.optionalString(at: "url") {
+      try self.init(url: url, caBundle: caBundle)
+    } else {
+      throw WebhookError("webhook configuration must have either service or URL")
+    }
+  }
+
+  package var address: ServerAddress { config.servers[0] }
+
+  private static func trust(_ caBundle: [UInt8]) -> KubeConfig.Trust {
+    caBundle.isEmpty ? .system : .caBundle(.bytes(caBundle))
+  }
+
+  /// Escapes the bytes that would break a request line.
+  private static func escaped(_ path: String) -> String {
+    if path.isEmpty { return "/" }
+    return path.utf8.map { byte -> String in
+      if (0x21...0x7E).contains(byte) { return String(UnicodeScalar(byte)) }
+      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
+    }.joined()
+  }
+}
