@@ -41,6 +41,8 @@ package final class ServedResource: Sendable {
   package let storagePrefix: String
   package let storedAs: GroupVersionKind
   package let shape: Shape
+  /// Set for a custom resource whose CRD has a conversion webhook.
+  package let converter: (any VersionConverter)?
 
   package var groupResource: GroupResource { name.groupResource }
 
@@ -57,7 +59,7 @@ package final class ServedResource: Sendable {
     ServedResource(
       name: name, kind: kind, listKind: listKind, singular: singular, shortNames: shortNames,
       categories: categories, isNamespaced: isNamespaced, verbs: verbs, subresources: subresources,
-      storagePrefix: prefix, storedAs: storedAs, shape: shape)
+      storagePrefix: prefix, storedAs: storedAs, shape: shape, converter: converter)
   }
 
   package init(_ info: ResourceInfo) {
@@ -82,6 +84,7 @@ package final class ServedResource: Sendable {
     storagePrefix = info.storagePrefix
     storedAs = info.storedAs
     shape = .builtIn(info.type)
+    converter = nil
   }
 
   package init(
@@ -89,7 +92,7 @@ package final class ServedResource: Sendable {
     shortNames: [String],
     categories: [String], isNamespaced: Bool, verbs: [String], subresources: [Subresource],
     storagePrefix: String,
-    storedAs: GroupVersionKind, shape: Shape
+    storedAs: GroupVersionKind, shape: Shape, converter: (any VersionConverter)? = nil
   ) {
     self.name = name
     self.kind = kind
@@ -103,5 +106,6 @@ package final class ServedResource: Sendable {
     self.storagePrefix = storagePrefix
     self.storedAs = storedAs
     self.shape = shape
+    self.converter = converter
   }
 }

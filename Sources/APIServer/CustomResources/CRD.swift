@@ -91,9 +91,14 @@ package struct CRD: Sendable {
       known.append((source, schema))
       schemas[version["name"]?.string ?? ""] = schema
     }
+    func names(where flag: String?) -> [String] {
+      versions.filter { version in flag.map { version[$0]?.bool ?? false } ?? true }.map {
+        $0["name"]?.string ?? ""
+      }
+    }
     return CustomVersion.Storage(
-      version: versions.first { $0["storage"]?.bool ?? false }?["name"]?.string ?? "", schemas: schemas,
-      needsWebhook: spec.at("conversion", "strategy")?.string == "Webhook",
+      version: names(where: "storage").first ?? "", names: (names(where: nil), names(where: "served")),
+      schemas: schemas, webhook: ConversionWebhook(spec: spec),
       keepsUnknown: spec["preserveUnknownFields"]?.bool ?? false, specHash: spec.encoded().hashValue)
   }
 

@@ -3,7 +3,7 @@ internal import KubeSchema
 internal import ValidationCore
 
 /// What the rules of a kind are for built-in ones: the server's hand on custom objects, and what makes them
-/// invalid. Objects come as they are stored; only their `apiVersion` may be another than this version's.
+/// invalid. Objects are in this version.
 extension CustomVersion {
   /// The status isn't the creator's, where it is written apart.
   package func prepareForCreate(_ object: inout JSONValue) {
@@ -27,14 +27,6 @@ extension CustomVersion {
       return
     }
     if hasStatus { new["status"] = old["status"] }
-    // What one version has and the other lacks, a default most often, is no change of the writer's.
-    if !exactly(kind.version, storage.version), let now = try? versioned(new),
-      let before = try? versioned(old), Self.content(now) == Self.content(before)
-    {
-      let metadata = new["metadata"]
-      new = old
-      new["metadata"] = metadata
-    }
     let generation = old.at("metadata", "generation")?.int ?? 0
     let grows = Self.content(new) != Self.content(old)
     new.set("metadata", "generation", to: .number(JSONNumber(grows ? generation &+ 1 : generation)))

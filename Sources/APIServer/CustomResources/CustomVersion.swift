@@ -9,9 +9,12 @@ package final class CustomVersion: Sendable {
   struct Storage: Sendable {
     /// The version that they are written in.
     let version: String
+    /// All versions, and those that are served, in the CRD's order.
+    let names: (all: [String], served: [String])
     /// Of each version: what was written before may be in any.
     let schemas: [String: StructuralSchema]
-    let needsWebhook: Bool
+    /// Nil if versions differ by their name alone.
+    let webhook: ConversionWebhook?
     /// Whether the definition is one of the old ones that keep all they don't know.
     let keepsUnknown: Bool
     let specHash: Int
@@ -77,7 +80,8 @@ package final class CustomVersion: Sendable {
     selectableFields = []
     columnQueries = CustomColumn.all([])
     storage = Storage(
-      version: kind.version, schemas: [kind.version: schema], needsWebhook: false, keepsUnknown: false,
+      version: kind.version, names: ([kind.version], [kind.version]), schemas: [kind.version: schema],
+      webhook: nil, keepsUnknown: false,
       specHash: 0)
     hasRules = false
     isTerminating = false
@@ -131,61 +135,21 @@ package final class CustomVersion: Sendable {
     }
   }
 
-  /// Brings an object from the store to what it is by its definition now: in the version that objects are
-  /// stored in, without what no longer is known, with the defaults there are. Throws where that takes a
-  /// webhook.
-  package func restore(_ object: inout JSONValue) throws(APIStatus) {
-    let version = Self.version(of: object)
-    let schema = storage.schemas[version] ?? schema
+  /// Prunes and defaults an object from the store by the current schema of the version that it was stored in.
+  package func restore(_ object: inout JSONValue) {
+    let schema = storage.schemas[Self.version(of: object)] ?? schema
     if var metadata = object["metadata"] {
       CustomMetadata.dropInvalidFields(&metadata)
       if metadata["generation"] == nil { metadata["generation"] = 1 }
       object["metadata"] = metadata
     }
+    dropUnknownFields(&object, by: schema)
+    SchemaDefaulting.fill(&object, by: schema.root)
+  }
+
+  func dropUnknownFields(_ object: inout JSONValue, by schema: StructuralSchema) {
     if !storage.keepsUnknown { _ = SchemaPruning.prune(&object, by: schema.root) }
     _ = try? EmbeddedResources.read(&object, by: schema.root, dropsInvalidFields: true)
-    SchemaDefaulting.fill(&object, by: schema.root)
-    try convert(&object, from: version, to: storage.version)
-  }
-
-  /// An object of this version as it is stored.
-  package func stored(_ object: JSONValue) throws(APIStatus) -> JSONValue {
-    var result = object
-    try convert(&result, from: kind.version, to: storage.version, prunes: false)
-    return result
-  }
-
-  /// A stored object in this version.
-  package func versioned(_ object: JSONValue) throws(APIStatus) -> JSONValue {
-    var result = object
-    try convert(&result, from: Self.version(of: object), to: kind.version)
-    return result
-  }
-
-  /// Versions differ by their name alone, unless a webhook knows better.
-  /// - prunes: whether what either version doesn't know falls away. What is yet to be checked by the version
-  ///   that it came in keeps all.
-  private func convert(
-    _ object: inout JSONValue, from: String, to: String, prunes: Bool = true
-  ) throws(APIStatus) {
-    guard !exactly(from, to) else { return }
-    if storage.needsWebhook {
-      throw APIStatus(
-        code: 500, reason: "InternalError",
-        message: "conversion webhook for \(kind.group)/\(from), Kind=\(kind.kind) failed: "
-          + "conversion by webhook is not supported by this server yet; use version \(storage.version)")
-    }
-    if prunes, !storage.keepsUnknown {
-      for version in [from, to] {
-        guard let schema = storage.schemas[version] else { continue }
-        _ = SchemaPruning.prune(&object, by: schema.root)
-      }
-    }
-    object["apiVersion"] = .string("\(kind.group)/\(to)")
-  }
-
-  private static func version(of object: JSONValue) -> String {
-    String(object.apiVersion.split(separator: "/", omittingEmptySubsequences: false).last ?? "")
   }
 }
 

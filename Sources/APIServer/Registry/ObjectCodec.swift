@@ -11,10 +11,14 @@ internal import Strategies
 /// converted. What they were stored without gets its defaults as it is read, for who stored it may have
 /// known fewer fields.
 ///
-/// Verbs work on the storage version alone: a client's version is converted on its way in and out.
+/// Verbs work on one version, `ServedResource.workingKind`. For a built-in kind that is the storage version, and
+/// a client's is converted on its way in and out. For a custom resource it is the client's, and objects are
+/// converted as they are decoded and encoded. Only the asynchronous methods call a conversion webhook: the others
+/// leave such an object in the version that it has, which is enough for its metadata.
 package final class ObjectCodec: Sendable {
   package let storedAs: GroupVersionKind
   package let resource: GroupResource
+  private let served: ServedResource
   private let custom: CustomVersion?
   private let isText: Bool
 
@@ -22,25 +26,54 @@ package final class ObjectCodec: Sendable {
   private static let textGroups = ["apiextensions.k8s.io", "apiregistration.k8s.io"]
 
   package init(_ served: ServedResource) {
+    self.served = served
     storedAs = served.storedAs
     resource = served.groupResource
     custom = served.custom
     isText = custom != nil || Self.textGroups.contains(resource.group)
   }
 
-  /// A client's version as the storage version.
+  /// A client's version as the working version.
   package func stored(_ object: JSONValue, from kind: GroupVersionKind) throws(APIStatus) -> JSONValue {
-    if let custom { return try custom.stored(object) }
-    return try Conversion.convert(object, from: kind, to: storedAs)
+    custom == nil ? try Conversion.convert(object, from: kind, to: storedAs) : object
   }
 
-  /// The storage version as a client's.
+  /// The working version as a client's.
   package func versioned(_ object: JSONValue, as kind: GroupVersionKind) throws(APIStatus) -> JSONValue {
-    if let custom { return try custom.versioned(object) }
-    return try Conversion.convert(object, from: storedAs, to: kind)
+    guard let custom else { return try Conversion.convert(object, from: storedAs, to: kind) }
+    var object = object
+    custom.relabel(&object, as: kind.version)
+    return object
   }
 
-  /// In the storage version, with its resource version set. Throws 500 for bytes that are no object: such a
+  /// Converts an object from the version in its `apiVersion`, by the webhook if its CRD has one.
+  package func convert(_ object: JSONValue, to kind: GroupVersionKind) async throws(APIStatus) -> JSONValue {
+    if custom != nil { return try await served.convert([object], to: kind.version)[0] }
+    return try Conversion.convert(object, from: GroupVersionKind(of: object) ?? storedAs, to: kind)
+  }
+
+  /// Decodes an object into the working version, by the webhook if that is needed.
+  package func load(_ stored: StoredObject, key: String = "") async throws(APIStatus) -> JSONValue {
+    let object = try decode(stored, key: key)
+    return served.converter == nil ? object : try await convert(object, to: served.kind)
+  }
+
+  /// Encodes an object in the storage version, by the webhook if that is needed.
+  func encodeForStorage(_ object: JSONValue) async throws(APIStatus) -> [UInt8] {
+    try encode(served.converter == nil ? object : try await convert(object, to: storedAs))
+  }
+
+  /// Whether only the webhook can bring stored bytes to the working version.
+  package func needsWebhook(_ bytes: [UInt8]) -> Bool {
+    guard served.converter != nil else { return false }
+    let version = served.kind.apiVersion
+    // Keys are stored sorted, so this one is nearly always the first.
+    if bytes.starts(with: #"{"apiVersion":"\#(version)""#.utf8) { return false }
+    guard let tape = try? JSONTape(bytes, limits: .stored) else { return false }
+    return tape.root["apiVersion"]?.string != version
+  }
+
+  /// In the working version, with its resource version set. Throws 500 for bytes that are no object: such a
   /// thing can still be listed and deleted.
   package func decode(_ stored: StoredObject, key: String = "") throws(APIStatus) -> JSONValue {
     var object = try decode(stored.value, key: key)
@@ -49,6 +82,7 @@ package final class ObjectCodec: Sendable {
   }
 
   private func decode(_ bytes: [UInt8], key: String) throws(APIStatus) -> JSONValue {
+    if let reason = UndecryptableValue.reason(bytes) { throw unreadable(key, reason) }
     if bytes.first == UInt8(ascii: "{") { return try decodeJSON(bytes, key: key) }
     do {
       let envelope = try Protobuf.open(bytes, likely: storedAs)
@@ -73,7 +107,8 @@ package final class ObjectCodec: Sendable {
       throw unreadable(key, "\(error)")
     }
     if let custom {
-      try custom.restore(&object)
+      custom.restore(&object)
+      custom.relabel(&object, as: served.kind.version)
       return object
     }
     guard let kind = GroupVersionKind(of: object) else { throw unreadable(key, "missing kind") }
@@ -86,8 +121,9 @@ package final class ObjectCodec: Sendable {
   }
 
   /// Returns the object as it would be read back from the store, for the response to a dry run.
-  func roundTripped(_ object: JSONValue) throws(APIStatus) -> JSONValue {
-    var result = try decode(try encode(object), key: "")
+  func roundTripped(_ object: JSONValue) async throws(APIStatus) -> JSONValue {
+    var result = try decode(try await encodeForStorage(object), key: "")
+    if served.converter != nil { result = try await convert(result, to: served.kind) }
     if let version = object.at("metadata", "resourceVersion") {
       result.set("metadata", "resourceVersion", to: version)
     }
@@ -106,6 +142,7 @@ package final class ObjectCodec: Sendable {
     var object = object
     object.remove("metadata", "resourceVersion")
     object.remove("metadata", "selfLink")
+    custom?.relabel(&object, as: storedAs.version)
     if isText { return object.encodedSorted() }
     guard let type = Schema.shared.type(of: storedAs) else {
       throw .internalError("no schema for kind \(storedAs.kind) in \(storedAs.apiVersion)")
@@ -115,6 +152,14 @@ package final class ObjectCodec: Sendable {
     } catch {
       throw .internalError("unable to encode an object of \(resource): \(error)")
     }
+  }
+}
+
+extension WrittenObject {
+  /// In the working version, by the webhook if that is needed.
+  package func converted(_ codec: ObjectCodec) async throws(APIStatus) -> JSONValue {
+    guard case .stored(let stored) = content else { return try object(codec) }
+    return try await codec.load(stored)
   }
 }
 

@@ -7,19 +7,32 @@ internal import KubeSchema
 /// Who wrote which field (`metadata.managedFields`, KEP-555). Kept in the client's version of the object;
 /// what is stored carries it as it is.
 extension Registry {
-  /// The object, with its managed fields brought up to what the write changes. In the storage version both.
-  func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall) throws(APIStatus)
+  /// The object, with its managed fields brought up to what the write changes. In the working version both.
+  func updateManagedFields(_ new: JSONValue, live: JSONValue?, _ call: WriteCall) async throws(APIStatus)
     -> JSONValue
   {
     guard environment.tracksManagedFields else { return new }
     let served = call.scope.served
+    let now = environment.now()
     var before: JSONValue?
     if let live { before = try versioned(live, as: served.kind) }
+    func update(_ object: inout JSONValue, _ versions: OtherVersions?) {
+      ManagedFields.update(
+        live: before, new: &object, manager: manager(call, .update), schema: served.mergeSchema,
+        empty: served.emptyObject, now: now, versions: versions, isReset: reset(call))
+    }
+    if let conversions = ManagerConversions(served, live: live) {
+      // As in Kubernetes, an update does not fail for the sake of its managed fields.
+      let result = try? await conversions.run { versions in
+        var object = new
+        update(&object, versions)
+        return object
+      }
+      if let result { return result }
+    }
     var after = try versioned(new, as: served.kind)
-    ManagedFields.update(
-      live: before, new: &after, manager: manager(call, .update), schema: served.mergeSchema,
-      empty: served.emptyObject, now: environment.now(), isReset: reset(call))
-    if served.custom == nil, served.kind == codec.storedAs { return after }
+    update(&after, nil)
+    if served.kind == served.workingKind { return after }
     var result = new
     if let fields = after.at("metadata", "managedFields") {
       result.set("metadata", "managedFields", to: fields)
@@ -29,19 +42,27 @@ extension Registry {
     return result
   }
 
-  /// What the intent makes of the live object, which is in the storage version; the result and the intent are
+  /// What the intent makes of the live object, which is in the working version; the result and the intent are
   /// in the client's.
-  func merge(_ intent: JSONValue, into live: JSONValue?, _ call: WriteCall) throws(APIStatus) -> JSONValue {
+  func merge(_ intent: JSONValue, into live: JSONValue?, _ call: WriteCall) async throws(APIStatus)
+    -> JSONValue
+  {
     let served = call.scope.served
+    let now = environment.now()
     var before: JSONValue?
     if let live { before = try versioned(live, as: served.kind) }
-    do throws(ApplyConflict) {
-      return try ManagedFields.apply(
-        live: before, intent: intent, manager: manager(call, .apply), schema: served.mergeSchema,
-        empty: served.emptyObject, force: call.options.isForced, now: environment.now(), isReset: reset(call))
-    } catch {
-      throw error.status
+    func apply(_ versions: OtherVersions?) throws(APIStatus) -> JSONValue {
+      do throws(ApplyConflict) {
+        return try ManagedFields.apply(
+          live: before, intent: intent, manager: manager(call, .apply), schema: served.mergeSchema,
+          empty: served.emptyObject, force: call.options.isForced, now: now, versions: versions,
+          isReset: reset(call))
+      } catch {
+        throw error.status
+      }
     }
+    guard let conversions = ManagerConversions(served, live: live) else { return try apply(nil) }
+    return try await conversions.run(apply)
   }
 
   private func manager(_ call: WriteCall, _ operation: FieldManager.Operation) -> FieldManager {

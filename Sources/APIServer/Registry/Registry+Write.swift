@@ -61,7 +61,7 @@ extension Registry {
     _ claim: inout ServiceClaim?
   ) async throws(APIStatus) -> PreparedWrite {
     var old: (object: JSONValue, stored: StoredObject)?
-    if let stored { old = (try codec.decode(stored, key: key), stored) }
+    if let stored { old = (try await codec.load(stored, key: key), stored) }
     var new = try await change(old?.object)
     return try await prepareWrite(new: &new, old: old, call, &claim)
   }
@@ -108,15 +108,16 @@ extension Registry {
 
     try await environment.admission.validate(new, request)
 
-    return PreparedWrite(action: isDryRun ? .dryRun(new) : try encode(new, old: old), warnings: warnings)
+    return PreparedWrite(
+      action: isDryRun ? .dryRun(new) : try await encode(new, old: old), warnings: warnings)
   }
 
   private func encode(
     _ new: JSONValue, old: (object: JSONValue, stored: StoredObject)?
-  ) throws(APIStatus) -> PreparedWrite.Action {
-    guard let (object, stored) = old else { return .put(try codec.encode(new)) }
+  ) async throws(APIStatus) -> PreparedWrite.Action {
+    guard let (object, stored) = old else { return .put(try await codec.encodeForStorage(new)) }
     if DeletionPlan.isEmptied(new, kind: codec.storedAs) { return .delete(new, at: stored.modRevision) }
-    let bytes = try codec.encode(new)
+    let bytes = try await codec.encodeForStorage(new)
     // An unchanged object keeps its revision. kube-apiserver writes zeros that we leave out, so the same object
     // may have different bytes.
     let isSame =
@@ -168,7 +169,7 @@ extension Registry {
     case .dryRun(let object):
       // No transaction will report that the name is taken.
       if stored == nil, let existing = try await storage.get(key) { return .conflict(existing) }
-      content = .notStored(try codec.roundTripped(object))
+      content = .notStored(try await codec.roundTripped(object))
     case .delete(let last, let revision):
       if case .conflict(let current) = try await storage.delete(key, at: revision) {
         return .conflict(current)

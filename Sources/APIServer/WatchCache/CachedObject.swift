@@ -94,6 +94,9 @@ package final class CachedObject: Sendable {
     return result
   }
 
+  /// Returns what `encoded` has kept of a form, if anything.
+  package func kept(format: Int) -> [UInt8]? { derived.withLock { $0.formats[format] } }
+
   func dropDerived() {
     // What was there is freed after the lock is released.
     _ = derived.withLock { derived in

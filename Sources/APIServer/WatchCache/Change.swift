@@ -26,6 +26,7 @@ extension CacheEvent {
   var size: Int {
     switch self {
     case .added(let object), .modified(let object), .deleted(let object, _): object.value.count
+    case .replaced(let old, let new): old.value.count + new.value.count
     case .bookmark: 0
     }
   }

@@ -40,6 +40,8 @@ package struct CacheScope: Sendable {
   package var matches: (@Sendable (ObjectAttributes) -> Bool)?
   /// Whether a watch is not to be told of an update, by the stored bytes before and after. With locks held too.
   package var hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
+  /// Whether a watch gets `replaced` in place of `modified`, so that it can select further by itself.
+  package var includesPrevious = false
 
   package init(
     prefix: [UInt8], isSingleKey: Bool = false, indexedField: (path: String, value: String)? = nil,
@@ -119,6 +121,7 @@ package struct WatchRequest: Sendable {
 package enum CacheEvent: Sendable {
   case added(CachedObject)
   case modified(CachedObject)
+  case replaced(CachedObject, by: CachedObject)
   /// The object as it last matched, at `revision`: that of the write that took it out of sight.
   case deleted(CachedObject, revision: Int64)
   case bookmark(revision: Int64, endsInitialEvents: Bool)

@@ -7,17 +7,19 @@ package struct Selection: Sendable {
   let field: [UInt8]?
   private let matches: (@Sendable (ObjectAttributes) -> Bool)?
   private let hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
+  private let includesPrevious: Bool
 
   package init(_ scope: CacheScope, indexedPath: String? = nil) {
     prefix = scope.prefix
     isSingleKey = scope.isSingleKey
     matches = scope.matches
     hidesUpdate = scope.hidesUpdate
+    includesPrevious = scope.includesPrevious
     field = scope.indexedField.flatMap { $0.path == indexedPath ? Array($0.value.utf8) : nil }
   }
 
   /// Whether the key alone decides.
-  var isByKey: Bool { field == nil && matches == nil && hidesUpdate == nil }
+  var isByKey: Bool { field == nil && matches == nil && hidesUpdate == nil && !includesPrevious }
 
   /// Whether it costs something to decide.
   var hasSelector: Bool { matches != nil }
@@ -47,10 +49,9 @@ package struct Selection: Sendable {
     if isByKey { return contains(change.key) ? change.event : nil }
     let isSeen = change.object.map { admits($0, isShared: true) } ?? false
     let wasSeen = change.previous.map { admits($0, isShared: true) } ?? false
-    if isSeen, wasSeen, let old = change.previous, let new = change.object,
-      hidesUpdate?(old.value, new.value) == true
-    {
-      return nil
+    if isSeen, wasSeen, let old = change.previous, let new = change.object {
+      if hidesUpdate?(old.value, new.value) == true { return nil }
+      if includesPrevious { return .replaced(old, by: new) }
     }
     return Change(
       revision: change.revision, object: isSeen ? change.object : nil,

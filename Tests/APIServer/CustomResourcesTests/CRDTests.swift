@@ -75,28 +75,19 @@ struct CRDTests {
   func conversion() throws {
     let crd = try established()
     let old = try #require(crd.version("v1beta1"))
-    let object = try CustomTrial.value(CredentialCRD.object)
-    let converted = try old.versioned(object)
-    #expect(converted.apiVersion == "pki.example.io/v1beta1")
-    #expect(converted["spec"] == ["secretName": "web-tls"])
-    #expect(try old.stored(converted).apiVersion == "pki.example.io/v1")
-    var restored = converted
-    try old.restore(&restored)
-    #expect(restored.apiVersion == "pki.example.io/v1")
+    var object = try CustomTrial.value(CredentialCRD.object)
+    old.relabel(&object, as: "v1beta1")
+    #expect(object.apiVersion == "pki.example.io/v1beta1")
+    #expect(object["spec"] == ["secretName": "web-tls"])
   }
 
-  @Test("where versions need a webhook, requests for other versions than the stored one fail and say why")
+  @Test("where versions need a webhook, changing the name of the version is no conversion")
   func webhooks() throws {
-    var object = try CustomTrial.value(CredentialCRD.text)
-    object.set("spec", "conversion", to: ["strategy": "Webhook"])
-    let crd = try CRD(settled(object))
-    let credential = try CustomTrial.value(CredentialCRD.object)
-    #expect(try crd.version("v1")?.versioned(credential) == credential)
-    #expect { try crd.version("v1beta1")?.versioned(credential) } throws: {
-      ($0 as? APIStatus)?.message
-        == "conversion webhook for pki.example.io/v1, Kind=Credential failed: "
-        + "conversion by webhook is not supported by this server yet; use version v1"
-    }
+    var crd = try CustomTrial.value(CredentialCRD.text)
+    crd.set("spec", "conversion", to: ["strategy": "Webhook"])
+    var object = try CustomTrial.value(CredentialCRD.object)
+    try CRD(settled(crd)).version("v1beta1")?.relabel(&object, as: "v1beta1")
+    #expect(object.apiVersion == "pki.example.io/v1")
   }
 
   @Test("what is published has an object's own members, and what its extensions mean")

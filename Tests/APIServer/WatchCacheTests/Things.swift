@@ -98,7 +98,7 @@ extension CacheEvent {
   var text: String? {
     switch self {
     case .added(let object): Model.text("+", object.stored, object.modRevision)
-    case .modified(let object): Model.text("~", object.stored, object.modRevision)
+    case .modified(let object), .replaced(_, let object): Model.text("~", object.stored, object.modRevision)
     case .deleted(let object, let revision): Model.text("-", object.stored, revision)
     case .bookmark: nil
     }
@@ -106,7 +106,7 @@ extension CacheEvent {
 
   var revision: Int64 {
     switch self {
-    case .added(let object), .modified(let object): object.modRevision
+    case .added(let object), .modified(let object), .replaced(_, let object): object.modRevision
     case .deleted(_, let revision), .bookmark(let revision, _): revision
     }
   }

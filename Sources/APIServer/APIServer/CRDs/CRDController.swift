@@ -73,7 +73,9 @@ final class CRDController: Sendable {
     let sorted = known.withLock { $0.crds.values }.sorted {
       ($0.group, $0.plural) < ($1.group, $1.plural)
     }
-    let served = sorted.flatMap { crd in crd.served.map { ServedResource(crd, $0) } }
+    let served = sorted.flatMap { crd in
+      crd.served.map { ServedResource(crd, $0, components.context.webhooks) }
+    }
     components.handlers.replace(components.builder.state(custom: served))
   }
 

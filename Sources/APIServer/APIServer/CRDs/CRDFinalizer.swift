@@ -1,5 +1,6 @@
 internal import Catalog
 internal import CustomResources
+internal import Encryption
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
@@ -47,7 +48,8 @@ struct CRDFinalizer: Sendable {
   private func deleteObjects() async throws(APIStatus) -> Bool {
     let custom = try CRD(crd)
     guard custom.isEstablished, let version = custom.version(custom.storageVersion),
-      let objects = components.builder.uncached(custom: ServedResource(custom, version))
+      let objects = components.builder.uncached(
+        custom: ServedResource(custom, version, components.context.webhooks))
     else { return false }
     var from: [UInt8]?
     while true {
@@ -71,7 +73,8 @@ struct CRDFinalizer: Sendable {
   private func page(of served: ServedResource, from: [UInt8]?) async throws(APIStatus) -> [StoredObject] {
     do throws(StoreFailure) {
       let prefix = Array(ObjectScope(served).keyPrefix.utf8)
-      return try await components.store.page(prefix: prefix, from: from, limit: 500, revision: 0).objects
+      return try await components.context.objects.page(prefix: prefix, from: from, limit: 500, revision: 0)
+        .objects
     } catch {
       throw error.readStatus
     }

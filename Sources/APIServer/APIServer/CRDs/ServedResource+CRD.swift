@@ -1,10 +1,12 @@
 internal import Catalog
+internal import ConversionWebhooks
 internal import CustomResources
 internal import KubeSchema
+internal import WebhookClient
 
 extension ServedResource {
   /// A version of a custom resource.
-  convenience init(_ crd: CRD, _ version: CustomVersion) {
+  convenience init(_ crd: CRD, _ version: CustomVersion, _ webhooks: WebhookClients) {
     let kind = version.kind
     var verbs = ["delete", "deletecollection", "get", "list", "watch"]
     // Only what discovery says; objects of a CRD that goes can still be changed, so that they can go.
@@ -24,7 +26,7 @@ extension ServedResource {
       subresources: subresources, storagePrefix: "/registry/\(crd.group)/\(crd.plural)",
       storedAs: GroupVersionKind(
         group: crd.group, version: crd.storageVersion, kind: crd.kind),
-      shape: .custom(version))
+      shape: .custom(version), converter: WebhookConverter(version, webhooks))
   }
 
   /// What upstream says to who uses a version that will go.

@@ -1,3 +1,4 @@
+internal import ConversionWebhooks
 internal import KubeObject
 internal import KubeStorage
 internal import WatchCache
@@ -17,11 +18,27 @@ struct CachedEvents: Sendable {
   mutating func frame(_ event: CacheEvent) -> [UInt8] {
     switch event {
     case .added(let object): return frame(.added, object, object.modRevision)
-    case .modified(let object): return frame(.modified, object, object.modRevision)
+    case .modified(let object), .replaced(_, let object): return frame(.modified, object, object.modRevision)
     case .deleted(let object, let revision): return frame(.deleted, object, revision)
     case .bookmark(let revision, let endsInitialEvents):
       return (try? writer.bookmark(revision, endsInitialEvents: endsInitialEvents)) ?? []
     }
+  }
+
+  /// Frames events whose objects a webhook converts.
+  mutating func frames(_ batch: [CacheEvent], _ view: ConvertedView) async throws(APIStatus) -> [UInt8] {
+    var bytes: [UInt8] = []
+    for (event, object) in try await view.events(batch) {
+      switch (event, object) {
+      case (.added, let object?): bytes += try writer.event(.added, object)
+      case (.modified, let object?): bytes += try writer.event(.modified, object)
+      case (.deleted(_, let revision), var object?):
+        object.set("metadata", "resourceVersion", to: .string(String(revision)))
+        bytes += try writer.event(.deleted, object)
+      default: bytes += frame(event)
+      }
+    }
+    return bytes
   }
 
   private mutating func frame(_ kind: EventWriter.Kind, _ object: CachedObject, _ revision: Int64) -> [UInt8]

@@ -22,11 +22,14 @@ struct EventWriter: Sendable {
   init(_ writer: ObjectWriter) { self.writer = writer }
 
   mutating func event(_ kind: Kind, _ stored: StoredObject, key: String) throws(APIStatus) -> [UInt8] {
-    guard case .table(let version) = writer.format.shape else {
-      return frame(kind, try writer.body(stored, key: key))
-    }
-    return try frame(
-      kind, table: try writer.table([try writer.object(stored, key)], version: version, metadata: [:]))
+    guard case .table = writer.format.shape else { return frame(kind, try writer.body(stored, key: key)) }
+    return try event(kind, try writer.object(stored, key))
+  }
+
+  /// The event of an object in the served version.
+  mutating func event(_ kind: Kind, _ object: JSONValue) throws(APIStatus) -> [UInt8] {
+    guard case .table(let version) = writer.format.shape else { return frame(kind, try writer.body(object)) }
+    return try frame(kind, table: try writer.table([object], version: version, metadata: [:]))
   }
 
   private mutating func frame(_ kind: Kind, table: JSONValue) throws(APIStatus) -> [UInt8] {

@@ -44,6 +44,24 @@ struct ObjectWriter: Sendable {
     return try body(try object(stored, key))
   }
 
+  /// The same for an object that a webhook may have to convert.
+  func convertedBody(_ stored: StoredObject, key: String) async throws(APIStatus) -> [UInt8] {
+    guard callsWebhook else { return try body(stored, key: key) }
+    return try body(try await codec.load(stored, key: key))
+  }
+
+  /// Returns an object of the registry's in the served version, as far as the response shows it.
+  func converted(_ object: JSONValue) async throws(APIStatus) -> JSONValue {
+    callsWebhook
+      ? try await codec.convert(object, to: served.kind) : try codec.versioned(object, as: served.kind)
+  }
+
+  /// Metadata alone is shown as it is stored. So the garbage collector and the deletion of namespaces go on while
+  /// a conversion webhook is down.
+  var callsWebhook: Bool {
+    if case .metadata = format.shape { false } else { served.converter != nil }
+  }
+
   /// One object that is not in the store as it stands, in the served version.
   func body(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
     switch format.shape {

@@ -10,6 +10,6 @@ extension ResourceHandler {
     let body = try RequestDecoding.object(
       try await call.body(), contentType: call.contentType, served: served, options)
     let written = try await registry.create(body.object, writeCall(call, options))
-    return try respond(written, 201, format, call, body.warnings)
+    return try await respond(written, 201, format, call, body.warnings)
   }
 }

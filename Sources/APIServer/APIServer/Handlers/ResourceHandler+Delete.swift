@@ -18,7 +18,7 @@ extension ResourceHandler {
       let code = !deleted.isGone && options.orphansDependents == false ? 202 : 200
       return Responses.body(
         code, contentType: format.contentType(stream: false),
-        try writer.body(try registry.versioned(object, as: served.kind)), warnings: warnings)
+        try writer.body(try await writer.converted(object)), warnings: warnings)
     }
     var details: JSONValue = ["name": .string(call.info.name)]
     if !served.name.group.isEmpty { details["group"] = .string(served.name.group) }
@@ -60,15 +60,25 @@ extension ResourceHandler {
     let writer = try writer(format, call.query)
     var list = ListWriter(writer, Self.listMetadata(page, scope))
     var body: [UInt8] = []
-    for item in page.items {
+    var unconverted: [JSONValue] = []
+    for item in try await selected(page.items, selection, writer) {
       let scope = ObjectScope(served, key: item.key)
       do throws(APIStatus) {
         let deleted = try await registry.delete(scope, options, user: call.user)
-        if let object = deleted.object {
-          body += try list.add(try registry.versioned(object, as: served.kind))
+        guard let object = deleted.object else { continue }
+        if writer.callsWebhook {
+          unconverted.append(object)
+        } else {
+          body += try list.add(try await writer.converted(object))
         }
       } catch  where error.reason == "NotFound" {
         continue
+      }
+    }
+    // Only now, so that the objects go even if their conversion webhook is down.
+    if !unconverted.isEmpty {
+      for object in try await served.convert(unconverted, to: served.kind.version) {
+        body += try list.add(object)
       }
     }
     body = try list.whole(body)

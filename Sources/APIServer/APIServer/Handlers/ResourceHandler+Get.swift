@@ -30,7 +30,8 @@ extension ResourceHandler {
     }
     let writer = try writer(format, call.query)
     return Responses.body(
-      200, contentType: format.contentType(stream: false), try writer.body(stored, key: scope.key))
+      200, contentType: format.contentType(stream: false),
+      try await writer.convertedBody(stored, key: scope.key))
   }
 }
 

@@ -1,4 +1,6 @@
 internal import Catalog
+internal import ConversionWebhooks
+internal import CustomResources
 internal import HTTP
 internal import KubeObject
 internal import KubeSchema
@@ -24,7 +26,48 @@ extension ResourceHandler {
     } catch {
       throw error.status
     }
-    return try respond(page.items, writer, Self.listMetadata(page, scope), call)
+    var metadata = Self.listMetadata(page, scope)
+    guard let view = convertedView(options, writer), view.isNeeded(for: page.items) else {
+      return try respond(page.items, writer, metadata, call)
+    }
+    if view.isFiltered { metadata.remaining = nil }
+    var list = ListWriter(writer, metadata)
+    var body: [UInt8] = []
+    var unreadable: [String] = []
+    try await view.forEach(page.items) { (item) throws(APIStatus) in
+      if let object = item.object {
+        body += try list.add(object)
+      } else {
+        body += list.lenientItem(item.cached, &unreadable)
+      }
+    }
+    return Responses.body(
+      200, contentType: format.contentType(stream: false), try list.whole(body), warnings: unreadable)
+  }
+
+  /// Returns how a list or a watch sees objects that a webhook converts; nil if it never calls one.
+  func convertedView(_ options: ListOptions, _ writer: ObjectWriter) -> ConvertedView? {
+    guard let converted, let custom = served.custom else { return nil }
+    let fields = options.fields
+    guard fields.requirements.contains(where: Self.needsConversion) else {
+      return writer.callsWebhook ? ConvertedView(converted, filter: nil) : nil
+    }
+    return ConvertedView(converted) { object in fields.matches { custom.selectable($0, of: object) } }
+  }
+
+  /// Returns those of a page's items that a selector on converted fields selects.
+  func selected(_ items: [CachedObject], _ options: ListOptions, _ writer: ObjectWriter)
+    async throws(APIStatus)
+    -> [CachedObject]
+  {
+    guard let view = convertedView(options, writer), view.isFiltered else { return items }
+    var selected: [CachedObject] = []
+    try await view.forEach(items) { selected.append($0.cached) }
+    return selected
+  }
+
+  private static func needsConversion(_ requirement: FieldSelector.Requirement) -> Bool {
+    !requirement.path.hasPrefix("metadata.")
   }
 
   /// Which page of which state is asked for.
@@ -124,7 +167,11 @@ extension ResourceHandler {
 
   /// Which objects a list or a watch is about.
   func cacheScope(_ scope: ObjectScope, _ options: ListOptions) throws(APIStatus) -> CacheScope {
-    let fields = try selectable.translated(options.fields)
+    var selector = try selectable.translated(options.fields)
+    if converted != nil {
+      selector = FieldSelector(requirements: selector.requirements.filter { !Self.needsConversion($0) })
+    }
+    let fields = selector
     var result = CacheScope(prefix: Array(scope.keyPrefix.utf8))
     if let name = fields.required("metadata.name"), !name.utf8.contains(UInt8(ascii: "/")),
       !served.isNamespaced || !scope.namespace.isEmpty

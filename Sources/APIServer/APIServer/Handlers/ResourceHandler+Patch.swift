@@ -12,7 +12,7 @@ extension ResourceHandler {
     let options = try WriteOptions(call.query, for: .patch, isApply: patch.format == .apply)
     let written = try await registry.patch(
       patch, writeCall(call, options, subresource, mayCreate: mayCreate))
-    return try respond(written, written.isNew ? 201 : 200, format, call, [])
+    return try await respond(written, written.isNew ? 201 : 200, format, call, [])
   }
 }
 

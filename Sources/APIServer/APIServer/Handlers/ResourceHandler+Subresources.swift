@@ -36,7 +36,7 @@ extension ResourceHandler {
     let scope = scope(call.info, subresource: "scale")
     let (object, warnings) =
       switch call.info.verb {
-      case "get": (try registry.codec.decode(try await registry.read(scope), key: scope.key), [String]())
+      case "get": (try await registry.codec.load(try await registry.read(scope), key: scope.key), [String]())
       case "patch": try await patchScale(call, scope)
       default: try await updateScale(call)
       }
@@ -51,7 +51,7 @@ extension ResourceHandler {
       throw .badRequest("the request body must be a Scale")
     }
     let written = try await registry.updateScale(writeCall(call, options, "scale")) { _ in body.object }
-    return (try written.object(registry.codec), body.warnings)
+    return (try await written.converted(registry.codec), body.warnings)
   }
 
   private func patchScale(
@@ -69,7 +69,7 @@ extension ResourceHandler {
       }
       return patched
     }
-    return (try written.object(registry.codec), findings.messages)
+    return (try await written.converted(registry.codec), findings.messages)
   }
 
   private static func patched(

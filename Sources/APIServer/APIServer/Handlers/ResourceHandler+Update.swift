@@ -13,6 +13,6 @@ extension ResourceHandler {
       try await call.body(), contentType: call.contentType, served: served, options)
     let written = try await registry.update(
       body.object, writeCall(call, options, subresource, mayCreate: mayCreate))
-    return try respond(written, written.isNew ? 201 : 200, format, call, body.warnings)
+    return try await respond(written, written.isNew ? 201 : 200, format, call, body.warnings)
   }
 }

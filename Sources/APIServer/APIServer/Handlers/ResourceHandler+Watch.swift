@@ -1,4 +1,5 @@
 internal import Catalog
+internal import ConversionWebhooks
 internal import HTTP
 internal import KubeObject
 internal import Metrics
@@ -23,6 +24,9 @@ extension ResourceHandler {
     scope.name = ""
     var cacheScope = try cacheScope(scope, options)
     if let filter = OwnershipFilter(served, call.query) { cacheScope.hidesUpdate = { filter.hides($0, $1) } }
+    let writer = try writer(format, call.query)
+    let view = convertedView(options, writer)
+    cacheScope.includesPrevious = view?.isFiltered ?? false
     if !call.info.name.isEmpty {
       // The older form of the path names the object.
       cacheScope.prefix = Array(scope.key(of: call.info.name).utf8)
@@ -34,7 +38,7 @@ extension ResourceHandler {
     var request = WatchRequest(
       scope: cacheScope, start: try Self.start(options), bookmarks: options.sendsBookmarks,
       deadline: .now + .seconds(seconds))
-    let events = CachedEvents(EventWriter(try writer(format, call.query)))
+    let events = CachedEvents(EventWriter(writer))
     var headers = Responses.headers(format.contentType(stream: true))
     // Tern's components ask for this to learn when their caches are current, which otherwise takes a relist.
     if call.query["tern.dev/catchUp"] == "true", options.sendsBookmarks, case .after = request.start {
@@ -60,20 +64,32 @@ extension ResourceHandler {
         timer.cancel()
         watcher.cancel()
       }
-      try await Self.send(watcher, events, to: out, counting: sent)
+      try await Self.send(watcher, events, view, to: out, counting: sent)
     }
   }
 
   private static func send(
-    _ watcher: any CacheWatcher, _ events: CachedEvents, to out: any WebWriter, counting sent: Counter
+    _ watcher: any CacheWatcher, _ events: CachedEvents, _ view: ConvertedView?, to out: any WebWriter,
+    counting sent: Counter
   ) async throws {
     var events = events
     while true {
       do throws(CacheFailure) {
         guard let batch = try await watcher.next() else { return }
-        // One alone is sent as it is kept for all who watch.
-        var bytes = batch.first.map { events.frame($0) } ?? []
-        for event in batch.dropFirst() { bytes += events.frame(event) }
+        var bytes: [UInt8]
+        if let view, view.isNeeded(for: batch) {
+          do throws(APIStatus) {
+            bytes = try await events.frames(batch, view)
+          } catch {
+            // Going on would skip events.
+            return try await Self.write(events.error(error), out)
+          }
+          if bytes.isEmpty { continue }
+        } else {
+          // One alone is sent as it is kept for all who watch.
+          bytes = batch.first.map { events.frame($0) } ?? []
+          for event in batch.dropFirst() { bytes += events.frame(event) }
+        }
         sent.add(UInt64(batch.count))
         try await Self.write(bytes, out)
       } catch {

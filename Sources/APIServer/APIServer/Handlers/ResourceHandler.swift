@@ -1,4 +1,5 @@
 internal import Catalog
+internal import ConversionWebhooks
 internal import HTTP
 internal import KubeObject
 internal import Registry
@@ -11,6 +12,8 @@ final class ResourceHandler: Sendable {
   let registry: Registry
   let cache: any ResourceCache
   let selectable: SelectableFields
+  /// Set for a custom resource with a conversion webhook.
+  let converted: ConvertedObjects?
 
   init(
     served: ServedResource, registry: Registry, cache: any ResourceCache, selectable: SelectableFields
@@ -19,6 +22,7 @@ final class ResourceHandler: Sendable {
     self.registry = registry
     self.cache = cache
     self.selectable = selectable
+    converted = ConvertedObjects(served, registry.codec)
   }
 
   var isBuiltIn: Bool { if case .builtIn = served.shape { true } else { false } }
@@ -55,11 +59,11 @@ final class ResourceHandler: Sendable {
 
   func respond(
     _ written: WrittenObject, _ code: Int, _ format: ResponseFormat, _ call: APICall, _ warnings: [String]
-  ) throws(APIStatus) -> WebResponse {
+  ) async throws(APIStatus) -> WebResponse {
     let writer = try writer(format, call.query)
     let body =
       switch written.content {
-      case .stored(let stored): try writer.body(stored, key: "")
+      case .stored(let stored): try await writer.convertedBody(stored, key: "")
       case .notStored(let object): try writer.body(try registry.versioned(object, as: served.kind))
       }
     return Responses.body(

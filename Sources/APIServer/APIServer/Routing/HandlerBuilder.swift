@@ -1,5 +1,6 @@
 internal import Catalog
 internal import CustomResources
+internal import Encryption
 internal import KubeSchema
 internal import KubeStorage
 internal import Registry
@@ -126,10 +127,10 @@ extension HandlerBuilder {
   ) {
     let memory = DerivedMemory()
     self.init(
-      store: context.store, storePrefix: context.options.storePrefix, environment: environment,
+      store: context.objects, storePrefix: context.options.storePrefix, environment: environment,
       allocator: allocator,
       additional: context.options.servesResourceMetrics ? MetricsResources.all : []
-    ) { [store = context.store] prefix, attributes in
+    ) { [store = context.objects] prefix, attributes in
       StoreCache(
         store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
         attributes: attributes.read)

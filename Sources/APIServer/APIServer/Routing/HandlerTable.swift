@@ -29,10 +29,15 @@ final class HandlerTable: Sendable {
 
   /// Invariant: catalog and handlers are of one state.
   private let state: Mutex<State>
+  /// Yields after each replacement, for one consumer.
+  let replacements = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
   init(_ state: State) { self.state = Mutex(state) }
 
   var current: State { state.withLock { $0 } }
 
-  func replace(_ new: State) { state.withLock { $0 = new } }
+  func replace(_ new: State) {
+    state.withLock { $0 = new }
+    replacements.continuation.yield()
+  }
 }

@@ -29,7 +29,7 @@ struct CacheInformer: Sendable {
         while let events = try await watcher.next() {
           for event in events {
             switch event {
-            case .added(let object), .modified(let object):
+            case .added(let object), .modified(let object), .replaced(_, let object):
               known.insert(object.key)
               fresh?.insert(object.key)
               await notify(object.key, StoredObject(object), change)

@@ -81,7 +81,7 @@ struct StoredAttributes: Sendable {
     guard let custom = served.custom, absent.contains(where: { custom.mayDefault($0.path) }),
       var object = try? JSONValue.parse(bytes, limits: .stored)
     else { return }
-    try? custom.restore(&object)
+    custom.restore(&object)
     for field in absent {
       var found: JSONValue? = object
       for step in field.path { found = found?[step] }

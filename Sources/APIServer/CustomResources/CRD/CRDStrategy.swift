@@ -57,17 +57,7 @@ package enum CRDStrategy {
 
   @Sendable private static func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
     let before = Set(old.map(schemaWarnings) ?? [])
-    var warnings = schemaWarnings(new).filter { !before.contains($0) }
-    if new.string(at: "spec", "conversion", "strategy") == "Webhook",
-      new.array(at: "spec", "versions").count > 1
-    {
-      let stored =
-        new.array(at: "spec", "versions").first { $0.bool(at: "storage") }?.string(at: "name") ?? ""
-      warnings.append(
-        "conversion by webhook is not supported by this server yet: requests for versions other than \(stored) fail"
-      )
-    }
-    return warnings
+    return schemaWarnings(new).filter { !before.contains($0) }
   }
 
   private static func schemaWarnings(_ object: JSONValue) -> [String] {

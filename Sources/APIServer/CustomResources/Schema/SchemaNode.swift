@@ -112,7 +112,7 @@ struct RegexCache {
     if let there = known[text] { return there }
     let result: Result<RegularExpression, RegexError>
     do throws(RegexError) {
-      result = .success(try RegularExpression(text))
+      result = .success(try RegularExpression(text, limit: .schema))
     } catch {
       result = .failure(error)
     }

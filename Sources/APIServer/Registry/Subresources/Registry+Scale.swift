@@ -43,8 +43,8 @@ extension Registry {
       } else {
         ScaleConversion.apply(scale, to: &new)
       }
-      guard isApply else { return try updateManagedFields(new, live: current, call) }
-      return try stored(try merge(new, into: current, call), from: scope.served.kind)
+      guard isApply else { return try await updateManagedFields(new, live: current, call) }
+      return try stored(try await merge(new, into: current, call), from: scope.served.kind)
     }
   }
 

@@ -22,7 +22,7 @@ extension Registry {
     let name = object.at("metadata", "name")?.string ?? ""
     let prefix = name.isEmpty ? object.at("metadata", "generateName")?.string ?? "" : ""
     for name in ["deletionTimestamp", "deletionGracePeriodSeconds"] { object.remove("metadata", name) }
-    if !hasManagedFields { object = try updateManagedFields(object, live: nil, call) }
+    if !hasManagedFields { object = try await updateManagedFields(object, live: nil, call) }
     var tries = 0
     while true {
       tries += 1

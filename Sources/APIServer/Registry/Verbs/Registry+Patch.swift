@@ -55,7 +55,7 @@ extension Registry {
       try BodyCheck.complete(&patched, served: call.scope.served)
       var new = try stored(patched, from: call.scope.served.kind)
       try checkNamespace(&new, call.scope)
-      return try updateManagedFields(new, live: current, call)
+      return try await updateManagedFields(new, live: current, call)
     }
     written.warnings = findings.messages + written.warnings
     return written
@@ -72,7 +72,7 @@ extension Registry {
     intent.set("metadata", "name", to: .string(scope.name))
     let applied = intent
     let change: ObjectChange = { [self] (current) async throws(APIStatus) -> JSONValue in
-      var result = try merge(applied, into: current, call)
+      var result = try await merge(applied, into: current, call)
       if let custom = scope.served.custom {
         // As in Kubernetes, unknown fields are pruned silently here, and a null that is not allowed is invalid.
         _ = try custom.prune(&result, keepsNulls: true)

@@ -21,9 +21,9 @@ extension Registry {
     var object = try stored(body, from: scope.served.kind)
     try checkNamespace(&object, scope)
     let new = object
-    return try await guaranteedUpdate(call) { current throws(APIStatus) in
+    return try await guaranteedUpdate(call) { current async throws(APIStatus) in
       if let current { try Self.checkIdentity(new, current, scope) }
-      return try updateManagedFields(new, live: current, call)
+      return try await updateManagedFields(new, live: current, call)
     }
   }
 

@@ -1,8 +1,8 @@
-internal import KubeObject
+package import KubeObject
 
 /// Puts what someone applies into an object, and takes out of it what they no longer apply.
-enum FieldMerge {
-  static func merged(_ live: JSONValue, _ intent: JSONValue, _ schema: any MergeSchema) -> JSONValue {
+package enum FieldMerge {
+  package static func merged(_ live: JSONValue, _ intent: JSONValue, _ schema: any MergeSchema) -> JSONValue {
     let form = FieldWalk.form(of: intent, schema)
     switch (form, intent, live) {
     case (.object, .object(let changes), .object(var members)):

@@ -86,7 +86,8 @@ package enum ManagedFields {
   /// - isReset: fields that this way of writing leaves as they are, whatever is sent; they are nobody's by it.
   package static func update(
     live: JSONValue?, new: inout JSONValue, manager: FieldManager, schema: any MergeSchema,
-    empty: @autoclosure () -> JSONValue, now: Timestamp, isReset: (FieldSet) -> FieldSet
+    empty: @autoclosure () -> JSONValue, now: Timestamp, versions: OtherVersions? = nil,
+    isReset: (FieldSet) -> FieldSet
   ) {
     // A client that sends none of it, or nonsense, means what is there; one that sends an empty list or an
     // empty entry wants it forgotten. Subresources have no say.
@@ -100,16 +101,24 @@ package enum ManagedFields {
     let changed = isReset(comparison.modified.union(comparison.added))
     let removed = isReset(comparison.removed)
     let own = stripped(changed)
-    if let known, !known.isEmpty, sent == nil || sent == known, removed.isEmpty,
+    if versions == nil, let known, !known.isEmpty, sent == nil || sent == known, removed.isEmpty,
       let renewed = renewed(known, changed: changed, own: own, manager, now)
     {
       return new.set("metadata", "managedFields", to: .array(renewed))
     }
     var entries = read(sent ?? known ?? [])
-    for at in entries.indices where !entries[at].manager.isSame(as: manager) {
-      entries[at].fields = entries[at].fields.difference(changed)
+    var converted: [String: FieldComparison] = [:]
+    if let versions, let live {
+      converted = versions.comparisons(live, new, in: entries.map(\.manager.apiVersion))
     }
-    for at in entries.indices { entries[at].fields = entries[at].fields.difference(removed) }
+    for at in entries.indices {
+      let other = converted[entries[at].manager.apiVersion]
+      if !entries[at].manager.isSame(as: manager) {
+        let taken = other.map { isReset($0.modified.union($0.added)) } ?? changed
+        entries[at].fields = entries[at].fields.difference(taken)
+      }
+      entries[at].fields = entries[at].fields.difference(other.map { isReset($0.removed) } ?? removed)
+    }
     if !own.isEmpty {
       if let at = entries.firstIndex(where: { $0.manager.isSame(as: manager) }) {
         entries[at].fields = entries[at].fields.union(own)
@@ -125,7 +134,8 @@ package enum ManagedFields {
   /// what others have, unless forced: then it takes them over.
   package static func apply(
     live: JSONValue?, intent: JSONValue, manager: FieldManager, schema: any MergeSchema,
-    empty: @autoclosure () -> JSONValue, force: Bool, now: Timestamp, isReset: (FieldSet) -> FieldSet
+    empty: @autoclosure () -> JSONValue, force: Bool, now: Timestamp, versions: OtherVersions? = nil,
+    isReset: (FieldSet) -> FieldSet
   ) throws(ApplyConflict) -> JSONValue {
     var intent = intent
     intent.remove("metadata", "managedFields")
@@ -143,20 +153,30 @@ package enum ManagedFields {
     let place = entries.firstIndex { $0.manager.isSame(as: manager) }
     let last = place.map { entries[$0].fields } ?? FieldSet()
     let others = entries.indices.filter { $0 != place }
-    let kept = others.reduce(named.union(nobodys)) { $0.union(entries[$1].fields) }
     var result = FieldMerge.merged(before, intent, schema)
-    result = FieldMerge.pruned(result, schema, gone: last.difference(kept), kept: kept)
+    // Converting is slow, and needless for a manager that drops nothing.
+    let mayDrop = place.map { entries[$0].manager.apiVersion != manager.apiVersion } == true
+    let translator = versions.flatMap { mayDrop || !last.difference(named).isEmpty ? $0 : nil }
+    func fields(_ entry: Entry) -> FieldSet {
+      translator?.translated(entry.fields, from: entry.manager.apiVersion, in: before, schema) ?? entry.fields
+    }
+    let kept = others.reduce(named.union(nobodys)) { $0.union(fields(entries[$1])) }
+    let gone = place.map { fields(entries[$0]).difference(kept) } ?? FieldSet()
+    result = FieldMerge.pruned(result, schema, gone: gone, kept: kept)
     FieldMerge.restoreNulls(of: intent, in: &result)
     let comparison = FieldComparison(before, result, schema)
     let changed = isReset(comparison.modified.union(comparison.added))
     let inherited = changed.isEmpty ? FieldSet() : LastApplied.fields(of: before, for: manager, schema)
     var conflicts: [(manager: String, path: String)] = []
+    let converted = versions?.comparisons(before, result, in: others.map { entries[$0].manager.apiVersion })
     for at in others {
-      let both = entries[at].fields.intersection(changed)
+      let other = converted?[entries[at].manager.apiVersion]
+      let both = entries[at].fields.intersection(
+        other.map { isReset($0.modified.union($0.added)) } ?? changed)
       conflicts += both.difference(inherited).paths.map {
         (entries[at].manager.shown, $0.map(\.shown).joined())
       }
-      entries[at].fields = entries[at].fields.difference(both).difference(comparison.removed)
+      entries[at].fields = entries[at].fields.difference(both).difference((other ?? comparison).removed)
     }
     if !conflicts.isEmpty, !force { throw ApplyConflict(conflicts: conflicts) }
     let isSame = last == own && changed.isEmpty && comparison.removed.isEmpty
