@@ -9,7 +9,8 @@ struct RE2Pattern {
 
   private static let maxDepth = 1000
 
-  init(_ text: String) throws(RegexError) {
+  init(_ text: String, maxLength: Int) throws(RegexError) {
+    guard text.utf8.count <= maxLength else { throw RegexError("expression too large", text) }
     rest = Array(text.utf8)[...]
     var depth = 0
     while let byte = rest.first {

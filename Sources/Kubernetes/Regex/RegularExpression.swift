@@ -11,6 +11,9 @@ package final class RegularExpression: @unchecked Sendable {
     case expression = 8_388_608
     /// For patterns in the schemas of CRDs. It admits 10,000 copies of a Unicode class.
     case schema = 402_653_184
+
+    /// Parsing is not bounded by the memory limit, and is quadratic at worst.
+    var maxLength: Int { self == .expression ? 1 << 15 : 1 << 19 }
   }
 
   /// Most patterns get only this much, so that the cache of their automaton stays small.
@@ -22,11 +25,7 @@ package final class RegularExpression: @unchecked Sendable {
 
   /// Throws Go's error for a text that is not a regular expression.
   package init(_ text: String, limit: Limit = .expression) throws(RegexError) {
-    // Parsing is not bounded by the memory limit, and is quadratic at worst.
-    guard text.utf8.count <= min(limit.rawValue / 256, 1 << 19) else {
-      throw RegexError("expression too large", text)
-    }
-    let pattern = try RE2Pattern(text)
+    let pattern = try RE2Pattern(text, maxLength: limit.maxLength)
     var memory = Self.usualMemory
     var compiled: OpaquePointer = tern_re2_new(pattern.bytes, pattern.bytes.count, Int64(memory))
     while tern_re2_get_status(compiled) == tern_re2_too_large, memory < limit.rawValue {
@@ -40,6 +39,32 @@ package final class RegularExpression: @unchecked Sendable {
     }
     self.compiled = compiled
     mayMatchInsideCharacter = pattern.hasNonBoundary
+  }
+
+  /// Parses a pattern without building its program, which can take a thousand times as long.
+  package static func syntaxError(in text: String) -> RegexError? {
+    do {
+      let pattern = try RE2Pattern(text, maxLength: Limit.expression.maxLength)
+      let parsed: OpaquePointer = tern_re2_new(pattern.bytes, pattern.bytes.count, 4096)
+      defer { tern_re2_free(parsed) }
+      return tern_re2_get_status(parsed) == tern_re2_too_large ? nil : RegexError(of: parsed, pattern: text)
+    } catch {
+      return error
+    }
+  }
+
+  /// A bound on the size of a pattern's program, for callers that must limit the time they spend compiling.
+  package static func compileWork(_ text: String) -> Int {
+    var (work, copies, number) = (0, 1, 0)
+    var previous: UInt8 = 0
+    for byte in text.utf8 {
+      work += previous == UInt8(ascii: "\\") && byte | 0x20 == UInt8(ascii: "p") ? 1500 : 8
+      if byte == UInt8(ascii: "}") { copies = min(copies * max(number, 1), 1000) }
+      if byte == UInt8(ascii: "{") { number = 0 }
+      if byte &- 48 < 10 { number = min((previous &- 48 < 10 ? number * 10 : 0) + Int(byte - 48), 1000) }
+      previous = byte
+    }
+    return min(work * copies, 1_000_000)
   }
 
   deinit { tern_re2_free(compiled) }

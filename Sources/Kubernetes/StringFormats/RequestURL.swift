@@ -59,6 +59,8 @@ package struct RequestURL: Equatable, Sendable {
     hostAndPort.lastIndex(of: UInt8(ascii: ":")).flatMap { Self.isPort(hostAndPort[$0...]) ? $0 : nil }
   }
 
+  package var queryLength: Int { rawQuery?.count ?? 0 }
+
   /// The parameters in their order. Malformed ones are left out.
   package var query: [(name: String, value: String)] {
     let pairs = (rawQuery ?? []).fields(separatedBy: "&", limit: Self.maxQueryParameters + 1)
