@@ -151,6 +151,8 @@ let modules: [Target] = [
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
   library("BootstrapTokens", in: .kubernetes, ["Bytes", "KubeObject", "PKI"]),
+  library("CEL", in: .kubernetes, ["Bytes", "KubeObject"]),
+  library("CELCost", in: .kubernetes, ["CEL"]),
   library("ComponentConfig", in: .kubernetes, ["KubeObject", "KubeTypes"]),
   library(
     "ComponentHost", in: .kubernetes,
@@ -163,6 +165,7 @@ let modules: [Target] = [
     ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
   library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
   library("HostNetworking", in: .kubernetes, ["KubeObject", "KubeTypes"]),
+  library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats"]),
   library(
     "KubeClient", in: .kubernetes,
     ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
@@ -174,16 +177,18 @@ let modules: [Target] = [
   library("KubeSchema", in: .kubernetes),
   library("KubeTypes", in: .kubernetes, ["Bytes", "KubeObject", "KubeSchema"]),
   library("Quotas", in: .kubernetes, ["KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
-  library("Regex", in: .kubernetes),
+  library("Regex", in: .kubernetes, ["CRE2"]),
   library("RemoteCommand", in: .kubernetes, ["HTTP", "KubeObject", "SPDY"]),
+  library("StringFormats", in: .kubernetes, ["KubeObject", "Regex"]),
 
   library(
     "APIServer", in: .apiServer,
     [
-      "Admission", "BootstrapTokens", "Bytes", "Catalog", "Conversions", "CustomResources", "EtcdClient",
-      "Forwarding", "HTTP", "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema",
-      "KubeStorage", "Metrics", "PKI", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
-      "Strategies", "TLS", "ValidationCore", "WatchCache", logging, nio, nioPosix,
+      "Admission", "BootstrapTokens", "Bytes", "Catalog", "ConversionWebhooks", "Conversions",
+      "CustomResources", "Encryption", "EtcdClient", "Forwarding", "HTTP", "Host", "KubeAccess",
+      "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI", "Printers",
+      "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache",
+      "WebhookClient", logging, nio, nioPosix,
     ]),
   library(
     "Admission", in: .apiServer,
@@ -192,13 +197,26 @@ let modules: [Target] = [
       "Quotas", "ValidationCore",
     ]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
+  library(
+    "ConversionWebhooks", in: .apiServer,
+    [
+      "Catalog", "CustomResources", "KubeObject", "KubeSchema", "KubeStorage", "PKI", "Registry",
+      "ValidationCore", "WatchCache", "WebhookClient",
+    ]),
   library("Conversions", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   library(
     "CustomResources", in: .apiServer,
-    ["Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "ValidationCore"]),
+    [
+      "Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "StringFormats",
+      "ValidationCore",
+    ]),
+  library(
+    "Encryption", in: .apiServer,
+    ["Bytes", "CCiphers", "ComponentConfig", "KubeObject", "KubeSchema", "KubeStorage"]),
   library(
     "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio]),
-  library("KubeAccess", in: .apiServer, ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "PKI"]),
+  library(
+    "KubeAccess", in: .apiServer, ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI"]),
   library(
     "KubeDiscovery", in: .apiServer,
     ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
@@ -216,11 +234,14 @@ let modules: [Target] = [
   library(
     "Strategies", in: .apiServer,
     [
-      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "Regex", "ValidationCore",
+      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "StringFormats", "ValidationCore",
       "WorkloadStrategies",
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
+  library(
+    "WebhookClient", in: .apiServer,
+    ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", nio]),
   library(
     "WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
 
@@ -501,6 +522,7 @@ let moduleTests: [Target] = [
   tests("KubeTypes", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   tests("Regex", in: .kubernetes),
   tests("RemoteCommand", in: .kubernetes, ["HTTP", "SPDY", nio, nioPosix]),
+  tests("StringFormats", in: .kubernetes),
   tests(
     "APIServer", in: .apiServer,
     [
@@ -510,6 +532,7 @@ let moduleTests: [Target] = [
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
+  tests("Encryption", in: .apiServer, ["ComponentConfig", "KubeSchema"]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
   tests(
     "KubeAccess", in: .apiServer,

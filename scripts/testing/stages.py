@@ -3,6 +3,7 @@
 import dataclasses
 import os
 import random
+import shutil
 from collections.abc import Sequence
 
 from changes import changed_files, default_base, select_tests
@@ -50,8 +51,11 @@ def pytest_stage(
 def debug_build() -> Stage:
     # In CI nobody uses a debugger, and nothing is built twice, so whole modules are compiled at once, which
     # is much faster than incremental batches. The index store must stay: SwiftPM discovers tests from it.
-    whole_modules = ["-wmo", "-num-threads", "1", "-disable-batch-mode"]
-    options = ["-debug-info-format", "none", *(f"-Xswiftc={flag}" for flag in whole_modules)] if IS_CI else []
+    flags = ["-wmo", "-num-threads", "1", "-disable-batch-mode", "-no-emit-module-separately-wmo"]
+    flags += ["-Xfrontend", "-disable-llvm-verify"]
+    if shutil.which("ld.lld"):
+        flags.append("-use-ld=lld")
+    options = ["-debug-info-format", "none", *(f"-Xswiftc={flag}" for flag in flags)] if IS_CI else []
     # Not --build-tests, which would also build tools of our dependencies that nothing uses.
     products = ["ternPackageTests", "tern"]
     commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
