@@ -84,7 +84,7 @@ bench: build
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
-	for part in nodes services; do \
+	for part in extensions fairness nodes services; do \
 	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
 	done
 

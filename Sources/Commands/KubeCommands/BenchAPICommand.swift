@@ -18,9 +18,10 @@ struct BenchAPICommand: AsyncParsableCommand {
         fill    creates the missing pods of --objects; ignores --duration
         list    clients list all pods; --objects pods are created first
         watch   ConfigMap updates, timed until each watcher receives the event
+        post    each client creates copies of --object at --path, one after another
 
-      The clients share --connections HTTP/2 connections. All objects are in the namespace `bench`, which is \
-      not deleted afterwards.
+      The clients share --connections HTTP/2 connections. Except with `post`, all objects are in the namespace \
+      `bench`. Nothing is deleted afterwards.
 
       \(DurationArgument.help)
       """)
@@ -47,6 +48,16 @@ struct BenchAPICommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Number of pods in the `fill` and `list` workloads.", valueName: "count"))
   var objects = 10_000
 
+  @Option(
+    help: ArgumentHelp("JSON or YAML object for the `post` workload.", valueName: "file"), completion: .file()
+  )
+  var object: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Collection for the `post` workload, such as /api/v1/namespaces/bench/pods.", valueName: "path"))
+  var path: String?
+
   @Option(help: ArgumentHelp("Total requests per second. 0 means no limit.", valueName: "number"))
   var rate = 0.0
 
@@ -61,6 +72,9 @@ struct BenchAPICommand: AsyncParsableCommand {
     {
       guard value > 0 else { throw ValidationError("\(option) must be at least 1, not \(value)") }
     }
+    guard (workload == .post) == (object != nil), (workload == .post) == (path != nil) else {
+      throw ValidationError("the workload `post` needs --object and --path, and the others take neither")
+    }
     guard objects >= 0 else { throw ValidationError("--objects must not be negative") }
     guard rate >= 0, rate.isFinite else {
       throw ValidationError("--rate must be a number that is not negative")
@@ -71,12 +85,13 @@ struct BenchAPICommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let load = APILoad(
+    var load = APILoad(
       try loadKubeconfig(), workload: workload, connections: connections, clients: clients,
       watchers: watchers,
       objects: objects, rate: rate, seconds: duration.seconds)
     let report: APILoad.Report
     do {
+      if let object, let path { load.template = try ObjectTemplate(file: object, path: path) }
       report = try await load.measure()
     } catch {
       throw CommandFailure("\(error)")

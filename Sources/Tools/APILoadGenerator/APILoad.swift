@@ -11,7 +11,7 @@ import Synchronization
 /// Clients of an API server that do one thing as often as they can.
 package struct APILoad: Sendable {
   package enum Workload: String, CaseIterable, Sendable {
-    case create, lease, get, fill, list, watch
+    case create, lease, get, fill, list, watch, post
   }
 
   package struct Report: Codable, Sendable {
@@ -78,6 +78,8 @@ package struct APILoad: Sendable {
   /// Of all clients; 0: as many as can be.
   private let rate: Double
   private let seconds: Double
+  /// What the workload `post` creates.
+  package var template: ObjectTemplate?
 
   package init(
     _ config: KubeConfig, workload: Workload, connections: Int, clients: Int, watchers: Int,
@@ -189,6 +191,9 @@ package struct APILoad: Sendable {
     switch workload {
     case .create:
       _ = try await client.raw("POST", Self.namespace + "/configmaps", body: Self.named("\(name)-\(count)"))
+    case .post:
+      guard let template else { preconditionFailure("the command requires a template") }
+      _ = try await client.raw("POST", template.path, body: template.body(named: "\(name)-\(count)"))
     case .get: _ = try await client.raw("GET", Self.namespace + "/configmaps/get")
     case .fill: break
     case .list: _ = try await client.raw("GET", Self.namespace + "/pods?resourceVersion=0")
