@@ -1,7 +1,7 @@
 package import Catalog
 package import KubeAccess
 package import KubeObject
-internal import KubeSchema
+package import KubeSchema
 
 /// The plugins that are in force, in kube-apiserver's order: the compiled-in ones, then policies, then webhooks,
 /// and last the quota.
@@ -18,6 +18,7 @@ package struct AdmissionChain: AdmissionSteps {
     package var validatingWebhooks: (any DynamicAdmission)?
     package var disabled: Set<AdmissionPluginName> = []
     package var equivalents: @Sendable (ServedResource) -> [ServedResource] = { _ in [] }
+    package var catchUp: @Sendable (GroupResource, Int64) async -> Void = { _, _ in }
 
     package init() {}
   }
@@ -93,6 +94,10 @@ package struct AdmissionChain: AdmissionSteps {
   }
 
   package func equivalents(of served: ServedResource) -> [ServedResource] { extensions.equivalents(served) }
+
+  package func catchUp(with resource: GroupResource, at revision: Int64) async {
+    await extensions.catchUp(resource, revision)
+  }
 
   package func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
     let isWrite = request.operation == .create || request.operation == .update

@@ -1,6 +1,7 @@
 package import Catalog
 package import KubeAccess
 package import KubeObject
+package import KubeSchema
 
 /// What is done to a resource, as admission is told of it.
 package struct AdmissionRequest: Sendable {
@@ -57,8 +58,11 @@ package protocol AdmissionSteps: Sendable {
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus)
   /// Returns the other groups and versions in which the objects of a resource are served.
   func equivalents(of served: ServedResource) -> [ServedResource]
+  /// Waits until a write to a webhook configuration, a policy or a binding is in force at this server.
+  func catchUp(with resource: GroupResource, at revision: Int64) async
 }
 
 extension AdmissionSteps {
   package func equivalents(of served: ServedResource) -> [ServedResource] { [] }
+  package func catchUp(with resource: GroupResource, at revision: Int64) async {}
 }

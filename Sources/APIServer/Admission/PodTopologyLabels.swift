@@ -7,7 +7,7 @@ internal import KubeSchema
 struct PodTopologyLabels: AdmissionPlugin {
   let reader: any ObjectReader
 
-  var resources: [GroupResource]? { [.pods] }
+  var resources: [GroupResource]? { [.pods, .core("bindings")] }
 
   /// `object` is the pod, or the binding that will tell it its labels.
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {

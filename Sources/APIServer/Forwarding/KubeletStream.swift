@@ -19,15 +19,7 @@ enum KubeletStream {
       if self == .exec { items += query.all("command").map { ("command", $0) } }
     case .portForward:
       place = "/portForward/\(pod.namespace)/\(pod.name)"
-      var ports: [String] = []
-      for list in query.all("ports") {
-        for port in list.split(separator: ",", omittingEmptySubsequences: false) {
-          guard let number = UInt16(port) else {
-            throw .badRequest("\(goQuoted(String(port))) is not a valid port number")
-          }
-          ports.append(String(number))
-        }
-      }
+      let ports = try query.ports().map { String($0) }
       if !ports.isEmpty { items.append(("port", ports.joined(separator: ","))) }
     }
     return items.isEmpty ? place : place + "?" + RequestQuery.encode(items)

@@ -27,13 +27,24 @@ struct RequestQuery {
       "strconv.ParseInt: parsing \(goQuoted(value)): \(isNumber ? "value out of range" : "invalid syntax")")
   }
 
+  /// The ports to forward. Throws 400 for one that is no port number.
+  func ports() throws(APIStatus) -> [UInt16] {
+    try all("ports").flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }.map {
+      text throws(APIStatus) in
+      guard let number = UInt16(text) else {
+        throw .badRequest("\(goQuoted(String(text))) is not a valid port number")
+      }
+      return number
+    }
+  }
+
   /// `name=value&…`, sorted by name.
   static func encode(_ items: [QueryItem]) -> String {
     items.sorted { $0.name < $1.name }
       .map { "\(escaped($0.name))=\(escaped($0.value))" }.joined(separator: "&")
   }
 
-  private static func escaped(_ text: String) -> String {
+  static func escaped(_ text: String) -> String {
     let digits = Array("0123456789ABCDEF".utf8)
     var bytes: [UInt8] = []
     bytes.reserveCapacity(text.utf8.count)

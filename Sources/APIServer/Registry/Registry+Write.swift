@@ -42,6 +42,9 @@ extension Registry {
       let prepared = try await prepare(change, of: stored, at: key, call, &claim)
       let attempt = try await commit(prepared, at: key, over: stored)
       if let claim { await finish(claim, after: attempt) }
+      if configuresAdmission, case .written(let written) = attempt {
+        await awaitAdmission(at: written.revision)
+      }
       return attempt
     } catch {
       // A write with an unknown outcome may have been stored, so its claim is left to the periodic repair.
@@ -75,11 +78,9 @@ extension Registry {
   ) async throws(APIStatus) -> PreparedWrite {
     let scope = call.scope
     let isDryRun = call.options.isDryRun
-    var request = AdmissionRequest(
-      operation: old == nil ? .create : .update, scope: scope, user: call.user, isDryRun: isDryRun,
-      old: old?.object, isNamedByPath: !call.pathName.isEmpty)
-    request.isPatch = call.options.isPatch
-    try await environment.admission.mutate(&new, request)
+    let request = admissionRequest(call, old: old?.object)
+    // A creation has been mutated before it got its name.
+    if old != nil, !call.isAdmitted { try await environment.admission.mutate(&new, request) }
     // Preparation removes what these warn of.
     var warnings = Preparation.warnings(new)
 
@@ -106,7 +107,7 @@ extension Registry {
     if !errors.isEmpty { throw invalid(errors, scope.name) }
     if scope.subresource.isEmpty { warnings += strategy.warnings(new, old?.object) }
 
-    try await environment.admission.validate(new, request)
+    if !call.isAdmitted { try await environment.admission.validate(new, request) }
 
     return PreparedWrite(
       action: isDryRun ? .dryRun(new) : try await encode(new, old: old), warnings: warnings)

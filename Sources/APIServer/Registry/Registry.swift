@@ -15,6 +15,9 @@ package final class Registry: Sendable {
   /// Gives out what services hold of the cluster: addresses and ports.
   package let allocator: (any ServiceAllocator)?
   let strategy: ObjectStrategy
+  let workingKind: GroupVersionKind
+  /// Whether its objects are webhook configurations, admission policies or their bindings.
+  let configuresAdmission: Bool
 
   package init(
     _ served: ServedResource, storage: any Storage, environment: RegistryEnvironment,
@@ -22,6 +25,8 @@ package final class Registry: Sendable {
   ) {
     codec = ObjectCodec(served)
     strategy = ObjectStrategy(served)
+    workingKind = served.workingKind
+    configuresAdmission = served.name.group == "admissionregistration.k8s.io"
     self.storage = storage
     self.environment = environment
     self.allocator = allocator
@@ -85,4 +90,9 @@ extension JSONValue {
         "the namespace of the provided object does not match the namespace sent on the request")
     }
   }
+}
+
+extension APIStatus {
+  /// The reason alone does not say where a failure comes from: a webhook may deny a request with any reason.
+  package func isSame(as other: APIStatus) -> Bool { reason == other.reason && message == other.message }
 }

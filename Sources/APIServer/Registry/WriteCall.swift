@@ -19,18 +19,21 @@ package final class WriteCall: Sendable {
   package let manager: String
   /// Asked before an update or an apply creates what isn't there; nil: it may.
   package let mayCreate: PermissionCheck?
+  /// Whether admission has seen the request as another kind, a Scale or a Binding, and is not to see it again.
+  let isAdmitted: Bool
 
   package convenience init(
     _ scope: ObjectScope, options: WriteOptions, user: UserInfo, manager: String,
     mayCreate: PermissionCheck? = nil
   ) {
     self.init(
-      scope, pathName: scope.name, options: options, user: user, manager: manager, mayCreate: mayCreate)
+      scope, pathName: scope.name, options: options, user: user, manager: manager, mayCreate: mayCreate,
+      isAdmitted: false)
   }
 
   private init(
     _ scope: ObjectScope, pathName: String, options: WriteOptions, user: UserInfo, manager: String,
-    mayCreate: PermissionCheck?
+    mayCreate: PermissionCheck?, isAdmitted: Bool
   ) {
     self.scope = scope
     self.pathName = pathName
@@ -38,11 +41,14 @@ package final class WriteCall: Sendable {
     self.user = user
     self.manager = manager
     self.mayCreate = mayCreate
+    self.isAdmitted = isAdmitted
   }
 
   /// Returns the same request for the object that its body names. `pathName` does not change.
-  package func with(_ scope: ObjectScope) -> WriteCall {
-    WriteCall(scope, pathName: pathName, options: options, user: user, manager: manager, mayCreate: mayCreate)
+  package func with(_ scope: ObjectScope, isAdmitted: Bool = false) -> WriteCall {
+    WriteCall(
+      scope, pathName: pathName, options: options, user: user, manager: manager, mayCreate: mayCreate,
+      isAdmitted: isAdmitted)
   }
 }
 

@@ -31,6 +31,7 @@ package struct WebhookEndpoint: Sendable {
       throw WebhookError("\(goQuoted(url)) is not a valid https URL")
     }
     self.init(KubeConfig(server: address, trust: Self.trust(caBundle)))
+    if url.hasSuffix("/"), path != "/" { path += "/" }
   }
 
   package init(service: ServiceReference, path: String = "", caBundle: [UInt8] = []) {
@@ -46,7 +47,8 @@ package struct WebhookEndpoint: Sendable {
     if let service = clientConfig.optionalValue(at: "service") {
       self.init(service: ServiceReference(service), path: service.string(at: "path"), caBundle: caBundle)
     } else if let url = clientConfig.optionalString(at: "url") {
-      try self.init(url: url, caBundle: caBundle)
+      // As kube-apiserver does, it leaves out a trailing slash.
+      try self.init(url: url.hasSuffix("/") ? String(url.dropLast()) : url, caBundle: caBundle)
     } else {
       throw WebhookError("webhook configuration must have either service or URL")
     }

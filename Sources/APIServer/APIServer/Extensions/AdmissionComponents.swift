@@ -1,22 +1,72 @@
-internal import Admission
+package import Admission
+internal import AdmissionWebhooks
+internal import Catalog
 internal import KubeAccess
+internal import KubeSchema
+internal import Logging
+internal import Metrics
+internal import PKI
+internal import TLS
 
 /// Which admission plugins run, and how they are configured.
-package struct AdmissionOptions: Sendable {}
+package struct AdmissionOptions: Sendable {
+  package var disabledPlugins: Set<AdmissionPluginName> = []
+  package var configuration = AdmissionConfiguration()
+}
 
 /// The admission chain of a server.
 final class AdmissionComponents: ServerExtension {
   let steps: any AdmissionSteps
   /// The extensions that this one has made, which the server runs too.
   let parts: [any ServerExtension]
+  private let caller: WebhookCaller
+  private let webhooks: [(informer: ResourceInformer, set: WebhookSet)]
 
   init(_ context: ServerContext, access: AccessComponents) throws {
+    let options = context.options.admission
+    func source(_ resource: String, _ plugin: AdmissionPluginName) throws -> (ResourceInformer, WebhookSet) {
+      let credentials = try options.configuration.kubeconfigs[plugin].map(
+        WebhookCredentials.init(kubeconfig:))
+      return (
+        context.informer(GroupResource(group: "admissionregistration.k8s.io", resource: resource)),
+        WebhookSet(credentials: credentials ?? WebhookCredentials())
+      )
+    }
+    webhooks = [
+      try source("mutatingwebhookconfigurations", .mutatingAdmissionWebhook),
+      try source("validatingwebhookconfigurations", .validatingAdmissionWebhook),
+    ]
+    let failures = RejectionLog("an admission webhook failed", logger: context.logger)
+    caller = WebhookCaller(
+      clients: context.webhooks, reader: context.reader, authorizer: access.authorizer,
+      makeUID: SecureRandom.uuid, onFailure: { failures.record($0) })
+
+    var extensions = AdmissionChain.Extensions()
+    extensions.disabled = options.disabledPlugins
+    extensions.mutatingWebhooks = MutatingWebhooks(webhooks[0].set, caller: caller)
+    extensions.validatingWebhooks = ValidatingWebhooks(webhooks[1].set, caller: caller)
+    extensions.equivalents = { [handlers = context.handlers] in handlers.current.catalog.equivalents(of: $0) }
+    extensions.catchUp = context.informerProgress.wait
+    let policies = try PolicyComponents(
+      context, access: access, podSecurity: options.configuration.podSecurity)
+    policies.install(into: &extensions)
+    parts = [policies]
+
     var tolerationSeconds = DefaultTolerationSeconds()
     tolerationSeconds.notReady = context.options.notReadyTolerationSeconds
     tolerationSeconds.unreachable = context.options.unreachableTolerationSeconds
-    parts = [try PolicyComponents(context, access: access)]
     steps = AdmissionChain(
       reader: context.reader, quotas: StoredQuotas(handlers: context.handlers), authorizer: access.authorizer,
-      random: { Int.random(in: 0..<$0) }, tolerationSeconds: tolerationSeconds)
+      random: { Int.random(in: 0..<$0) }, tolerationSeconds: tolerationSeconds, extensions: extensions)
   }
+
+  func run() async {
+    await withDiscardingTaskGroup { group in
+      for (informer, set) in webhooks {
+        group.addTask { await informer.run({ set.update($1, $2) }, onSync: set.markSynced) }
+      }
+    }
+  }
+
+  func writeMetrics(into text: inout MetricText) { caller.metrics.write(into: &text) }
 }

@@ -3,6 +3,7 @@ internal import Forwarding
 internal import HTTP
 internal import KubeObject
 internal import KubeSchema
+internal import Registry
 
 /// Subresources that lead out of the server, to the node that a pod is on, or to what runs in the cluster.
 struct ForwardedConnections: Sendable {
@@ -11,9 +12,21 @@ struct ForwardedConnections: Sendable {
 
   func respond(_ call: APICall, _ handler: ResourceHandler) async throws(APIStatus) -> WebResponse {
     let info = call.info
-    if info.subresource == "proxy" { return try await proxy(call, handler.served.name.resource) }
+    var options = ConnectOptions(
+      subresource: info.subresource, query: QueryItems(call.request.query, limit: .max).items, path: info.rest
+    )
+    // Reading a log is a GET, which admission never sees.
+    if info.subresource != "log" {
+      var object = try options.object()
+      let connect = handler.writeCall(call, WriteOptions(), info.subresource)
+      try await handler.registry.admit(&object, connect, isConnect: true)
+      options.update(from: object)
+    }
+    if info.subresource == "proxy" {
+      return try await proxy(call, handler.served.name.resource, options.path)
+    }
     let pod = try await object("pods", info.namespace, info.name)
-    let query = QueryItems(call.request.query, limit: .max).items
+    let query = options.query
     func node(_ name: String) async throws(APIStatus) -> JSONValue { try await object("nodes", "", name) }
     switch info.subresource {
     case "log": return call.carried(log: try await forwarder.log(pod, query: query, node: node))
@@ -24,7 +37,9 @@ struct ForwardedConnections: Sendable {
     }
   }
 
-  private func proxy(_ call: APICall, _ resource: String) async throws(APIStatus) -> WebResponse {
+  private func proxy(_ call: APICall, _ resource: String, _ path: String) async throws(APIStatus)
+    -> WebResponse
+  {
     let info = call.info
     let backend: Backend
     switch resource {
@@ -45,7 +60,7 @@ struct ForwardedConnections: Sendable {
       let name = try ProxyName(info.name, kind: "node")
       backend = try Backend.node(name, try await object("nodes", "", name.name), forwarder.options)
     }
-    return try await forwarder.proxy(call.request, to: backend, path: info.rest)
+    return try await forwarder.proxy(call.request, to: backend, path: path)
   }
 
   private func object(_ resource: String, _ namespace: String, _ name: String) async throws(APIStatus)

@@ -71,7 +71,7 @@ extension ResourceHandler {
         } else {
           body += try list.add(try await writer.converted(object))
         }
-      } catch  where error.reason == "NotFound" {
+      } catch  where error.isSame(as: scope.notFound()) {
         continue
       }
     }

@@ -1,4 +1,3 @@
-internal import Admission
 internal import Catalog
 internal import Conversions
 internal import HTTP
@@ -90,7 +89,10 @@ extension ResourceHandler {
 
   // MARK: Pods
 
-  func bind(_ call: APICall, name: String) async throws(APIStatus) -> WebResponse {
+  /// - addressed: the handler of `bindings`, if the request went there and not to a pod's subresource.
+  func bind(_ call: APICall, name: String, addressed: ResourceHandler? = nil) async throws(APIStatus)
+    -> WebResponse
+  {
     let format = try call.format(Offer(.objectAlone))
     let options = try WriteOptions(call.query, for: .create)
     let kind = GroupVersionKind(group: "", version: "v1", kind: "Binding")
@@ -104,7 +106,9 @@ extension ResourceHandler {
     if !binding.name.isEmpty, binding.name != scope.name {
       throw .badRequest("name in URL does not match name in Binding object")
     }
-    try await admit(&binding, scope, call, isDryRun: options.isDryRun)
+    try binding.place(in: scope.namespace)
+    let seen = addressed.map { ObjectScope($0.served, namespace: scope.namespace, name: scope.name) }
+    try await registry.admit(&binding, write.with(seen ?? scope))
     _ = try await registry.bind(binding, write.with(scope))
     return try Self.respond(201, Self.success, format, warnings: body.warnings)
   }
@@ -113,29 +117,19 @@ extension ResourceHandler {
   {
     let format = try call.format(Offer(.objectAlone))
     let kind = GroupVersionKind(group: "policy", version: "v1", kind: "Eviction")
-    let creation = try WriteOptions(call.query, for: .create)
+    var creation = try WriteOptions(call.query, for: .create)
     let body = try await call.body(as: kind, creation)
     var eviction = body?.object ?? [:]
     guard eviction.name == call.info.name else {
       throw .badRequest("name in URL does not match name in Eviction object")
     }
     try eviction.place(in: call.info.namespace)
+    creation.isDryRun = creation.isDryRun || !eviction.array(at: "deleteOptions", "dryRun").isEmpty
+    try await registry.admit(&eviction, writeCall(call, creation, "eviction"))
     var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
     options.isDryRun = options.isDryRun || creation.isDryRun
-    try await admit(
-      &eviction, scope(call.info, subresource: "eviction"), call, isDryRun: options.isDryRun)
     try await registry.evict(scope(call.info), options, user: call.user, budgets: budgets)
     return try Self.respond(201, Self.success, format, warnings: body?.warnings ?? [])
-  }
-
-  /// What is created below an object, and never stored itself, is admitted as it is.
-  func admit(
-    _ object: inout JSONValue, _ scope: ObjectScope, _ call: APICall, isDryRun: Bool = false
-  ) async throws(APIStatus) {
-    let request = AdmissionRequest(
-      operation: .create, scope: scope, user: call.user, isDryRun: isDryRun, old: nil, isNamedByPath: true)
-    try await registry.environment.admission.mutate(&object, request)
-    try await registry.environment.admission.validate(object, request)
   }
 
   static let success: JSONValue = [

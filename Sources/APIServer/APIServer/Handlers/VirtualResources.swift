@@ -21,12 +21,11 @@ struct VirtualResources: Sendable {
     case "componentstatuses": return try components(call, handler)
     case "bindings":
       let pods = GroupResource(group: "", resource: "pods")
-      guard let handler = handlers.current.handler(pods) else { throw .noSuchPath }
-      return try await handler.bind(call, name: "")
+      guard let podHandler = handlers.current.handler(pods) else { throw .noSuchPath }
+      return try await podHandler.bind(call, name: "", addressed: handler)
     case "serviceaccounts":
       let kind = GroupVersionKind(group: "authentication.k8s.io", version: "v1", kind: "TokenRequest")
-      var request = try await posted(call, kind)
-      try await handler.admit(&request.object, handler.scope(call.info, subresource: "token"), call)
+      let request = try await posted(call, kind, handler)
       let token = try await issuer.response(
         request.object, namespace: call.info.namespace, name: call.info.name, now: SystemClock.now())
       return try reply(token, call, request.warnings)
@@ -34,7 +33,7 @@ struct VirtualResources: Sendable {
       if handler.served.name.group == "authorization.k8s.io", let status = gate.insteadOfDenial {
         throw status
       }
-      let request = try await posted(call, handler.served.kind)
+      let request = try await posted(call, handler.served.kind, handler)
       return try reply(try await review(request.object, by: call.user), call, request.warnings)
     }
   }
@@ -50,19 +49,25 @@ struct VirtualResources: Sendable {
     }
   }
 
-  /// The object that was sent, checked by the rules of its kind.
-  private func posted(_ call: APICall, _ kind: GroupVersionKind) async throws(APIStatus) -> RequestBody {
+  /// The object that was sent, checked by the rules of its kind, and admitted.
+  private func posted(_ call: APICall, _ kind: GroupVersionKind, _ handler: ResourceHandler)
+    async throws(APIStatus) -> RequestBody
+  {
     guard call.info.verb == "create" else { throw .methodNotAllowed }
-    let body = try await call.body(as: kind, try WriteOptions(call.query, for: .create))
+    let options = try WriteOptions(call.query, for: .create)
+    let body = try await call.body(as: kind, options)
     var object = body?.object ?? [:]
     object["apiVersion"] = .string(kind.apiVersion)
     object["kind"] = .string(kind.kind)
     if object["metadata"] == nil { object["metadata"] = [:] }
     let isLocal = kind.kind == "LocalSubjectAccessReview"
     if isLocal { try object.place(in: call.info.namespace) }
-    let errors = Validation.create(
-      object, isNamespaced: isLocal, StrategyContext(now: SystemClock.now(), kind: kind))
-    guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
+    try await handler.registry.admit(&object, handler.writeCall(call, options, call.info.subresource)) {
+      object throws(APIStatus) in
+      let errors = Validation.create(
+        object, isNamespaced: isLocal, StrategyContext(now: SystemClock.now(), kind: kind))
+      guard errors.isEmpty else { throw .invalid(kind: kind.groupKind, name: object.name, errors: errors) }
+    }
     return RequestBody(object: object, warnings: body?.warnings ?? [])
   }
 

@@ -18,6 +18,7 @@ final class ServerContext: Sendable {
   let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
   let reader: CachedObjectReader
   let webhooks: WebhookClients
+  let informerProgress = InformerProgress()
   let health = HealthChecks()
   let gate = StartupGate(authorizationResources: ClusterAuthorizer.resources.count)
   let metrics = RequestMetrics()
@@ -40,7 +41,8 @@ final class ServerContext: Sendable {
   /// Call this before the server listens: `/readyz` fails until the informer has synced.
   func informer(_ resource: GroupResource) -> ResourceInformer {
     ResourceInformer(
-      resource: resource, handlers: handlers, hasSynced: ReadyFlag(health, "informer-sync/\(resource)"))
+      resource: resource, handlers: handlers, progress: informerProgress,
+      hasSynced: ReadyFlag(health, "informer-sync/\(resource)"))
   }
 }
 
@@ -48,6 +50,7 @@ final class ServerContext: Sendable {
 struct ResourceInformer: Sendable {
   let resource: GroupResource
   fileprivate let handlers: HandlerTable
+  fileprivate let progress: InformerProgress
   fileprivate let hasSynced: ReadyFlag
 
   /// Reports every object and then every change, until the task is cancelled.
@@ -57,6 +60,8 @@ struct ResourceInformer: Sendable {
       hasSynced.set()
     }
     guard let handler = handlers.current.handler(resource) else { return markSynced() }
-    await CacheInformer(handler: handler).run(change, hasSynced: markSynced)
+    var informer = CacheInformer(handler: handler)
+    informer.onProgress = { progress.record(resource, $0) }
+    await informer.run(change, hasSynced: markSynced)
   }
 }

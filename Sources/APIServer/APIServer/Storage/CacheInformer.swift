@@ -12,6 +12,8 @@ struct CacheInformer: Sendable {
   let handler: ResourceHandler
   /// Empty for all.
   var namespace = ""
+  /// Gets the revision up to which everything has been reported.
+  var onProgress: @Sendable (Int64) -> Void = { _ in }
 
   /// Until the task is cancelled. `hasSynced` is called once all that was there at the start has been told.
   func run(_ change: Change, hasSynced: @Sendable () -> Void) async {
@@ -33,13 +35,16 @@ struct CacheInformer: Sendable {
               known.insert(object.key)
               fresh?.insert(object.key)
               await notify(object.key, StoredObject(object), change)
-            case .deleted(let object, _):
+              if fresh == nil { onProgress(object.modRevision) }
+            case .deleted(let object, let revision):
               known.remove(object.key)
               await notify(object.key, nil, change)
-            case .bookmark(_, endsInitialEvents: true):
+              onProgress(revision)
+            case .bookmark(let revision, endsInitialEvents: true):
               for key in known.subtracting(fresh ?? known) { await notify(key, nil, change) }
               if let fresh { known = fresh }
               fresh = nil
+              onProgress(revision)
               if isFirst { hasSynced() }
               isFirst = false
             case .bookmark: break

@@ -50,3 +50,16 @@ extension AdmissionRequest {
     try await converter?.accept(mutated, from: version) ?? mutated
   }
 }
+
+extension ServedCatalog {
+  /// Returns the other versions of a resource. Events are the one resource that two groups serve.
+  package func equivalents(of served: ServedResource) -> [ServedResource] {
+    let name = served.name
+    let eventGroups = ["", "events.k8s.io"]
+    let groups = name.resource == "events" && eventGroups.contains(name.group) ? eventGroups : [name.group]
+    return groups.flatMap { group($0)?.versions ?? [] }.compactMap {
+      let other = GroupVersionResource(group: $0.group, version: $0.version, resource: name.resource)
+      return other == name ? nil : resource(other)
+    }
+  }
+}

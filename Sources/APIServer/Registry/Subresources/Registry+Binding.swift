@@ -3,7 +3,8 @@ package import KubeObject
 internal import KubeSchema
 
 extension Registry {
-  /// Puts a pod on a node, as a scheduler decided. The pod must not have one yet.
+  /// Puts a pod on a node, as a scheduler decided. The pod must not have one yet. The caller has admitted
+  /// the Binding.
   package func bind(_ binding: JSONValue, _ call: WriteCall) async throws(APIStatus) -> WrittenObject {
     let target = binding["target"] ?? .null
     let kind = target["kind"]?.string ?? ""
@@ -18,7 +19,8 @@ extension Registry {
     }
     let scope = call.scope
     let now = environment.now().text
-    return try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+    let admitted = call.with(scope, isAdmitted: true)
+    return try await guaranteedUpdate(admitted) { (current) async throws(APIStatus) -> JSONValue in
       guard var pod = current else { throw scope.notFound() }
       try Self.checkBindable(pod, binding, scope)
       pod.set("spec", "nodeName", to: .string(node))

@@ -24,7 +24,7 @@ extension Registry {
     let pod = try codec.decode(stored, key: scope.key)
     if Self.needsNoBudget(pod) {
       try await markEvicted(scope, &options, user)
-      _ = try await delete(scope, options, user: user)
+      _ = try await delete(scope, options, user: user, isAdmitted: true)
       return
     }
     let covering = try await budgets.covering(pod)
@@ -45,7 +45,7 @@ extension Registry {
     }
     options.uid = options.uid ?? pod.at("metadata", "uid")?.string
     try await markEvicted(scope, &options, user)
-    _ = try await delete(scope, options, user: user)
+    _ = try await delete(scope, options, user: user, isAdmitted: true)
   }
 
   /// The pod says that it was no failure of its own (KEP-3329): jobs count such failures apart.

@@ -1,3 +1,4 @@
+internal import Admission
 package import Catalog
 internal import Conversions
 internal import CustomResources
@@ -22,9 +23,18 @@ extension Registry {
     _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
   ) async throws(APIStatus) -> WrittenObject {
     let scope = call.scope
-    return try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
+    // Admission sees the Scale, and not the workload.
+    let admitted = call.with(scope, isAdmitted: true)
+    return try await guaranteedUpdate(admitted) { (current) async throws(APIStatus) -> JSONValue in
       guard let current else { throw scope.notFound() }
-      let scale = try self.changedScale(of: current, scope, change)
+      var scale = try self.changedScale(of: current, scope, change)
+      scale.setKind(ScaleConversion.kind)
+      let old =
+        if let custom = scope.served.custom?.scale(of: current) { custom } else {
+          try self.scale(current, scope)
+        }
+      let request = admissionRequest(call, old: old)
+      try await environment.admission.mutate(&scale, request)
       let said = scale.at("metadata", "name")?.string ?? ""
       guard said.isEmpty || said == scope.name else {
         throw .badRequest(
@@ -36,6 +46,10 @@ extension Registry {
         throw .invalid(
           kind: GroupKind(group: "autoscaling", kind: "Scale"), name: scope.name, errors: errors)
       }
+      // A client may send the replicas alone, and validating admission is to see the whole result.
+      var result = old
+      result["spec"] = scale["spec"] ?? [:]
+      try await environment.admission.validate(result, request)
       // Who applies a scale applies that one field of the object.
       var new: JSONValue = isApply ? ["metadata": [:]] : current
       if case .custom(let version) = scope.served.shape {

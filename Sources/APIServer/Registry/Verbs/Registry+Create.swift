@@ -1,3 +1,4 @@
+internal import Admission
 internal import Catalog
 internal import CustomResources
 package import KubeObject
@@ -6,6 +7,10 @@ internal import KubeSchema
 extension Registry {
   /// How often a name that the server made up is made up anew when it is taken (KEP-4420).
   private static let maxNames = 8
+  /// The metadata that a client cannot give a new object.
+  private static let serversFields = [
+    "uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds",
+  ]
 
   /// Stores a new object, given in the client's version, complete with its defaults.
   /// - hasManagedFields: its managed fields already record this write.
@@ -19,10 +24,21 @@ extension Registry {
     if !(object.at("metadata", "resourceVersion")?.string ?? "").isEmpty {
       throw .internalError("resourceVersion should not be set on objects to be created")
     }
-    let name = object.at("metadata", "name")?.string ?? ""
-    let prefix = name.isEmpty ? object.at("metadata", "generateName")?.string ?? "" : ""
-    for name in ["deletionTimestamp", "deletionGracePeriodSeconds"] { object.remove("metadata", name) }
+    object.updateIfPresent("metadata") { metadata in
+      for name in Self.serversFields { metadata[name] = nil }
+    }
     if !hasManagedFields { object = try await updateManagedFields(object, live: nil, call) }
+    // Mutating admission may set the name or its prefix, and must not see a name that is only tried.
+    var request = admissionRequest(call, old: nil)
+    request.scope.name = object.name
+    try await environment.admission.mutate(&object, request)
+    try checkNamespace(&object, scope)
+    let name = object.name
+    if !call.pathName.isEmpty, !exactly(name, call.pathName) {
+      throw .badRequest(
+        "the name of the object (\(name)) does not match the name on the URL (\(call.pathName))")
+    }
+    let prefix = name.isEmpty ? object.at("metadata", "generateName")?.string ?? "" : ""
     var tries = 0
     while true {
       tries += 1

@@ -16,8 +16,9 @@ package struct DeletedObject: Sendable {
 }
 
 extension Registry {
+  /// - isAdmitted: admission has seen the request as an Eviction.
   package func delete(
-    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo
+    _ scope: ObjectScope, _ options: DeleteOptions, user: UserInfo, isAdmitted: Bool = false
   ) async throws(APIStatus) -> DeletedObject {
     let key = scope.key
     guard var stored = try await storage.get(key) else { throw scope.notFound() }
@@ -28,10 +29,7 @@ extension Registry {
       } catch {
         return try await removeUnreadable(stored, scope, options, why: error)
       }
-      let request = AdmissionRequest(
-        operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
-        isNamedByPath: true)
-      try await environment.admission.validate(nil, request)
+      if !isAdmitted { try await admitDeletion(of: object, scope, options, user) }
       let plan: DeletionPlan
       do {
         plan = try DeletionPlan.make(object, options, kind: codec.storedAs, now: environment.now())
@@ -40,12 +38,29 @@ extension Registry {
       }
       let step = try await carryOut(plan, object, stored, key, options)
       switch step {
-      case .done(let deleted): return deleted
+      case .done(let deleted):
+        if configuresAdmission {
+          await awaitAdmission(at: deleted.object.flatMap { Int64($0.resourceVersion) })
+        }
+        return deleted
       case .conflict(let now):
         guard let now else { throw scope.notFound() }
         stored = now
       }
     }
+  }
+
+  private func admitDeletion(
+    of object: JSONValue, _ scope: ObjectScope, _ options: DeleteOptions, _ user: UserInfo
+  ) async throws(APIStatus) {
+    var request = AdmissionRequest(
+      operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
+      isNamedByPath: true)
+    request.options = options
+    request.converter = self
+    var nothing = JSONValue.null
+    try await environment.admission.mutate(&nothing, request)
+    try await environment.admission.validate(nil, request)
   }
 
   private enum DeletionStep {

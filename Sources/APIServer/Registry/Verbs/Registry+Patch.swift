@@ -133,7 +133,7 @@ extension Registry {
     while true {
       do throws(APIStatus) {
         return try await guaranteedUpdate(call, change)
-      } catch  where error.reason == "NotFound" && scope.subresource.isEmpty {
+      } catch  where error.isSame(as: scope.notFound()) && scope.subresource.isEmpty {
         if !uid.isEmpty {
           throw scope.conflict(
             "uid mismatch: the provided object specified uid \(uid), and no existing object was found")
@@ -142,7 +142,7 @@ extension Registry {
         let new = try versioned(try await change(nil), as: scope.served.kind)
         do {
           return try await create(new, call, hasManagedFields: true)
-        } catch  where error.reason == "AlreadyExists" {
+        } catch  where error.isSame(as: .alreadyExists(scope.resource, scope.name)) {
           continue
         }
       }

@@ -95,7 +95,7 @@ extension Registry {
     let body = try versioned(object, as: call.scope.served.kind)
     do {
       return .written(try await create(body, call, hasManagedFields: true))
-    } catch  where error.reason == "AlreadyExists" {
+    } catch  where error.isSame(as: .alreadyExists(call.scope.resource, call.scope.name)) {
       return .conflict(try await storage.get(call.scope.key))
     }
   }

@@ -165,23 +165,56 @@ package enum Checks {
       errors.required(path, "exactly one of url or service is required")
       return
     }
-    if let url, !url.hasPrefix("https://") {
-      let parts = url.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-      let scheme = parts.count == 2 ? String(parts[0]) : ""
-      errors.invalid(
-        path.child("url"), .string(scheme),
-        "'https' is the only allowed URL scheme; desired format: https://host[/path]")
+    if let url { webhookURL(url, path.child("url"), &errors) }
+    if let service { webhookService(service, path.child("service"), &errors) }
+  }
+
+  private static func webhookURL(_ url: String, _ path: FieldPath, _ errors: inout FieldErrors) {
+    /// Removes the first `mark` and what follows it from `text`, and returns what follows.
+    func cut(_ text: inout Substring, at mark: Character) -> Substring? {
+      guard let index = text.firstIndex(of: mark) else { return nil }
+      defer { text = text[..<index] }
+      return text[index...].dropFirst()
     }
-    guard let service else { return }
-    let inner = path.child("service")
+    let form = "; desired format: https://host[/path]"
+    var scheme = url[...]
+    let fragment = cut(&scheme, at: "#") ?? ""
+    let query = cut(&scheme, at: "?") ?? ""
+    let rest = cut(&scheme, at: ":")
+    if rest == nil { scheme = "" }
+    var user = rest?.hasPrefix("//") == true ? rest?.dropFirst(2).prefix { $0 != "/" } ?? "" : ""
+    let afterUser = cut(&user, at: "@")
+    if scheme != "https" {
+      errors.invalid(path, .string(String(scheme)), "'https' is the only allowed URL scheme" + form)
+    }
+    if (afterUser ?? user).isEmpty { errors.invalid(path, "", "host must be specified" + form) }
+    if afterUser != nil {
+      errors.invalid(
+        path, .string(String(user.prefix { $0 != ":" })), "user information is not permitted in the URL")
+    }
+    for (part, name) in [(fragment, "fragments"), (query, "query parameters")] where !part.isEmpty {
+      errors.invalid(path, .string(String(part)), "\(name) are not permitted in the URL")
+    }
+  }
+
+  private static func webhookService(_ service: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     for field in ["name", "namespace"] where service.string(at: field).isEmpty {
-      errors.required(inner.child(field), "service \(field) is required")
+      errors.required(path.child(field), "")
     }
     if let port = service.optionalInt64(at: "port"), !(1...65535).contains(port) {
-      errors.invalid(inner.child("port"), .integer(port), "port is not valid: \(Self.port)")
+      errors.invalid(path.child("port"), .integer(port), "port is not valid: \(Self.port)")
     }
-    if let text = service.optionalString(at: "path"), !text.hasPrefix("/") {
-      errors.invalid(inner.child("path"), .string(text), "must start with a '/'")
+    let text = service.string(at: "path")
+    if text.isEmpty || text == "/" { return }
+    if !text.hasPrefix("/") { errors.invalid(path.child("path"), .string(text), "must start with a '/'") }
+    let segments = text.dropFirst().dropLast(text.hasSuffix("/") ? 1 : 0)
+    for (index, segment) in segments.split(separator: "/", omittingEmptySubsequences: false).enumerated() {
+      let problems =
+        segment.isEmpty
+        ? [" may not be empty"] : NameRules.dnsSubdomain(String(segment)).map { ": " + $0 }
+      for problem in problems {
+        errors.invalid(path.child("path"), .string(text), "segment[\(index)]" + problem)
+      }
     }
   }
 }

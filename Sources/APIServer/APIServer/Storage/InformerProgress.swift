@@ -1,0 +1,18 @@
+internal import KubeSchema
+internal import Synchronization
+
+/// The revision up to which the informer of each resource has delivered its changes.
+final class InformerProgress: Sendable {
+  private let revisions = Mutex<[GroupResource: Int64]>([:])
+
+  func record(_ resource: GroupResource, _ revision: Int64) { revisions.withLock { $0[resource] = revision } }
+
+  /// Returns when the informer has reached the revision, or after two seconds. It returns at once if no informer
+  /// of the resource has synced.
+  func wait(for resource: GroupResource, at revision: Int64) async {
+    let deadline = ContinuousClock.now + .seconds(2)
+    while revisions.withLock({ $0[resource] ?? revision }) < revision, .now < deadline {
+      guard (try? await Task.sleep(for: .milliseconds(1))) != nil else { return }
+    }
+  }
+}

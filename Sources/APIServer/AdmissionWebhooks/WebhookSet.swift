@@ -1,0 +1,46 @@
+package import KubeObject
+internal import Synchronization
+
+/// The webhooks of one phase that are in force, ordered by the names of their configurations.
+package final class WebhookSet: Sendable {
+  private struct State {
+    var configurations: [String: [Webhook]] = [:]
+    var ordered: [Webhook] = []
+    var hasSynced = false
+  }
+
+  private let credentials: WebhookCredentials
+  private let state = Mutex(State())
+  private let isKnownEmpty = Atomic(false)
+
+  package init(credentials: WebhookCredentials) { self.credentials = credentials }
+
+  var isActive: Bool { !isKnownEmpty.load(ordering: .acquiring) }
+
+  /// A nil configuration has been deleted.
+  package func update(_ name: String, _ configuration: JSONValue?) {
+    let webhooks = configuration?.array(at: "webhooks").enumerated().map {
+      Webhook($1, index: $0, configuration: name, credentials: credentials)
+    }
+    change { $0.configurations[name] = webhooks }
+  }
+
+  package func markSynced() { change { $0.hasSynced = true } }
+
+  /// Just after the start of the server this waits for the configurations, so that no write evades them.
+  func current() async throws(APIStatus) -> [Webhook] {
+    for _ in 0..<500 {
+      if let webhooks = state.withLock({ $0.hasSynced ? $0.ordered : nil }) { return webhooks }
+      guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { break }
+    }
+    throw .serviceUnavailable("the admission webhooks have not synced yet, please try again", retryAfter: 1)
+  }
+
+  private func change(_ body: (inout State) -> Void) {
+    state.withLock { state in
+      body(&state)
+      state.ordered = state.configurations.sorted { $0.key < $1.key }.flatMap(\.value)
+      isKnownEmpty.store(state.hasSynced && state.ordered.isEmpty, ordering: .releasing)
+    }
+  }
+}
