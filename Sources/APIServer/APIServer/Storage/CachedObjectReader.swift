@@ -1,3 +1,4 @@
+internal import AdmissionPolicies
 internal import Catalog
 internal import KubeAccess
 internal import KubeObject
@@ -9,6 +10,7 @@ internal import WatchCache
 /// Other objects, as decisions need them, from the caches and the store of this replica.
 struct CachedObjectReader: ObjectReader {
   private let handlers: HandlerTable
+  private let decoded = DecodedObjects()
 
   init(_ handlers: HandlerTable) { self.handlers = handlers }
 
@@ -27,6 +29,7 @@ struct CachedObjectReader: ObjectReader {
       guard let found = try await handler.cache.get(Array(key.utf8), version: .any).object else {
         return nil
       }
+      if resource.resource == "namespaces" { return try? await decoded.tree(of: found, handler) }
       return try? codec.decode(StoredObject(found), key: key)
     } catch {
       throw error.status
@@ -53,5 +56,30 @@ struct CachedObjectReader: ObjectReader {
     } catch {
       throw error.status
     }
+  }
+}
+
+extension CachedObjectReader: ParameterSource {
+  func resource(of kind: GroupVersionKind) -> ServedResource? {
+    handlers.current.catalog.resource(of: kind).flatMap { $0.isStored ? $0 : nil }
+  }
+
+  func parameters(_ scope: ObjectScope, _ selector: LabelSelector) async throws(APIStatus) -> [JSONValue] {
+    guard let handler = handlers.current[scope.served.name] else { throw .noSuchPath }
+    let found: [CachedObject]
+    do throws(CacheFailure) {
+      if scope.name.isEmpty {
+        var selected = CacheScope(prefix: Array(scope.keyPrefix.utf8))
+        selected.matches = { attributes in selector.matches { attributes.labels[$0] } }
+        found = try await handler.cache.list(ListRequest(scope: selected, version: .any)).items
+      } else {
+        found = try await handler.cache.get(Array(scope.key.utf8), version: .any).object.map { [$0] } ?? []
+      }
+    } catch {
+      throw error.status
+    }
+    var parameters: [JSONValue] = []
+    for object in found { parameters.append(try await decoded.tree(of: object, handler)) }
+    return parameters
   }
 }

@@ -9,10 +9,14 @@ enum RegistrationStrategies {
     GroupKind(group: "apiregistration.k8s.io", kind: "APIService"): apiService,
     GroupKind(group: admission, kind: "MutatingWebhookConfiguration"): webhooks(mutating: true),
     GroupKind(group: admission, kind: "ValidatingWebhookConfiguration"): webhooks(mutating: false),
-    GroupKind(group: admission, kind: "ValidatingAdmissionPolicy"): policy(mutating: false),
-    GroupKind(group: admission, kind: "MutatingAdmissionPolicy"): policy(mutating: true),
-    GroupKind(group: admission, kind: "ValidatingAdmissionPolicyBinding"): policyBinding(mutating: false),
-    GroupKind(group: admission, kind: "MutatingAdmissionPolicyBinding"): policyBinding(mutating: true),
+    GroupKind(group: admission, kind: "ValidatingAdmissionPolicy"): AdmissionPolicyStrategies.policy(
+      mutating: false),
+    GroupKind(group: admission, kind: "MutatingAdmissionPolicy"): AdmissionPolicyStrategies.policy(
+      mutating: true),
+    GroupKind(group: admission, kind: "ValidatingAdmissionPolicyBinding"): AdmissionPolicyStrategies.binding(
+      mutating: false),
+    GroupKind(group: admission, kind: "MutatingAdmissionPolicyBinding"): AdmissionPolicyStrategies.binding(
+      mutating: true),
   ]
   private static let admission = "admissionregistration.k8s.io"
 
@@ -42,35 +46,6 @@ enum RegistrationStrategies {
         new.set("metadata", "generation", to: .integer(changed ? generation &+ 1 : generation))
       }
       rules.validateBoth { WebhookValidation.check($0, mutating: mutating, &$1) }
-    }
-  }
-
-  private static func policy(mutating: Bool) -> Strategy {
-    Strategy.made { rules in
-      rules.separateStatus()
-      rules.defaults = { object in
-        if object["spec"] == nil { object["spec"] = [:] }
-        object.updateIfPresent("spec") { spec in
-          spec.setDefault("failurePolicy", "Fail")
-          spec.updateIfPresent("matchConstraints") { WebhookValidation.fillMatch(&$0) }
-        }
-      }
-      rules.validate = { object, errors, _ in PolicyValidation.check(object, mutating: mutating, &errors) }
-      rules.validateUpdate = { new, _, errors, context in
-        if context.subresource != "status" { PolicyValidation.check(new, mutating: mutating, &errors) }
-      }
-    }
-  }
-
-  private static func policyBinding(mutating: Bool) -> Strategy {
-    Strategy.made { rules in
-      rules.separateStatus()
-      rules.defaults = { object in
-        object.updateIfPresent("spec") { spec in
-          spec.updateIfPresent("matchResources") { WebhookValidation.fillMatch(&$0) }
-        }
-      }
-      rules.validateBoth { PolicyValidation.checkBinding($0, mutating: mutating, &$1) }
     }
   }
 

@@ -1,0 +1,321 @@
+"""Pod Security and admission policies, mostly beside a real kube-apiserver that must respond alike."""
+
+import pathlib
+
+import pytest
+import yaml
+
+from cluster import eventually
+from kube import Kube
+from upstream import Client, binary, differences, named, real_apiserver
+
+CASES = yaml.safe_load(pathlib.Path(__file__).with_name("admission_policies.yaml").read_text())
+NAMESPACES, RBAC = "/api/v1/namespaces", "/apis/rbac.authorization.k8s.io/v1"
+MAPS, PODS = f"{NAMESPACES}/test/configmaps", f"{NAMESPACES}/test/pods"
+DRY = "?dryRun=All"
+LABEL = "pod-security.kubernetes.io/"
+POD = {"containers": [{"name": "c", "image": "i"}]}
+TEMPLATE = {"metadata": {"labels": {"a": "b"}}, "spec": POD}
+DEPLOYMENT = {"spec": {"selector": {"matchLabels": {"a": "b"}}, "template": TEMPLATE}}
+
+
+def connect(server, mutating_version):
+    api = Client(server)
+
+    def path(resource):
+        version = mutating_version if resource.startswith("mutating") else "v1"
+        return f"/apis/admissionregistration.k8s.io/{version}/{resource}"
+
+    api.path = path
+    make_namespace(api, "test", {"team": "blue"})
+    for letter in "xy":
+        api.create(MAPS, f"forbids-{letter}", {"forbids": ""}, data={"a": letter})
+    return api
+
+
+def make_namespace(api, name, labels):
+    api.create(NAMESPACES, name, labels)
+    api.done("POST", f"{NAMESPACES}/{name}/serviceaccounts", named("default"), codes=(201, 409))
+
+
+@pytest.fixture(scope="module")
+def kube():
+    with Kube() as kube:
+        yield kube
+
+
+@pytest.fixture(scope="module")
+def api(kube):
+    return connect(kube.replicas[0], "v1")
+
+
+@pytest.fixture(scope="module")
+def real(kube):
+    if not binary("kube-apiserver"):
+        pytest.skip("no kube-apiserver in KUBERNETES_BIN or PATH")
+    flags = [
+        "--feature-gates=MutatingAdmissionPolicy=true",
+        "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+    ]
+    with real_apiserver(kube, "/real", flags=flags) as server:
+        kube.wait_ready(server, timeout=180)
+        yield connect(server, "v1beta1")
+
+
+def policy_and_binding(kind, name, case):
+    """The specs for one case of the YAML file."""
+    spec = dict(case)
+    group, version, resource = spec.pop(
+        "resource", ["", "v1", "configmaps" if kind == "validating" else "pods"]
+    )
+    binding = {"policyName": name, **spec.pop("binding", {})}
+    rule = {"apiGroups": [group], "apiVersions": [version], "resources": [resource], "operations": ["*"]}
+    selector = {} if "/" in resource else {"matchLabels": {"case": name}}
+    spec["matchConstraints"] = {"resourceRules": [rule], "objectSelector": selector}
+    if kind == "validating":
+        return spec, {"validationActions": ["Deny"], **binding}
+    if "apply" in spec:
+        mutation = {
+            "patchType": "ApplyConfiguration",
+            "applyConfiguration": {"expression": spec.pop("apply")},
+        }
+    else:
+        mutation = {"patchType": "JSONPatch", "jsonPatch": {"expression": spec.pop("patch")}}
+    return {"reinvocationPolicy": "Never", "mutations": [mutation], **spec}, binding
+
+
+def install(api, kind, cases):
+    for name, case in cases.items():
+        policy, binding = policy_and_binding(kind, name, case)
+        api.create(api.path(f"{kind}admissionpolicies"), name, spec=policy)
+        api.create(api.path(f"{kind}admissionpolicybindings"), name, spec=binding)
+
+
+def selected(case, name="a", **fields):
+    return named(name, fields, labels={"case": case})
+
+
+def pod_security(api):
+    for level in ("baseline", "restricted"):
+        for version in ("v1.0", "v1.19", "v1.22", "v1.25", "v1.31", "v1.34"):
+            name = f"{level}-{version[3:]}"
+            make_namespace(api, name, {LABEL + "enforce": level, LABEL + "enforce-version": version})
+            for index, spec in enumerate(CASES["pods"]):
+                api(
+                    "POST", f"{NAMESPACES}/{name}/pods{DRY}", named(f"p{index}", {"spec": POD | spec}), why=""
+                )
+    annotations = {
+        "seccomp.security.alpha.kubernetes.io/pod": "unconfined",
+        "container.apparmor.security.beta.kubernetes.io/c": "unconfined",
+    }
+    api("POST", f"{NAMESPACES}/baseline-0/pods{DRY}", named("a", {"spec": POD}, annotations=annotations))
+    api("POST", f"/apis/apps/v1/namespaces/restricted-34/deployments{DRY}", named("a", DEPLOYMENT))
+    api("POST", NAMESPACES, named("a", labels={LABEL + "enforce": "strict", LABEL + "warn-version": "v1.05"}))
+
+    make_namespace(api, "late", {})
+    late = f"{NAMESPACES}/late"
+    for name, spec in [("a", {}), ("b", {}), ("c", {"hostPID": True})]:
+        api.create(f"{late}/pods", name, spec=POD | spec)
+    api(
+        "PATCH",
+        late,
+        {"metadata": {"labels": {LABEL + "enforce": "restricted", LABEL + "enforce-version": "v1.34"}}},
+    )
+    eventually(lambda: api.send("POST", f"{late}/pods{DRY}", named("d", {"spec": POD}))["code"] == 403)
+    api("PATCH", f"{late}/pods/c", {"metadata": {"labels": {"still": "allowed"}}})
+    api(
+        "PATCH",
+        f"{late}/pods/c",
+        [{"op": "add", "path": "/spec/containers/0/image", "value": "j"}],
+        "application/json-patch+json",
+    )
+    api(
+        "PATCH",
+        f"{late}/pods/c/ephemeralcontainers",
+        {"spec": {"ephemeralContainers": [{"name": "e", "image": "i"}]}},
+    )
+
+
+def validating_policies(api):
+    install(api, "validating", CASES["validating"] | {"last": {"validations": [{"expression": "false"}]}})
+    eventually(lambda: api.send("POST", MAPS + DRY, selected("last"))["code"] == 422)
+    for name, case in CASES["validating"].items():
+        for value in ("ok", "x", "y", "z") if "resource" not in case else ():
+            api("POST", MAPS + DRY, selected(name, value, data={"a": value}), why=f"{name} {value}")
+    api("POST", MAPS, selected("kept"))
+    api("PATCH", f"{MAPS}/a", {"data": {"a": "b"}})
+    api("DELETE", f"{MAPS}/a")
+    deployments = "/apis/apps/v1/namespaces/test/deployments"
+    api.create(deployments, "a", **DEPLOYMENT)
+    api("PATCH", f"{deployments}/a/scale", {"spec": {"replicas": 5}})
+    scaler = {
+        "maxReplicas": 2,
+        "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "a"},
+    }
+    api(
+        "POST",
+        "/apis/autoscaling/v2/namespaces/test/horizontalpodautoscalers",
+        selected("equivalent", spec=scaler),
+    )
+
+
+def mutating_policies(api):
+    install(api, "mutating", CASES["mutating"] | {"last": {"apply": "Object{spec: object.missing}"}})
+    eventually(lambda: api.send("POST", PODS + DRY, selected("last", spec=POD))["code"] == 403)
+    for name in CASES["mutating"]:
+        api("POST", PODS + DRY, selected(name, spec=POD), why=name)
+
+
+def invalid_policies(api):
+    valid = {"validating": {"validations": [{"expression": "true"}]}, "mutating": {"apply": "Object{}"}}
+    for resource, specs in CASES["invalid"].items():
+        kind = resource.partition("admission")[0]
+        base = policy_and_binding(kind, "a", valid[kind])[resource.endswith("bindings")]
+        for index, spec in enumerate(specs):
+            response = api.send("POST", api.path(resource), named("a", {"spec": base | spec}))
+            assert response["code"] == 422, response
+            api.note(f"{resource} {index}", response["body"]["details"])
+
+
+@pytest.mark.parametrize("scenario", [pod_security, validating_policies, mutating_policies, invalid_policies])
+def test_responds_as_kube_apiserver_does(api, real, scenario):
+    for client in (real, api):
+        client.answers = {}
+        scenario(client)
+    found = [
+        f"{name}: {difference}"
+        for name, expected in real.answers.items()
+        for difference in differences(expected, api.answers[name])
+    ]
+    assert not found, "\n".join(found)
+
+
+def test_custom_resources_as_parameters_and_objects(api):
+    # Given a policy whose parameters are of a kind that does not exist yet.
+    install(
+        api,
+        "validating",
+        {
+            "limit": {
+                "paramKind": {"apiVersion": "a.io/v1", "kind": "Limit"},
+                "binding": {"paramRef": {"name": "a", "parameterNotFoundAction": "Deny"}},
+                "validations": [{"expression": "size(object.data) <= params.spec.keys"}],
+            }
+        },
+    )
+    install(
+        api,
+        "mutating",
+        {"raised": {"resource": ["a.io", "v1", "limits"], "apply": "Object{spec: Object.spec{keys: 1}}"}},
+    )
+
+    def create():
+        return api.send("POST", MAPS + DRY, selected("limit", "b", data={"a": ""}))
+
+    eventually(
+        lambda: "failed to find resource referenced by paramKind" in create()["body"].get("message", "")
+    )
+
+    # When its CRD comes, and a parameter that a mutating policy completes.
+    spec = {"type": "object", "properties": {"keys": {"type": "integer"}}}
+    schema = {"openAPIV3Schema": {"type": "object", "properties": {"spec": spec}}}
+    api.create(
+        "/apis/apiextensions.k8s.io/v1/customresourcedefinitions",
+        "limits.a.io",
+        spec={
+            "group": "a.io",
+            "scope": "Cluster",
+            "names": {"plural": "limits", "kind": "Limit"},
+            "versions": [{"name": "v1", "served": True, "storage": True, "schema": schema}],
+        },
+    )
+    api.done("POST", "/apis/a.io/v1/limits", selected("raised", apiVersion="a.io/v1", kind="Limit"))
+
+    # Then the policy follows the parameter.
+    eventually(lambda: create()["code"] == 201)
+    api.done("PATCH", "/apis/a.io/v1/limits/a", {"metadata": {"labels": None}})
+    api.done("PATCH", "/apis/a.io/v1/limits/a", {"spec": {"keys": 0}})
+    eventually(lambda: "failed expression" in create()["body"].get("message", ""))
+    assert (
+        'apiserver_validating_admission_policy_check_total{enforcement_action="deny",error_type="invalid_error",'
+        'policy="limit",policy_binding="limit"}'
+    ) in api.read("/metrics").decode()
+
+    # And the status of a policy has the type errors against each kind's schema.
+    for name, resource, warning in [
+        ("custom", ["a.io", "v1", "limits"], "undefined field 'replicas'"),
+        (
+            "built-in",
+            ["apps", "v1", "deployments"],
+            "found no matching overload for '_>_' applied to '(int, string)'",
+        ),
+    ]:
+        expressions = ["has(object.metadata.labels) && object.kind != ''", "object.spec.replicas > '1'"]
+        install(
+            api,
+            "validating",
+            {name: {"resource": resource, "validations": [{"expression": e} for e in expressions]}},
+        )
+        url = f"{api.path('validatingadmissionpolicies')}/{name}"
+        eventually(lambda url=url: api.read(url)["status"].get("observedGeneration") == 1)
+        [found] = api.read(url)["status"]["typeChecking"]["expressionWarnings"]
+        assert found["fieldRef"] == "spec.validations[1].expression" and warning in found["warning"]
+
+
+def test_naming_parameters_takes_permission_to_read_them(api):
+    rules = [
+        {"apiGroups": ["admissionregistration.k8s.io"], "resources": ["*"], "verbs": ["create"]},
+        {"apiGroups": [""], "resources": ["configmaps"], "verbs": ["get"]},
+    ]
+    api.create(f"{RBAC}/clusterroles", "author", rules=rules)
+    api.create(
+        f"{RBAC}/clusterrolebindings",
+        "author",
+        subjects=[{"kind": "User", "name": "author"}],
+        roleRef={"apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "author"},
+    )
+
+    def create(resource, spec):
+        response = api.send(
+            "POST",
+            api.path(f"validatingadmission{resource}"),
+            named("own", {"spec": spec}),
+            headers={"Impersonate-User": "author"},
+        )
+        return response["body"].get("message", "created")
+
+    def policy(kind):
+        case = {"paramKind": {"apiVersion": "v1", "kind": kind}, "validations": [{"expression": "true"}]}
+        return policy_and_binding("validating", "own", case)[0]
+
+    def binding(**reference):
+        return {
+            "policyName": "own",
+            "validationActions": ["Deny"],
+            "paramRef": {"parameterNotFoundAction": "Deny", **reference},
+        }
+
+    eventually(lambda: 'must have "get" permission on all objects' in create("policies", policy("Secret")))
+    assert "unable to get policy own" in create("policybindings", binding(name="a"))
+    assert create("policies", policy("ConfigMap")) == "created"
+    assert 'does not have "list" permission' in create("policybindings", binding(selector={}))
+    assert create("policybindings", binding(name="a")) == "created"
+
+
+def test_a_claim_is_kept_while_it_is_used_also_without_a_controller_manager(api):
+    claims = f"{NAMESPACES}/test/persistentvolumeclaims"
+    for name in ("a-used", "b-free"):
+        claim = api.create(
+            claims, name, spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1"}}}
+        )
+        assert claim["metadata"]["finalizers"] == ["kubernetes.io/pvc-protection"]
+    volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "a-used"}}]
+    api.create(PODS, "user", spec=POD | {"nodeName": "n", "volumes": volumes})
+
+    def remaining():
+        return [claim["metadata"]["name"] for claim in api.read(claims)["items"]]
+
+    api.done("DELETE", claims)
+    eventually(lambda: remaining() == ["a-used"])
+    api.done("DELETE", f"{PODS}/user?gracePeriodSeconds=0")
+    eventually(lambda: not remaining())
