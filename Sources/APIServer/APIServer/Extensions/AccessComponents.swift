@@ -1,14 +1,15 @@
+package import ExternalAccess
 package import KubeAccess
 internal import KubeSchema
 internal import Logging
+internal import Metrics
 internal import PKI
 internal import TLS
 
 /// How clients are authenticated and authorized.
 package struct AccessOptions: Sendable {
-  package var allowsAnonymous = true
-  /// A request is allowed when one of them allows it.
-  package var authorizationModes: [AuthorizationMode] = [.node, .rbac]
+  package var authentication = AuthenticationOptions()
+  package var authorization = AuthorizationOptions()
   package var requestHeader = RequestHeaderOptions()
 }
 
@@ -18,6 +19,9 @@ final class AccessComponents: ServerExtension {
   let authorizer: ClusterAuthorizer
   let tokenKeys: TokenKeys
   let tokenIssuer: TokenIssuer
+  private let authentication: AuthenticationController
+  private let authorization: AuthorizationController
+  private let serverID: String
   private let gate: StartupGate
   private let informers: [ResourceInformer]
 
@@ -25,16 +29,28 @@ final class AccessComponents: ServerExtension {
     let options = context.options
     gate = context.gate
     informers = ClusterAuthorizer.resources.map(context.informer)
-    authorizer = ClusterAuthorizer(modes: options.access.authorizationModes)
-    let issuers = [options.accountIssuer]
+    serverID = context.serverAddress
+    authorization = try AuthorizationController(
+      options.access.authorization, clients: context.webhooks, logger: context.logger)
+    authorizer = authorization.authorizer
+    let issuers = options.accountIssuers
+    authentication = try AuthenticationController(
+      options.access.authentication, accountIssuers: issuers, clients: context.webhooks,
+      logger: context.logger)
+    // With AlwaysAllow the cluster would belong to anybody who reaches the port.
+    let allowsAnonymous =
+      options.access.authentication.allowsAnonymous != false && !authorization.hasAlwaysAllow
+    let anonymous = authentication.anonymous ?? (allowsAnonymous, [])
     let audiences = options.audiences.isEmpty ? issuers : options.audiences
     tokenKeys = TokenKeys(credentials.accountKeys.value.verifying)
     let rejections = RejectionLog("unable to authenticate a request", logger: context.logger)
     authenticator = Authenticator(
       clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
       issuers: issuers, audiences: audiences, keys: tokenKeys, reader: context.reader,
-      allowsAnonymous: options.access.allowsAnonymous, acceptsBootstrapTokens: options.acceptsBootstrapTokens,
+      allowsAnonymous: anonymous.isEnabled, anonymousPaths: anonymous.paths,
+      acceptsBootstrapTokens: options.acceptsBootstrapTokens,
       requestHeader: options.access.requestHeader, onRejection: { rejections.record($0) })
+    authenticator.reload(external: authentication.authenticators)
     tokenIssuer = TokenIssuer(
       issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,
       reader: context.reader)
@@ -43,8 +59,15 @@ final class AccessComponents: ServerExtension {
   var reviews: AccessReviews { AccessReviews(authorizer: authorizer) }
   var identity: RequestIdentity { RequestIdentity(authenticator: authenticator, authorizer: authorizer) }
 
+  func writeMetrics(into text: inout MetricText) {
+    authentication.writeMetrics(into: &text, serverID: serverID)
+    authorization.writeMetrics(into: &text, serverID: serverID)
+  }
+
   func run() async {
     await withTaskGroup { [authorizer, gate] group in
+      group.addTask { await self.authentication.run(updating: self.authenticator) }
+      group.addTask { await self.authorization.run() }
       for informer in informers {
         group.addTask {
           await informer.run { namespace, name, object in

@@ -36,6 +36,14 @@ package enum KnownExtra {
 }
 
 extension UserInfo {
+  /// Reads a user from a review, whose kinds differ in the key of the name.
+  package init(_ json: JSONValue, nameKey: String) {
+    self.init(name: json.string(at: nameKey), uid: json.string(at: "uid"), groups: json.strings(at: "groups"))
+    for (key, values) in json["extra"]?.object ?? JSONObject() {
+      extra[key] = (values.array ?? []).compactMap(\.string)
+    }
+  }
+
   package func isMember(of group: String) -> Bool { groups.has(group) }
 
   /// Which node a kubelet speaks for; nil for who is no node. Empty where the name leaves it open.

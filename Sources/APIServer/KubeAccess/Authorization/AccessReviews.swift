@@ -13,7 +13,8 @@ package struct AccessReviews: Sendable {
   package func access(_ review: JSONValue, by user: UserInfo) async -> JSONValue {
     let spec = review["spec"] ?? .null
     let isSelf = review.kind == "SelfSubjectAccessReview"
-    let verdict = await authorizer.verdict(on: Self.attributes(spec, isSelf ? user : Self.subject(spec)))
+    let verdict = await authorizer.verdict(
+      on: Self.attributes(spec, isSelf ? user : UserInfo(spec, nameKey: "user")))
     var status: JSONValue = ["allowed": false]
     let why: String
     switch verdict.decision {
@@ -30,15 +31,6 @@ package struct AccessReviews: Sendable {
     var response = review
     response["status"] = status
     return response
-  }
-
-  private static func subject(_ spec: JSONValue) -> UserInfo {
-    var user = UserInfo(
-      name: spec.string(at: "user"), uid: spec.string(at: "uid"), groups: spec.strings(at: "groups"))
-    for (key, values) in spec["extra"]?.object ?? JSONObject() {
-      user.extra[key] = (values.array ?? []).compactMap(\.string)
-    }
-    return user
   }
 
   private static func attributes(_ spec: JSONValue, _ user: UserInfo) -> RequestAttributes {

@@ -49,12 +49,19 @@ struct RequestHeaderFlags: ParsableArguments {
 extension [String] {
   /// The items of a list flag that may be repeated, without the spaces around them.
   func commaSeparated(_ flag: String) throws -> [String] {
-    try filter { !$0.isEmpty }.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }.map {
-      item in
-      var item = item.drop { $0 == " " }
-      while item.last == " " { item.removeLast() }
-      guard !item.isEmpty else { throw ValidationError("\(flag) has an empty value") }
-      return String(item)
-    }
+    let lists = filter { !$0.isEmpty }
+    let items = lists.flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }.map(
+      \.withoutSpaces)
+    guard !items.contains("") else { throw ValidationError("\(flag) has an empty value") }
+    return items
+  }
+}
+
+extension Substring {
+  /// The text without the spaces at its start and end.
+  var withoutSpaces: String {
+    var text = drop { $0 == " " }
+    while text.last == " " { text.removeLast() }
+    return String(text)
   }
 }
