@@ -111,21 +111,6 @@ def test_discovery_and_explain(kube):
     assert "minVersion" in kube.kubectl("explain", "brk", "--recursive")
 
 
-def test_what_this_server_cannot_do_yet_is_said(kube):
-    end = "            type: object\n          status:\n"
-    assert end in DEFINITION
-    with_rule = moved("cel.example.com").replace(
-        end, "            x-kubernetes-validations: [{rule: self.replicas > 0}]\n" + end)
-    said = kube.refused("apply", "-f", "-", input=with_rule)
-    assert "x-kubernetes-validations[0].rule: Forbidden: validation rules in CEL are not supported" in said
-    webhook = moved("hook.example.com").replace(
-        "  scope: Namespaced\n", "  scope: Namespaced\n  conversion: {strategy: Webhook, webhook: {"
-        "conversionReviewVersions: [v1], clientConfig: {url: 'https://127.0.0.1:1/'}}}\n")
-    done = kube.run("apply", "-f", "-", input=webhook)
-    assert done.returncode == 0 and "Warning: conversion by webhook is not supported" in done.stderr
-    kube.kubectl("delete", "crd", "brokers.hook.example.com")
-
-
 def test_mistakes_in_a_definition_are_named(kube):
     said = kube.refused("apply", "-f", "-", input=moved("a.example.com").replace("name: brokers.a", "name: other.a"))
     assert 'metadata.name: Invalid value: "other.a.example.com": must be spec.names.plural+"."+spec.group' in said

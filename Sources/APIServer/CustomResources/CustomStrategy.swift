@@ -1,6 +1,7 @@
 package import KubeObject
 internal import KubeSchema
 internal import ValidationCore
+internal import ValidationRules
 
 /// What the rules of a kind are for built-in ones: the server's hand on custom objects, and what makes them
 /// invalid. Objects are in this version.
@@ -47,10 +48,13 @@ extension CustomVersion {
     all += scale?.statusErrors(in: object) ?? []
     all += EmbeddedResources.errors(in: object, by: schema.root)
     all += ListKeys.errors(in: object, by: schema.root)
-    return all + ruleErrors(object, nil)
+    return all + ruleErrors(object, nil, after: all) { _ in }
   }
 
-  package func validateUpdate(_ new: JSONValue, _ old: JSONValue, subresource: String) -> [FieldError] {
+  /// - warn: is given the failures of rules that ratcheting lets pass.
+  package func validateUpdate(
+    _ new: JSONValue, _ old: JSONValue, subresource: String, warn: (String) -> Void = { _ in }
+  ) -> [FieldError] {
     var errors = FieldErrors()
     MetadataValidation.checkUpdate(new["metadata"] ?? .null, old["metadata"] ?? .null, &errors)
     var all = errors.errors
@@ -66,18 +70,25 @@ extension CustomVersion {
     if subresource != "status" { all += EmbeddedResources.errors(in: new, by: schema.root) }
     let repeated = ListKeys.errors(in: new, by: schema.root)
     if !repeated.isEmpty, ListKeys.errors(in: old, by: schema.root).isEmpty { all += repeated }
-    return all + ruleErrors(new, old)
+    return all + ruleErrors(new, old, after: all, warn: warn)
   }
 
-  /// Definitions with rules in CEL are refused; those that another server let in are served, but what their
-  /// rules would have to look at can't be written.
-  private func ruleErrors(_ new: JSONValue, _ old: JSONValue?) -> [FieldError] {
-    guard hasRules, old.map({ Self.content($0) != Self.content(new) }) ?? true else { return [] }
-    return [
-      .forbidden(
-        FieldPath("<nil>"),
-        "the CustomResourceDefinition has x-kubernetes-validations: " + CRDStrategy.noRules)
-    ]
+  private func ruleErrors(
+    _ new: JSONValue, _ old: JSONValue?, after errors: [FieldError], warn: (String) -> Void
+  ) -> [FieldError] {
+    let rules = schema.rules
+    guard !rules.isEmpty else { return [] }
+    // Rules rely on the types, the required fields and the bounds that their cost was estimated with.
+    let blocking: [FieldError.Kind] = [.notSupported, .required, .tooLong, .tooMany, .typeInvalid]
+    if errors.contains(where: { blocking.contains($0.kind) }) {
+      let problem =
+        "some validation rules were not checked because the object was invalid; "
+        + "correct the existing errors to complete validation"
+      return [.invalid(FieldPath("<nil>"), .null, problem)]
+    }
+    let result = rules.validate(new, old: old)
+    result.warnings.forEach(warn)
+    return result.errors
   }
 
   package func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {

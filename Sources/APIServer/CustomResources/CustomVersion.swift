@@ -32,8 +32,6 @@ package final class CustomVersion: Sendable {
   package let selectableFields: [SelectableField]
   let columnQueries: [CustomColumn]
   let storage: Storage
-  /// Whether the schema has rules in CEL, which this server can't follow yet.
-  let hasRules: Bool
   /// Whether the definition is being deleted, with all its objects; none can be created then.
   package let isTerminating: Bool
 
@@ -64,7 +62,6 @@ package final class CustomVersion: Sendable {
     selectableFields = (version["selectableFields"]?.array ?? []).map {
       SelectableField($0["jsonPath"]?.string ?? "")
     }
-    hasRules = CRDStrategy.hasRules(version.at("schema", "openAPIV3Schema") ?? [:])
   }
 
   /// A version by itself, as tests have it: namespaced, stored as it is.
@@ -83,7 +80,6 @@ package final class CustomVersion: Sendable {
       version: kind.version, names: ([kind.version], [kind.version]), schemas: [kind.version: schema],
       webhook: nil, keepsUnknown: false,
       specHash: 0)
-    hasRules = false
     isTerminating = false
   }
 

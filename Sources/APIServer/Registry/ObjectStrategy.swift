@@ -1,5 +1,6 @@
 internal import Catalog
 internal import CustomResources
+internal import KubeAccess
 internal import KubeObject
 internal import KubePatch
 internal import KubeSchema
@@ -54,7 +55,11 @@ final class ObjectStrategy: Sendable {
 
   func errors(of new: JSONValue, old: JSONValue, _ context: StrategyContext) throws(APIStatus) -> [FieldError]
   {
-    if let custom { return custom.validateUpdate(new, old, subresource: context.subresource) }
+    if let custom {
+      return custom.validateUpdate(new, old, subresource: context.subresource) {
+        RequestNotes.current?.warn($0)
+      }
+    }
     let errors = Validation.update(new, old, context)
     return errors.isEmpty && kind.isCRD ? try CRDCompiledSchemaCheck.errors(in: new, old: old) : errors
   }

@@ -1,4 +1,4 @@
-internal import Regex
+internal import KubeObject
 
 /// An address as mail has it (RFC 5322): `a@b.c`, or `Some Name <a@b.c>`.
 enum EmailText {
@@ -30,36 +30,38 @@ enum EmailText {
 }
 
 /// Lengths of time in Go's form, `1h30m`, or Scala's, `3 days`.
-enum DurationText {
-  private static let units = [
-    "ns", "nano", "us", "µs", "micro", "ms", "milli", "s", "sec", "m", "min", "h", "hr", "hour", "d", "day",
-    "w",
-    "wk", "week",
+package enum DurationText {
+  /// Each with its short names, and the stem that its longer names begin with.
+  private static let units: [(names: [String], stem: String, nanoseconds: Int64)] = [
+    (["ns"], "nano", 1), (["us", "µs"], "micro", 1000), (["ms"], "milli", 1_000_000),
+    (["s"], "sec", 1_000_000_000), (["m"], "min", 60_000_000_000), (["h", "hr"], "hour", 3_600_000_000_000),
+    (["d"], "day", 86_400_000_000_000), (["w", "wk"], "week", 604_800_000_000_000),
   ]
-  /// Their longer forms go on from these.
-  private static let stems = ["nano", "micro", "milli", "sec", "min", "hour", "day", "week"]
-  private static let goForm = try? RegularExpression(
-    #"^[+-]?(0|((\d+\.?\d*|\.\d+)(ns|us|µs|μs|ms|s|m|h))+)$"#)
 
-  static func isDuration(_ text: String) -> Bool {
-    if goForm?.matches(text) ?? false { return true }
+  static func isDuration(_ text: String) -> Bool { nanoseconds(text) != nil }
+
+  /// As in Go, a length in Scala's form that overflows wraps around.
+  package static func nanoseconds(_ text: String) -> Int64? {
+    if let nanoseconds = GoDuration.parse(text) { return nanoseconds }
     var rest = text[...]
-    var hasUnit = false
+    var sum: Int64?
     func skipSpaces() { rest = rest.drop { $0.isWhitespace } }
     skipSpaces()
-    if rest.isEmpty { return false }
     while !rest.isEmpty {
       let digits = rest.prefix { $0.isASCII && $0.isNumber }
       rest = rest.dropFirst(digits.count)
       skipSpaces()
-      let unit = rest.prefix { ($0.isASCII && $0.isLetter) || $0 == "µ" }
-      rest = rest.dropFirst(unit.count)
+      let letters = rest.prefix { ($0.isASCII && $0.isLetter) || $0 == "µ" }
+      rest = rest.dropFirst(letters.count)
       skipSpaces()
-      if digits.isEmpty || unit.isEmpty { return false }
-      let name = unit.lowercased()
-      if units.contains(name) || stems.contains(where: { name.hasPrefix($0) }) { hasUnit = true }
+      guard let count = Int64(digits), !letters.isEmpty else { return nil }
+      let name = letters.lowercased()
+      guard let unit = units.first(where: { $0.names.contains(name) || name.hasPrefix($0.stem) }) else {
+        continue
+      }
+      sum = (sum ?? 0) &+ count &* unit.nanoseconds
     }
-    return hasUnit
+    return sum
   }
 }
 

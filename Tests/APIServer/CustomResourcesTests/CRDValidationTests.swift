@@ -71,12 +71,6 @@ struct CRDValidationTests {
           ".items.properties[n].default: Required value: this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property"
         ]
       ),
-      (
-        field(#"{"type":"string","x-kubernetes-validations":[{"rule":"self != ''"}]}"#),
-        [
-          ".x-kubernetes-validations[0].rule: Forbidden: validation rules in CEL are not supported by this server yet"
-        ]
-      ),
     ])
   func schemas(_ schema: String, _ expected: [String]) throws {
     #expect(try problems(schema) == expected.map { Self.path + $0 })
@@ -109,7 +103,7 @@ struct CRDValidationTests {
       ])
   }
 
-  @Test("formats that nobody knows, and conversion that this server can't do, are warned of")
+  @Test("formats that nobody knows are warned of")
   func warnings() throws {
     let trial = try StrategyFixture(
       "apiextensions.k8s.io", "v1", "CustomResourceDefinition", in: CRDStrategy.table)
@@ -119,10 +113,6 @@ struct CRDValidationTests {
        "openAPIV3Schema":{"properties":{"a":{"type":"string","format":"x"},"b":{"type":"integer","format":"int32"}}}}},
        {"name":"v2"}]}}
       """#)
-    #expect(
-      trial.rules.warnings(object, nil) == [
-        #"unrecognized format "x""#,
-        "conversion by webhook is not supported by this server yet: requests for versions other than v1 fail",
-      ])
+    #expect(trial.rules.warnings(object, nil) == [#"unrecognized format "x""#])
   }
 }

@@ -1,8 +1,9 @@
 package import KubeObject
 internal import Regex
+internal import ValidationRules
 
-/// The validation of a CRD that needs its compiled schema: patterns that are not regular expressions, and
-/// defaults that the schema itself rejects. It runs after `CRDStrategy` has accepted the object.
+/// The validation of a CRD that needs its compiled schema: patterns that are not regular expressions,
+/// defaults that the schema itself rejects, and validation rules. It runs after `CRDStrategy` has accepted the object.
 package struct CRDCompiledSchemaCheck {
   private var errors: [FieldError] = []
 
@@ -11,11 +12,12 @@ package struct CRDCompiledSchemaCheck {
     let new = try schemas(of: crd)
     let before = try old.map { old throws(APIStatus) in try schemas(of: old) } ?? []
     var check = CRDCompiledSchemaCheck()
-    for (path, schema) in new where !before.contains(where: { $0.path == path && $0.schema == schema }) {
+    for (path, schema) in new where !before.contains(where: { $0.schema == schema }) {
       check.checkPatterns(schema, path)
       guard check.errors.isEmpty else { continue }
       var patterns = RegexCache()
       check.checkDefaults(schema, SchemaNode(schema, &patterns), path)
+      if check.errors.isEmpty { check.errors = RuleCheck.errors(in: schema, at: path) }
     }
     return check.errors
   }

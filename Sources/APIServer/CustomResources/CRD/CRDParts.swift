@@ -26,7 +26,6 @@ struct CRDParts {
     let schemaPath = path.child(schemaName).child("openAPIV3Schema")
     if !schema.isNull, schema != old?.value(at: schemaName, "openAPIV3Schema") {
       CRDSchemaCheck.check(schema, schemaPath, hasStatus: hasStatus, &errors)
-      CRDStrategy.refuseRules(in: schema, schemaPath, &errors)
     }
     if let scale = values.optionalValue(at: "subresources", "scale") {
       checkScale(scale, path.child("subresources"), &errors)

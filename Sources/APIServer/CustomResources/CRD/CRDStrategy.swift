@@ -38,23 +38,6 @@ package enum CRDStrategy {
     rules.warnings = warnings
   }
 
-  static let noRules = "validation rules in CEL are not supported by this server yet"
-
-  static func hasRules(_ schema: JSONValue) -> Bool {
-    CRDSchemas.contains(schema) { !$0.array(at: "x-kubernetes-validations").isEmpty }
-  }
-
-  /// Refuses what this server would have to ignore. Goes away with the one that follows rules in CEL.
-  static func refuseRules(in schema: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    var found: [FieldPath] = []
-    CRDSchemas.visit(schema, path) { schema, path in
-      for index in schema.array(at: "x-kubernetes-validations").indices {
-        found.append(path.child("x-kubernetes-validations").index(index).child("rule"))
-      }
-    }
-    for path in found { errors.forbidden(path, noRules) }
-  }
-
   @Sendable private static func warnings(_ new: JSONValue, _ old: JSONValue?) -> [String] {
     let before = Set(old.map(schemaWarnings) ?? [])
     return schemaWarnings(new).filter { !before.contains($0) }

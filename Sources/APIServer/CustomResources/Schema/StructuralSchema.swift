@@ -1,12 +1,19 @@
 package import KubeObject
 package import KubePatch
 internal import KubeSchema
+internal import Synchronization
+internal import ValidationRules
 
 /// A structural schema (KEP-1693): what custom objects of a version have.
 package struct StructuralSchema: Sendable {
   let root: SchemaNode
   /// Only publishing asks for the text of a schema, so it lies here in the form that takes the least.
   private let text: [UInt8]
+  private let compiled = CompiledRules()
+
+  private final class CompiledRules: Sendable {
+    let rules = AtomicLazyReference<SchemaRules>()
+  }
 
   package init(_ source: JSONValue) {
     var patterns = RegexCache()
@@ -20,6 +27,9 @@ package struct StructuralSchema: Sendable {
 
   /// As the definition has it.
   package var source: JSONValue { (try? JSONValue.parse(text, limits: .stored)) ?? [:] }
+
+  /// They are compiled at the first write, so that a server starts quickly however many CRDs there are.
+  var rules: SchemaRules { compiled.rules.load() ?? compiled.rules.storeIfNil(SchemaRules(source)) }
 
   /// How two writers' changes go together.
   /// - keepsUnknown: the CRD's `spec.preserveUnknownFields`.

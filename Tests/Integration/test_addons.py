@@ -1,0 +1,227 @@
+"""Real add-ons install, and custom resources of their CRDs get the verdicts that a real kube-apiserver gives.
+
+The add-ons are the Lists in ../shared/samples/addons, or in the directory that TERN_ADDONS names.
+TERN_SEED selects other random objects.
+"""
+
+import gzip
+import json
+import os
+import pathlib
+
+import pytest
+import yaml
+
+from cluster import ROOT, eventually
+from kube import Kube
+from schema_samples import Samples
+from upstream import Client, binary, real_apiserver
+
+FOLDER = pathlib.Path(os.environ.get("TERN_ADDONS", ROOT.parent / "shared/samples/addons"))
+ADDONS = sorted(file.name.removesuffix(".json.gz") for file in FOLDER.glob("*.json.gz"))
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+RULE_CASES = yaml.safe_load((pathlib.Path(__file__).parent / "validation_rules.yaml").read_text())
+
+needs_addons = pytest.mark.skipif(not ADDONS, reason=f"no add-ons in {FOLDER}")
+
+
+def objects(addon):
+    return json.loads(gzip.decompress((FOLDER / f"{addon}.json.gz").read_bytes()))["items"]
+
+
+def crds(addon):
+    return [item for item in objects(addon) if item["kind"] == "CustomResourceDefinition"]
+
+
+def addons(*quick):
+    return [pytest.param(name, marks=[] if name in quick else [pytest.mark.slow]) for name in ADDONS]
+
+
+@pytest.fixture(scope="module")
+def kube():
+    with Kube() as kube:
+        yield kube
+
+
+@pytest.fixture(scope="module")
+def real(kube):
+    if not binary("kube-apiserver"):
+        pytest.skip("no kube-apiserver in KUBERNETES_BIN or PATH")
+    with real_apiserver(kube, "/real") as server:
+        kube.wait_ready(server, timeout=150)
+        yield server
+
+
+@pytest.fixture
+def servers(kube, real):
+    return Client(real), Client(kube.replicas[0])
+
+
+def written(item):
+    """What an apply may change: not the status, which the server's controllers write."""
+    managers = [entry for entry in item["metadata"]["managedFields"] if entry.get("subresource") != "status"]
+    metadata = {**item["metadata"], "resourceVersion": None, "managedFields": managers}
+    return {**item, "metadata": metadata, "status": None}
+
+
+@needs_addons
+@pytest.mark.parametrize("addon", addons("gateway-api", "ingress-nginx", "karpenter", "metrics-server"))
+def test_an_addon_is_accepted_and_a_second_apply_changes_nothing(kube, addon):
+    items = objects(addon)
+    api = Client(kube.replicas[0])
+    for name in {item["metadata"].get("namespace") or "default" for item in items}:
+        api.done("POST", "/api/v1/namespaces", {"metadata": {"name": name}}, codes=[201, 409])
+    # The webhooks have no pods, so they come last.
+    items.sort(key=lambda item: item["kind"].endswith("WebhookConfiguration"))
+    manifest = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+
+    def apply():
+        arguments = ["apply", "--server-side", "-f", "-", "-o", "json", "--show-managed-fields"]
+        return json.loads(kube.kubectl(*arguments, input=manifest, timeout=150))["items"]
+
+    first = apply()
+    versions = {item["metadata"]["uid"]: item["metadata"]["resourceVersion"] for item in first}
+    for crd in crds(addon):
+        path = f"{CRDS}/{crd['metadata']['name']}"
+        eventually(lambda path=path: is_established(api.read(path)))
+        metadata = api.read(path)["metadata"]
+        versions[metadata["uid"]] = metadata["resourceVersion"]
+    second = apply()
+
+    assert len(second) == len(items)
+    for before, after in zip(first, second, strict=True):
+        assert written(after) == written(before)
+        # The availability of an APIService is written at any time.
+        if after["kind"] != "APIService":
+            assert after["metadata"]["resourceVersion"] == versions[after["metadata"]["uid"]], after["kind"]
+
+
+def is_established(crd):
+    conditions = crd["status"].get("conditions") or []
+    return any(c["type"] == "Established" and c["status"] == "True" for c in conditions)
+
+
+def crd_of(group, schema, subresources=None):
+    """A CRD whose version `lax` takes anything, so that `v1` can update invalid objects."""
+    anything = {"type": "object", "x-kubernetes-preserve-unknown-fields": True}
+    strict = {"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}
+    lax = {"name": "lax", "served": True, "storage": False, "schema": {"openAPIV3Schema": anything}}
+    names = {"plural": "things", "kind": "Thing"}
+    versions = [{**strict, "subresources": subresources}, lax]
+    spec = {"group": group, "scope": "Cluster", "names": names, "versions": versions}
+    return {"metadata": {"name": f"things.{group}"}, "spec": spec}
+
+
+def verdict(response):
+    """The code, the reasons and paths of errors, the paths of warnings, and what would have been stored."""
+    body = response["body"]
+    causes = sorted({(c.get("field"), c.get("reason")) for c in body.get("details", {}).get("causes", [])})
+    warnings = sorted({text.split(": ")[0] for text in response["warnings"]})
+    content = {key: body[key] for key in body if key != "metadata"} if response["code"] < 300 else None
+    return response["code"], causes, warnings, content
+
+
+class Comparison:
+    """The same writes of one CRD's objects to both servers."""
+
+    def __init__(self, servers, group):
+        self.servers, self.group, self.count = servers, group, 0
+        self.differences, self.responses = [], []
+
+    def install(self, schema, subresources=None):
+        for api in self.servers:
+            api.done("POST", CRDS, crd_of(self.group, schema, subresources))
+        for api in self.servers:
+            eventually(lambda api=api: api.send("GET", f"/apis/{self.group}/lax/things")["code"] == 200, 60)
+
+    def write(self, new, old=None, subresource=""):
+        self.count += 1
+        name, results = f"thing-{self.count}", []
+        for api in self.servers:
+            method, path, metadata = "POST", f"/apis/{self.group}/v1/things", {"name": name}
+            if old is not None:
+                stored = api.done("POST", f"/apis/{self.group}/lax/things", self.whole(old, "lax", metadata))
+                metadata["resourceVersion"] = stored["metadata"]["resourceVersion"]
+                method, path = "PUT", f"{path}/{name}{subresource}"
+            results.append(api.send(method, path + "?dryRun=All", self.whole(new, "v1", metadata)))
+        self.responses.append(results[0])
+        if verdict(results[0]) != verdict(results[1]):
+            real, tern = (r["body"].get("message") or r["warnings"] or r["body"] for r in results)
+            sent = f"{json.dumps(new)}\n  old: {json.dumps(old)}"
+            self.differences.append(f"{self.group}{subresource}: {sent}\n  real: {real}\n  tern: {tern}")
+
+    def whole(self, content, version, metadata):
+        return {"apiVersion": f"{self.group}/{version}", "kind": "Thing", "metadata": metadata, **content}
+
+
+def compare_random_objects(servers, group, version, rounds):
+    schema, subresources = version["schema"]["openAPIV3Schema"], version.get("subresources", {})
+    comparison = Comparison(servers, group)
+    comparison.install(schema, subresources)
+    samples = Samples(schema, os.environ.get("TERN_SEED", "") + group)
+    for _ in range(rounds + min(len(samples.routes), 2 * rounds)):
+        value = samples.new()
+        comparison.write(value)
+        comparison.write(samples.changed(value))
+        comparison.write(samples.changed(value), old=value)
+        if "status" in subresources and "status" in value:
+            comparison.write(samples.changed(value), old=value, subresource="/status")
+    return comparison
+
+
+@needs_addons
+def test_random_routes_get_the_same_verdicts(servers):
+    (crd,) = [crd for crd in crds("gateway-api") if crd["spec"]["names"]["kind"] == "HTTPRoute"]
+
+    comparison = compare_random_objects(servers, "routes.example.com", crd["spec"]["versions"][0], 10)
+
+    assert not comparison.differences, "\n".join(comparison.differences[:5])
+    assert {200, 201, 422} <= {response["code"] for response in comparison.responses}
+    # Only a rule that is ratcheted gives a warning.
+    assert any(response["warnings"] for response in comparison.responses)
+
+
+@needs_addons
+@pytest.mark.slow
+@pytest.mark.timeout(1800)
+@pytest.mark.parametrize("addon", ADDONS)
+def test_random_objects_of_every_crd_get_the_same_verdicts(servers, addon):
+    differences, seen = [], []
+    for crd in crds(addon):
+        for version in crd["spec"]["versions"]:
+            if version["schema"] not in seen:
+                seen.append(version["schema"])
+                group = f"{crd['spec']['names']['plural']}.{version['name']}.{addon}.example.com"
+                differences += compare_random_objects(servers, group, version, 20).differences
+    assert not differences, f"{len(differences)} differences:\n" + "\n".join(differences[:20])
+
+
+def with_spec(schema):
+    return {"type": "object", "properties": {"spec": schema}}
+
+
+def test_rules_of_every_kind_give_the_same_verdicts(servers):
+    comparison = Comparison(servers, "rules.example.com")
+    cases = RULE_CASES["accepted"]
+    properties = {name: case["schema"] for name, case in cases.items()}
+    comparison.install(with_spec({"type": "object", "properties": properties}))
+
+    for name, case in cases.items():
+        for value in case["values"]:
+            comparison.write({"spec": {name: value}})
+            for old in case["values"] if case.get("updates") else []:
+                comparison.write({"spec": {name: value}}, old={"spec": {name: old}})
+
+    assert not comparison.differences, "\n".join(comparison.differences)
+
+
+def test_crds_with_bad_rules_are_refused_alike(servers):
+    for schema in RULE_CASES["refused"]:
+        crd = crd_of("refused.example.com", with_spec(schema))
+
+        real, tern = (api.send("POST", CRDS + "?dryRun=All", crd) for api in servers)
+
+        assert real["code"] == 422, schema
+        assert verdict(tern) == verdict(real), tern["body"].get("message")
+        if "exceeds budget" in real["body"]["message"]:
+            assert tern["body"]["message"] == real["body"]["message"]
