@@ -660,7 +660,7 @@ let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
     "Bytes", "Checkers", "ClusterDNS", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace",
     "Auth", "Authentication", "EtcdFlags", "EtcdGateway", "EtcdSnapshot", "MemberTable", "Monitoring",
-    "KubeObject", "KubeletServer", "SPDY",
+    "CEL", "CELCost", "KubeCEL", "KubeObject", "KubeletServer", "Regex", "SPDY",
     "KubePatch", "KubeSchema", "LMDB", "Member", "PKI", "Raft", "WriteAheadLog", logging, nio, nioEmbedded,
     nioPosix, protobuf,
   ]
