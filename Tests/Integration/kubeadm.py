@@ -1,6 +1,7 @@
 """Machines for kubeadm: each has a directory as its root and a network namespace with no way out.
 
-The test is their kubelet: it runs the commands of the static pods, with Tern under the name etcd.
+The test is their kubelet: it runs the commands of the static pods, with Tern under the name etcd, and under
+any further name that it links to Tern.
 """
 
 import contextlib
@@ -23,7 +24,7 @@ REQUEST = """
 import ssl, sys, urllib.request
 url, *files = sys.argv[1:]
 context = ssl.create_default_context(cafile=files[0]) if files else None
-if files:
+if files[1:]:
     context.load_cert_chain(*files[1:])
 handlers = urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=context)
 opener = urllib.request.build_opener(*handlers)
@@ -108,7 +109,7 @@ class Machine(Namespace):
     def start(self, name: str) -> subprocess.Popen:
         """Runs a static pod. Only its paths change, as its hostPath volumes would change them."""
         program, *flags = self.pod(name)["spec"]["containers"][0]["command"]
-        program = str(self.root / program) if program == "etcd" else binary(program)
+        program = str(self.root / program) if self.path(program).exists() else binary(program)
         return self.spawn(name, program, *(flag.replace("=/", f"={self.root}/", 1) for flag in flags))
 
     def spawn(self, name: str, *command: str) -> subprocess.Popen:
@@ -127,14 +128,15 @@ class Machine(Namespace):
         done = self.run(sys.executable, "-c", REQUEST, url, *map(str, files), stdin=text)
         return done.stdout if done.returncode == 0 else None
 
-    def wait_for_probes(self) -> None:
-        container = self.pod("etcd")["spec"]["containers"][0]
+    def wait_for_probes(self, name: str = "etcd") -> None:
+        container = self.pod(name)["spec"]["containers"][0]
         ports = {port["name"]: port["containerPort"] for port in container.get("ports", [])}
         for kind in ("startupProbe", "readinessProbe", "livenessProbe"):
             probe = container[kind]["httpGet"]
             port = ports.get(probe["port"], probe["port"])
             url = f"{probe['scheme'].lower()}://{probe['host']}:{port}{probe['path']}"
-            eventually(lambda url=url: self.request(url))
+            files = [self.path(f"{PKI}/ca.crt")] if probe["scheme"] == "HTTPS" else []
+            eventually(lambda url=url, files=files: self.request(url, *files))
 
     @property
     def administrator(self) -> list[Path]:

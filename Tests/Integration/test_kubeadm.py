@@ -1,4 +1,4 @@
-"""What kubeadm generates for etcd starts Tern, and a real kube-apiserver runs on it."""
+"""What kubeadm generates starts Tern as etcd, below a real kube-apiserver or below its own."""
 
 import contextlib
 import json
@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 
-from cluster import eventually
+from cluster import eventually, tern_binary
 from kubeadm import PKI, Machine, Switch
 from upstream import binary
 
@@ -100,6 +100,28 @@ def test_the_manifests_start_a_control_plane(switch, tmp_path):
     assert machine.request("https://127.0.0.1:2379/version", *stranger) is None
     messages = [json.loads(line)["message"] for line in machine.log("etcd").splitlines()]
     assert sum("--snapshot-count" in message for message in messages) == 1
+
+
+def test_the_manifest_of_kube_apiserver_starts_terns(switch, tmp_path):
+    machine = Machine(switch, 1, tmp_path)
+    machine.path("kube-apiserver").symlink_to(tern_binary())
+
+    initialize(machine)
+
+    machine.wait_for_probes("kube-apiserver")
+    assert "allow-privileged=true" in machine.api("/flagz")
+    assert "Binary version: 1.36" in machine.api("/statusz")
+    checks = machine.api("/readyz?verbose")
+    for hook in (
+        "start-apiserver-admission-initializer",
+        "priority-and-fairness-filter",
+        "apiservice-openapi-controller",
+    ):
+        assert f"[+]poststarthook/{hook} ok" in checks
+    published = json.loads(
+        machine.api("/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication")
+    )
+    assert published["data"]["requestheader-allowed-names"] == '["front-proxy-client"]'
 
 
 @pytest.mark.slow

@@ -60,8 +60,6 @@ def real_apiserver(kube, prefix, modes="Node,RBAC", flags=()):
         f"--service-account-signing-key-file={keys}/sa.key", "--service-cluster-ip-range=10.96.0.0/12",
         "--service-account-issuer=https://kubernetes.default.svc.cluster.local", "--allow-privileged",
         "--enable-admission-plugins=NodeRestriction", *flags,
-        # The one that Tern doesn't have yet (AdmissionChain.swift).
-        "--disable-admission-plugins=StorageObjectInUseProtection",
         port=free_ports(1)[0])
 
 

@@ -20,10 +20,12 @@ extension RootCommand {
 
   /// Runs the selected subcommand, and turns a `CommandFailure` into its message and exit code. `first`
   /// returns true if it has handled the command line itself.
-  package static func runSubcommand(first: @Sendable () async throws -> Bool) async {
+  package static func runSubcommand(arguments: [String]? = nil, first: @Sendable () async throws -> Bool)
+    async
+  {
     do {
       if try await first() { return }
-      var command = try await asyncParseAsRoot()
+      var command = try await asyncParseAsRoot(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {

@@ -33,6 +33,10 @@ struct Tern: RootCommand {
     ])
 
   static func main() async {
-    await runSubcommand { try await StoreCommand.runEtcd(commit: String(cString: tern_build_commit())) }
+    // Under this name it takes kube-apiserver's place in kubeadm's manifest.
+    let isAPIServer = CommandLine.arguments.first?.split(separator: "/").last == "kube-apiserver"
+    await runSubcommand(arguments: isAPIServer ? ["apiserver"] + CommandLine.arguments.dropFirst() : nil) {
+      try await StoreCommand.runEtcd(commit: String(cString: tern_build_commit()))
+    }
   }
 }

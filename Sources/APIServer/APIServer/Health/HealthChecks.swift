@@ -18,11 +18,18 @@ final class HealthChecks: Sendable {
     let scope: Scope
     /// Why not, or nil. Asked at each probe, so it has to be cheap.
     let failure: @Sendable () -> String?
+    /// The checks that this one only summarizes. To exclude it is to exclude them.
+    private(set) var sources: [String] = []
 
     init(_ name: String, _ scope: Scope, failure: @escaping @Sendable () -> String?) {
       self.name = name
       self.scope = scope
       self.failure = failure
+    }
+
+    init(_ name: String, summarizing checks: [Check]) {
+      self.init(name, .readiness) { checks.lazy.compactMap { $0.failure() }.first }
+      sources = checks.map(\.name)
     }
   }
 
@@ -66,15 +73,16 @@ final class HealthChecks: Sendable {
   /// The checks of an endpoint, with those that Kubernetes has under further names.
   private func checks(of endpoint: Endpoint) -> [Check] {
     var all = checks.withLock { $0 }
+    let aliases = UpstreamChecks.aliases(of: all)
     guard endpoint != .livez else {
-      return all.filter { $0.name != "shutdown" && !$0.name.hasPrefix(Self.informerSync) }
+      return all.filter { $0.name != "shutdown" && !$0.name.hasPrefix(Self.informerSync) } + aliases
     }
     let informers = all.filter { $0.name.hasPrefix(Self.informerSync) }
-    all.append(Check(Self.informerSync, .readiness) { informers.lazy.compactMap { $0.failure() }.first })
+    all.append(Check(Self.informerSync, summarizing: informers))
     if endpoint == .readyz, let etcd = all.first(where: { $0.name == "etcd" }) {
       all.append(Check("etcd-readiness", .readiness, failure: etcd.failure))
     }
-    return all
+    return all + aliases
   }
 
   /// The path of each single check.
@@ -96,13 +104,15 @@ final class HealthChecks: Sendable {
   private func summary(_ endpoint: Endpoint, _ query: QueryItems) -> Response {
     let checks = checks(of: endpoint)
     let excluded = Set(query.all("exclude"))
+    let covered = Set(checks.filter { excluded.contains($0.name) }.flatMap(\.sources)).union(excluded)
     var lines = ""
     var hasFailed = false
     for check in checks {
       let isHealthy = check.failure() == nil
       let isExcluded =
-        excluded.contains { check.name == $0 || check.name.hasPrefix($0 + "/") }
+        covered.contains { check.name == $0 || check.name.hasPrefix($0 + "/") }
         || (check.name == "etcd-readiness" && excluded.contains("etcd"))
+        || (!isHealthy && check.sources.contains(where: covered.contains))
       if !isExcluded { record(Series(check: check.name, endpoint: endpoint), isHealthy: isHealthy) }
       if isExcluded || (!isHealthy && endpoint == .livez && check.scope == .readiness) {
         lines += "[+]\(check.name) excluded: ok\n"
