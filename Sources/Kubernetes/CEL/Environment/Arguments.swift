@@ -1,19 +1,21 @@
 /// The arguments of a call, with the receiver first. Up to two need no allocation.
-package struct Arguments: Sendable, RandomAccessCollection {
+package struct Arguments: RandomAccessCollection {
   package let endIndex: Int
   private let one: CELValue
   private let two: CELValue
   private let rest: [CELValue]
+  let work: Work
 
-  package init(_ values: [CELValue]) {
+  init(_ values: [CELValue], work: Work) {
+    self.work = work
     endIndex = values.count
     one = values.first ?? .null
     two = values.count > 1 ? values[1] : .null
     rest = Array(values.dropFirst(2))
   }
 
-  init(_ one: consuming CELValue, _ two: consuming CELValue, count: Int) {
-    (self.one, self.two, rest, endIndex) = (one, two, [], count)
+  init(_ one: consuming CELValue, _ two: consuming CELValue, count: Int, work: Work) {
+    (self.one, self.two, rest, endIndex, self.work) = (one, two, [], count, work)
   }
 
   package var startIndex: Int { 0 }
@@ -31,6 +33,14 @@ package struct Arguments: Sendable, RandomAccessCollection {
     -> Value
   {
     try Self.require(self[index].opaque(Value.self))
+  }
+
+  /// Counts work that the call's cost leaves out. One pass over each string argument has been counted already.
+  package func addWork(_ steps: Int) throws(EvaluationError) { try work.add(steps) }
+
+  /// What `==` returns, with its work counted.
+  package func equal(_ one: CELValue, _ other: CELValue) throws(EvaluationError) -> Bool {
+    try one.equals(other, work)
   }
 
   private static func require<Value>(_ value: Value?) throws(EvaluationError) -> Value {

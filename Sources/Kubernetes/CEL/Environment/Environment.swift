@@ -1,3 +1,5 @@
+internal import Cron
+
 /// What an expression may use. It is a value, and extending it with variables is cheap.
 package struct Environment: Sendable {
   package struct Variable: Sendable {
@@ -25,7 +27,10 @@ package struct Environment: Sendable {
   package var requiresHomogeneousLiterals = false
 
   /// CEL's standard functions and macros, optionals, two-variable comprehensions, and comparisons across numeric types.
-  package static let standard = Environment()
+  package static let standard = Environment().extended(
+    functions: Operators.all + Conversions.all + TextFunctions.all + OptionalFunctions.all
+      + TimeFunctions.all(zones: { TimeZoneDatabase() }),
+    macros: StandardMacros.all)
 
   /// A function whose name exists adds its overloads to it. `types` may be named in expressions.
   package func extended(
@@ -49,13 +54,48 @@ package struct Environment: Sendable {
 
   package func slot(of name: String) -> Int? { variables.lastIndex { $0.name == name } }
 
-  /// Parses, checks and validates an expression.
-  package func check(_ source: String) throws(CompileError) -> CheckedExpression {
-    throw CompileError(
-      stage: .syntax, issues: [Issue("the parser is not available", offset: nil)], source: source)
+  func replacing(_ functions: [Function]) -> Environment {
+    var result = self
+    for function in functions { result.functions[function.name] = function }
+    return result
   }
 
-  package func compile(_ source: String) throws(CompileError) -> Program {
-    Program(checked: try check(source))
+  func type(named name: String) -> CELType? {
+    CELType.predeclared[name] ?? typeResolvers.reversed().lazy.compactMap { $0(name) }.first
+  }
+
+  /// Parses, checks and validates an expression.
+  package func check(_ source: String) throws(CompileError) -> CheckedExpression {
+    try check(source, checksTypes: true)
+  }
+
+  /// Kubernetes always checks types. Without the check, which CEL's conformance cases need, everything is `dyn`.
+  package func compile(_ source: String, checksTypes: Bool = true) throws(CompileError) -> Program {
+    let checked = try check(source, checksTypes: checksTypes)
+    do {
+      return try Planner.plan(checked, in: self)
+    } catch {
+      throw CompileError(
+        stage: .instantiation, issues: [Issue(error.description, offset: nil)], source: source)
+    }
+  }
+
+  private func check(_ source: String, checksTypes: Bool) throws(CompileError) -> CheckedExpression {
+    let tree: Expression
+    do {
+      tree = try Parser.parse(source, macros: macros)
+    } catch {
+      throw CompileError(stage: .syntax, issues: [error], source: source)
+    }
+    var (checked, issues) = Checker.check(tree, in: self, checksTypes: checksTypes)
+    if issues.isEmpty, checksTypes {
+      issues =
+        (requiresHomogeneousLiterals ? checked.heterogeneousLiterals : [])
+        + validators.flatMap { $0(checked) }
+    }
+    guard issues.isEmpty else {
+      throw CompileError(stage: .check, issues: Array(issues.prefix(Limits.issues)), source: source)
+    }
+    return checked
   }
 }

@@ -33,7 +33,7 @@ package struct Overload: Sendable {
   /// As in cel-go, it applies only to the calls for which the checker found this overload and no other.
   let cost: Cost?
   let specialize: Specializer?
-  let implementation: Implementation
+  var implementation: Implementation
 
   package init(
     _ id: String, isMember: Bool = false, _ parameters: [CELType], _ result: CELType, cost: Cost? = nil,
@@ -46,6 +46,14 @@ package struct Overload: Sendable {
     self.cost = cost
     self.specialize = specialize
     self.implementation = implementation
+  }
+
+  /// An overload that only the checker uses.
+  static func signature(_ id: String, isMember: Bool = false, _ parameters: [CELType], _ result: CELType)
+    -> Overload
+  {
+    Overload(id, isMember: isMember, parameters, result) { _ throws(EvaluationError) in throw .noSuchOverload
+    }
   }
 
   /// The cost of reading `size` characters or bytes: a tenth of it, rounded up with cel-go's floating-point error.

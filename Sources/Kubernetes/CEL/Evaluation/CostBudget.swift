@@ -18,14 +18,3 @@ package struct CostBudget: Sendable {
     spent = overflows ? .max : sum
   }
 }
-
-/// Counts the steps that cel-go's costs leave out, such as those of `+` and `==` on nested lists. Without it, an
-/// expression that doubles a list thirty times would be within its budget.
-struct Work {
-  private var remaining = 20_000_000
-
-  mutating func add(_ steps: Int) throws(EvaluationError) {
-    remaining -= steps
-    if remaining < 0 { throw .costLimit }
-  }
-}

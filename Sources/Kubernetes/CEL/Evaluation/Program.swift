@@ -1,6 +1,8 @@
 /// A compiled expression.
 package struct Program: Sendable {
   package let checked: CheckedExpression
+  let root: any Node
+  let localCount: Int
 
   package var resultType: CELType { checked.resultType }
 
@@ -8,6 +10,15 @@ package struct Program: Sendable {
   package func evaluate(_ activation: Activation, budget: inout CostBudget) throws(EvaluationError)
     -> CELValue
   {
-    throw .failed("the evaluator is not available")
+    var frame = Frame(activation, localCount: localCount, limit: budget.perCall)
+    do {
+      let value = try root.evaluate(&frame)
+      budget.charge(frame.cost)
+      return value
+    } catch {
+      if case .needs = error { throw error }
+      budget.charge(frame.cost)
+      throw error
+    }
   }
 }

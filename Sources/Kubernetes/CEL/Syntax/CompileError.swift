@@ -10,6 +10,16 @@ package struct Issue: Error, Equatable {
     self.message = message
     self.offset = offset
   }
+
+  init(syntax message: String, offset: Int) { self.init("Syntax error: " + message, offset: offset) }
+
+  static func quoted(_ text: String) -> String {
+    "'" + text.unicodeScalars.map { $0 == "\n" ? "\\n" : String($0) }.joined() + "'"
+  }
+
+  static func mismatch(expected: CELType, found: CELType) -> String {
+    "expected type '\(expected.checkerText)' but found '\(found.checkerText)'"
+  }
 }
 
 /// Why an expression does not compile.

@@ -57,18 +57,22 @@ package final class Expression: Sendable {
     package let result: Expression
   }
 
-  /// Unique in the tree.
+  /// Unique in a checked tree.
   package let id: Int
   /// The position in the source, in code points.
   package let offset: Int
   package let kind: Kind
   let height: Int
+  /// The number of nodes, with those that a macro uses twice counted twice.
+  let size: Int
 
   init(id: Int, offset: Int, _ kind: Kind) {
     self.id = id
     self.offset = offset
     self.kind = kind
-    height = 1 + Self.children(of: kind).reduce(0) { max($0, $1.height) }
+    let children = Self.children(of: kind)
+    height = 1 + children.reduce(0) { max($0, $1.height) }
+    size = children.reduce(1) { $0 + $1.size }
   }
 
   package var children: [Expression] { Self.children(of: kind) }

@@ -18,7 +18,7 @@ package struct Macro: Sendable {
   }
 }
 
-/// Makes the nodes of one tree. A node may be used only once in it.
+/// Makes the nodes of one tree. A macro may use a node twice, since the checker copies the tree.
 package struct ExpressionBuilder {
   /// The accumulator of the standard macros. An expression cannot name it.
   package static let accumulator = "@result"

@@ -15,6 +15,16 @@ package indirect enum CELType: Sendable, Equatable {
 
   static let optionalName = "optional_type"
 
+  /// The types that every expression can name.
+  static let predeclared: [String: CELType] = {
+    let types: [CELType] = [
+      .null, .bool, .int, .uint, .double, .string, .bytes, .timestamp, .duration, .list(.dyn),
+      .map(.dyn, .dyn),
+      .type(nil), .optional(.dyn),
+    ]
+    return Dictionary(uniqueKeysWithValues: types.map { ($0.name, $0) })
+  }()
+
   package static func optional(_ wrapped: CELType) -> CELType { .opaque(optionalName, [wrapped]) }
 
   /// The type in an optional, or nil if this is not an optional.

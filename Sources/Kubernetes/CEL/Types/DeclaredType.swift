@@ -19,6 +19,7 @@ package final class DeclaredType: Sendable {
   /// The type of a list's elements or a map's values.
   package let element: DeclaredType?
   package let listKind: ListKind
+  package let object: ObjectType?
   /// Reads a string of a `format`. Without it, timestamps are RFC 3339, durations Go's, and bytes base64.
   let parse: TextParser?
 
@@ -33,6 +34,7 @@ package final class DeclaredType: Sendable {
     self.element = element
     self.listKind = listKind
     self.parse = parse
+    object = if case .object(let object) = type { object } else { nil }
   }
 
   package static let dyn = DeclaredType(.dyn, minSerializedSize: 1)
@@ -59,6 +61,4 @@ package final class DeclaredType: Sendable {
   {
     DeclaredType(.object(ObjectType(name, fields: fields)), minSerializedSize: minSerializedSize)
   }
-
-  package var object: ObjectType? { if case .object(let object) = type { object } else { nil } }
 }

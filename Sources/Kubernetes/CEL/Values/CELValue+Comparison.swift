@@ -3,34 +3,35 @@ internal import KubeObject
 extension CELValue {
   /// What `==` returns. Values of different types are not equal, except for numbers.
   package func equals(_ other: CELValue) throws(EvaluationError) -> Bool {
-    var work = Work()
-    return try equals(other, &work)
+    try equals(other, Work())
   }
 
   /// JSON may be nested deeper than a stack allows, so the pairs that remain to be compared are kept in an array.
-  func equals(_ other: CELValue, _ work: inout Work) throws(EvaluationError) -> Bool {
+  func equals(_ other: CELValue, _ work: Work) throws(EvaluationError) -> Bool {
     var pending: [(CELValue, CELValue)] = []
-    guard try matches(other, &pending, &work) else { return false }
+    guard try matches(other, &pending, work) else { return false }
     while let (left, right) = pending.popLast() {
-      guard try left.matches(right, &pending, &work) else { return false }
+      guard try left.matches(right, &pending, work) else { return false }
     }
     return true
   }
 
   /// Compares the top level, and adds the parts to `pending`.
-  private func matches(_ other: CELValue, _ pending: inout [(CELValue, CELValue)], _ work: inout Work)
+  private func matches(_ other: CELValue, _ pending: inout [(CELValue, CELValue)], _ work: Work)
     throws(EvaluationError) -> Bool
   {
     switch (self, other) {
     case (.string(let left), .string(let right)), (.type(let left), .type(let right)):
-      try work.add(1 + left.utf8.count / 256)
+      try work.add(min(left.utf8.count, right.utf8.count) / 10)
       return exactly(left, right)
+    case (.bytes(let left), .bytes(let right)):
+      try work.add(min(left.count, right.count) / 10)
+      return left == right
     case (.int(let left), .int(let right)): return left == right
     case (.null, _), (_, .null): return isNull && other.isNull
     case (.list(let left), .list(let right)):
       guard left.count == right.count else { return false }
-      try work.add(left.count)
-      return try left.pair(with: right, into: &pending)
+      return try left.pair(with: right, into: &pending, work)
     case (.map(let left), .map(let right)):
       guard left.count == right.count, left.typeName == right.typeName else { return false }
       try work.add(left.count)

@@ -59,18 +59,15 @@ extension CELValue {
   }
 
   /// The value as JSON. Bytes become base64, and timestamps and durations strings; a view returns what it shows.
-  package func json() throws(EvaluationError) -> JSONValue {
-    var work = Work()
-    return try json(&work)
-  }
+  package func json() throws(EvaluationError) -> JSONValue { try json(Work()) }
 
-  func json(_ work: inout Work) throws(EvaluationError) -> JSONValue {
+  func json(_ work: Work) throws(EvaluationError) -> JSONValue {
     try work.add(4)
     switch self {
     case .list(let list):
       if case .json(let elements, _) = list.storage { return .array(elements) }
       var elements: [JSONValue] = []
-      for element in try list.elements() { elements.append(try element.json(&work)) }
+      for element in try list.elements() { elements.append(try element.json(work)) }
       return .array(elements)
     case .map(let map):
       if case .json(let object, _) = map.storage { return .object(object) }
@@ -79,10 +76,10 @@ extension CELValue {
         guard let key = entry.key.string else {
           throw .failed("a key of type \(entry.key.typeName) has no JSON form")
         }
-        object[key] = try entry.value.json(&work)
+        object[key] = try entry.value.json(work)
       }
       return .object(object)
-    case .optional(let value?): return try value.json(&work)
+    case .optional(let value?): return try value.json(work)
     default: return try scalarJSON()
     }
   }

@@ -80,6 +80,32 @@ package enum CELValue: Sendable {
     }
   }
 
+  /// Releasing a value recurses through its levels, so their number has a limit.
+  func withinDepthLimit() throws(EvaluationError) -> CELValue {
+    guard depth <= Limits.valueDepth else {
+      throw .failed("a value is nested more than \(Limits.valueDepth) levels deep")
+    }
+    return self
+  }
+
+  /// The runtime cost of `==` or `<`, which follows the smaller operand.
+  func comparisonCost(_ other: CELValue) -> UInt64 {
+    let bound = min(sizeBound, other.sizeBound)
+    if bound <= 10 { return bound == 0 ? 0 : 1 }
+    // A code point has at most four bytes, so the size of a much longer string does not matter.
+    let sizes = (sizeBound / 4 > bound ? .max : costSize, other.sizeBound / 4 > bound ? .max : other.costSize)
+    return Overload.traversalCost(min(sizes.0, sizes.1))
+  }
+
+  /// At least `costSize`, without reading a string.
+  private var sizeBound: UInt64 {
+    switch self {
+    case .string(let text): UInt64(text.utf8.count)
+    case .optional(let value?): value.sizeBound
+    default: costSize
+    }
+  }
+
   private static func codePointCount(_ bytes: UnsafeBufferPointer<UInt8>) -> Int {
     var (count, index) = (0, 0)
     while index < bytes.count {
