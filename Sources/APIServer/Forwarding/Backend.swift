@@ -25,7 +25,7 @@ package struct Backend: Sendable, Equatable {
   }
 
   /// "10.0.0.1:80", "[::1]:80".
-  var address: String {
+  package var address: String {
     host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
   }
 

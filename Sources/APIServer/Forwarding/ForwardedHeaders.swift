@@ -1,4 +1,4 @@
-internal import HTTP
+package import HTTP
 
 /// The header fields of messages that are passed on.
 package enum ForwardedHeaders {
@@ -23,7 +23,8 @@ package enum ForwardedHeaders {
   /// server's address as its own (CVE-2022-3294).
   package static let kubeletMark = "x-tern-for-kubelet"
 
-  static func ofRequest(_ request: WebRequest, for backend: Backend, keepsUpgrade: Bool) -> WebHeaders {
+  package static func ofRequest(_ request: WebRequest, for backend: Backend, keepsUpgrade: Bool) -> WebHeaders
+  {
     var result = WebHeaders()
     let named = namedByConnection(request.headers)
     for (name, value) in request.headers.fields {
@@ -53,7 +54,7 @@ package enum ForwardedHeaders {
   }
 
   /// Without what would let a backend speak for the API server's origin.
-  static func ofResponse(_ headers: WebHeaders) -> WebHeaders {
+  package static func ofResponse(_ headers: WebHeaders) -> WebHeaders {
     var result = WebHeaders()
     let named = namedByConnection(headers)
     for (name, value) in headers.fields

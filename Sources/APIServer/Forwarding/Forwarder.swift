@@ -105,7 +105,7 @@ package final class Forwarder: Sendable {
       let text = String(decoding: await Self.start(of: response.body), as: UTF8.self)
       throw .kubeletRefused(response.status, text, resource: "pods/log", name: pod.name)
     }
-    return Self.streamed(response, status: 200, headers: ["content-type": "text/plain"])
+    return Relay.streamed(response, status: 200, headers: ["content-type": "text/plain"])
   }
 
   package func exec(
@@ -133,7 +133,7 @@ package final class Forwarder: Sendable {
     let target = try kind.target(pod, query)
     let node = try await node(try KubeletStream.nodeName(of: pod))
     let backend = try Backend.kubelet(of: node, options)
-    guard Self.isUpgrade(request) else { throw .badRequest("Upgrade request required") }
+    guard Relay.isUpgrade(request) else { throw .badRequest("Upgrade request required") }
     return try await tunnel(request, to: backend, target, kind.translation(of: request, query, for: node))
   }
 
@@ -145,7 +145,7 @@ package final class Forwarder: Sendable {
   ) async throws(APIStatus) -> WebResponse {
     let clean = ProxyPath.clean(path)
     let query = request.query.map { "?" + $0 } ?? ""
-    if Self.isUpgrade(request) {
+    if Relay.isUpgrade(request) {
       return try await tunnel(request, to: backend, (clean.isEmpty ? "/" : clean) + query)
     }
     if clean.isEmpty, request.method == "GET" || request.method == "HEAD" {
@@ -155,23 +155,8 @@ package final class Forwarder: Sendable {
     let prefix = String(request.path.dropLast(request.path.hasSuffix(path) ? path.count : 0))
     var headers = ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: false)
     headers["x-forwarded-uri"] = prefix + clean
-    let body: [UInt8]
-    do {
-      body = try await request.body.collect(upTo: options.maxRequestBytes)
-    } catch WebError.bodyTooLarge {
-      throw .requestEntityTooLarge("limit is \(options.maxRequestBytes)")
-    } catch {
-      throw .badRequest("failed to read the request body")
-    }
-    let response: WebClientResponse
-    do {
-      response = try await client(backend).send(
-        WebClientRequest(
-          method: request.method, host: backend.host, port: backend.port, secure: backend.secure,
-          path: (clean.isEmpty ? "/" : clean) + query, headers: headers, body: body))
-    } catch {
-      throw .serviceUnavailable("error trying to reach service: \(DialFailure.text(error, backend))")
-    }
+    let response = try await Relay(client: client(backend), backend: backend).send(
+      request, to: (clean.isEmpty ? "/" : clean) + query, headers: headers, maxBytes: options.maxRequestBytes)
     var responseHeaders = ForwardedHeaders.ofResponse(response.headers)
     let rewrite: (String) -> String = {
       ProxyPath.rewritten($0, prefix: prefix, backend: backend.address, asked: request.authority)
@@ -181,50 +166,17 @@ package final class Forwarder: Sendable {
     } else if request.method != "HEAD", ProxiedPage.isRewritable(response) {
       return try await ProxiedPage.response(response, headers: responseHeaders, rewrite: rewrite)
     }
-    return Self.streamed(response, status: response.status, headers: responseHeaders)
+    return Relay.streamed(response, status: response.status, headers: responseHeaders)
   }
 
   // MARK: Carrying
 
-  private static func isUpgrade(_ request: WebRequest) -> Bool {
-    request.version == .http1 && request.headers["upgrade"] != nil
-      && request.headers.has("connection", token: "upgrade")
-  }
-
-  /// Without a `translation`, both ends agree on a protocol and only bytes pass through here.
   private func tunnel(
     _ request: WebRequest, to backend: Backend, _ target: String, _ translation: StreamTranslation? = nil
   ) async throws(APIStatus) -> WebResponse {
-    var outbound = WebClientRequest(
-      method: request.method, host: backend.host, port: backend.port, secure: backend.secure, path: target,
-      headers: ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true))
-    translation?.rewrite(&outbound)
-    let upgrade: (response: WebClientResponse, tunnel: WebTunnel?)
-    do {
-      upgrade = try await client(backend).tunnel(outbound)
-    } catch {
-      throw .unspecified("error dialing backend: \(DialFailure.text(error, backend))")
-    }
-    let response = upgrade.response
-    if let other = upgrade.tunnel {
-      if let translation { return await translation.response(server: other, headers: response.headers) }
-      return .tunnel(status: 101, headers: response.headers) { await $0.join(other) }
-    }
-    guard response.status >= 400 else {
-      throw .unspecified("invalid upgrade response: status code \(response.status)")
-    }
-    return Self.streamed(
-      response, status: response.status, headers: ForwardedHeaders.ofResponse(response.headers))
-  }
-
-  private static func streamed(
-    _ response: WebClientResponse, status: Int, headers: WebHeaders
-  ) -> WebResponse {
-    if status == 204 || status == 304 { return .full(status: status, headers: headers, body: []) }
-    let body = response.body
-    return .stream(status: status, headers: headers) { writer in
-      while let bytes = try await body.next() { try await writer.write(bytes) }
-    }
+    let headers = ForwardedHeaders.ofRequest(request, for: backend, keepsUpgrade: true)
+    return try await Relay(client: client(backend), backend: backend)
+      .tunnel(request.method, target, headers: headers, translation: translation)
   }
 
   /// What a message says goes into a Status; more than this nobody reads.

@@ -49,8 +49,8 @@ extension APIStatus {
 }
 
 /// Why a backend could not be asked, in the words of Go's network library: they are what users search for.
-enum DialFailure {
-  static func text(_ error: any Error, _ backend: Backend) -> String {
+package enum DialFailure {
+  package static func text(_ error: any Error, _ backend: Backend) -> String {
     let dial = "dial tcp \(backend.address): "
     switch error as? WebError {
     case .connect(let reason):

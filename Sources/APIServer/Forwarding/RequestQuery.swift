@@ -4,7 +4,7 @@ internal import KubeObject
 package typealias QueryItem = (name: String, value: String)
 
 /// A query read as the options of a subresource are, by the rules by which Go's clients write them.
-struct RequestQuery {
+package struct RequestQuery {
   let items: [QueryItem]
 
   subscript(_ name: String) -> String? { items.first { $0.name == name }?.value }
@@ -39,12 +39,13 @@ struct RequestQuery {
   }
 
   /// `name=value&…`, sorted by name.
-  static func encode(_ items: [QueryItem]) -> String {
+  package static func encode(_ items: [QueryItem]) -> String {
     items.sorted { $0.name < $1.name }
       .map { "\(escaped($0.name))=\(escaped($0.value))" }.joined(separator: "&")
   }
 
-  static func escaped(_ text: String) -> String {
+  /// Percent-encodes all but the unreserved characters, and writes a space as `+`.
+  package static func escaped(_ text: String) -> String {
     let digits = Array("0123456789ABCDEF".utf8)
     var bytes: [UInt8] = []
     bytes.reserveCapacity(text.utf8.count)

@@ -8,8 +8,13 @@ package final class DiscoveryHandler: Sendable {
   private struct State {
     /// Of which catalog the answers are.
     var catalog: ServedCatalog.Identity?
+    var aggregated: AggregatedAPIs?
     /// By path and form. There are few, of some kilobytes each.
     var answers: [String: DiscoveryResponse] = [:]
+
+    func isOf(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> Bool {
+      self.catalog === catalog.identity && self.aggregated === aggregated
+    }
   }
 
   private let state = Mutex(State())
@@ -28,55 +33,57 @@ package final class DiscoveryHandler: Sendable {
   /// - accept: the header's value, or nothing.
   /// - ifNoneMatch: the header's value, or nothing.
   package func response(
-    path: String, accept: String, ifNoneMatch: String = "", in catalog: ServedCatalog
+    path: String, accept: String, ifNoneMatch: String = "", in catalog: ServedCatalog,
+    aggregated: AggregatedAPIs = .empty
   ) throws(APIStatus) -> DiscoveryResponse? {
     let halves = path.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
     let steps = (halves.first ?? "").split(separator: "/").map(String.init)
     let accepted = AcceptedTypes(accept)
     switch steps.first {
-    case "api", "apis": return try discovery(steps, accepted, catalog)?.unless(ifNoneMatch)
+    case "api", "apis": return try discovery(steps, accepted, catalog, aggregated)?.unless(ifNoneMatch)
     case "openapi":
       let query = halves.count == 2 ? halves[1].split(separator: "&") : []
       let hash = query.first { $0.hasPrefix("hash=") }?.dropFirst(5)
       return try openAPI.response(
-        Array(steps.dropFirst()), wantedHash: hash.map(String.init), accepted, known: ifNoneMatch, in: catalog
+        Array(steps.dropFirst()), wantedHash: hash.map(String.init), accepted, known: ifNoneMatch,
+        in: catalog, aggregated
       )
     default: return nil
     }
   }
 
   private func discovery(
-    _ steps: [String], _ accepted: AcceptedTypes, _ catalog: ServedCatalog
+    _ steps: [String], _ accepted: AcceptedTypes, _ catalog: ServedCatalog, _ aggregated: AggregatedAPIs
   ) throws(APIStatus) -> DiscoveryResponse? {
     let form = try DiscoveryForm(accepted, mayAggregate: steps.count == 1)
     let key = steps.joined(separator: "/") + " " + form.contentType
-    let known = state.withLock { $0.catalog === catalog.identity ? $0.answers[key] : nil }
+    let known = state.withLock { $0.isOf(catalog, aggregated) ? $0.answers[key] : nil }
     if let known { return known }
-    guard let document = document(steps, form, catalog) else { return nil }
+    guard let document = document(steps, form, catalog, aggregated) else { return nil }
     let response = try form.response(document)
     state.withLock { state in
-      if state.catalog !== catalog.identity {
-        state.catalog = catalog.identity
-        state.answers = [:]
-      }
+      if !state.isOf(catalog, aggregated) { state = State(catalog: catalog.identity, aggregated: aggregated) }
       state.answers[key] = response
     }
     return response
   }
 
-  private func document(_ steps: [String], _ form: DiscoveryForm, _ catalog: ServedCatalog) -> JSONValue? {
+  private func document(
+    _ steps: [String], _ form: DiscoveryForm, _ catalog: ServedCatalog, _ aggregated: AggregatedAPIs
+  ) -> JSONValue? {
+    var groups: [AggregatedAPIs.Group] { aggregated.groups(with: catalog) }
     let isCore = steps[0] == "api"
     switch steps.count {
     case 1:
       if let version = form.aggregated {
-        return DiscoveryDocuments.aggregated(catalog, core: isCore, version: version)
+        return DiscoveryDocuments.aggregated(groups, core: isCore, version: version)
       }
       return isCore
         ? DiscoveryDocuments.coreVersions(catalog, serverAddress: serverAddress)
-        : DiscoveryDocuments.groups(catalog)
+        : DiscoveryDocuments.groups(groups)
     case 2:
       if isCore { return catalog.version("", steps[1]).map(DiscoveryDocuments.resources) }
-      return catalog.group(steps[1]).map(DiscoveryDocuments.group)
+      return groups.first { $0.name == steps[1] }.map(DiscoveryDocuments.group)
     case 3 where !isCore: return catalog.version(steps[1], steps[2]).map(DiscoveryDocuments.resources)
     default: return nil
     }

@@ -10,16 +10,6 @@ enum SystemObjects {
     var serviceRanges: [String]
     /// Where replicas listen.
     var securePort: Int
-    /// --client-ca-file, PEM; empty: none.
-    var clientCABundle = ""
-    /// --requestheader-client-ca-file, PEM; empty: no front proxy is trusted.
-    var proxyCABundle = ""
-    var proxyNames = ["front-proxy-client"]
-
-    init(serviceRanges: [String], securePort: Int) {
-      self.serviceRanges = serviceRanges
-      self.securePort = securePort
-    }
   }
 
   /// The registry keeps no status of a new object: that of the ServiceCIDR is to be written by its
@@ -37,7 +27,6 @@ enum SystemObjects {
     add("flowcontrol.apiserver.k8s.io", "flowschemas", SystemFlowControl.schemas)
     add("networking.k8s.io", "servicecidrs", [serviceRange(options, now)])
     add("", "services", service(options).map { [$0] } ?? [])
-    add("", "configmaps", [authentication(options)])
     return all
   }
 
@@ -104,28 +93,6 @@ enum SystemObjects {
           ]
         ],
       ],
-    ]
-  }
-
-  /// By this, API servers of extensions know whom they can believe.
-  private static func authentication(_ options: Options) -> JSONValue {
-    func list(_ names: [String]) -> JSONValue {
-      let encoded = JSONValue.array(names.map { .string($0) }).encoded()
-      return .string(String(decoding: encoded, as: UTF8.self))
-    }
-    var data: JSONValue = [:]
-    if !options.clientCABundle.isEmpty { data["client-ca-file"] = .string(options.clientCABundle) }
-    if !options.proxyCABundle.isEmpty {
-      data["requestheader-client-ca-file"] = .string(options.proxyCABundle)
-      data["requestheader-allowed-names"] = list(options.proxyNames)
-      data["requestheader-username-headers"] = list(["X-Remote-User"])
-      data["requestheader-uid-headers"] = list(["X-Remote-Uid"])
-      data["requestheader-group-headers"] = list(["X-Remote-Group"])
-      data["requestheader-extra-headers-prefix"] = list(["X-Remote-Extra-"])
-    }
-    return [
-      "apiVersion": "v1", "kind": "ConfigMap",
-      "metadata": ["name": "extension-apiserver-authentication", "namespace": "kube-system"], "data": data,
     ]
   }
 }

@@ -1,3 +1,4 @@
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import ServiceAllocation
@@ -11,19 +12,21 @@ struct SystemObjectsWriter: Sendable {
   func write() async throws(APIStatus) {
     let (options, writer) = (components.context.options, components.context.writer)
     try await components.allocator.ensureDefaults()
-    var system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
-    let clientCA = credentials.current.clientCA.value
-    system.clientCABundle = clientCA.pem
+    let system = SystemObjects.Options(serviceRanges: options.serviceRanges, securePort: options.port)
     for (resource, object) in SystemObjects.all(system, now: SystemClock.now()) {
       try await writer.create(resource, object)
     }
-    try await writer.put(
-      GroupVersionResource(group: "", version: "v1", resource: "configmaps"),
-      namespace: PublishedClientCA.namespace, name: PublishedClientCA.name
-    ) { existing in
-      existing.flatMap {
-        PublishedClientCA.merging(clientCA.certificates, into: $0, now: SystemClock.now().seconds)
-      }
+    let current = credentials.current
+    let authentication = PublishedAuthentication(
+      clientCAs: current.clientCA.value.certificates,
+      requestHeaderCAs: current.requestHeaderCA.value.certificates,
+      requestHeader: options.access.requestHeader)
+    // If another server creates the ConfigMap at the same moment, the second round adds to that one.
+    for _ in 0..<2 {
+      try await writer.put(
+        GroupVersionResource(group: "", version: "v1", resource: "configmaps"),
+        namespace: PublishedAuthentication.namespace, name: PublishedAuthentication.name
+      ) { authentication.merged(into: $0, now: SystemClock.now().seconds) }
     }
   }
 }

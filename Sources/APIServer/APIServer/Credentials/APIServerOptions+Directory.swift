@@ -1,4 +1,5 @@
 internal import Glibc
+internal import KubeAccess
 internal import KubeObject
 internal import ServiceAllocation
 
@@ -29,6 +30,25 @@ extension APIServerOptions {
       kubeletCertificateFile = credentials.kubeletClientFile
       kubeletKeyFile = credentials.kubeletClientKeyFile
     }
+    useFrontProxy(of: credentials)
     return warnings
+  }
+
+  /// Sets what kubeadm sets, unless flags have set it.
+  private mutating func useFrontProxy(of credentials: ClusterCredentials) {
+    let files = [credentials.frontProxyCAFile, credentials.frontProxyClientFile]
+    guard files.allSatisfy({ Glibc.access($0, F_OK) == 0 }) else { return }
+    if aggregation.proxyClientCertificateFile.isEmpty {
+      aggregation.proxyClientCertificateFile = credentials.frontProxyClientFile
+      aggregation.proxyClientKeyFile = credentials.frontProxyClientKeyFile
+    }
+    guard access.requestHeader.clientCAFile.isEmpty else { return }
+    access.requestHeader.clientCAFile = credentials.frontProxyCAFile
+    func setDefault(_ list: inout [String], _ value: String) { if list.isEmpty { list = [value] } }
+    setDefault(&access.requestHeader.allowedNames, ClusterCredentials.frontProxyName)
+    setDefault(&access.requestHeader.usernameHeaders, "X-Remote-User")
+    setDefault(&access.requestHeader.uidHeaders, "X-Remote-Uid")
+    setDefault(&access.requestHeader.groupHeaders, "X-Remote-Group")
+    setDefault(&access.requestHeader.extraHeaderPrefixes, "X-Remote-Extra-")
   }
 }

@@ -4,7 +4,8 @@ internal import KubeObject
 internal import PKI
 
 /// The directory of `--cert-dir`: a CA, the serving certificate, a client certificate for kubelets, the key
-/// that signs service account tokens, and an administrator with a kubeconfig. The file names are kubeadm's.
+/// that signs service account tokens, an administrator with a kubeconfig, and the front proxy's CA and client
+/// certificate. The file names are kubeadm's.
 ///
 /// Invariants: a key or a CA certificate is never replaced. Another certificate is replaced only if it was
 /// made here, which means that this CA issued it for the common name that Tern uses. Files are written
@@ -17,6 +18,9 @@ package struct ClusterCredentials: Sendable {
   private static let lifetime: Int64 = 365 * 86400
   /// New certificates start this many seconds in the past, for machines whose clocks are behind.
   private static let clockSkew: Int64 = 300
+  /// The common name with which API servers present themselves to aggregated servers.
+  static let frontProxyName = "front-proxy-client"
+  private static let frontProxyCA = "front-proxy-ca"
 
   package init(directory: String) { self.directory = directory }
 
@@ -29,6 +33,9 @@ package struct ClusterCredentials: Sendable {
   package var accountKeyFile: String { path("sa.key") }
   package var administratorFile: String { path("admin.crt") }
   package var administratorKeyFile: String { path("admin.key") }
+  var frontProxyCAFile: String { path("front-proxy-ca.crt") }
+  var frontProxyClientFile: String { path(Self.frontProxyName + ".crt") }
+  var frontProxyClientKeyFile: String { path(Self.frontProxyName + ".key") }
   package var kubeconfigFile: String { path("admin.conf") }
 
   private func path(_ name: String) -> String { directory + "/" + name }
@@ -46,9 +53,11 @@ package struct ClusterCredentials: Sendable {
     // Everything is read and checked before anything is written.
     let leaves = try readLeaves(hosts: hosts, now: now)
     let hasAccountKey = try readKey(accountKeyFile) != nil
-    let ca = try readCA(now: now) ?? createCA(for: leaves, now: now)
+    let frontProxy = try readFrontProxy(now: now)
+    let ca = try readCA(now: now) ?? createCA("ca", commonName: "kubernetes", for: leaves, now: now)
     if !hasAccountKey { try write(try PrivateKey.generateRSA2048(), to: accountKeyFile) }
     return try update(leaves, ca, creates: true, now: now) + updateKubeconfig(server: server)
+      + update(frontProxy, createsCA: ca.key != nil, now: now)
   }
 
   /// Creates or renews `NAME.crt`, `NAME.key` and the kubeconfig `NAME.conf` for a component of the cluster.
@@ -82,8 +91,37 @@ package struct ClusterCredentials: Sendable {
     // A paused server may hold the lock for long, and the next check comes soon.
     if lock >= 0, flock(lock, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK { return [] }
     guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
-    return try update(readLeaves(hosts: hosts, now: now), ca, creates: false, now: now)
+    let warnings =
+      try update(readLeaves(hosts: hosts, now: now), ca, creates: false, now: now)
       + updateKubeconfig(server: nil)
+    let frontProxy = try readFrontProxy(now: now)
+    guard let frontProxyCA = frontProxy.ca else { return warnings }
+    return try warnings + update([frontProxy.client], frontProxyCA, creates: false, now: now)
+  }
+
+  // MARK: - The front proxy
+
+  /// The front proxy has a CA of its own, so that no user's certificate can name another user in a header.
+  private typealias FrontProxy = (ca: CA?, client: Leaf)
+
+  private func readFrontProxy(now: Int64) throws -> FrontProxy {
+    let subject = DistinguishedName(commonName: Self.frontProxyName)
+    return (
+      try readCA(Self.frontProxyCA, now: now),
+      try readLeaf(frontProxyClientFile, frontProxyClientKeyFile, subject, now: now)
+    )
+  }
+
+  private func update(_ frontProxy: FrontProxy, createsCA: Bool, now: Int64) throws -> [String] {
+    guard frontProxy.ca != nil || createsCA else { return [] }
+    let (name, leaves) = (Self.frontProxyCA, [frontProxy.client])
+    do {
+      let ca = try frontProxy.ca ?? createCA(name, commonName: name, for: leaves, now: now)
+      return try update(leaves, ca, creates: true, now: now)
+    } catch let error as FileError {
+      // A read-only directory without these files is good for everything but aggregation.
+      return ["cannot create the front proxy's credentials, which aggregated servers need: \(error)"]
+    }
   }
 
   // MARK: - The CA
@@ -92,9 +130,12 @@ package struct ClusterCredentials: Sendable {
     var certificate: Certificate
     /// Nil for an external CA, whose key is kept elsewhere.
     var key: PrivateKey?
+    /// The name of its files, without their extensions.
+    var name: String
   }
 
-  private func readCA(now: Int64) throws -> CA? {
+  private func readCA(_ name: String = "ca", now: Int64) throws -> CA? {
+    let (caFile, caKeyFile) = (path(name + ".crt"), path(name + ".key"))
     let key = try readKey(caKeyFile)
     guard let bundle = try readCertificates(caFile) else { return nil }
     // During a rotation the file holds the old CA and the new one.
@@ -106,20 +147,21 @@ package struct ClusterCredentials: Sendable {
       throw CredentialsError(
         "the CA certificate \(problem). Renew it, or move the directory away to start with a new CA.")
     }
-    return CA(certificate: certificate, key: key)
+    return CA(certificate: certificate, key: key, name: name)
   }
 
-  private func createCA(for leaves: [Leaf], now: Int64) throws -> CA {
+  private func createCA(_ name: String, commonName: String, for leaves: [Leaf], now: Int64) throws -> CA {
+    let (caFile, caKeyFile) = (path(name + ".crt"), path(name + ".key"))
     if let orphan = leaves.first(where: { !$0.chain.isEmpty }) {
       throw CredentialsError(
         "\(caFile) is missing, but \(orphan.file) exists. Restore the CA certificate, or move the directory "
           + "away to start with a new CA.")
     }
     let made = try CertificateAuthority.make(
-      commonName: "kubernetes", notBefore: now - Self.clockSkew, notAfter: now + Self.caLifetime,
+      commonName: commonName, notBefore: now - Self.clockSkew, notAfter: now + Self.caLifetime,
       key: try readKey(caKeyFile) ?? createKey(caKeyFile))
     try write(made.certificate.pem, to: caFile, mode: 0o644)
-    return CA(certificate: made.certificate, key: made.key)
+    return CA(certificate: made.certificate, key: made.key, name: name)
   }
 
   // MARK: - Certificates
@@ -163,6 +205,7 @@ package struct ClusterCredentials: Sendable {
   }
 
   private func update(_ leaves: [Leaf], _ ca: CA, creates: Bool, now: Int64) throws -> [String] {
+    let (caFile, caKeyFile) = (path(ca.name + ".crt"), path(ca.name + ".key"))
     var warnings = [ca.certificate.validityProblem(in: caFile, now: now)].compactMap { $0 }
     for leaf in leaves {
       let isComplete = !leaf.chain.isEmpty && leaf.key != nil

@@ -1,3 +1,4 @@
+internal import Aggregation
 internal import Forwarding
 internal import KubeAccess
 internal import KubeObject
@@ -81,12 +82,16 @@ final class CredentialsController: Sendable {
   /// Returns whether anything has changed.
   private func reload() -> Bool {
     var credentials = current
+    let old = credentials
     let changes = [
       reload(&credentials.serving) { try tls.reload(chain: $0.chain, key: $0.key) },
       reload(&credentials.clientCA) { bundle in
-        try tls.reload(clientCAs: bundle.certificates)
         components.authenticator.reload(clientCAs: bundle.certificates)
       },
+      reload(&credentials.requestHeaderCA) {
+        components.authenticator.reload(requestHeaderCAs: $0.certificates)
+      },
+      reload(&credentials.proxyClient) { components.aggregation.aggregator.reload(identity: $0) },
       reload(&credentials.accountKeys) { keys in
         components.authenticator.reload(keys: keys.verifying)
         components.tokenIssuer.reload(key: keys.signing)
@@ -96,6 +101,13 @@ final class CredentialsController: Sendable {
         try components.forwarder.reload(kubeletCAs: $0.cas, kubeletIdentity: $0.identity)
       },
     ]
+    if changes.contains(true), credentials.acceptedCAs.map(\.der) != old.acceptedCAs.map(\.der) {
+      do {
+        try tls.reload(clientCAs: credentials.acceptedCAs)
+      } catch {
+        logger.error("cannot name the new client CAs in TLS handshakes: \(error)")
+      }
+    }
     latest.withLock { [credentials] in $0 = credentials }
     return changes.contains(true)
   }

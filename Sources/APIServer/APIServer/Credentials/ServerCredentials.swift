@@ -23,6 +23,8 @@ struct ServerCredentials: Sendable {
 
   var serving: WatchedFiles<TLSIdentity>
   var clientCA: WatchedFiles<CABundle>
+  var requestHeaderCA: WatchedFiles<CABundle>
+  var proxyClient: WatchedFiles<TLSIdentity?>
   var accountKeys: WatchedFiles<AccountKeys>
   var tokens: WatchedFiles<StaticTokens>
   var kubeletClient: WatchedFiles<KubeletClient>
@@ -33,11 +35,12 @@ struct ServerCredentials: Sendable {
     serving = try WatchedFiles([options.certificateFile, options.keyFile]) { files in
       try Self.servingIdentity(files, options)
     }
-    clientCA = try WatchedFiles([options.clientCAFile]) { files in
-      guard let pem = files[options.clientCAFile] else { return CABundle() }
-      return CABundle(
-        certificates: try Self.certificates(files, options.clientCAFile),
-        pem: String(decoding: pem, as: UTF8.self))
+    clientCA = try Self.bundle(options.clientCAFile)
+    requestHeaderCA = try Self.bundle(options.access.requestHeader.clientCAFile)
+    let proxy = options.aggregation
+    proxyClient = try WatchedFiles([proxy.proxyClientCertificateFile, proxy.proxyClientKeyFile]) { files in
+      files.isEmpty
+        ? nil : try Self.identity(files, proxy.proxyClientCertificateFile, proxy.proxyClientKeyFile)
     }
     let temporaryKey = try PrivateKey.generateP256()
     accountKeys = try WatchedFiles([options.accountSigningKeyFile] + options.accountKeyFiles) { files in
@@ -71,6 +74,9 @@ struct ServerCredentials: Sendable {
     clientCA.value.pem.isEmpty ? serving.value.chain.last?.pem ?? "" : clientCA.value.pem
   }
 
+  /// The CAs that the TLS handshake names. Clients send no certificate of another CA.
+  var acceptedCAs: [Certificate] { clientCA.value.certificates + requestHeaderCA.value.certificates }
+
   /// Problems that do not keep the server from running.
   func warnings(_ options: APIServerOptions, now: Int64) -> [String] {
     func newest(_ bundle: [Certificate]?) -> Certificate? { bundle?.max { $0.notAfter < $1.notAfter } }
@@ -79,12 +85,35 @@ struct ServerCredentials: Sendable {
       (options.clientCAFile, newest(clientCA.value.certificates)),
       (options.kubeletCertificateFile, kubeletClient.value.identity?.chain.first),
       (options.kubeletCAFile, newest(kubeletClient.value.cas)),
+      (options.access.requestHeader.clientCAFile, newest(requestHeaderCA.value.certificates)),
+      (options.aggregation.proxyClientCertificateFile, proxyClient.value?.chain.first),
     ]
     return certificates.compactMap { file, certificate in certificate?.validityProblem(in: file, now: now) }
-      + tokens.value.warnings.prefix(20).map { "\(options.tokenFile): \($0)" }
+      + tokens.value.warnings.prefix(20).map { "\(options.tokenFile): \($0)" } + frontProxyWarnings(options)
+  }
+
+  private func frontProxyWarnings(_ options: APIServerOptions) -> [String] {
+    guard let chain = proxyClient.value?.chain else { return [] }
+    let consequence = ", so aggregated servers will not learn who makes a request"
+    guard chain.contains(where: { requestHeaderCA.value.certificates.contains(where: $0.isIssued(by:)) })
+    else {
+      let file = options.aggregation.proxyClientCertificateFile
+      return ["\(file) was not issued by a CA in --requestheader-client-ca-file" + consequence]
+    }
+    let namesUser = options.access.requestHeader.usernameHeaders.contains {
+      $0.lowercased() == "x-remote-user"
+    }
+    return namesUser ? [] : ["--requestheader-username-headers lacks X-Remote-User" + consequence]
   }
 
   private typealias Contents = [String: [UInt8]]
+
+  private static func bundle(_ file: String) throws -> WatchedFiles<CABundle> {
+    try WatchedFiles([file]) { files in
+      guard let pem = files[file] else { return CABundle() }
+      return CABundle(certificates: try certificates(files, file), pem: String(decoding: pem, as: UTF8.self))
+    }
+  }
 
   private static func servingIdentity(_ files: Contents, _ options: APIServerOptions) throws -> TLSIdentity {
     let identity = try identity(files, options.certificateFile, options.keyFile)

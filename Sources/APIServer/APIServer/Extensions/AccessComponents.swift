@@ -49,7 +49,9 @@ final class AccessComponents: ServerExtension {
       issuers: issuers, audiences: audiences, keys: tokenKeys, reader: context.reader,
       allowsAnonymous: anonymous.isEnabled, anonymousPaths: anonymous.paths,
       acceptsBootstrapTokens: options.acceptsBootstrapTokens,
-      requestHeader: options.access.requestHeader, onRejection: { rejections.record($0) })
+      requestHeader: options.access.requestHeader,
+      requestHeaderCAs: credentials.requestHeaderCA.value.certificates, onRejection: { rejections.record($0) }
+    )
     authenticator.reload(external: authentication.authenticators)
     tokenIssuer = TokenIssuer(
       issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,

@@ -1,3 +1,4 @@
+internal import Aggregation
 internal import Catalog
 internal import HTTP
 internal import KubeAccess
@@ -7,6 +8,7 @@ internal import KubeObject
 /// Handles the paths that are not resources: discovery, OpenAPI, health, metrics and version.
 struct ServerDocuments: Sendable {
   let discovery: DiscoveryHandler
+  let aggregation: AggregationComponents
   let handlers: HandlerTable
   let gate: StartupGate
   let health: HealthChecks
@@ -28,7 +30,7 @@ struct ServerDocuments: Sendable {
     let groups = handlers.current.catalog.groups.filter { !$0.name.isEmpty }.flatMap { group in
       ["/apis/\(group.name)"] + group.versions.map { "/apis/\($0.apiVersion)" }
     }
-    return (Self.paths + health.paths + groups).sorted()
+    return Set(Self.paths + health.paths + groups + (aggregation.aggregator.apis?.paths ?? [])).sorted()
   }
 
   func respond(_ call: APICall) async throws(APIStatus) -> WebResponse {
@@ -58,12 +60,24 @@ struct ServerDocuments: Sendable {
       let document = tokenKeys.discoveryDocument(
         issuer: issuer, keySetURI: "https://\(serverAddress)/openid/v1/jwks")
       return Responses.body(200, contentType: "application/json", Array(document.utf8))
-    default: return try discovered(call)
+    default:
+      if let response = try await proxied(call, parts) { return response }
+      return try discovered(call)
     }
   }
 
   private func document(_ value: JSONValue) -> WebResponse {
     Responses.body(200, contentType: "application/json", value.pretty())
+  }
+
+  /// Returns an aggregated server's discovery or OpenAPI v3 document, or nil for any other path.
+  private func proxied(_ call: APICall, _ parts: [Substring]) async throws(APIStatus) -> WebResponse? {
+    let names = parts.starts(with: ["openapi", "v3"]) ? Array(parts[2...]) : parts
+    guard names.count == 3, names[0] == "apis",
+      let route = try aggregation.route(group: String(names[1]), version: String(names[2]))
+    else { return nil }
+    // The server would respond to an outdated hash with a redirect.
+    return await aggregation.proxy(call, by: route, omitting: "hash")
   }
 
   private func discovered(_ call: APICall) throws(APIStatus) -> WebResponse {
@@ -73,7 +87,7 @@ struct ServerDocuments: Sendable {
     guard
       let response = try discovery.response(
         path: target, accept: call.accept ?? "", ifNoneMatch: call.request.headers["if-none-match"] ?? "",
-        in: handlers.current.catalog)
+        in: handlers.current.catalog, aggregated: aggregation.apis())
     else { throw .noSuchPath }
     var headers = Responses.headers(response.contentType)
     if !response.tag.isEmpty { headers["etag"] = response.tag }
@@ -90,7 +104,8 @@ extension ServerDocuments {
   ) {
     self.init(
       discovery: DiscoveryHandler(serverAddress: context.serverAddress, serverVersion: ServerVersion.git),
-      handlers: context.handlers, gate: context.gate, health: context.health, metrics: metrics.page,
+      aggregation: aggregation, handlers: context.handlers, gate: context.gate, health: context.health,
+      metrics: metrics.page,
       tokenKeys: access.tokenKeys, issuer: context.options.accountIssuer, serverAddress: context.serverAddress
     )
   }

@@ -14,6 +14,7 @@ final class Router: Sendable {
   let documents: ServerDocuments
   let virtualResources: VirtualResources
   let connections: ForwardedConnections
+  let aggregation: AggregationComponents
   let resourceMetrics: ResourceMetricsHandler
   let budgets: any DisruptionBudgets
   let watches: OpenWatches
@@ -29,6 +30,7 @@ final class Router: Sendable {
     self.documents = documents
     self.virtualResources = virtualResources
     self.connections = connections
+    self.aggregation = aggregation
     resourceMetrics = ResourceMetricsHandler(
       handlers: handlers, forwarder: connections.forwarder, logger: context.logger)
     budgets = StoredBudgets(handlers: handlers)
@@ -41,6 +43,9 @@ final class Router: Sendable {
   func respond(_ call: APICall, allows: @escaping Permission) async throws(APIStatus) -> WebResponse {
     let info = call.info
     guard info.isResource else { return try await documents.respond(call) }
+    if let route = try aggregation.route(group: info.group, version: info.version) {
+      return await aggregation.proxy(call, by: route)
+    }
     let handler = try await handler(info.resourceName)
     let response = try await respond(call, handler, allows)
     return handler.served.deprecationWarning.map { Responses.warned(response, $0) } ?? response

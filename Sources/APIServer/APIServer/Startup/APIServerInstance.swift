@@ -40,7 +40,7 @@ package enum APIServerInstance {
     let store = EtcdStore(StoreAccess(endpoints: options.stores, tls: storeTLS), on: group)
     let components = try ServerComponents(
       ServerContext(options, store: store, group: group, logger: logger), credentials)
-    let clientCAs = credentials.clientCA.value.certificates
+    let clientCAs = credentials.acceptedCAs
     let tls = try TLSServerContext(
       chain: credentials.serving.value.chain, key: credentials.serving.value.key,
       clientCAs: clientCAs.isEmpty ? nil : clientCAs, protocols: options.tlsProtocols)

@@ -17,24 +17,24 @@ enum DiscoveryDocuments {
   }
 
   /// `/apis`
-  static func groups(_ catalog: ServedCatalog) -> JSONValue {
+  static func groups(_ groups: [AggregatedAPIs.Group]) -> JSONValue {
     [
       "kind": "APIGroupList",
       "apiVersion": "v1",
-      "groups": .array(catalog.groups.filter { !$0.name.isEmpty }.map { .object(members(of: $0)) }),
+      "groups": .array(groups.filter { !$0.name.isEmpty }.map { .object(members(of: $0)) }),
     ]
   }
 
   /// `/apis/GROUP`
-  static func group(_ group: ServedCatalog.Group) -> JSONValue {
+  static func group(_ group: AggregatedAPIs.Group) -> JSONValue {
     var document: JSONObject = ["kind": "APIGroup", "apiVersion": "v1"]
     for (key, value) in members(of: group) { document[key] = value }
     return .object(document)
   }
 
-  private static func members(of group: ServedCatalog.Group) -> JSONObject {
-    func named(_ version: ServedCatalog.Version) -> JSONValue {
-      ["groupVersion": .string(version.apiVersion), "version": .string(version.version)]
+  private static func members(of group: AggregatedAPIs.Group) -> JSONObject {
+    func named(_ version: AggregatedAPIs.Version) -> JSONValue {
+      ["groupVersion": .string(group.name + "/" + version.name), "version": .string(version.name)]
     }
     var members: JSONObject = ["name": .string(group.name), "versions": .array(group.versions.map(named))]
     if let first = group.versions.first { members["preferredVersion"] = named(first) }
@@ -101,24 +101,26 @@ enum DiscoveryDocuments {
   }
 
   /// Aggregated: of the core group at `/api`, of all others at `/apis`.
-  static func aggregated(_ catalog: ServedCatalog, core: Bool, version: String) -> JSONValue {
+  static func aggregated(_ groups: [AggregatedAPIs.Group], core: Bool, version: String) -> JSONValue {
     [
       "kind": "APIGroupDiscoveryList",
       "apiVersion": .string("apidiscovery.k8s.io/" + version),
       "metadata": .object([:]),
-      "items": .array(catalog.groups.filter { $0.name.isEmpty == core }.map(aggregatedGroup)),
+      "items": .array(groups.filter { $0.name.isEmpty == core }.map(aggregatedGroup)),
     ]
   }
 
-  private static func aggregatedGroup(_ group: ServedCatalog.Group) -> JSONValue {
+  private static func aggregatedGroup(_ group: AggregatedAPIs.Group) -> JSONValue {
     var metadata: JSONObject = [:]
     if !group.name.isEmpty { metadata["name"] = .string(group.name) }
     let versions = group.versions.map { version -> JSONValue in
-      [
-        "version": .string(version.version),
-        "resources": .array(version.resources.map { aggregated($0, in: version) }),
-        "freshness": "Current",
-      ]
+      let resources: [JSONValue]? =
+        switch version.source {
+        case .local(let local): local.resources.map { aggregated($0, in: local) }
+        case .remote(let remote): remote.resources.map(RemoteResources.aggregated)
+        }
+      guard let resources else { return ["version": .string(version.name), "freshness": "Stale"] }
+      return ["version": .string(version.name), "resources": .array(resources), "freshness": "Current"]
     }
     return ["metadata": .object(metadata), "versions": .array(versions)]
   }

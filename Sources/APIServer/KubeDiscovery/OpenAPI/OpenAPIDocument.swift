@@ -14,6 +14,8 @@ struct OpenAPIDocument {
   let edition: OpenAPIEdition
   let serverVersion: String
   let parts: [Part]
+  /// What aggregated servers add to a v2 document.
+  var fragments: [OpenAPIFragment] = []
 
   /// All that the document depends on.
   var versions: [ServedCatalog.Version] {
@@ -35,6 +37,21 @@ struct OpenAPIDocument {
           for path in OpenAPIPaths(resource, in: version).all(&schemas) { add(path) }
         }
       }
+    }
+    for fragment in fragments {
+      for (path, item) in fragment.paths { body(path, item) }
+    }
+  }
+
+  /// Of several definitions with one name, such as ObjectMeta, the local one counts.
+  private func definitions(_ schemas: inout OpenAPISchemas, _ body: (String, JSONValue) -> Void) {
+    var names: Set<String> = []
+    while let (name, schema) = schemas.next() {
+      names.insert(name)
+      body(name, schema)
+    }
+    for fragment in fragments {
+      for (name, schema) in fragment.definitions where names.insert(name).inserted { body(name, schema) }
     }
   }
 
@@ -85,7 +102,7 @@ struct OpenAPIDocument {
     paths(&schemas, add)
     begin(edition == .v2 ? "},\"definitions\":{" : "},\"components\":{\"schemas\":{")
     isFirst = true
-    while let (name, schema) = schemas.next() { add(name, schema) }
+    definitions(&schemas, add)
     begin(edition == .v2 ? "},\"securityDefinitions\":" : "},\"securitySchemes\":")
     Self.securitySchemes.write(into: &bytes)
     begin(edition == .v2 ? ",\"security\":" : "},\"security\":")
@@ -110,7 +127,7 @@ struct OpenAPIDocument {
     }
     func addSchemas(_ number: Int, _ bytes: inout [UInt8]) {
       Writer.block(number, &bytes) { bytes in
-        while let (name, schema) = schemas.next() {
+        definitions(&schemas) { name, schema in
           Writer.pair(name, schema, isOld ? .message(.schema2) : .schemaOrReference, 1, &bytes)
         }
       }

@@ -19,10 +19,13 @@ final class OpenAPIHandler: Sendable {
   private struct Known {
     /// What the document was made of.
     let versions: [ServedCatalog.Version]
+    let fragments: [OpenAPIFragment]
     let hash: String
 
-    func holds(for versions: [ServedCatalog.Version]) -> Bool {
-      versions.count == self.versions.count && zip(versions, self.versions).allSatisfy { $0.isLike($1) }
+    func holds(for document: OpenAPIDocument) -> Bool {
+      let versions = document.versions
+      return fragments == document.fragments && versions.count == self.versions.count
+        && zip(versions, self.versions).allSatisfy { $0.isLike($1) }
     }
   }
 
@@ -46,19 +49,22 @@ final class OpenAPIHandler: Sendable {
   /// - wantedHash: of the document, by the address that the index gave.
   func response(
     _ steps: [String], wantedHash: String?, _ accepted: AcceptedTypes, known: String,
-    in catalog: ServedCatalog
+    in catalog: ServedCatalog, _ aggregated: AggregatedAPIs
   ) throws(APIStatus) -> DiscoveryResponse? {
     switch steps.first {
     case "v2" where steps.count == 1:
       let form = try choose(accepted, .protobuf2)
       let document = OpenAPIDocument(
-        edition: .v2, serverVersion: serverVersion, parts: Self.parts(catalog).map(\.part))
+        edition: .v2, serverVersion: serverVersion, parts: Self.parts(catalog, aggregated).map(\.part),
+        fragments: aggregated.entries.compactMap(\.remote?.openAPIV2))
       let hash = hash(of: document, key: "v2 " + form.rawValue, form)
       return response(document, hash, form, known)
-    case "v3" where steps.count == 1: return index(catalog)
+    case "v3" where steps.count == 1: return index(catalog, aggregated)
     case "v3":
       let key = steps.dropFirst().joined(separator: "/")
-      guard let part = Self.parts(catalog).first(where: { $0.key == key })?.part else { return nil }
+      guard let part = Self.parts(catalog, aggregated).first(where: { $0.key == key })?.part else {
+        return nil
+      }
       let form = try choose(accepted, .protobuf3)
       let document = OpenAPIDocument(edition: .v3, serverVersion: serverVersion, parts: [part])
       let hash = hash(of: document, key: key, .json)
@@ -113,33 +119,41 @@ final class OpenAPIHandler: Sendable {
 
   /// - keeps: whether the document is asked for too.
   private func hash(of document: OpenAPIDocument, key: String, _ form: Form, keeps: Bool = true) -> String {
-    let versions = document.versions
-    if let known = state.withLock({ $0.hashes[key] }), known.holds(for: versions) { return known.hash }
+    if let known = state.withLock({ $0.hashes[key] }), known.holds(for: document) { return known.hash }
     let bytes = Self.bytes(of: document, form)
     let hash = Hex.encode(SHA256.hash(bytes)).uppercased()
-    state.withLock { $0.hashes[key] = Known(versions: versions, hash: hash) }
+    state.withLock {
+      $0.hashes[key] = Known(versions: document.versions, fragments: document.fragments, hash: hash)
+    }
     if keeps { keep(bytes, hash + form.rawValue) }
     return hash
   }
 
   /// What documents there are, with the hash of each in its address.
-  private func index(_ catalog: ServedCatalog) -> DiscoveryResponse {
-    let parts = Self.parts(catalog).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+  private func index(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> DiscoveryResponse {
+    let parts = Self.parts(catalog, aggregated).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
     let keys = Set(parts.map(\.key))
     state.withLock { state in
       state.hashes = state.hashes.filter { keys.contains($0.key) || $0.key.hasPrefix("v2 ") }
     }
     var paths = JSONObject(minimumCapacity: parts.count)
+    func add(_ key: String, _ hash: String) {
+      paths[key] = ["serverRelativeURL": .string("/openapi/v3/\(key)?hash=\(hash)")]
+    }
     for (key, part) in parts {
       let document = OpenAPIDocument(edition: .v3, serverVersion: serverVersion, parts: [part])
-      let hash = hash(of: document, key: key, .json, keeps: false)
-      paths[key] = ["serverRelativeURL": .string("/openapi/v3/\(key)?hash=\(hash)")]
+      add(key, hash(of: document, key: key, .json, keeps: false))
+    }
+    for entry in aggregated.entries {
+      if let hash = entry.remote?.openAPIV3Hash { add("apis/" + entry.apiVersion, hash) }
     }
     let body: JSONValue = ["paths": .object(paths)]
     return DiscoveryResponse(contentType: Form.json.rawValue, body: body.encoded())
   }
 
-  private static func parts(_ catalog: ServedCatalog) -> [(key: String, part: OpenAPIDocument.Part)] {
+  private static func parts(_ catalog: ServedCatalog, _ aggregated: AggregatedAPIs) -> [(
+    key: String, part: OpenAPIDocument.Part
+  )] {
     typealias Part = OpenAPIDocument.Part
     var parts: [(key: String, part: Part)] = [
       ("api", .listing(path: "/api/", OperationNames(group: "", version: ""), "APIVersions", "APIVersions")),
@@ -148,7 +162,9 @@ final class OpenAPIHandler: Sendable {
     ]
     for group in catalog.groups where group.versions.contains(where: \.hasSchemas) {
       let root = group.name.isEmpty ? "api/" : "apis/"
-      for version in group.versions { parts.append((root + version.apiVersion, .version(version))) }
+      for version in group.versions where !aggregated.isRemote(version) {
+        parts.append((root + version.apiVersion, .version(version)))
+      }
       let hasBuiltIn = group.versions.contains { $0.resources.contains { $0.custom == nil } }
       guard hasBuiltIn, !group.name.isEmpty else { continue }
       let names = OperationNames(group: group.name, version: "")

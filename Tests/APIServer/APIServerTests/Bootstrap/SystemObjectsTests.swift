@@ -11,16 +11,14 @@ struct SystemObjectsTests {
   private let now = Timestamp(seconds: 1_800_000_000)
 
   private func objects() -> [(resource: GroupVersionResource, object: JSONValue)] {
-    var options = SystemObjects.Options(serviceRanges: ["10.96.0.0/12"], securePort: 6443)
-    options.clientCABundle = "ca"
-    options.proxyCABundle = "proxy-ca"
+    let options = SystemObjects.Options(serviceRanges: ["10.96.0.0/12"], securePort: 6443)
     return SystemObjects.all(options, now: now)
   }
 
   @Test("given the system's objects, when they are prepared and checked as any other, then all are valid")
   func valid() throws {
     let objects = objects()
-    #expect(objects.count == 4 + 2 + 8 + 13 + 1 + 1 + 1)
+    #expect(objects.count == 4 + 2 + 8 + 13 + 1 + 1)
     for (resource, object) in objects {
       let info = try #require(Schema.shared.resource(resource))
       let kind = GroupVersionKind(group: info.group, version: info.version, kind: info.kind)

@@ -10,6 +10,9 @@ import Testing
 @Suite final class ClusterCredentialsTests {
   private static let now: Int64 = 1_800_000_000
   private static let day: Int64 = 86400
+  private static let frontProxyFiles = ["ca.crt", "ca.key", "client.crt", "client.key"].map {
+    "front-proxy-" + $0
+  }
   private let credentials = ClusterCredentials(directory: NSTemporaryDirectory() + "pki-" + UUID().uuidString)
 
   init() throws {
@@ -93,12 +96,23 @@ import Testing
     try expectFailure(naming: "ca.crt is missing")
   }
 
+  @Test func `a directory without a front proxy gets one, with a CA of its own`() throws {
+    for name in Self.frontProxyFiles { unlink(path(name)) }
+    #expect(try renew(afterDays: 1) == [])
+
+    try ensure()
+
+    let client = try certificate("front-proxy-client.crt")
+    let issuers = try ["ca.crt", "front-proxy-ca.crt"].filter { try client.isIssued(by: certificate($0)) }
+    #expect(issuers == ["front-proxy-ca.crt"])
+  }
+
   @Test func `an expired CA is named`() throws {
     try expectFailure(afterDays: 3651, naming: "ca.crt expired at 2037-01-12T08:00:00Z")
   }
 
   @Test func `an external CA changes nothing, and what is due is reported`() throws {
-    unlink(path("ca.key"))
+    for name in ["ca.key"] + Self.frontProxyFiles { unlink(path(name)) }
     let before = try files()
 
     #expect(try ensure() == [])
@@ -154,7 +168,10 @@ import Testing
     #expect(try renew(afterDays: 306) == [])
 
     let changed = try files().filter { before[$0.key] != $0.value }.keys.sorted()
-    #expect(changed == ["admin.conf", "admin.crt", "apiserver-kubelet-client.crt", "apiserver.crt"])
+    let certificates = [
+      "admin.crt", "apiserver-kubelet-client.crt", "apiserver.crt", "front-proxy-client.crt",
+    ]
+    #expect(changed == ["admin.conf"] + certificates)
     #expect(try certificate("apiserver.crt").notAfter == Self.now + (306 + 365) * Self.day)
   }
 
