@@ -1,5 +1,6 @@
 internal import KubeObject
 internal import KubeSchema
+internal import Strategies
 
 /// What every cluster has after its start, in the order in which it is to be written: what is there already
 /// stays as it is. Roles and their bindings are with KubeAccess, and what changes while replicas come and go

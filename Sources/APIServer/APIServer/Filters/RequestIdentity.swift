@@ -9,11 +9,6 @@ struct RequestIdentity: Sendable {
   let authenticator: Authenticator
   let authorizer: any Authorizer
 
-  func user(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
-    let user = try await authenticate(request, info)
-    return try await impersonated(by: user, request, info) ?? user
-  }
-
   func authenticate(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
     guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
       throw .badRequest("address not allowed")

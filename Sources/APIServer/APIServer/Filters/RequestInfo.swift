@@ -79,9 +79,9 @@ struct RequestInfo: Sendable, Equatable {
     } else if verb == "delete" {
       verb = "deletecollection"
     }
-    guard verb == "list" || verb == "watch" || verb == "deletecollection",
-      let selector = query["fieldSelector"], selector.utf8.count < 1000
-    else { return }
+    guard verb == "list" || verb == "watch" || verb == "deletecollection" else { return }
+    labelSelector = query["labelSelector"] ?? ""
+    guard let selector = query["fieldSelector"], selector.utf8.count < 1000 else { return }
     // One that can't be read is refused when the request is answered.
     fieldSelector = (try? FieldSelector.parse(selector)) ?? .everything
   }
@@ -93,12 +93,13 @@ struct RequestInfo: Sendable, Equatable {
   }
   /// Kubelets may ask for what is on their node alone.
   private var fieldSelector = FieldSelector.everything
+  private var labelSelector = ""
 
   func attributes(of user: UserInfo) -> RequestAttributes {
     RequestAttributes(
       user: user, verb: verb, isResource: isResource, path: path, group: group, version: version,
       resource: resource, subresource: subresource, namespace: namespace,
-      name: name.isEmpty ? selectedName : name, fieldSelector: fieldSelector)
+      name: name.isEmpty ? selectedName : name, fieldSelector: fieldSelector, labelSelector: labelSelector)
   }
 }
 

@@ -1,66 +1,106 @@
+internal import Audit
 internal import Catalog
+internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
 internal import NIOCore
+internal import PKI
+internal import Registry
 
-/// The way of a request, in its order:
+/// The filters that a request passes before `Router` gets it, in kube-apiserver's order:
 ///
-///     read the path → authenticate → authorize → bound the load → decode → default → admit → validate → store → encode
-///
-/// The first four stand here; what follows is `Router`'s and the registry's.
+///     read the path → authenticate → audit → impersonate → wait for seats → authorize
 final class RequestPipeline: Sendable {
-  typealias Authenticate = @Sendable (WebRequest, RequestInfo) async throws(APIStatus) -> UserInfo
+  /// What the filters have learned about a request, which its response needs even if it is a failure.
+  private struct Progress {
+    let notes: RequestNotes
+    var auditID: String?
+    var trail: AuditTrail?
+    var isAuthenticated = false
+    var flow: Flow?
+  }
 
   /// In milliseconds.
   private static let relationPauses = [2, 8, 30, 60, 150]
+  private static let longestTimeout = TimeAmount.minutes(1)
 
-  let authenticate: Authenticate
-  let authorizer: any Authorizer
-  let router: Router
-  let metrics: RequestMetrics
-  let maxInFlight: MaxInFlight
+  private let identity: RequestIdentity
+  private let auditor: Auditor?
+  private let flows: FlowFilter
+  private let authorizer: any Authorizer
+  private let router: Router
+  private let metrics: RequestMetrics
   /// The cause of the store's outage, if it has one.
-  let storeOutage: @Sendable () -> String?
+  private let storeOutage: @Sendable () -> String?
 
   init(
     _ context: ServerContext, access: AccessComponents, flowControl: FlowControlComponents,
-    audit: AuditComponents,
-    router: Router
+    audit: AuditComponents, router: Router
   ) {
-    authenticate = access.identity.user
+    identity = access.identity
+    auditor = audit.auditor
+    flows = FlowFilter(context, flowControl)
     authorizer = access.authorizer
     self.router = router
     metrics = context.metrics
-    maxInFlight = MaxInFlight(
-      readOnly: context.options.flowControl.maxReadOnlyInFlight,
-      mutating: context.options.flowControl.maxMutatingInFlight, metrics: metrics)
     storeOutage = { [store = context.store] in store.outage }
   }
 
   func respond(_ request: WebRequest) async -> WebResponse {
     let notes = RequestNotes()
-    let response = await RequestNotes.$current.withValue(notes) { await observedResponse(request) }
-    return Responses.bounded(notes.warnings).reduce(response, Responses.warned)
+    return await RequestNotes.$current.withValue(notes) { await observedResponse(request, notes) }
   }
 
-  private func observedResponse(_ request: WebRequest) async -> WebResponse {
+  private func observedResponse(_ request: WebRequest, _ notes: RequestNotes) async -> WebResponse {
     let began = NIODeadline.now()
     let query = QueryItems(request.query)
     let info = RequestInfo(method: request.method, path: request.path, query: query)
     let insteadOfDenial = router.gate.insteadOfDenial
-    let response: WebResponse
+    var progress = Progress(notes: notes)
+    var response: WebResponse
     do throws(APIStatus) {
-      response = try await respond(request, info, query)
+      response = try await respond(request, info, query, &progress)
     } catch {
       let failure = Responses.failure(
         namingOutage(error.code == 403 ? insteadOfDenial ?? error : error), request)
       let handler = info.isResource && error.code != 401 ? router.handlers.current[info.resourceName] : nil
       response = handler?.served.deprecationWarning.map { Responses.warned(failure, $0) } ?? failure
     }
+    response = Responses.bounded(notes.warnings).reduce(response, Responses.warned)
+    response = Self.addingHeaders(of: progress, to: response)
+    if let trail = progress.trail {
+      if progress.isAuthenticated {
+        response = await trail.finish(
+          response, isLongRunning: info.isLongRunning, isSent: request.method != "HEAD")
+      } else {
+        await trail.refuse(with: response)
+      }
+    }
     return metrics.observed(response, isServed(info) ? info : Self.unknown(request), query, since: began)
+  }
+
+  private static func addingHeaders(of progress: Progress, to response: consuming WebResponse) -> WebResponse
+  {
+    func add(to headers: inout WebHeaders) {
+      if let id = progress.auditID { headers["audit-id"] = id }
+      guard let flow = progress.flow else { return }
+      headers.add("x-kubernetes-pf-flowschema-uid", flow.schemaUID)
+      headers.add("x-kubernetes-pf-prioritylevel-uid", flow.levelUID)
+    }
+    switch consume response {
+    case .full(let status, var headers, let body):
+      add(to: &headers)
+      return .full(status: status, headers: headers, body: body)
+    case .stream(let status, var headers, let produce):
+      add(to: &headers)
+      return .stream(status: status, headers: headers, produce)
+    case .tunnel(let status, var headers, let carry):
+      add(to: &headers)
+      return .tunnel(status: status, headers: headers, carry)
+    }
   }
 
   /// During an outage an error names its cause, and has no Retry-After: kubectl would silently retry ten times.
@@ -85,45 +125,113 @@ final class RequestPipeline: Sendable {
   }
 
   private func respond(
-    _ request: WebRequest, _ info: RequestInfo, _ query: QueryItems
+    _ request: WebRequest, _ info: RequestInfo, _ query: QueryItems, _ progress: inout Progress
   ) async throws(APIStatus) -> WebResponse {
-    let user = try await authenticate(request, info)
+    let user = try await identify(request, info, &progress)
     if user.name != UserInfo.anonymous.name { request.trustConnection() }
-    let call = APICall(request: request, info: info, query: query, user: user)
-    try await authorize(call, info.verb)
+    let call = APICall(
+      request: request, info: info, query: query, user: user,
+      recordBody: progress.trail.map { bodyRecorder($0, request, info) })
+    let attributes = info.attributes(of: user)
+    progress.flow = flows.classify(info, attributes)
+    if info.isProbe || (info.isLongRunning && info.verb != "watch") {
+      return try await route(call, attributes)
+    }
+    var timeout = Self.longestTimeout
+    if !info.isLongRunning {
+      timeout = try Self.timeout(query)
+      request.expire(after: timeout) { [trail = progress.trail] in
+        trail?.recordTimeout()
+        return Responses.failure(
+          .timeout("request did not complete within the allotted timeout"), call.request)
+      }
+    }
+    // As in kube-apiserver, a request waits for a quarter of its timeout.
+    let patience = Duration.nanoseconds(timeout.nanoseconds / 4)
+    return try await flows.run(call, attributes, in: progress.flow, patience: patience) {
+      () async throws(APIStatus) in try await route(call, attributes)
+    }
+  }
+
+  /// Returns the user that the request acts as. Its audit trail begins here, also if authentication fails.
+  private func identify(
+    _ request: WebRequest, _ info: RequestInfo, _ progress: inout Progress
+  ) async throws(APIStatus) -> UserInfo {
+    var beginTrail: ((UserInfo) -> AuditTrail?)?
+    if let auditor {
+      let given = request.headers["audit-id"] ?? ""
+      let id = (1...256).contains(given.utf8.count) ? given : SecureRandom.uuid()
+      progress.auditID = id
+      beginTrail = { [received = SystemClock.now(), notes = progress.notes] user in
+        auditor.trail(of: request, info.attributes(of: user), id: id, received: received, notes: notes)
+      }
+    }
+    let user: UserInfo
+    do throws(APIStatus) {
+      user = try await identity.authenticate(request, info)
+    } catch {
+      progress.trail = beginTrail?(UserInfo(name: ""))
+      throw error
+    }
+    progress.isAuthenticated = true
+    progress.trail = beginTrail?(user)
+    try await progress.trail?.begin()
+    guard let impersonated = try await identity.impersonated(by: user, request, info) else { return user }
+    progress.trail?.record(impersonated: impersonated)
+    return impersonated
+  }
+
+  /// The audit log shows the object of a create or an update as the handler reads it, with its defaults.
+  private func bodyRecorder(_ trail: AuditTrail, _ request: WebRequest, _ info: RequestInfo)
+    -> APICall.BodyRecorder
+  {
+    guard info.verb == "create" || info.verb == "update",
+      info.subresource.isEmpty || info.subresource == "status",
+      let served = router.handlers.current[info.resourceName]?.served
+    else { return { trail.record(body: $0, decoder: nil) } }
+    let contentType = request.headers["content-type"]
+    return { body in
+      trail.record(body: body) {
+        try? RequestDecoding.object($0, contentType: contentType, served: served, WriteOptions()).object
+      }
+    }
+  }
+
+  private func route(_ call: APICall, _ attributes: RequestAttributes) async throws(APIStatus) -> WebResponse
+  {
+    let info = call.info
+    try await authorize(attributes, notes: call.isAudited ? RequestNotes.current : nil)
     // Anonymous clients count too, where the operator has granted them resources.
-    if info.isResource { request.trustConnection() }
+    if info.isResource { call.request.trustConnection() }
     if info.verb == "get", ["exec", "attach", "portforward"].contains(info.subresource) {
       // A WebSocket can only begin with GET, and does what else takes a POST.
       try await authorize(call, "create")
     }
-    if info.isLongRunning || info.isProbe { return try await router.respond(call, allows: authorize) }
-    request.expire(after: try Self.timeout(query)) {
-      Responses.failure(.timeout("request did not complete within the allotted timeout"), call.request)
-    }
-    let kind: RequestMetrics.Kind = info.isReadOnly ? .readOnly : .mutating
-    guard maxInFlight.enter(kind) else {
-      throw .tooManyRequests("Too many requests, please try again later.", retryAfter: 1)
-    }
-    defer { maxInFlight.leave(kind) }
+    if let dump = flows.dump(call) { return dump }
     return try await router.respond(call, allows: authorize)
   }
 
   /// Until the answer begins: upstream's minute, or less if the client asks. Throws 400.
   private static func timeout(_ query: QueryItems) throws(APIStatus) -> TimeAmount {
-    let longest = TimeAmount.minutes(1)
-    guard let text = query["timeout"], !text.isEmpty else { return longest }
+    guard let text = query["timeout"], !text.isEmpty else { return longestTimeout }
     guard let asked = GoDuration.parse(text) else {
       throw .badRequest(
         "invalid timeout specified in the request URL - time: invalid duration \(goQuoted(text))")
     }
-    return asked > 0 ? min(.nanoseconds(asked), longest) : longest
+    return asked > 0 ? min(.nanoseconds(asked), longestTimeout) : longestTimeout
   }
 
   /// Throws 403.
   private func authorize(_ call: APICall, _ verb: String) async throws(APIStatus) {
     var attributes = call.info.attributes(of: call.user)
     attributes.verb = verb
+    try await authorize(attributes, notes: nil)
+  }
+
+  /// Throws 403. The decision is annotated in `notes`.
+  private func authorize(_ attributes: RequestAttributes, notes: RequestNotes?) async throws(APIStatus) {
+    var reason = "internal error"
+    defer { notes?.annotate("authorization.k8s.io/reason", reason) }
     var decision = try await authorizer.authorize(attributes)
     // A kubelet asks for a pod's secrets as soon as it sees the pod, which may be before this authorizer does.
     for pause in Self.relationPauses {
@@ -132,8 +240,13 @@ final class RequestPipeline: Sendable {
       decision = try await authorizer.authorize(attributes)
     }
     switch decision {
-    case .allow: return
-    case .deny(let reason), .noOpinion(let reason): throw .forbidden(attributes, reason: reason)
+    case .allow(let given):
+      reason = given
+      notes?.annotate("authorization.k8s.io/decision", "allow")
+    case .deny(let given), .noOpinion(let given):
+      reason = given
+      notes?.annotate("authorization.k8s.io/decision", "forbid")
+      throw .forbidden(attributes, reason: reason)
     }
   }
 }

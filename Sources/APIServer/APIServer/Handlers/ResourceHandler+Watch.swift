@@ -1,5 +1,6 @@
 internal import Catalog
 internal import ConversionWebhooks
+internal import FlowControl
 internal import HTTP
 internal import KubeObject
 internal import Metrics
@@ -45,6 +46,11 @@ extension ResourceHandler {
       request.reportsCatchUp = true
       headers["tern-catch-up"] = "true"
     }
+    var initial: (bulk: BulkRequest, showsEnd: Bool)?
+    if case .state(let version, let showsEnd) = request.start, let bulk = call.takeBulkRequest() {
+      request.start = .state(version, endBookmark: true)
+      initial = (bulk, showsEnd)
+    }
     let watcher: any CacheWatcher
     do throws(CacheFailure) {
       watcher = try await cache.watch(request)
@@ -56,7 +62,7 @@ extension ResourceHandler {
       default: throw error.status
       }
     }
-    return .stream(status: 200, headers: headers) { out in
+    return .stream(status: 200, headers: headers) { [initial] out in
       let timer = timers.next().scheduleTask(in: .seconds(Int64(seconds))) { watcher.cancel() }
       let number = open.add(watcher)
       defer {
@@ -64,27 +70,45 @@ extension ResourceHandler {
         timer.cancel()
         watcher.cancel()
       }
+      var events = events
+      if let (bulk, showsEnd) = initial {
+        let continued = try await bulk.write(to: out) { [events] out in
+          try await Self.send(
+            watcher, events, view, to: out, counting: sent, untilInitialEnd: showsEnd ? .shown : .hidden)
+        }
+        guard let continued else { return }
+        events = continued
+      }
       try await Self.send(watcher, events, view, to: out, counting: sent)
     }
   }
 
+  /// Whether the client asked for the bookmark that ends the initial events.
+  private enum InitialEnd { case shown, hidden }
+
+  /// Returns nil when the watch has ended, and else the writer for the events after the initial ones.
+  @discardableResult
   private static func send(
     _ watcher: any CacheWatcher, _ events: CachedEvents, _ view: ConvertedView?, to out: any WebWriter,
-    counting sent: Counter
-  ) async throws {
+    counting sent: Counter, untilInitialEnd end: InitialEnd? = nil
+  ) async throws -> CachedEvents? {
     var events = events
     while true {
       do throws(CacheFailure) {
-        guard let batch = try await watcher.next() else { return }
+        guard var batch = try await watcher.next() else { return nil }
+        var isInitialEnd = false
+        if end != nil, case .bookmark(_, endsInitialEvents: true)? = batch.last { isInitialEnd = true }
+        if isInitialEnd, end == .hidden { batch.removeLast() }
         var bytes: [UInt8]
         if let view, view.isNeeded(for: batch) {
           do throws(APIStatus) {
             bytes = try await events.frames(batch, view)
           } catch {
             // Going on would skip events.
-            return try await Self.write(events.error(error), out)
+            try await Self.write(events.error(error), out)
+            return nil
           }
-          if bytes.isEmpty { continue }
+          if bytes.isEmpty, !isInitialEnd { continue }
         } else {
           // One alone is sent as it is kept for all who watch.
           bytes = batch.first.map { events.frame($0) } ?? []
@@ -92,10 +116,11 @@ extension ResourceHandler {
         }
         sent.add(UInt64(batch.count))
         try await Self.write(bytes, out)
+        if isInitialEnd { return events }
       } catch {
         // The client goes on from the last version that it saw, or lists anew.
-        guard case .expired = error else { return }
-        return try await out.write(events.error(error.status))
+        if case .expired = error { try await out.write(events.error(error.status)) }
+        return nil
       }
     }
   }

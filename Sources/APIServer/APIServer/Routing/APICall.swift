@@ -1,20 +1,37 @@
+internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
+internal import Synchronization
 
 /// A request that was let in, with what its path and query say.
 final class APICall: Sendable {
+  typealias BodyRecorder = @Sendable ([UInt8]) -> Void
+
   let request: WebRequest
   let info: RequestInfo
   let query: QueryItems
   let user: UserInfo
+  /// Passes the body to the audit log.
+  private let recordBody: BodyRecorder?
+  private let bulk = Mutex<BulkRequest?>(nil)
 
-  init(request: WebRequest, info: RequestInfo, query: QueryItems, user: UserInfo) {
+  init(
+    request: WebRequest, info: RequestInfo, query: QueryItems, user: UserInfo, recordBody: BodyRecorder? = nil
+  ) {
     self.request = request
     self.info = info
     self.query = query
     self.user = user
+    self.recordBody = recordBody
   }
+
+  var isAudited: Bool { recordBody != nil }
+
+  /// A watch with many initial events takes this to send them on the bulk workers, and so keeps its seats until then.
+  func takeBulkRequest() -> BulkRequest? { bulk.withLock { $0.take() } }
+
+  func offer(_ request: BulkRequest) { bulk.withLock { $0 = request } }
 
   /// Upstream's bound of a body.
   private static let maxBodyBytes = 3 * 1024 * 1024
@@ -22,7 +39,9 @@ final class APICall: Sendable {
   /// The whole body. Throws 413 for one that is too long, and 400 when the client went away in its middle.
   func body() async throws(APIStatus) -> [UInt8] {
     do {
-      return try await request.body.collect(upTo: Self.maxBodyBytes)
+      let bytes = try await request.body.collect(upTo: Self.maxBodyBytes)
+      recordBody?(bytes)
+      return bytes
     } catch WebError.bodyTooLarge {
       throw .requestEntityTooLarge("limit is \(Self.maxBodyBytes)")
     } catch {

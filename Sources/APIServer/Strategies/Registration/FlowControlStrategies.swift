@@ -19,7 +19,7 @@ enum FlowControlStrategies {
         if spec.int64(at: "matchingPrecedence") == 0 { spec["matchingPrecedence"] = 1000 }
       }
     }
-    rules.validateBoth { checkSchema($0, &$1) }
+    validateSpec(&rules, checkSchema)
   }
 
   private static let priorityLevel = Strategy.made { rules in
@@ -45,7 +45,15 @@ enum FlowControlStrategies {
         }
       }
     }
-    rules.validateBoth { checkLevel($0, &$1) }
+    validateSpec(&rules, checkLevel)
+  }
+
+  /// An object that was stored under laxer rules must still take a status and lose its finalizers.
+  private static func validateSpec(
+    _ rules: inout Strategy, _ check: @escaping @Sendable (JSONValue, inout FieldErrors) -> Void
+  ) {
+    rules.validate = { object, errors, _ in check(object, &errors) }
+    rules.validateUpdate = { new, old, errors, _ in if new["spec"] != old["spec"] { check(new, &errors) } }
   }
 
   private static func checkSchema(_ object: JSONValue, _ errors: inout FieldErrors) {
@@ -74,6 +82,34 @@ enum FlowControlStrategies {
     for (index, rule) in values.array(at: "rules").enumerated() {
       check(rule: rule, spec.child("rules").index(index), &errors)
     }
+    checkMandatory(object, among: SystemFlowControl.schemas, &errors)
+  }
+
+  private static func checkMandatory(
+    _ object: JSONValue, among builtIn: @autoclosure () -> [JSONValue], _ errors: inout FieldErrors
+  ) {
+    guard SystemFlowControl.isMandatory(object),
+      let fixed = builtIn().first(where: { $0.name == object.name }),
+      fixed.at("spec", "exempt") == nil, fixed["spec"] != object["spec"]
+    else { return }
+    errors.invalid(spec, object.value(at: "spec"), "spec of '\(object.name)' must equal the fixed value")
+  }
+
+  /// A list of a rule must not be empty, and the wildcard must stand alone.
+  private static func checkList(
+    _ field: String, of rule: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors
+  ) {
+    let (values, path) = (rule.strings(at: field), path.child(field))
+    let verbs = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"]
+    if values.isEmpty {
+      if field != "namespaces" { errors.required(path, "\(field) must contain at least one value") }
+    } else if values.contains("*") {
+      if values.count > 1 {
+        errors.invalid(path, .strings(values), "if '*' is present, must not specify other \(field)")
+      }
+    } else if field == "verbs", !values.allSatisfy(verbs.contains) {
+      errors.notSupported(path, .strings(values), verbs)
+    }
   }
 
   private static func check(rule: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
@@ -94,6 +130,10 @@ enum FlowControlStrategies {
       } else if subject.string(at: field, "name").isEmpty {
         errors.required(path.child(field).child("name"), "")
       }
+      if subject.hasValue(at: "serviceAccount"), subject.string(at: "serviceAccount", "namespace").isEmpty {
+        errors.required(
+          path.child("serviceAccount").child("namespace"), "must specify namespace for service account")
+      }
       for other in fields.values.sortedByBytes() where other != field && subject.hasValue(at: other) {
         errors.forbidden(path.child(other), "\(other) is forbidden when subject kind is not '\(other)'")
       }
@@ -106,8 +146,8 @@ enum FlowControlStrategies {
     }
     for (index, rule) in resources.enumerated() {
       let path = path.child("resourceRules").index(index)
-      for field in ["verbs", "apiGroups", "resources"] where rule.array(at: field).isEmpty {
-        errors.required(path.child(field), "\(field) must contain at least one value")
+      for field in ["verbs", "apiGroups", "resources", "namespaces"] {
+        checkList(field, of: rule, path, &errors)
       }
       if rule.array(at: "namespaces").isEmpty && !rule.bool(at: "clusterScope") {
         errors.required(
@@ -117,8 +157,14 @@ enum FlowControlStrategies {
     }
     for (index, rule) in others.enumerated() {
       let path = path.child("nonResourceRules").index(index)
-      for field in ["verbs", "nonResourceURLs"] where rule.array(at: field).isEmpty {
-        errors.required(path.child(field), "\(field) must contain at least one value")
+      for field in ["verbs", "nonResourceURLs"] { checkList(field, of: rule, path, &errors) }
+      for (index, url) in rule.strings(at: "nonResourceURLs").enumerated() where url != "*" {
+        let path = path.child("nonResourceURLs").index(index)
+        if !url.hasPrefix("/") {
+          errors.invalid(path, .string(url), "must start with slash")
+        } else if url.dropLast(url.hasSuffix("/*") ? 1 : 0).contains("*") {
+          errors.invalid(path, .string(url), "wildcard can only do suffix matching")
+        }
       }
     }
   }
@@ -128,6 +174,10 @@ enum FlowControlStrategies {
     let type = values.string(at: "type")
     let exempt = values.optionalValue(at: "exempt")
     let limited = values.optionalValue(at: "limited")
+    if (type == "Exempt") != (object.name == "exempt") {
+      errors.invalid(spec.child("type"), .string(type), "must be 'Exempt' if and only if `name` is 'exempt'")
+    }
+    checkMandatory(object, among: SystemFlowControl.levels, &errors)
     switch type {
     case "Exempt":
       if limited != nil {
@@ -160,6 +210,11 @@ enum FlowControlStrategies {
     if let lendable = part.optionalInt64(at: "lendablePercent"), !(0...100).contains(lendable) {
       errors.invalid(
         path.child("lendablePercent"), .integer(lendable), "must be between 0 and 100, inclusive")
+    }
+    if let borrowing = part.optionalInt64(at: "borrowingLimitPercent"), borrowing < 0 {
+      errors.invalid(
+        path.child("borrowingLimitPercent"), .integer(borrowing),
+        "if specified, must be a non-negative integer")
     }
   }
 

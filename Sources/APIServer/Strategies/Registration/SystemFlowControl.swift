@@ -1,15 +1,19 @@
-internal import KubeObject
+package import KubeObject
 
 /// The levels and schemas of priority and fairness that kube-apiserver 1.36 brings, mandatory and suggested.
-/// Nothing reads them yet; tools and people expect them.
-enum SystemFlowControl {
+package enum SystemFlowControl {
+  /// The spec of a mandatory level or schema can't be changed.
+  package static func isMandatory(_ object: JSONValue) -> Bool {
+    ["exempt", "catch-all"].contains(object.name)
+  }
+
   /// Name, shares of concurrency, percentage that others may borrow, queues, queues that one flow uses.
   private static let limited = [
     ("system", 30, 33, 64, 6), ("node-high", 40, 25, 64, 6), ("leader-election", 40, 0, 16, 4),
     ("workload-high", 40, 50, 128, 6), ("workload-low", 100, 90, 128, 6), ("global-default", 20, 50, 128, 6),
   ]
 
-  static var levels: [JSONValue] {
+  package static var levels: [JSONValue] {
     let exempt = level(
       "exempt", ["type": "Exempt", "exempt": ["nominalConcurrencyShares": 0, "lendablePercent": 0]])
     let rest = level(
@@ -37,7 +41,7 @@ enum SystemFlowControl {
       }
   }
 
-  static var schemas: [JSONValue] {
+  package static var schemas: [JSONValue] {
     let everybody = groups("system:unauthenticated", "system:authenticated")
     let manager = users("system:kube-controller-manager")
     let scheduler = users("system:kube-scheduler")

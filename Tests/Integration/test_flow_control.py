@@ -1,0 +1,242 @@
+"""API Priority and Fairness on a server with few seats."""
+
+import concurrent.futures
+import contextlib
+import gzip
+import http.client
+import json
+import re
+import socket
+
+import pytest
+import yaml
+
+from cluster import eventually
+from kube import Kube, administrator
+from upstream import Client, named
+
+API = "/apis/flowcontrol.apiserver.k8s.io/v1"
+LEVELS, SCHEMAS = f"{API}/prioritylevelconfigurations", f"{API}/flowschemas"
+MAPS = "/api/v1/namespaces/default/configmaps"
+LARGE = "/api/v1/namespaces/large/secrets"
+REJECT = {"type": "Reject"}
+
+
+@pytest.fixture(scope="module")
+def kube():
+    options = ["--no-controllers", "--max-requests-inflight=100", "--max-mutating-requests-inflight=100"]
+    with Kube(options=options) as kube:
+        client = Client(kube.replicas[0])
+        client.create(
+            "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings",
+            "testers",
+            roleRef={"kind": "ClusterRole", "name": "cluster-admin"},
+            subjects=[{"kind": "Group", "name": "testers"}],
+        )
+        client.create("/api/v1/namespaces", "large")
+        for index in range(12):
+            client.create(LARGE, f"s{index:02}", data={"value": "AAAA" * 250_000})
+        # The cost of a list comes from the watch cache, which starts with the first read.
+        client.read(LARGE + "?labelSelector=none")
+        yield kube
+
+
+@pytest.fixture
+def client(kube):
+    return Client(kube.replicas[0])
+
+
+def begin(kube, user, method, path, headers=None):
+    """Sends the head of a request. The small receive buffer makes a response wait for its reader."""
+    connection = http.client.HTTPSConnection("127.0.0.1", kube.replicas[0].port, timeout=60)
+    plain = socket.socket()
+    plain.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 128 << 10)
+    plain.settimeout(60)
+    plain.connect((connection.host, connection.port))
+    connection.sock = administrator(kube.credentials).wrap_socket(plain, server_hostname=connection.host)
+    connection.request(
+        method, path, headers={"Impersonate-User": user, "Impersonate-Group": "testers", **(headers or {})}
+    )
+    return connection
+
+
+def get(kube, user, path=MAPS, headers=None):
+    with contextlib.closing(begin(kube, user, "GET", path, headers)) as connection:
+        response = connection.getresponse()
+        response.content = response.read()
+        return response
+
+
+def metric(client, name, level):
+    pattern = rf'^apiserver_flowcontrol_{name}{{.*priority_level="{level}".*}} (\S+)$'
+    return sum(map(float, re.findall(pattern, client.read("/metrics").decode(), re.MULTILINE)))
+
+
+@contextlib.contextmanager
+def holding_a_seat(kube, client, user, level):
+    """A create whose body never arrives."""
+    with contextlib.closing(begin(kube, user, "POST", MAPS, {"Content-Length": "10"})):
+        eventually(lambda: metric(client, "current_executing_requests", level) == 1)
+        yield
+
+
+def create_schema(client, name, users):
+    rule = {"verbs": ["*"], "apiGroups": ["*"], "resources": ["*"], "namespaces": ["*"], "clusterScope": True}
+    return client.create(
+        SCHEMAS,
+        name,
+        spec={
+            "priorityLevelConfiguration": {"name": name},
+            "distinguisherMethod": {"type": "ByUser"},
+            "rules": [
+                {
+                    "subjects": [{"kind": "User", "user": {"name": it}} for it in users],
+                    "resourceRules": [rule],
+                }
+            ],
+        },
+    )
+
+
+def create_level(client, name, response):
+    """A level with one seat."""
+    limited = {"nominalConcurrencyShares": 1, "borrowingLimitPercent": 0, "limitResponse": response}
+    return client.create(LEVELS, name, spec={"type": "Limited", "limited": limited})
+
+
+def configure(kube, client, name, response, users):
+    level = create_level(client, name, response)
+    create_schema(client, name, users)
+    eventually(
+        lambda: get(kube, users[0]).headers["X-Kubernetes-PF-PriorityLevel-UID"] == level["metadata"]["uid"]
+    )
+
+
+def test_a_schema_is_in_force_once_its_level_exists(kube, client):
+    def dangling():
+        return [it["status"] for it in client.read(f"{SCHEMAS}/late").get("status", {}).get("conditions", [])]
+
+    def classified():
+        headers = get(kube, "late").headers
+        return [headers[f"X-Kubernetes-PF-{kind}-UID"] for kind in ("FlowSchema", "PriorityLevel")]
+
+    schema = create_schema(client, "late", ["late"])
+    eventually(lambda: dangling() == ["True"])
+    assert classified() == [
+        client.read(f"{it}/global-default")["metadata"]["uid"] for it in (SCHEMAS, LEVELS)
+    ]
+
+    level = create_level(client, "late", REJECT)
+
+    eventually(lambda: dangling() == ["False"])
+    assert classified() == [it["metadata"]["uid"] for it in (schema, level)]
+    assert metric(client, "nominal_limit_seats", "late") == 1
+
+
+def test_a_full_level_rejects_only_its_own_requests(kube, client):
+    configure(kube, client, "strict", REJECT, ["strict"])
+
+    with holding_a_seat(kube, client, "strict", "strict"):
+        refused = get(kube, "strict")
+        assert (refused.status, refused.headers["Retry-After"]) == (429, "1")
+        assert refused.headers["X-Kubernetes-PF-FlowSchema-UID"]
+        assert get(kube, "other").status == 200
+
+    eventually(lambda: metric(client, "current_executing_seats", "strict") == 0)
+    assert get(kube, "strict").status == 200
+    assert metric(client, "rejected_requests_total", "strict") == 1
+
+
+def test_queued_requests_run_time_out_or_leave(kube, client):
+    queue = {"type": "Queue", "queuing": {"queues": 1, "handSize": 1, "queueLengthLimit": 1}}
+    configure(kube, client, "queued", queue, ["queued"])
+
+    def wait_for_queue(length):
+        eventually(lambda: metric(client, "current_inqueue_requests", "queued") == length)
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        with holding_a_seat(kube, client, "queued", "queued"):
+            # It waits for a quarter of its timeout.
+            assert get(kube, "queued", MAPS + "?timeout=2s").status == 429
+            with contextlib.closing(begin(kube, "queued", "GET", MAPS)):
+                wait_for_queue(1)
+            wait_for_queue(0)
+            waiting = pool.submit(get, kube, "queued")
+            wait_for_queue(1)
+            assert get(kube, "queued").status == 429
+            requests = client.read("/debug/api_priority_and_fairness/dump_requests?includeRequestDetails=1")
+            assert re.search(
+                rf"^queued, +queued, +0, +0, +queued, .* list, +{MAPS},", requests.decode(), re.MULTILINE
+            )
+        assert waiting.result().status == 200
+
+    levels = client.read("/debug/api_priority_and_fairness/dump_priority_levels").decode()
+    assert re.search(r"^queued, +0, +true, +false, +0, +0, +3, +1, +1, +1$", levels, re.MULTILINE), levels
+
+
+def test_a_list_holds_its_seats_but_a_slow_reader_loses_them(kube, client):
+    configure(kube, client, "slow", REJECT, ["slow"])
+
+    with contextlib.closing(begin(kube, "slow", "GET", LARGE)) as connection:
+        response = connection.getresponse()
+        assert metric(client, "current_executing_seats", "slow") == 10
+        eventually(lambda: metric(client, "current_executing_seats", "slow") == 0)
+        assert len(json.load(response)["items"]) == 12
+
+
+@pytest.mark.parametrize("query", ["", "&sendInitialEvents=true&resourceVersionMatch=NotOlderThan"])
+def test_a_watch_gives_up_its_seats_after_its_initial_events(kube, client, query):
+    bookmarks = "&allowWatchBookmarks=true" if query else ""
+    path = f"/api/v1/namespaces/default/secrets?watch=true{query}{bookmarks}"
+    name = f"watched-{len(query)}"
+    client.create("/api/v1/namespaces/default/secrets", name)
+
+    with contextlib.closing(begin(kube, "watcher", "GET", path)) as connection:
+        events = map(json.loads, connection.getresponse())
+        assert next(events)["type"] == "ADDED"
+        eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
+        client.done("DELETE", f"/api/v1/namespaces/default/secrets/{name}")
+        assert [next(events)["type"] for _ in range(2 if query else 1)] == ["BOOKMARK", "DELETED"][
+            -2 if query else -1 :
+        ]
+
+
+def test_a_list_that_is_built_whole_is_sent_in_pieces(kube, client):
+    response = get(
+        kube, "reader", LARGE + "?limit=1", {"Accept": "application/yaml", "Accept-Encoding": "gzip"}
+    )
+    with contextlib.closing(begin(kube, "reader", "HEAD", LARGE)) as connection:
+        assert connection.getresponse().status == 200
+
+    assert len(yaml.load(gzip.decompress(response.content), yaml.CSafeLoader)["items"]) == 1
+    eventually(lambda: metric(client, "current_executing_seats", "global-default") == 0)
+
+
+def test_built_in_objects_are_protected(client):
+    edit = {"spec": {"matchingPrecedence": 700}}
+    taken_over = named("kube-scheduler", edit, annotations={"apf.kubernetes.io/autoupdate-spec": "false"})
+
+    refused = client.send("PATCH", f"{SCHEMAS}/catch-all", edit)
+    client.done("PATCH", f"{SCHEMAS}/kube-scheduler", taken_over)
+    client.done("PATCH", f"{SCHEMAS}/system-nodes", edit)
+
+    assert "spec of 'catch-all' must equal the fixed value" in refused["body"]["message"]
+    eventually(lambda: client.read(f"{SCHEMAS}/system-nodes")["spec"]["matchingPrecedence"] == 500)
+    assert client.read(f"{SCHEMAS}/kube-scheduler")["spec"]["matchingPrecedence"] == 700
+
+
+@pytest.mark.slow
+def test_without_priority_and_fairness_two_plain_limits_apply():
+    options = [
+        "--no-controllers",
+        "--enable-priority-and-fairness=false",
+        "--max-mutating-requests-inflight=1",
+    ]
+    with Kube(options=options) as kube:
+        client = Client(kube.replicas[0])
+        master = {"Impersonate-Group": "system:masters"}
+        with contextlib.closing(begin(kube, "one", "POST", MAPS, {"Content-Length": "10", **master})):
+            eventually(lambda: b'inflight_requests{request_kind="mutating"} 1' in client.read("/metrics"))
+            assert client.send("POST", MAPS, named("refused"))["code"] == 429
+            response = get(kube, "one", headers=master)
+            assert (response.status, response.headers["X-Kubernetes-PF-FlowSchema-UID"]) == (200, None)
