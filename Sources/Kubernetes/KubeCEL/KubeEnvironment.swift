@@ -1,4 +1,5 @@
 package import CEL
+internal import Cron
 
 /// The CEL environment of Kubernetes 1.36.
 package enum KubeEnvironment {
@@ -15,8 +16,14 @@ package enum KubeEnvironment {
       types: [IPValue.type, CIDRValue.type],
       validators: [StringFormat.issues, LiteralValidation.issues])
     environment.requiresHomogeneousLiterals = true
-    return environment
+    return environment.withTimeZones(zones)
   }()
+
+  /// The files are read when an expression first names a time zone.
+  private static let zones = TimeZoneDatabase.read()
+
+  /// The type of `quantity(text)`, for variables that hold quantities.
+  package static let quantityType = QuantityValue.type
 
   /// `jsonpatch.escapeKey`, which mutating admission policies add: a key as a part of a JSON pointer (RFC 6901).
   package static let jsonPatchFunctions: [Function] = [

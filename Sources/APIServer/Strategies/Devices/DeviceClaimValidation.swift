@@ -1,7 +1,7 @@
 internal import KubeObject
 internal import ValidationCore
 
-/// Validates the spec of a ResourceClaim, and DeviceClasses. CEL selectors are not compiled.
+/// Validates the spec of a ResourceClaim, and DeviceClasses.
 enum DeviceClaimValidation {
   static func check(_ claim: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     let (devices, path) = (claim.value(at: "devices"), path.child("devices"))
@@ -19,8 +19,11 @@ enum DeviceClaimValidation {
     }
   }
 
-  static func checkClass(_ spec: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
-    Checks.list(spec.array(at: "selectors"), limit: 32, path.child("selectors"), &errors, checkSelector)
+  static func checkClass(_ spec: JSONValue, old: JSONValue?, _ path: FieldPath, _ errors: inout FieldErrors) {
+    // Earlier versions stored selectors without checking their expressions.
+    if spec["selectors"] != old?["selectors"] {
+      Checks.list(spec.array(at: "selectors"), limit: 32, path.child("selectors"), &errors, checkSelector)
+    }
     Checks.list(
       spec.array(at: "config"), limit: 32, path.child("config"), &errors, DeviceChecks.configuration)
     if let name = spec.optionalString(at: "extendedResourceName"), !ResourceNames.isExtended(name) {
@@ -65,9 +68,8 @@ enum DeviceClaimValidation {
 
   private static func checkSelector(_ selector: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors) {
     guard selector.hasValue(at: "cel") else { return errors.required(path.child("cel"), "") }
-    Checks.required(selector.string(at: "cel", "expression"), path.child("cel", "expression"), &errors) {
-      Checks.maxLength($0, 10 * 1024, $1, &$2)
-    }
+    DeviceSelectorValidation.check(
+      selector.string(at: "cel", "expression"), path.child("cel", "expression"), &errors)
   }
 
   private static func checkConstraint(_ constraint: JSONValue, _ path: FieldPath, _ errors: inout FieldErrors)

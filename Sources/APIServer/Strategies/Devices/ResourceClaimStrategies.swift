@@ -54,7 +54,12 @@ enum ResourceClaimStrategies {
     rules.hasGeneration = true
     rules.prepareForCreate = { object, _ in object.set("metadata", "generation", to: 1) }
     rules.prepareForUpdate = { new, old, _ in countSpec(&new, old) }
-    rules.validateBoth { DeviceClaimValidation.checkClass($0.value(at: "spec"), spec, &$1) }
+    rules.validate = { object, errors, _ in
+      DeviceClaimValidation.checkClass(object.value(at: "spec"), old: nil, spec, &errors)
+    }
+    rules.validateUpdate = { new, old, errors, _ in
+      DeviceClaimValidation.checkClass(new.value(at: "spec"), old: old["spec"], spec, &errors)
+    }
   }
 
   private static let slice = Strategy.made { rules in

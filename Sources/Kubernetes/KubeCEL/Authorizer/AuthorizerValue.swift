@@ -60,7 +60,7 @@ struct AuthorizerValue: OpaqueValue {
   ) -> Function {
     .member(name, [from.type, .string], to.type, cost: cost) { call throws(EvaluationError) in
       var value = try call.opaque(0, as: Self.self)
-      let text = try call.text(1)
+      let text = try call.string(1)
       if isRequired, text.unicodeScalars.allSatisfy(\.properties.isWhitespace) {
         throw .failed("\(name) must not be empty")
       }
@@ -72,7 +72,7 @@ struct AuthorizerValue: OpaqueValue {
 
   private static func serviceAccount(_ call: Arguments) throws(EvaluationError) -> CELValue {
     var value = try call.opaque(0, as: Self.self)
-    let (namespace, name) = (try call.text(1), try call.text(2))
+    let (namespace, name) = (try call.string(1), try call.string(2))
     guard NameRules.dnsSubdomain(name).isEmpty else { throw .failed("Invalid service account name") }
     guard NameRules.dnsLabel(namespace).isEmpty else { throw .failed("Invalid service account namespace") }
     value.check.serviceAccount = (namespace, name)

@@ -19,7 +19,7 @@ enum DecimalText {
     return (number < 0 ? "-" : "") + text
   }
 
-  /// `1.234500 × 10⁰³`, with narrow spaces.
+  /// `1.234500×10⁰³`.
   static func scientific(_ number: Double, width: Int) -> String {
     var text = symbol(number)
     if number.isFinite {
@@ -27,7 +27,7 @@ enum DecimalText {
       let superscripts = Array("⁰¹²³⁴⁵⁶⁷⁸⁹")
       let digits = String(parts[1].compactMap { $0.wholeNumberValue.map { superscripts[$0] } })
       let exponent = (parts[1].first == "-" ? "⁻" : "") + digits
-      text = "\(number < 0 ? "-" : "")\(parts[0])\u{202F}×\u{202F}10\(exponent)"
+      text = "\(number < 0 ? "-" : "")\(parts[0])×10\(exponent)"
     }
     return String(repeating: " ", count: max(0, width - text.count)) + text
   }

@@ -7,7 +7,7 @@ enum StringFormat {
   ) {
     call throws(EvaluationError) in
     let values = try call.list(1)
-    let result = try expand(call.text(0), argumentCount: values.count) {
+    let result = try expand(call.string(0), argumentCount: values.count) {
       clause, index throws(EvaluationError) in
       try clause.text(of: values.element(at: index), call)
     }

@@ -41,7 +41,6 @@ enum StringLibrary {
   private static func charAt(_ call: Arguments) throws(EvaluationError) -> CELValue {
     let (text, position) = (try call.string(0), try call.int(1))
     let start = try index(position, in: text)
-    try call.addWork(bytes: Int(position))
     return .string(String(text.unicodeScalars[start...].prefix(1)))
   }
 
@@ -72,11 +71,16 @@ enum StringLibrary {
     throws(EvaluationError)
     -> CELValue
   {
-    let part = try call.text(1).unicodeScalars.map(\.value)
+    let (text, part) = (Array(try call.string(0).utf8), Array(try call.string(1).utf8))
     if part.isEmpty { return .int(offset) }
     if offset < 0 { throw outOfRange(offset) }
-    let text = try call.text(0).unicodeScalars.map(\.value)
-    return .int(Int64(choose(text.occurrences(of: part, overlapping: true)) ?? -1))
+    var (counted, codePoints) = (0, 0)
+    let positions: [Int] = text.occurrences(of: part, overlapping: true).map { start in
+      codePoints += text[counted..<start].count { !UTF8.isContinuation($0) }
+      counted = start
+      return codePoints
+    }
+    return .int(Int64(choose(positions) ?? -1))
   }
 
   private static func caseConversion(_ name: String, firstLetter: Unicode.Scalar) -> Function {
@@ -105,7 +109,7 @@ enum StringLibrary {
 
   private static func replace(_ call: Arguments) throws(EvaluationError) -> CELValue {
     let (text, old, new) = (
-      Array(try call.string(0).utf8), Array(try call.text(1).utf8), try call.string(2).utf8
+      Array(try call.string(0).utf8), Array(try call.string(1).utf8), try call.string(2).utf8
     )
     let kept = parts(of: text, between: old, limit: try call.limit(3))
     try call.addWork(bytes: (kept.count - 1) * new.count)
@@ -114,7 +118,7 @@ enum StringLibrary {
 
   private static func split(_ call: Arguments) throws(EvaluationError) -> CELValue {
     let (text, separator, limit) = (
-      Array(try call.string(0).utf8), Array(try call.text(1).utf8), try call.limit(2)
+      Array(try call.string(0).utf8), Array(try call.string(1).utf8), try call.limit(2)
     )
     if limit == 0 { return .strings([]) }
     var found = parts(of: text, between: separator, limit: separator.isEmpty ? limit : limit - 1)
@@ -161,27 +165,18 @@ extension Arguments {
   }
 }
 
-extension Array where Element: Equatable {
-  /// Where a part that is not empty begins, in linear time (Knuth, Morris and Pratt): the cost ignores its length.
-  fileprivate func occurrences(of part: [Element], overlapping: Bool) -> [Int] {
-    var borders = [Int](repeating: 0, count: part.count)
-    var matched = 0
-    func advance(over element: Element) {
-      while matched > 0, part[matched] != element { matched = borders[matched - 1] }
-      if part[matched] == element { matched += 1 }
+extension [UInt8] {
+  /// Where a part that is not empty begins.
+  fileprivate func occurrences(of part: [UInt8], overlapping: Bool) -> [Int] {
+    var offsets: [Int] = []
+    withUnsafeBufferPointer { text in
+      part.withUnsafeBufferPointer { part in
+        TextSearch.occurrences(of: part, in: text) { offset in
+          if overlapping || offset >= (offsets.last ?? -part.count) + part.count { offsets.append(offset) }
+          return true
+        }
+      }
     }
-    for index in part.indices.dropFirst() {
-      advance(over: part[index])
-      borders[index] = matched
-    }
-    matched = 0
-    var found: [Int] = []
-    for index in indices {
-      advance(over: self[index])
-      guard matched == part.count else { continue }
-      found.append(index + 1 - matched)
-      matched = overlapping ? borders[matched - 1] : 0
-    }
-    return found
+    return offsets
   }
 }

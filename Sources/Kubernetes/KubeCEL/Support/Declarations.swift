@@ -59,13 +59,6 @@ extension LibraryValue {
 }
 
 extension Arguments {
-  /// A string argument that the function reads from end to end, whatever Kubernetes charges for it.
-  func text(_ index: Int) throws(EvaluationError) -> String {
-    let text = try string(index)
-    try addWork(bytes: text.utf8.count)
-    return text
-  }
-
   func elements(_ index: Int) throws(EvaluationError) -> [CELValue] {
     let list = try list(index)
     try addWork(list.count)

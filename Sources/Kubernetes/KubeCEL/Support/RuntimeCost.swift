@@ -14,9 +14,10 @@ enum RuntimeCost {
 
   /// Reading all that the first argument contains. Strings are rounded down, so short ones are free.
   static let deepTraversal: Overload.Cost = { call, _ in
-    var (cost, visits): (UInt64, Int) = (0, 0)
+    var cost: UInt64 = 0
     var pending = [call[0]]
     while let value = pending.popLast() {
+      let before = pending.count
       switch value {
       case .string(let text): cost += UInt64(Double(text.utf8.count) * 0.1)
       case .bytes(let bytes): cost += UInt64(Double(bytes.count) * 0.1)
@@ -25,8 +26,7 @@ enum RuntimeCost {
       default: cost += 1
       }
       // A list may hold the same list many times over, and so have more parts than any request.
-      visits += 1
-      if visits + pending.count > 4_000_000 { return KubeLimits.perCall + 1 }
+      if (try? call.addWork(pending.count - before)) == nil { return KubeLimits.perCall + 1 }
     }
     return cost
   }

@@ -20,7 +20,7 @@ struct URLValue: LibraryValue {
       }
     },
     .global("isURL", [.string], .bool) { call throws(EvaluationError) in
-      .bool(TextFormat.uri.accepts(try call.text(0)))
+      .bool(TextFormat.uri.accepts(try call.string(0)))
     },
     property("getScheme", .string) { .string($0.url.scheme) },
     property("getHost", .string) { .string($0.url.host) },

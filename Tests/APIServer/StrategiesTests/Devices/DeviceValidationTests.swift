@@ -75,6 +75,33 @@ import Testing
     #expect(outcome.errors.isEmpty == isValid)
   }
 
+  private static let selectors: [(String, String?)] = [
+    ("cel.bind(a, device.attributes['d.io'], a.model.contains(device.driver) && a.fast)", nil),
+    ("device.capacity['d.io'].memory.isGreaterThan(quantity('1Gi'))", nil),
+    ("device.attributes['d.io'].fast", nil),
+    ("", "Invalid"), ("device.driver", "Invalid"), ("device.model == 'a'", "Invalid"),
+    ("device.driver.find('(') == ''", "Invalid"),
+    ("lists.range(2000).all(a, lists.range(2000).all(b, a != b))", "Forbidden"),
+  ]
+
+  @Test(arguments: selectors)
+  func `a selector must be a cheap condition on the device`(expression: String, reason: String?) throws {
+    let exactly = "{deviceClassName: c, selectors: [{cel: {expression: \"\(expression)\"}}]}"
+
+    let outcome = try claim.create("spec: {devices: {requests: [{name: r, exactly: \(exactly)}]}}")
+
+    let path = "spec.devices.requests[0].exactly.selectors[0].cel.expression "
+    #expect(outcome.causes.first == reason.map { path + $0 })
+  }
+
+  @Test func `a class that was stored with an invalid selector can be updated`() throws {
+    let classes = WriteFixture("DeviceClass", group: "resource.k8s.io")
+    let stored = "spec: {selectors: [{cel: {expression: nothing}}]}"
+
+    #expect(try classes.update(stored, "spec: {extendedResourceName: a.io/gpu}").causes == [])
+    #expect(try classes.update(stored, "spec: {selectors: [{cel: {expression: other}}]}").causes.count == 1)
+  }
+
   @Test func `a device has a status only while it is allocated`() throws {
     let allocation = "allocation: {devices: {results: [{request: r, \(device)}]}}"
     let reported = "devices: [{\(device), networkData: {ips: [10.0.0.1/24]}}]"
