@@ -45,9 +45,8 @@ validating:
     binding: {validationActions: [Warn]}
     auditAnnotations: [{key: a, valueExpression: "object.data.a == 'x' ? string(object.data.missing) : 'fine'"}]
   costly:
-    variables: [{name: l, expression: "lists.range(300)"}]
-    validations:
-    - {expression: "object.data.a != 'x' || variables.l.all(i, !'%s'.format([object.data.a]).matches(variables.l.map(j, 'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa').join()))"}
+    variables: [{name: text, expression: "'aaaaaaaaaa'.replace('a', 'aaaaaaaaaa').replace('a', 'aaaaaaaaaa').replace('a', 'aaaaaaaaaa')"}]
+    validations: [{expression: "object.data.a != 'x' || !object.data.a.replace('x', variables.text).contains(variables.text + 'b')"}]
   param-by-name:
     paramKind: &configMaps {apiVersion: v1, kind: ConfigMap}
     binding: {paramRef: {name: forbids-x, parameterNotFoundAction: Deny}}

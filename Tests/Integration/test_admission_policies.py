@@ -108,7 +108,9 @@ def pod_security(api):
         "seccomp.security.alpha.kubernetes.io/pod": "unconfined",
         "container.apparmor.security.beta.kubernetes.io/c": "unconfined",
     }
-    api("POST", f"{NAMESPACES}/baseline-0/pods{DRY}", named("a", {"spec": POD}, annotations=annotations))
+    template = {"metadata": {"annotations": annotations}, "spec": POD}
+    response = api.send("POST", f"{NAMESPACES}/baseline-0/podtemplates", named("a", {"template": template}))
+    api.note("annotations", [warning for warning in response["warnings"] if "PodSecurity" in warning])
     api("POST", f"/apis/apps/v1/namespaces/restricted-34/deployments{DRY}", named("a", DEPLOYMENT))
     api("POST", NAMESPACES, named("a", labels={LABEL + "enforce": "strict", LABEL + "warn-version": "v1.05"}))
 
@@ -260,6 +262,12 @@ def test_custom_resources_as_parameters_and_objects(api):
         eventually(lambda url=url: api.read(url)["status"].get("observedGeneration") == 1)
         [found] = api.read(url)["status"]["typeChecking"]["expressionWarnings"]
         assert found["fieldRef"] == "spec.validations[1].expression" and warning in found["warning"]
+
+
+def test_a_policy_without_type_errors_is_marked_as_checked(api):
+    install(api, "validating", {"sound": {"validations": [{"expression": "object.data.a == ''"}]}})
+    url = f"{api.path('validatingadmissionpolicies')}/sound"
+    eventually(lambda: api.read(url)["status"] == {"observedGeneration": 1, "typeChecking": {}})
 
 
 def test_naming_parameters_takes_permission_to_read_them(api):

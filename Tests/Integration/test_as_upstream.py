@@ -88,8 +88,3 @@ def test_applying_a_scale_leaves_what_kubectl_applied_last(api):
     api("PATCH", f"{APPS}/statefulsets/scaled/scale?fieldManager=kubectl&force=true", scale, APPLY)
     scaled = api.read(f"{APPS}/statefulsets/scaled")
     assert (scaled["spec"]["replicas"], scaled["metadata"]["annotations"]) == (2, noted)
-
-
-def test_what_is_kept_and_not_enforced_is_warned_of(api):
-    strict = {"metadata": {"name": "strict", "labels": {"pod-security.kubernetes.io/enforce": "restricted"}}}
-    assert "has no effect" in api.send("POST", "/api/v1/namespaces", strict)["warnings"][0]

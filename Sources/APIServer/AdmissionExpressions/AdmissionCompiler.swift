@@ -72,7 +72,8 @@ package struct AdmissionCompiler {
     case .request: AdmissionTypes.request
     case .namespaceObject: AdmissionTypes.namespace
     case .variables:
-      variableFields.isEmpty ? nil : .object(ObjectType(VariableValues.typeName, fields: variableFields))
+      variableFields.isEmpty && purpose != .variable
+        ? nil : .object(ObjectType(VariableValues.typeName, fields: variableFields))
     case .authorizer: purpose == .message ? nil : AuthorizerVariables.authorizerType
     case .requestResource: purpose == .message ? nil : AuthorizerVariables.resourceCheckType
     }

@@ -13,6 +13,7 @@ extension PolicyRun {
     _ object: inout JSONValue, with policies: [PolicySet<Mutations>.Bound], _ reinvocation: inout Reinvocation
   ) async throws(APIStatus) {
     var (misconfigured, denials): ([Denial], [Denial]) = ([], [])
+    let original = object
     for selected in await select(from: policies, object) {
       guard case .success(let invocation) = selected else {
         if case .failure(let denial) = selected { misconfigured.append(denial) }
@@ -21,6 +22,8 @@ extension PolicyRun {
       let failures = try await invoke(invocation, &object, &reinvocation)
       if !invocation.policy.ignoresFailures { denials += failures.map { invocation.denial($0) } }
     }
+    // As upstream, a policy that asks for reinvocation gets it even if the last change was its own.
+    reinvocation.record("", ifNeeded: false, changed: object != original)
     denials = misconfigured + denials
     guard let first = denials.first else { return }
     let messages: [String] = denials.map { denial in

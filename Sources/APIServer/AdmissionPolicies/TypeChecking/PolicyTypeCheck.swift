@@ -4,6 +4,7 @@ package import Catalog
 internal import CustomResources
 package import KubeObject
 internal import KubeSchema
+internal import ValidationRules
 
 /// Checks the validations of a policy against the schemas of the kinds that it matches. The result is advice in the
 /// policy's status: at run time, objects have no static type.
@@ -59,7 +60,14 @@ package enum PolicyTypeCheck {
   private static func type(of served: ServedResource) -> CELType {
     switch served.shape {
     case .builtIn(let id): return BuiltInTypes.object(id).type
-    case .custom: return .dyn
+    case .custom(let version):
+      guard let root = SchemaRules.type(of: version.schema.source)?.object else { return .dyn }
+      // A CRD's own rules see only the name of an object, but policies see all of its metadata.
+      let metadata = Schema.shared.type(named: "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta")
+      let fields: [ObjectType.Field] = [
+        ObjectType.Field("metadata", metadata.map(BuiltInTypes.object) ?? .dyn)
+      ]
+      return .object(ObjectType(served.kind.kind, fields: fields, otherField: { root.field($0) }))
     }
   }
 }

@@ -36,13 +36,18 @@ package struct PodSecurityAdmission: AdmissionPlugin {
     let subject = PodSecurityMetrics.Subject(
       isPod: isPod, isUpdate: request.old != nil, isEphemeral: !subresource.isEmpty)
     if let reason = configuration.exemption(of: request) { return exempt(reason, subject) }
+    if isPod, let old = request.old, Self.images(object) == Self.images(old) { return }
     var namespace = RequestNamespace(reader: reader)
-    let (policy, errors) = configuration.defaults.applying(try await namespace.object(request)?.labels ?? [:])
+    let labels: JSONObject
+    do { labels = try await namespace.object(request)?.labels ?? [:] } catch {
+      guard isPod else { return Self.annotate("error", "failed to look up the namespace: \(error.message)") }
+      throw error
+    }
+    let (policy, errors) = configuration.defaults.applying(labels)
     if errors.isEmpty, policy.allowsEverything {
       if isPod { record(.enforce, SecurityProfile(), [], subject) }
       return
     }
-    if isPod, let old = request.old, Self.images(object) == Self.images(old) { return }
     guard let pod = isPod ? object : Self.template(of: object, resource) else { return }
     if configuration.exemptsRuntimeClass(of: pod) { return exempt("runtimeClass", subject) }
     if !errors.isEmpty {
