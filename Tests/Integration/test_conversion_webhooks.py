@@ -20,7 +20,7 @@ NUMBERS = itertools.count()
 
 def converted(item, api_version):
     names = dict(FIELDS if api_version.endswith("v2") else map(reversed, FIELDS))
-    item = {**item, "apiVersion": api_version, "unknown": 1}
+    item = {**item, "apiVersion": api_version}
     for part in {"spec", "status"} & set(item):
         item[part] = {names.get(name, name): value for name, value in item[part].items()}
     return item
@@ -138,7 +138,7 @@ def test_every_verb_works_in_the_version_that_is_not_stored(things):
 
     assert api.done("POST", things.v2 + "?dryRun=All", body)["spec"] == body["spec"]
     created = api.done("POST", things.v2, body)
-    assert created["spec"] == body["spec"] and "unknown" not in created
+    assert created["spec"] == body["spec"]
     assert api.read(path) == created
     assert api.done("PUT", path, created) == created
     assert api.read(things.v1 + "/a")["spec"] == {"colour": "red", "size": 1}
@@ -242,9 +242,12 @@ def test_a_bad_response_is_refused(things, fault, message):
 
 def test_of_the_metadata_a_webhook_changes_only_labels_and_annotations(things):
     fault = {"metadata": {"labels": {"a": "b"}, "finalizers": ["example.com/x"], "generation": 9}}
+    fault["object"] = {"unknown": 1}
     stored = things.create("a", annotations={"fault": json.dumps(fault)})
 
-    assert things.api.read(things.v2 + "/a")["metadata"] == {**stored["metadata"], "labels": {"a": "b"}}
+    read = things.api.read(things.v2 + "/a")
+
+    assert read["metadata"] == {**stored["metadata"], "labels": {"a": "b"}} and "unknown" not in read
 
 
 def test_a_list_takes_one_review_and_watchers_share_theirs(tern_things):

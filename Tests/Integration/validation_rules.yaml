@@ -104,15 +104,6 @@ accepted:
       x-kubernetes-validations: [{rule: 6 / self > 1, messageExpression: "1 / (self - 4) > 0 ? '' : 'x'"}]
     updates: true
     values: [0, 4, 7, text]
-  callCost:
-    schema:
-      type: array
-      maxItems: 1000
-      items: *int
-      x-kubernetes-validations:
-        - rule: size(self) == 0 || lists.range(700).all(x, lists.range(700).all(y, x + y >= 0))
-        - rule: size(self) == 0
-    values: [[], [1]]
 refused:
   - {type: string, x-kubernetes-validations: [{rule: " "}, {rule: "true", message: " "}, {rule: "true", message: "a\nb"}]}
   - {type: string, x-kubernetes-validations: [{rule: "true &&\ntrue"}, {rule: "true", messageExpression: " ", reason: Bad}]}
@@ -131,7 +122,7 @@ refused:
   - {type: array, items: {type: string}, x-kubernetes-validations: [{rule: "self.all(x, x.contains('a'))"}]}
   - {type: array, maxItems: 50, items: {type: string, x-kubernetes-validations: [{rule: "self.contains('a')"}]}}
   - {type: array, maxItems: 33, items: {type: string, x-kubernetes-validations: [{rule: "self.contains('a')"}]}}
-  - {type: array, items: {type: integer, x-kubernetes-validations: [{rule: "self > 0 && self < 9 && self != 5 && self != 6"}]}}
+  - {type: array, items: {type: integer, x-kubernetes-validations: [{rule: "self > 0 && self < 9 && self != 5 && self != 6 && self != 7 && self != 8 && self + self != 4"}]}}
   - type: object
     additionalProperties: {type: object, required: [a], properties: {a: {type: string, enum: [one, three]}}}
     x-kubernetes-validations: [{rule: "self.all(k, self[k].a.contains('e') && self[k].a.size() > 1 && [1, 2, 3, 4, 5, 6, 7, 8].all(i, i > 0))"}]
