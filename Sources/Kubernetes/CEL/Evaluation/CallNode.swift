@@ -1,15 +1,13 @@
 /// A call of a function. It picks the first of the checker's overloads that fits the values.
 final class CallNode: Node {
-  /// These report a mismatch without their signature, as all operators do.
-  private static let terseFunctions: Set<String> = ["contains", "startsWith", "endsWith"]
-
-  private let name: String
+  private let function: Function
   private let operands: [any Node]
   private let overloads: [Overload]
   private let cost: Overload.Cost?
 
-  init(_ name: String, _ operands: [any Node], overloads: [Overload], cost: Overload.Cost?) {
-    (self.name, self.operands, self.overloads, self.cost) = (name, operands, overloads, cost)
+  init(_ function: Function, _ operands: [any Node], overloads: [Overload]) {
+    (self.function, self.operands, self.overloads) = (function, operands, overloads)
+    cost = (overloads.count == 1 ? overloads[0].cost : nil) ?? function.cost
   }
 
   func evaluate(_ frame: inout Frame) throws(EvaluationError) -> CELValue {
@@ -48,9 +46,20 @@ final class CallNode: Node {
     for index in overloads.indices where overloads[index].accepts(arguments) {
       return try overloads[index].implementation(arguments)
     }
-    if name.first?.isLetter != true || Self.terseFunctions.contains(name) { throw .noSuchOverload }
-    if name == "size" || name == "matches" { throw .failed("no such overload: \(name)") }
-    throw .failed("no such overload: \(name)(\(arguments.map(\.typeName).joined(separator: ", ")))")
+    throw mismatch(arguments)
+  }
+
+  /// cel-go words this error by how the function is implemented there.
+  private func mismatch(_ arguments: Arguments) -> EvaluationError {
+    let name = function.name
+    if [Operator.not, Operator.in, "contains", "startsWith", "endsWith"].contains(name) {
+      return .noSuchOverload
+    }
+    guard name.hasSuffix("_") || name == "size" || name == "matches" else {
+      return .failed("no such overload: \(name)(\(arguments.map(\.typeName).joined(separator: ", ")))")
+    }
+    let fitsFirst = arguments.isEmpty || function.overloads.contains { $0.parameters[0].admits(arguments[0]) }
+    return fitsFirst ? .noSuchOverload : .failed("no such overload: \(name)")
   }
 }
 

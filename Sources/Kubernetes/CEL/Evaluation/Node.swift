@@ -1,4 +1,5 @@
-/// A step of a program. Each charges the cost that cel-go's tracker gives to its counterpart.
+/// A step of a program. Each charges the cost that cel-go's tracker gives to its counterpart. One that has no cost
+/// counts as work, or a loop over a long chain of them would have no limit.
 protocol Node: AnyObject, Sendable {
   func evaluate(_ frame: inout Frame) throws(EvaluationError) -> CELValue
   /// Evaluates a condition. Nodes that compute a Bool implement it, which saves wrapping the result.

@@ -13,7 +13,6 @@ final class LogicalNode: Node {
 
   func test(_ frame: inout Frame) throws(EvaluationError) -> Bool {
     var failure: EvaluationError?
-    // The operator has no cost, so a loop over a long chain of constants would have none either.
     try frame.work.add(1)
     do { if try left.test(&frame) == decisive { return decisive } } catch { try error.defer(to: &failure) }
     do { if try right.test(&frame) == decisive { return decisive } } catch { try error.defer(to: &failure) }
@@ -52,6 +51,7 @@ final class MembershipNode: Node {
   init(_ operand: any Node, _ members: Set<ValueKey>) { (self.operand, self.members) = (operand, members) }
 
   func evaluate(_ frame: inout Frame) throws(EvaluationError) -> CELValue {
+    try frame.work.add(1)
     let value = try operand.evaluate(&frame)
     try frame.work.add(reading: value)
     return .bool(ValueKey(value).map(members.contains) ?? false)
@@ -69,6 +69,7 @@ final class FallbackNode: Node {
   }
 
   func evaluate(_ frame: inout Frame) throws(EvaluationError) -> CELValue {
+    try frame.work.add(1)
     let value = try optional.evaluate(&frame)
     guard case .optional(let wrapped) = value else { return value }
     guard let wrapped else { return try fallback.evaluate(&frame) }

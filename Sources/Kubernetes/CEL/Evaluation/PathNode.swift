@@ -53,6 +53,7 @@ final class PathNode: Node {
     case .local(let slot): return frame.locals[slot]
     case .node(let node): return try node.evaluate(&frame)
     case .conditional(let condition, let one, let other):
+      try frame.work.add(1)
       return try (condition.test(&frame) ? one : other).evaluate(&frame)
     case .variable(let slot, let name):
       if let slot, let value = try frame.variable(slot) { return value }
@@ -80,12 +81,24 @@ final class PathNode: Node {
   }
 }
 
+extension CELValue {
+  var isIndex: Bool {
+    switch self {
+    case .string, .int, .uint, .double, .bool: true
+    default: false
+    }
+  }
+}
+
 extension PathNode.Step {
   /// Replaces `value` with its item, or returns false if there is none and that is no error.
   fileprivate func take(_ key: CELValue, from value: inout CELValue, isOptional: Bool, _ frame: inout Frame)
     throws(EvaluationError) -> Bool
   {
-    if index != nil { try frame.work.add(reading: key) }
+    if index != nil {
+      guard key.isIndex else { throw .failed("invalid qualifier type: \(key.typeName)") }
+      try frame.work.add(reading: key)
+    }
     if let item = try item(key, of: value) {
       try frame.charge(1)
       value = item

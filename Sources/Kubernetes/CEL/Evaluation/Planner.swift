@@ -1,3 +1,5 @@
+internal import Regex
+
 /// Turns a checked tree into nodes: variables become slots, and constant literals and conversions are computed now.
 ///
 /// The functions that recurse only collect the planned children, so that their frames are small.
@@ -11,6 +13,7 @@ struct Planner {
   /// The variables of the comprehensions around the current node, by slot.
   private var locals: [(name: String, isRead: Bool)] = []
   private var localCount = 0
+  private let work = Work()
 
   static func plan(_ checked: CheckedExpression, in environment: Environment) throws(EvaluationError)
     -> Program
@@ -104,8 +107,9 @@ struct Planner {
     case Operator.conditional:
       return PathNode(.conditional(operands[0], Self.free(operands[1]), Self.free(operands[2])))
     case Operator.index, Operator.optionalIndex, Operator.optionalSelect:
+      let key = constants[1].flatMap { $0.isIndex ? $0 : nil }
       let step = PathNode.Step(
-        key: constants[1] ?? .null, index: constants[1] == nil ? Self.free(operands[1]) : nil,
+        key: key ?? .null, index: key == nil ? Self.free(operands[1]) : nil,
         isOptional: call.function != Operator.index, owner: objectType(of: call.arguments[0]))
       return Self.path(operands[0], step)
     case "or" where operands.count == 2, "orValue" where operands.count == 2:
@@ -114,16 +118,25 @@ struct Planner {
       if let node = try Self.membership(of: operands[0], in: constants[1]?.list) { return node }
     default: break
     }
-    var specialized = overloads
-    for index in overloads.indices where constants.contains(where: { $0 != nil }) {
-      if let faster = try overloads[index].specialize?(constants) {
-        specialized[index].implementation = faster
-      }
-    }
-    let cost = (overloads.count == 1 ? overloads[0].cost : nil) ?? environment.functions[call.function]?.cost
-    let node = CallNode(call.function, operands, overloads: specialized, cost: cost)
+    let function = environment.functions[call.function] ?? Function(call.function, [])
+    let node = CallNode(function, operands, overloads: try specialized(overloads, for: constants))
     return Self.conversions.contains(call.function) && operands.count == 1
       ? try Self.folded(node, operands) : node
+  }
+
+  /// Specializers compile regular expressions. When they have used up their work, the remaining calls compile theirs
+  /// at run time, which limits the time and memory that one program takes here.
+  private func specialized(_ overloads: [Overload], for constants: [CELValue?]) throws(EvaluationError)
+    -> [Overload]
+  {
+    var result = overloads
+    for index in overloads.indices {
+      guard let specialize = overloads[index].specialize else { continue }
+      let pattern = constants.dropFirst().first??.string ?? ""
+      guard (try? work.add(RegularExpression.compileWork(pattern))) != nil else { continue }
+      if let faster = try specialize(constants) { result[index].implementation = faster }
+    }
+    return result
   }
 
   private static func membership(of operand: any Node, in list: CELList?) throws(EvaluationError) -> (

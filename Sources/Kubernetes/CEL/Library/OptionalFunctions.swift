@@ -63,6 +63,7 @@ enum OptionalFunctions {
     switch value {
     case .null, .bool(false), .int(0), .uint(0), .double(0), .duration(0): true
     case .timestamp(let time): time == Timestamp(seconds: -62_135_596_800)
+    case .map(let map): map.count == 0
     default: value.size == 0
     }
   }

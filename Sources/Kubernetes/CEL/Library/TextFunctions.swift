@@ -40,24 +40,14 @@ enum TextFunctions {
     return Function(name, [overload])
   }
 
-  /// Knuth, Morris and Pratt's search, which is linear for any input.
   private static func contains(_ text: Bytes, _ part: Bytes) -> Bool {
-    guard !part.isEmpty, part.count <= text.count else { return part.isEmpty }
-    return withUnsafeTemporaryAllocation(of: Int.self, capacity: part.count) { borders in
-      var matched = 0
-      func advance(over byte: UInt8) {
-        while matched > 0, part[matched] != byte { matched = borders[matched - 1] }
-        if part[matched] == byte { matched += 1 }
-      }
-      borders[0] = 0
-      for index in 1..<part.count {
-        advance(over: part[index])
-        borders[index] = matched
-      }
-      matched = 0
-      for byte in text where matched < part.count { advance(over: byte) }
-      return matched == part.count
+    if part.isEmpty { return true }
+    var isFound = false
+    TextSearch.occurrences(of: part, in: text) { _ in
+      isFound = true
+      return false
     }
+    return isFound
   }
 
   private static var matches: Function {
