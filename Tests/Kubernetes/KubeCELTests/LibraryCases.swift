@@ -60,6 +60,12 @@ let libraryCases = #"""
     invalid: invalid duration argument
   timestamp('today') > timestamp(0)
     invalid: invalid timestamp argument
+  timestamp(253402300800) > timestamp(0)
+    invalid: invalid timestamp argument
+  timestamp('2024-01-01') > timestamp(0)
+    invalid: invalid timestamp argument
+  '%s'.format([b'\xff']) == ''
+    error: error during formatting: could not convert argument "invalid UTF-8 in bytes, cannot convert to string" to string
   [1, 'a'].size() == 2
     invalid: expected type 'int' but found 'string'
   [1, 2, 3].slice(1, 3) == [2, 3] && [1, 2].reverse() == [2, 1] && lists.range(3) == [0, 1, 2]

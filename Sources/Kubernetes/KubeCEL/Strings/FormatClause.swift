@@ -77,6 +77,7 @@ struct FormatClause {
       switch (verb, value) {
       case (.string, .list), (.string, .map): try Self.literal(value, depth: 0, call)
       case (.string, .optional), (.string, .opaque): nil
+      case (.string, .bytes(let bytes)): try Self.decoded(bytes)
       case (.string, _): value.description
       case (.fixed, _): Self.number(value).map { DecimalText.grouped($0, precision: precision) }
       // cel-go takes the precision for a width here.
@@ -100,6 +101,14 @@ struct FormatClause {
 
   private func hex(_ bytes: [UInt8]) -> String { bytes.map { ($0 < 16 ? "0" : "") + digits($0) }.joined() }
 
+  private static func decoded(_ bytes: [UInt8]) throws(EvaluationError) -> String {
+    guard let text = String(validating: bytes, as: UTF8.self) else {
+      throw .failed(
+        #"could not convert argument "invalid UTF-8 in bytes, cannot convert to string" to string"#)
+    }
+    return text
+  }
+
   private static func number(_ value: CELValue) -> Double? {
     if case .double(let number) = value { return number }
     return value.string.flatMap { ["NaN", "Infinity", "-Infinity"].contains($0) ? Double($0) : nil }
@@ -113,7 +122,7 @@ struct FormatClause {
     try call.addWork(bytes: 16 + (value.size ?? 0))
     switch value {
     case .string(let text): return goQuoted(text)
-    case .bytes: return "b" + goQuoted(value.description)
+    case .bytes(let bytes): return "b" + goQuoted(try decoded(bytes))
     case .timestamp: return "timestamp(\"\(value)\")"
     case .duration: return "duration(\"\(value)\")"
     case .double(let number):
