@@ -1,3 +1,4 @@
+import Forwarding
 import KubeObject
 import Testing
 import WebhookClient
