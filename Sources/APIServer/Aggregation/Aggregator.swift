@@ -126,6 +126,11 @@ package final class Aggregator: Sendable {
   }
 
   private func connect(_ name: String, _ target: APIService.Target, _ identity: TLSIdentity?) -> Remote {
+    if identity == nil {
+      environment.logger.warning(
+        "an aggregated server cannot verify who makes a request; set --proxy-client-cert-file",
+        metadata: ["name": "\(name)"])
+    }
     let server = AggregatedServer(target, identity: identity, environment: environment)
     newServers.continuation.yield((name, server))
     return Remote(server: server)
