@@ -40,5 +40,6 @@ package struct APIPriority: Sendable, Equatable {
 
   private static let builtInVersions: [String: Int] = [
     "v1.": 1, "v2.autoscaling": 30, "v1.resource.k8s.io": 21, "v1.flowcontrol.apiserver.k8s.io": 21,
+    "v1beta2.resource.k8s.io": 15, "v1beta1.coordination.k8s.io": 13,
   ]
 }
