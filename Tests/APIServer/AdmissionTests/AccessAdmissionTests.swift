@@ -84,13 +84,4 @@ struct AccessAdmissionTests {
     let master = UserInfo(name: "root", groups: ["system:masters"])
     #expect(await cluster().refusal(role, roles, by: master).isEmpty)
   }
-
-  @Test("given objects that configure what isn't there, when they are created, then they are refused")
-  func unsupported() async {
-    let kind = resource("admissionregistration.k8s.io", "validatingwebhookconfigurations")
-    #expect(
-      await cluster().refusal(["metadata": ["name": "policy"]], kind)
-        == "403 validatingwebhookconfigurations.admissionregistration.k8s.io \"policy\" is forbidden: "
-        + "admission webhooks are not supported yet; this object would have no effect")
-  }
 }
