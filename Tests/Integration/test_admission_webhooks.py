@@ -44,8 +44,11 @@ def patch(*operations):
 
 def rule(resources, operations="*", group="*", version="*"):
     return {
-        "apiGroups": [group], "apiVersions": [version], "operations": operations.split(),
-        "resources": resources.split()}
+        "apiGroups": [group],
+        "apiVersions": [version],
+        "operations": operations.split(),
+        "resources": resources.split(),
+    }
 
 
 @pytest.fixture(scope="module")
@@ -60,10 +63,15 @@ def backend():
 def flags(backend):
     """Validating webhooks get a token, and one plugin is off."""
     users = [{"name": f"127.0.0.1:{backend.port}", "user": {"token": "secret"}}]
-    (backend.directory / "users").write_text(json.dumps({"apiVersion": "v1", "kind": "Config", "users": users}))
+    (backend.directory / "users").write_text(
+        json.dumps({"apiVersion": "v1", "kind": "Config", "users": users})
+    )
     version = {"apiVersion": "apiserver.config.k8s.io/v1"}
     section = {
-        **version, "kind": "WebhookAdmissionConfiguration", "kubeConfigFile": str(backend.directory / "users")}
+        **version,
+        "kind": "WebhookAdmissionConfiguration",
+        "kubeConfigFile": str(backend.directory / "users"),
+    }
     (backend.directory / "section").write_text(json.dumps(section))
     plugins = [{"name": "ValidatingAdmissionWebhook", "path": "section"}]
     file = backend.directory / "admission"
@@ -106,16 +114,25 @@ class Space(Client):
         path = f"{self.name}-{name}"
         (self.backend.directory / path).write_text(json.dumps({"response": response or {}, **(script or {})}))
         return {
-            "name": f"{name}.example.com", "clientConfig": self.backend.client_config(f"/{path}"),
-            "rules": rules or [rule("configmaps")], "sideEffects": "None", "admissionReviewVersions": ["v1"],
+            "name": f"{name}.example.com",
+            "clientConfig": self.backend.client_config(f"/{path}"),
+            "rules": rules or [rule("configmaps")],
+            "sideEffects": "None",
+            "admissionReviewVersions": ["v1"],
             "namespaceSelector": {"matchLabels": {"kubernetes.io/metadata.name": self.name}},
-            "timeoutSeconds": 30, **fields}
+            "timeoutSeconds": 30,
+            **fields,
+        }
 
     def install(self, phase, *webhooks):
         """Tern applies a configuration before it responds. For kube-apiserver, a marker shows when it does."""
         name = f"{self.name}-{len(self.installed)}"
-        marker = self.webhook("marker", [rule("secrets")], DENY, objectSelector={"matchLabels": {"marker": name}})
-        self.create(CONFIGURATIONS.format(phase), name, webhooks=[*webhooks, *([] if self.is_tern else [marker])])
+        marker = self.webhook(
+            "marker", [rule("secrets")], DENY, objectSelector={"matchLabels": {"marker": name}}
+        )
+        self.create(
+            CONFIGURATIONS.format(phase), name, webhooks=[*webhooks, *([] if self.is_tern else [marker])]
+        )
         self.installed.append(f"{CONFIGURATIONS.format(phase)}/{name}")
         probe = named("marker", labels={"marker": name})
         if not self.is_tern:
@@ -136,7 +153,8 @@ class Space(Client):
         """Returns the path of the new resource, with a place for the version."""
         listed = [
             {"name": name, "served": True, "storage": name == "v1", "schema": {"openAPIV3Schema": schema}}
-            for name in versions]
+            for name in versions
+        ]
         names = {"plural": plural, "kind": plural[:-1].title()}
         spec = {"group": "example.com", "scope": "Namespaced", "names": names, "versions": listed}
         self.create(CRDS, f"{plural}.example.com", spec=spec)
@@ -175,9 +193,17 @@ def test_a_review_describes_the_request(api):
     assert create.pop("uid") != update["uid"] and "system:masters" in create.pop("userInfo")["groups"]
     assert create.pop("object")["metadata"]["uid"] == created["body"]["metadata"]["uid"]
     assert create == {
-        "kind": kind, "requestKind": kind, "resource": resource, "requestResource": resource, "name": "m",
-        "namespace": api.name, "operation": "CREATE", "dryRun": False, "oldObject": None,
-        "options": {**options, "kind": "CreateOptions", "fieldManager": "me", "fieldValidation": "Strict"}}
+        "kind": kind,
+        "requestKind": kind,
+        "resource": resource,
+        "requestResource": resource,
+        "name": "m",
+        "namespace": api.name,
+        "operation": "CREATE",
+        "dryRun": False,
+        "oldObject": None,
+        "options": {**options, "kind": "CreateOptions", "fieldManager": "me", "fieldValidation": "Strict"},
+    }
     assert update["dryRun"] and update["options"] == {**options, "kind": "UpdateOptions", "dryRun": ["All"]}
     assert update["object"]["data"] == {"a": "b"} and update["oldObject"] == created["body"]
     assert delete["object"] is None and delete["oldObject"] == created["body"]
@@ -187,8 +213,12 @@ def test_a_review_describes_the_request(api):
 def test_a_patched_pod_is_pruned_defaulted_and_admitted_again(api):
     # The first path exists only because Go's types write their empty structs.
     added = patch(
-        ("/spec/containers/0/resources/limits", {"cpu": "1000m"}), ("/spec/unknown", 1), ("/spec/tolerations", []),
-        ("/spec/initContainers", [{"name": "init", "image": "init"}]), ("/metadata/managedFields/0/operation", ""))
+        ("/spec/containers/0/resources/limits", {"cpu": "1000m"}),
+        ("/spec/unknown", 1),
+        ("/spec/tolerations", []),
+        ("/spec/initContainers", [{"name": "init", "image": "init"}]),
+        ("/metadata/managedFields/0/operation", ""),
+    )
     api.install("mutating", api.webhook("a", [rule("pods")], added))
 
     response = api.send("POST", api.pods, named("p", POD))
@@ -205,10 +235,14 @@ def test_a_patched_pod_is_pruned_defaulted_and_admitted_again(api):
 
 def test_mutators_run_in_order_and_again_if_they_ask_for_it(api):
     api.install(
-        "mutating", api.webhook("again", reinvocationPolicy="IfNeeded"), api.webhook("once"),
-        api.webhook("first", response=patch(("/data", {"a": "1"}))))
+        "mutating",
+        api.webhook("again", reinvocationPolicy="IfNeeded"),
+        api.webhook("once"),
+        api.webhook("first", response=patch(("/data", {"a": "1"}))),
+    )
     api.install(
-        "mutating", api.webhook("last", response=patch(("/data/b", "2")), reinvocationPolicy="IfNeeded"))
+        "mutating", api.webhook("last", response=patch(("/data/b", "2")), reinvocationPolicy="IfNeeded")
+    )
 
     assert api.create(api.maps, "m")["data"] == {"a": "1", "b": "2"}
 
@@ -233,7 +267,9 @@ def test_a_patch_cannot_move_an_object(api, field):
 
     assert api.send("PATCH", f"{api.maps}/m", {"data": {"a": "b"}})["code"] in (400, 422)
     if field == "namespace":
-        assert api.refusal("POST", api.maps, named("n")).startswith("400 the namespace of the provided object")
+        assert api.refusal("POST", api.maps, named("n")).startswith(
+            "400 the namespace of the provided object"
+        )
 
 
 def test_custom_resources_are_converted_pruned_and_defaulted(api):
@@ -242,8 +278,10 @@ def test_custom_resources_are_converted_pruned_and_defaulted(api):
     things = api.define("things", schema, ["v1", "v2"])
     in_v2 = [rule("things", version="v2")]
     api.install(
-        "mutating", api.webhook("exact", in_v2, DENY, matchPolicy="Exact"),
-        api.webhook("a", in_v2, patch(("/spec", {"color": "red", "unknown": 1}))))
+        "mutating",
+        api.webhook("exact", in_v2, DENY, matchPolicy="Exact"),
+        api.webhook("a", in_v2, patch(("/spec", {"color": "red", "unknown": 1}))),
+    )
 
     thing = api.create(things.format("v1"), "t", apiVersion="example.com/v1", kind="Thing")
 
@@ -258,7 +296,9 @@ def test_a_built_in_kind_is_converted(api):
     api.install("mutating", api.webhook("a", in_v1, patch(("/spec/targetCPUUtilizationPercentage", 7))))
     spec = {"maxReplicas": 2, "scaleTargetRef": {"apiVersion": "apps/v1", "kind": "Deployment", "name": "d"}}
 
-    created = api.create(f"/apis/autoscaling/v2/namespaces/{api.name}/horizontalpodautoscalers", "h", spec=spec)
+    created = api.create(
+        f"/apis/autoscaling/v2/namespaces/{api.name}/horizontalpodautoscalers", "h", spec=spec
+    )
 
     assert created["spec"]["metrics"][0]["resource"]["target"]["averageUtilization"] == 7
 
@@ -266,15 +306,18 @@ def test_a_built_in_kind_is_converted(api):
 def test_selectors_and_conditions_choose_the_requests(api):
     conditions = [
         {"name": "name", "expression": "object.metadata.name != 'skipped' && request.operation == 'CREATE'"},
-        {"name": "admin", "expression": "authorizer.group('').resource('pods').check('get').allowed()"}]
+        {"name": "admin", "expression": "authorizer.group('').resource('pods').check('get').allowed()"},
+    ]
     broken = [{"name": "broken", "expression": "object.data.missing == 'x'"}]
     api.install(
-        "validating", api.webhook("labels", objectSelector={"matchLabels": {"a": "b"}}),
+        "validating",
+        api.webhook("labels", objectSelector={"matchLabels": {"a": "b"}}),
         api.webhook("elsewhere", response=DENY, namespaceSelector={"matchLabels": {"no": "such"}}),
         api.webhook("cluster", [{**rule("configmaps"), "scope": "Cluster"}], DENY),
         api.webhook("conditions", matchConditions=conditions),
         api.webhook("ignored", response=DENY, matchConditions=broken, failurePolicy="Ignore"),
-        api.webhook("broken", [rule("pods")], matchConditions=broken))
+        api.webhook("broken", [rule("pods")], matchConditions=broken),
+    )
 
     api.create(api.maps, "skipped", {"a": "b"})
     api.create(api.maps, "plain")
@@ -292,8 +335,14 @@ def test_subresources_show_their_own_kinds(api):
     template = {"metadata": {"labels": {"a": "b"}}, **POD}
     api.create(f"{api.core}/replicationcontrollers", "r", spec={"template": template})
     api.install("mutating", api.webhook("m", [rule("*/scale")], patch(("/spec/replicas", 9))))
-    api.install("validating", api.webhook("v", [rule("*/*")], objectSelector={
-        "matchExpressions": [{"key": "marker", "operator": "DoesNotExist"}]}))
+    api.install(
+        "validating",
+        api.webhook(
+            "v",
+            [rule("*/*")],
+            objectSelector={"matchExpressions": [{"key": "marker", "operator": "DoesNotExist"}]},
+        ),
+    )
 
     scale = api.done("PATCH", f"{api.core}/replicationcontrollers/r/scale", {"spec": {"replicas": 2}})
     api.done("PATCH", f"{api.pods}/p/status", {"status": {"message": "hello"}})
@@ -302,8 +351,10 @@ def test_subresources_show_their_own_kinds(api):
     api.create(f"{api.pods}/p/eviction", "p", apiVersion="policy/v1", kind="Eviction")
     api.create(f"{api.core}/serviceaccounts/s/token", "s", spec={})
     api.create(
-        f"/apis/authorization.k8s.io/v1/namespaces/{api.name}/localsubjectaccessreviews", "",
-        spec={"user": "ann", "resourceAttributes": {"namespace": api.name}})
+        f"/apis/authorization.k8s.io/v1/namespaces/{api.name}/localsubjectaccessreviews",
+        "",
+        spec={"user": "ann", "resourceAttributes": {"namespace": api.name}},
+    )
 
     assert scale["spec"]["replicas"] == 9
     reviews = [review for review in api.reviews("v") if review.get("namespace") == api.name]
@@ -311,9 +362,14 @@ def test_subresources_show_their_own_kinds(api):
         f"{r['operation']} {r['resource']['resource']}/{r.get('subResource', '')} {r['object']['kind']}"
         for r in reviews
     ] == [
-        "UPDATE replicationcontrollers/scale Scale", "UPDATE pods/status Pod", "CREATE pods/binding Binding",
-        "CREATE bindings/ Binding", "CREATE pods/eviction Eviction", "CREATE serviceaccounts/token TokenRequest",
-        "CREATE localsubjectaccessreviews/ LocalSubjectAccessReview"]
+        "UPDATE replicationcontrollers/scale Scale",
+        "UPDATE pods/status Pod",
+        "CREATE pods/binding Binding",
+        "CREATE bindings/ Binding",
+        "CREATE pods/eviction Eviction",
+        "CREATE serviceaccounts/token TokenRequest",
+        "CREATE localsubjectaccessreviews/ LocalSubjectAccessReview",
+    ]
     assert all(review["kind"]["kind"] == review["object"]["kind"] for review in reviews)
     assert [reviews[0][name]["spec"]["replicas"] for name in ("oldObject", "object")] == [1, 9]
 
@@ -331,8 +387,16 @@ def test_connections_and_deletions_are_admitted(api):
 
     execution, proxy, _ = api.reviews("v")
     assert execution["object"] == {
-        "apiVersion": "v1", "kind": "PodExecOptions", "command": ["ls", "-l"], "stdout": True}
-    assert (execution["operation"], execution["options"], proxy["object"]["path"]) == ("CONNECT", None, "/a b")
+        "apiVersion": "v1",
+        "kind": "PodExecOptions",
+        "command": ["ls", "-l"],
+        "stdout": True,
+    }
+    assert (execution["operation"], execution["options"], proxy["object"]["path"]) == (
+        "CONNECT",
+        None,
+        "/a b",
+    )
 
 
 def test_a_denial_with_any_reason_ends_an_apply(api):
@@ -341,7 +405,8 @@ def test_a_denial_with_any_reason_ends_an_apply(api):
     body = named("m", {"apiVersion": "v1", "kind": "ConfigMap"})
 
     assert api.refusal("PATCH", f"{api.maps}/m?fieldManager=me", body, APPLY) == (
-        '409 admission webhook "a.example.com" denied the request: AlreadyExists')
+        '409 admission webhook "a.example.com" denied the request: AlreadyExists'
+    )
     assert api.calls("a")[0].body["apiVersion"] == "admission.k8s.io/v1beta1"
 
 
@@ -351,17 +416,30 @@ def test_failures_follow_the_failure_policy(api):
         "text": ({"script": {"http": [200, "oops"]}}, "failed to call webhook"),
         "uid": ({"response": {"uid": "other"}}, "received invalid webhook response: expected response.uid"),
         "untrusted": ({"clientConfig": {"url": api.backend.url}}, "certificate"),
-        "service": ({"clientConfig": {"service": {"namespace": api.name, "name": "a"}}}, 'service "a" not found'),
+        "service": (
+            {"clientConfig": {"service": {"namespace": api.name, "name": "a"}}},
+            'service "a" not found',
+        ),
     }
-    api.install("mutating", *[
-        api.webhook(
-            f"{name}-{policy.lower()}", failurePolicy=policy,
-            objectSelector={"matchLabels": {name: policy}}, **fields)
-        for name, (fields, _) in failures.items() for policy in ("Fail", "Ignore")])
+    api.install(
+        "mutating",
+        *[
+            api.webhook(
+                f"{name}-{policy.lower()}",
+                failurePolicy=policy,
+                objectSelector={"matchLabels": {name: policy}},
+                **fields,
+            )
+            for name, (fields, _) in failures.items()
+            for policy in ("Fail", "Ignore")
+        ],
+    )
 
     for name, (_, message) in failures.items():
         refusal = api.refusal("POST", api.maps, named(name, labels={name: "Fail"}))
-        assert refusal.startswith(f'500 Internal error occurred: failed calling webhook "{name}-fail.example.com"')
+        assert refusal.startswith(
+            f'500 Internal error occurred: failed calling webhook "{name}-fail.example.com"'
+        )
         assert message in refusal
         api.create(api.maps, name, {name: "Ignore"})
 
@@ -369,8 +447,10 @@ def test_failures_follow_the_failure_policy(api):
 def test_a_patch_that_does_not_fit_is_never_ignored(api):
     api.create(api.maps, "m")
     api.install(
-        "mutating", api.webhook("a", response=patch(("/data", 1)), failurePolicy="Ignore"),
-        api.webhook("b", [rule("pods")], patch(("/no/such", 1)), failurePolicy="Ignore"))
+        "mutating",
+        api.webhook("a", response=patch(("/data", 1)), failurePolicy="Ignore"),
+        api.webhook("b", [rule("pods")], patch(("/no/such", 1)), failurePolicy="Ignore"),
+    )
 
     assert api.refusal("POST", api.maps, named("n")).startswith("500")
     assert api.refusal("POST", api.pods, named("p", POD)).startswith("500")
@@ -380,9 +460,12 @@ def test_a_patch_that_does_not_fit_is_never_ignored(api):
 def test_a_webhook_that_hangs_costs_its_timeout_and_nothing_else(api):
     hanging = {"script": {"until": api.name}}
     api.install(
-        "validating", api.webhook("a", **hanging), api.webhook("b", **hanging),
+        "validating",
+        api.webhook("a", **hanging),
+        api.webhook("b", **hanging),
         api.webhook("short", [rule("pods")], timeoutSeconds=1, **hanging),
-        api.webhook("other", [rule("serviceaccounts")]))
+        api.webhook("other", [rule("serviceaccounts")]),
+    )
 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         waiting = [pool.submit(Client(api.server).create, api.maps, f"m{index}") for index in range(8)]
@@ -420,7 +503,12 @@ def test_a_service_is_reached_by_its_name(tern):
         tern.create("/api/v1/namespaces/default/services", name, spec=spec)
 
     def through(name, resource):
-        service = {"namespace": "default", "name": name, "port": tern.backend.port, "path": f"/{tern.name}-{name}"}
+        service = {
+            "namespace": "default",
+            "name": name,
+            "port": tern.backend.port,
+            "path": f"/{tern.name}-{name}",
+        }
         config = {"service": service, "caBundle": tern.backend.ca_bundle}
         return tern.webhook(name, [rule(resource)], clientConfig=config)
 
@@ -450,11 +538,16 @@ def test_a_webhook_that_denies_everything_stops_neither_a_start_nor_its_removal(
 
 
 def test_an_operator_written_with_kopf_works(kube, tern):
-    widgets = tern.define("widgets", {"type": "object", "x-kubernetes-preserve-unknown-fields": True}).format("v1")
+    widgets = tern.define("widgets", {"type": "object", "x-kubernetes-preserve-unknown-fields": True}).format(
+        "v1"
+    )
     eventually(lambda: "widgets" in json.dumps(tern.read("/apis/example.com/v1")))
     environment = {
-        **os.environ, "KUBECONFIG": str(kube.kubeconfig), "WEBHOOK_CERTIFICATE": str(tern.backend.ca_file),
-        "WEBHOOK_KEY": str(tern.backend.key_file)}
+        **os.environ,
+        "KUBECONFIG": str(kube.kubeconfig),
+        "WEBHOOK_CERTIFICATE": str(tern.backend.ca_file),
+        "WEBHOOK_KEY": str(tern.backend.key_file),
+    }
     source = pathlib.Path(__file__).with_name("kopf_operator.py")
 
     def widget(size):
@@ -479,13 +572,22 @@ def test_an_operator_written_with_kopf_works(kube, tern):
             operator.kill()
 
 
-@pytest.mark.parametrize("flag, message", [
-    ("--enable-admission-plugins=AlwaysPullImages", '"AlwaysPullImages" is not supported'),
-    ("--disable-admission-plugins=Priority,Typo", '"Typo" is unknown'),
-    ("--admission-control-config-file=/dev/null", "apiVersion"),
-])
+@pytest.mark.parametrize(
+    "flag, message",
+    [
+        ("--enable-admission-plugins=AlwaysPullImages", '"AlwaysPullImages" is not supported'),
+        ("--disable-admission-plugins=Priority,Typo", '"Typo" is unknown'),
+        ("--admission-control-config-file=/dev/null", "apiVersion"),
+    ],
+)
 def test_a_setting_that_would_have_no_effect_is_refused(flag, message, tmp_path):
-    command = [tern_binary(), "apiserver", "--etcd-servers=http://127.0.0.1:1", f"--cert-dir={tmp_path}", flag]
+    command = [
+        tern_binary(),
+        "apiserver",
+        "--etcd-servers=http://127.0.0.1:1",
+        f"--cert-dir={tmp_path}",
+        flag,
+    ]
 
     done = subprocess.run(command, capture_output=True, text=True, timeout=60)
 

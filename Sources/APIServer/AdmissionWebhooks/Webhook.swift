@@ -1,4 +1,5 @@
 internal import Admission
+internal import AdmissionExpressions
 internal import KubeObject
 internal import WebhookClient
 
@@ -9,6 +10,7 @@ final class Webhook: Sendable {
   /// Unique among the webhooks of its phase, even where an old configuration repeats a name.
   let id: String
   let resources: MatchResources
+  let conditions: MatchConditions
   let endpoint: Result<WebhookEndpoint, WebhookError>
   /// The first of its `admissionReviewVersions` that this server knows.
   let reviewVersion: AdmissionReview.Version?
@@ -22,6 +24,7 @@ final class Webhook: Sendable {
     name = json.string(at: "name")
     id = "\(configuration)/\(index)"
     resources = MatchResources(webhook: json)
+    conditions = MatchConditions(json.array(at: "matchConditions"))
     endpoint = Result { () throws(WebhookError) in
       credentials.added(to: try WebhookEndpoint(clientConfig: json.value(at: "clientConfig")))
     }

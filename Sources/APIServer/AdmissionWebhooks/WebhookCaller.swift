@@ -1,4 +1,5 @@
 internal import Admission
+internal import AdmissionExpressions
 internal import Catalog
 package import KubeAccess
 internal import KubeObject
@@ -63,7 +64,24 @@ package struct WebhookCaller: Sendable {
     let invocation = Invocation(
       webhook: webhook, version: version, object: try await request.convert(object, to: version),
       old: try await request.convert(request.old ?? .null, to: version))
-    return invocation
+    if webhook.conditions.isEmpty { return invocation }
+    let inputs = ExpressionInputs(
+      object: object.isNull ? nil : invocation.object, oldObject: request.old == nil ? nil : invocation.old,
+      attributes: request.attributes,
+      request: { request.review(in: version) })
+    let labels = WebhookMetrics.Labels(name: webhook.name, phase: phase, operation: request.operation)
+    let start = ContinuousClock.now
+    let verdict = await webhook.conditions.evaluate(inputs, authorizer: authorizer)
+    metrics.recordConditions(labels, duration: .now - start)
+    switch verdict {
+    case .matches: return invocation
+    case .excluded: break
+    case .failed(let message):
+      metrics.recordConditionError(labels)
+      guard webhook.failsOpen else { throw .forbidden(request.scope.resource, request.scope.name, message) }
+    }
+    metrics.recordExclusion(labels)
+    return nil
   }
 
   /// Throws the webhook's denial, or its failure unless that is to be ignored.

@@ -30,7 +30,10 @@ enum RegistrationStrategies {
         let changed = !JSONValue.areEquivalent(new["webhooks"], old["webhooks"])
         new.set("metadata", "generation", to: .integer(changed ? generation &+ 1 : generation))
       }
-      rules.validateBoth { WebhookValidation.check($0, mutating: mutating, &$1) }
+      rules.validate = { object, errors, _ in WebhookValidation.check(object, mutating: mutating, &errors) }
+      rules.validateUpdate = { new, old, errors, _ in
+        WebhookValidation.check(new, old: old, mutating: mutating, &errors)
+      }
     }
   }
 }

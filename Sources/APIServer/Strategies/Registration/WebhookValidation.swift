@@ -1,3 +1,4 @@
+internal import AdmissionExpressions
 internal import KubeObject
 internal import ValidationCore
 
@@ -25,6 +26,16 @@ enum WebhookValidation {
     for list in ["resourceRules", "excludeResourceRules"] {
       match.updateEach(list) { $0.setDefault("scope", "*") }
     }
+  }
+
+  /// An update may keep what older versions of the API allowed, such as side effects or a repeated name, so that
+  /// the CA bundle of such a configuration can still be renewed.
+  static func check(_ new: JSONValue, old: JSONValue, mutating: Bool, _ errors: inout FieldErrors) {
+    var (found, known) = (FieldErrors(), FieldErrors())
+    check(new, mutating: mutating, &found)
+    if !found.isEmpty { check(old, mutating: mutating, &known) }
+    let tolerated = Set(known.errors.map(\.description))
+    for error in found.errors where !tolerated.contains(error.description) { errors.add(error) }
   }
 
   static func check(_ object: JSONValue, mutating: Bool, _ errors: inout FieldErrors) {
@@ -69,6 +80,7 @@ enum WebhookValidation {
     }
     Checks.webhookClientConfig(webhook.value(at: "clientConfig"), path.child("clientConfig"), &errors)
     if mutating { optional("reinvocationPolicy", ["IfNeeded", "Never"]) }
+    MatchConditions.validate(webhook.array(at: "matchConditions"), path.child("matchConditions"), &errors)
   }
 
   private static func checkName(_ name: String, _ path: FieldPath, _ errors: inout FieldErrors) {
@@ -137,6 +149,11 @@ enum WebhookValidation {
     if resources.count > 1 && resources.contains("*/*") {
       errors.invalid(
         list, .array(resources.map { .string($0) }), "if '*/*' is present, must not specify other resources")
+    }
+    // Kubernetes looks at the last plain resource only, so it accepts ["pods", "*"].
+    if resources.contains("*"), resources.last(where: { !$0.isEmpty && !$0.contains("/") }) != "*" {
+      errors.invalid(
+        list, .strings(resources), "if '*' is present, must not specify other resources without subresources")
     }
     var everySubresource: Set<ExactText> = []
     var everyResource: Set<ExactText> = []
