@@ -3,6 +3,7 @@ the right things."""
 
 import base64
 import concurrent.futures
+import copy
 import itertools
 import json
 import os
@@ -13,8 +14,8 @@ import time
 
 import pytest
 
-from cluster import eventually, tern_binary
-from kube import Kube
+from cluster import eventually, free_ports, tern_binary
+from kube import Kube, Replica
 from upstream import APPLY, Client, binary, named, real_apiserver
 from webhook_server import WebhookServer
 
@@ -81,7 +82,7 @@ def flags(backend):
 
 @pytest.fixture(scope="module")
 def kube(flags):
-    with Kube(options=[*flags, "--enable-admission-plugins=NodeRestriction"]) as kube:
+    with Kube(options=[*flags, "--enable-admission-plugins=NodeRestriction", "--no-controllers"]) as kube:
         yield kube
 
 
@@ -523,18 +524,29 @@ def test_a_service_is_reached_by_its_name(tern):
 
 
 def test_a_webhook_that_denies_everything_stops_neither_a_start_nor_its_removal(kube, tern):
-    tern.install("validating", tern.webhook("all", [rule("*/*")], DENY, namespaceSelector={}))
-    server = kube.replicas[0]
+    # The controllers may take their own Lease.
+    expression = "request.resource.resource != 'leases' || request.name.startsWith('apiserver-')"
+    conditions = [{"name": "leases", "expression": expression}]
+    webhook = tern.webhook("all", [rule("*/*")], DENY, namespaceSelector={}, matchConditions=conditions)
+    tern.install("validating", webhook)
+    with_controllers = copy.copy(kube)
+    with_controllers.options = []
+    server = Replica(with_controllers, "second", free_ports(1)[0])
 
-    server.kill()
+    def reviewed():
+        return {review["resource"]["resource"] for review in tern.reviews("all")}
+
     server.start()
-    kube.wait_ready(server)
+    try:
+        kube.wait_ready(server)
+        assert Client(server).send("POST", tern.maps, named("m"))["code"] == 400
+        eventually(lambda: "serviceaccounts" in reviewed())
+    finally:
+        server.kill()
+        tern.done("DELETE", tern.installed[0])
 
-    api = Client(server)
-    assert api.send("POST", tern.maps, named("m"))["code"] == 400
-    api.done("DELETE", tern.installed[0])
-    api.create(tern.maps, "m")
-    assert [review["name"] for review in tern.reviews("all")] == ["m"]
+    tern.create(tern.maps, "m")
+    assert not reviewed() & {"leases", "endpoints", "endpointslices"}
 
 
 def test_an_operator_written_with_kopf_works(kube, tern):

@@ -22,6 +22,8 @@ package struct AdmissionRequest: Sendable {
   package var isNamedByPath: Bool
   /// Whether the request is a PATCH. Some permissions are checked with the request's own verb.
   package var isPatch = false
+  /// Whether the API server makes this write for itself. The controllers in its process are ordinary clients.
+  package var isServersOwn = false
   /// The source of the request's `CreateOptions`, `UpdateOptions` or `DeleteOptions`.
   package var options: (any AdmissionOptions)?
   /// Without one, objects are passed on as they are.

@@ -102,7 +102,9 @@ package struct WebhookCaller: Sendable {
       // A client that has given up must not get its write past a webhook that fails open.
       if Task.isCancelled { throw .timeout("request did not complete within requested timeout") }
       let message = "failed calling webhook \(goQuoted(webhook.name)): \(error.message)"
-      onFailure(message)
+      // The body of a response may quote the object, which may be a Secret.
+      onFailure(
+        error.status.map { "webhook \(goQuoted(webhook.name)) gave a bad response, status \($0)" } ?? message)
       metrics.recordCall(
         labels, code: error.status ?? 503, rejection: webhook.failsOpen ? nil : .callFailed,
         duration: .now - start)

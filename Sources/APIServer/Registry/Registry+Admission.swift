@@ -13,6 +13,7 @@ extension Registry {
       operation: old == nil ? .create : .update, scope: call.scope, user: call.user,
       isDryRun: call.options.isDryRun, old: old, isNamedByPath: !call.pathName.isEmpty)
     request.isPatch = call.options.isPatch
+    request.isServersOwn = call.user == .server
     request.options = call
     request.converter = self
     return request

@@ -49,7 +49,7 @@ final class ClientPool: Sendable {
       entry = known
     }
     entry.checkedAt = now
-    for unused in insert(entry, at: key) { unused.closeWhenIdle() }
+    for unused in insert(&entry, at: key) { unused.closeWhenIdle() }
     return entry
   }
 
@@ -57,11 +57,15 @@ final class ClientPool: Sendable {
     for entry in entries.withLock({ $0.values }) { entry.web.close() }
   }
 
-  /// Returns the clients that the entry replaces, and those that have been idle for too long.
-  private func insert(_ entry: Entry, at key: Key) -> [WebClient] {
+  /// Returns the clients that the entry replaces, and those that have been idle for too long. If another call has
+  /// just made an equal client, the entry becomes that one.
+  private func insert(_ entry: inout Entry, at key: Key) -> [WebClient] {
     entries.withLock { entries in
       var unused: [WebClient] = []
-      if let old = entries.updateValue(entry, forKey: key), old.web !== entry.web { unused.append(old.web) }
+      if let old = entries[key], old.web !== entry.web {
+        if old.material == entry.material { entry = old } else { unused.append(old.web) }
+      }
+      entries[key] = entry
       for (key, other) in entries where entry.checkedAt - other.checkedAt > Self.idleLimit {
         entries[key] = nil
         unused.append(other.web)

@@ -107,6 +107,8 @@ package final class WebhookClients: Sendable {
     if error is CancellationError { return "context canceled" }
     switch error as? WebError {
     case .timeout: return "context deadline exceeded"
+    case .connect(let why) where why.contains("Connection refused"):
+      return "dial tcp \(why.prefix { $0 != " " }) connect: connection refused"
     case .connect(let why): return "dial tcp \(why)"
     case .tls(let why): return "tls: \(why)"
     case .disconnected, .refused: return "the server closed the connection"

@@ -50,7 +50,8 @@ private func json(_ text: some StringProtocol) throws -> JSONValue { try YAML.pa
   }
 
   @Test func aServiceResolvesToItsReadyEndpointsOfTheFirstFamily() throws {
-    let service = try json("{metadata: {name: a}, spec: {ipFamilies: [IPv4], ports: [{name: tls, port: 443}]}}")
+    let service = try json(
+      "{metadata: {name: a}, spec: {ipFamilies: [IPv4], ports: [{name: tls, port: 443}]}}")
     func slice(_ owner: String, _ type: String, _ endpoints: String) throws -> JSONValue {
       try json(
         "{metadata: {labels: {kubernetes.io/service-name: \(owner)}}, addressType: \(type), "

@@ -7,10 +7,6 @@ extension AdmissionRequest {
   /// The namespace as webhooks and policies see it. That of a Namespace is its name.
   package var namespace: String { scope.resource == .namespaces ? scope.name : scope.namespace }
 
-  /// Whether the API server makes this write itself. Only a user who could delete every webhook and policy can
-  /// pass for it.
-  var isServersOwn: Bool { user.name == "system:apiserver" && user.groups.contains(KnownGroup.masters) }
-
   /// Returns the `request` of an AdmissionReview without `uid`, `object` and `oldObject`.
   package func review(in version: AdmissionVersion) -> JSONValue {
     var review: JSONValue = ["kind": Self.json(version.kind), "resource": Self.json(version.resource)]

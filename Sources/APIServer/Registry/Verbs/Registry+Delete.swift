@@ -56,6 +56,7 @@ extension Registry {
     var request = AdmissionRequest(
       operation: .delete, scope: scope, user: user, isDryRun: options.isDryRun, old: object,
       isNamedByPath: true)
+    request.isServersOwn = user == .server
     request.options = options
     request.converter = self
     var nothing = JSONValue.null
