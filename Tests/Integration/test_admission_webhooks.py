@@ -1,5 +1,5 @@
-"""Admission webhooks. The deep tests run the same cases against a real kube-apiserver, which shows that they expect
-the right things."""
+"""Admission webhooks. The deep tests run the same cases against a real kube-apiserver, which shows that
+they expect the right things."""
 
 import base64
 import concurrent.futures
@@ -13,6 +13,7 @@ import sys
 import time
 
 import pytest
+import yaml
 
 from cluster import eventually, free_ports, tern_binary
 from kube import Kube, Replica
@@ -126,7 +127,7 @@ class Space(Client):
         }
 
     def install(self, phase, *webhooks):
-        """Tern applies a configuration before it responds. For kube-apiserver, a marker shows when it does."""
+        """Tern applies a configuration before it responds. kube-apiserver needs a marker to wait for."""
         name = f"{self.name}-{len(self.installed)}"
         marker = self.webhook(
             "marker", [rule("secrets")], DENY, objectSelector={"matchLabels": {"marker": name}}
@@ -554,9 +555,14 @@ def test_an_operator_written_with_kopf_works(kube, tern):
         "v1"
     )
     eventually(lambda: "widgets" in json.dumps(tern.read("/apis/example.com/v1")))
+    # admin.conf names the server that started last.
+    config = yaml.safe_load(kube.kubeconfig.read_text())
+    config["clusters"][0]["cluster"]["server"] = tern.server.url
+    kubeconfig = kube.credentials / "kopf.conf"
+    kubeconfig.write_text(json.dumps(config))
     environment = {
         **os.environ,
-        "KUBECONFIG": str(kube.kubeconfig),
+        "KUBECONFIG": str(kubeconfig),
         "WEBHOOK_CERTIFICATE": str(tern.backend.ca_file),
         "WEBHOOK_KEY": str(tern.backend.key_file),
     }
