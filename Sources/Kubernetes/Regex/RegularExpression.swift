@@ -9,7 +9,7 @@ package final class RegularExpression: @unchecked Sendable {
   package enum Limit: Int, Sendable {
     /// For patterns in CEL expressions, which any user may supply.
     case expression = 8_388_608
-    /// For patterns in the schemas of CRDs. It admits 10,000 copies of a Unicode class.
+    /// For patterns in the schemas of CRDs. It admits the largest program that RE2 can build.
     case schema = 402_653_184
 
     /// Parsing is not bounded by the memory limit, and is quadratic at worst.
