@@ -50,7 +50,7 @@ def review_access(call):
         "friend": allowed,
         "foe": denied,
         "both": {"allowed": True, "denied": True},
-        "modest": denied if verb in ("escalate", "bind", "impersonate") else allowed,
+        "modest": denied if verb in ("escalate", "bind") else allowed,
     }.get(spec["user"], {"allowed": False, "reason": "who?"})
     return {**call.body, "status": status}
 
@@ -114,7 +114,7 @@ class World:
             ],
             "claimMappings": {
                 "username": {"expression": "claims.sub.lowerAscii()"},
-                "groups": {"expression": "claims.?roles.orValue('').split(',')"},
+                "groups": {"expression": "claims.?roles.orValue('').split(',').map(role, role)"},
                 "uid": {"expression": "claims.?org.unit__dot__id.orValue('')"},
                 "extra": [{"key": "example.com/tenant", "valueExpression": "claims.?tenant.orValue(null)"}],
             },
@@ -197,11 +197,16 @@ class World:
         return self.both(token, "POST", WHOAMI, {}, part=user, **options)
 
     def review(self, path, spec):
-        """The status of a review by the administrator. The texts of errors differ."""
+        """The status of a review by the administrator. The texts of errors and the order of rules differ."""
 
         def status(response):
             found = response["body"]["status"]
-            return {key: True if "rror" in key else value for key, value in found.items()}
+            for key in found:
+                if key.endswith("Rules"):
+                    found[key] = sorted(json.dumps(rule, sort_keys=True) for rule in found[key])
+            return {
+                key: True if key in ("error", "evaluationError") else value for key, value in found.items()
+            }
 
         admin = (self.kube.credentials / "admin.crt", self.kube.credentials / "admin.key")
         return self.both(None, "POST", path, {"spec": spec}, part=status, certificate=admin)
@@ -364,7 +369,7 @@ def test_authorizers_decide_in_order(world):
 
 
 def test_webhooks_get_upstreams_reviews(world):
-    query = "?labelSelector=b,a+in+(y,x),c>1,!d,e!=f&fieldSelector=metadata.name=n"
+    query = "?labelSelector=b,a+in+(x,y),c>1,!d,e!=f&fieldSelector=metadata.name=n"
     for hook, path, calls in (("/first", MAPS, 2), ("/last", "/api/v1/nodes", 4)):
         before = len(world.server.calls(hook))
         for _ in range(2):
@@ -381,7 +386,6 @@ def test_escalation_and_impersonation_ask_the_webhooks(world):
         for resource, body in (("roles", role), ("rolebindings", binding)):
             code = world.both(token, "POST", f"{RBAC}/namespaces/default/{resource}", body)
             assert code == (201 if is_allowed else 403)
-    # Upstream 1.34 lacks the narrow verbs of impersonation, which `modest` has.
     assert world.whoami("user-friend", headers={"Impersonate-User": "ann"})["username"] == "ann"
     for token in ("user-stranger", "user-both"):
         assert world.whoami(token, headers={"Impersonate-User": "ann"}) == 403

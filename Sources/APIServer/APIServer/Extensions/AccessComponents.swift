@@ -44,13 +44,22 @@ final class AccessComponents: ServerExtension {
     let audiences = options.audiences.isEmpty ? issuers : options.audiences
     tokenKeys = TokenKeys(credentials.accountKeys.value.verifying)
     let rejections = RejectionLog("unable to authenticate a request", logger: context.logger)
+    let (clientCAs, proxyCAs) = (
+      credentials.clientCA.value.certificates, credentials.requestHeaderCA.value.certificates
+    )
+    guard options.access.requestHeader.trusted(of: proxyCAs, clientCAs: clientCAs).count == proxyCAs.count
+    else {
+      throw CredentialsError(
+        "--requestheader-client-ca-file and --client-ca-file share a CA, so --requestheader-allowed-names must be "
+          + "given. Otherwise every user could act as any other.")
+    }
     authenticator = Authenticator(
-      clientCAs: credentials.clientCA.value.certificates, staticTokens: credentials.tokens.value,
+      clientCAs: clientCAs, staticTokens: credentials.tokens.value,
       issuers: issuers, audiences: audiences, keys: tokenKeys, reader: context.reader,
       allowsAnonymous: anonymous.isEnabled, anonymousPaths: anonymous.paths,
       acceptsBootstrapTokens: options.acceptsBootstrapTokens,
       requestHeader: options.access.requestHeader,
-      requestHeaderCAs: credentials.requestHeaderCA.value.certificates, onRejection: { rejections.record($0) }
+      requestHeaderCAs: proxyCAs, onRejection: { rejections.record($0) }
     )
     authenticator.reload(external: authentication.authenticators)
     tokenIssuer = TokenIssuer(

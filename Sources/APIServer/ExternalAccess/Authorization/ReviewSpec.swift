@@ -26,6 +26,11 @@ struct ReviewSpec {
     for key in ["resourceAttributes", "nonResourceAttributes"] {
       spec[key] = spec[key].map(Self.withoutEmptyFields)
     }
+    if let labels = spec["resourceAttributes"]?["labelSelector"]?["requirements"]?.array {
+      spec.set(
+        "resourceAttributes", "labelSelector", "requirements", to: .array(labels.map(Self.withoutEmptyFields))
+      )
+    }
     if version == "v1beta1" { (spec["group"], spec["groups"]) = (spec["groups"], nil) }
     return [
       "kind": "SubjectAccessReview", "apiVersion": .string("authorization.k8s.io/" + version),

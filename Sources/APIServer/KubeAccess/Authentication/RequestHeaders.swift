@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import PKI
+package import PKI
 
 /// The `--requestheader-*` flags: which proxies may name a request's user, and in which headers.
 package struct RequestHeaderOptions: Sendable, Equatable {
@@ -13,6 +13,12 @@ package struct RequestHeaderOptions: Sendable, Equatable {
   package var extraHeaderPrefixes: [String] = []
 
   package init() {}
+
+  /// Returns the CAs of `caBundle` that may verify proxies. Without allowed names a CA that is also in `clientCAs`
+  /// is left out, because each of its users could act as any other.
+  package func trusted(of caBundle: [Certificate], clientCAs: [Certificate]) -> [Certificate] {
+    caBundle.filter { ca in !allowedNames.isEmpty || !clientCAs.contains { $0.der == ca.der } }
+  }
 
   /// Whether a header with this name can carry a user. Such headers must not be forwarded to other servers.
   package func isIdentityHeader(_ name: String) -> Bool {
@@ -38,12 +44,9 @@ final class RequestHeaders: Sendable {
   private let extraPrefixes: [String]
   private let proxies: ClientCertificates
 
-  /// Returns nil if no proxy is trusted. Without allowed names a CA that is also in `clientCAs` is left out,
-  /// because each of its users could act as any other.
+  /// Returns nil if no proxy is trusted.
   init?(_ options: RequestHeaderOptions, caBundle: [Certificate], clientCAs: [Certificate]) {
-    let trusted = caBundle.filter { ca in
-      !options.allowedNames.isEmpty || !clientCAs.contains { $0.der == ca.der }
-    }
+    let trusted = options.trusted(of: caBundle, clientCAs: clientCAs)
     guard !trusted.isEmpty, !options.usernameHeaders.isEmpty else { return nil }
     proxies = ClientCertificates(caBundle: trusted)
     allowedNames = options.allowedNames
