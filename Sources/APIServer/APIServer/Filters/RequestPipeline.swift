@@ -129,6 +129,9 @@ final class RequestPipeline: Sendable {
   ) async throws(APIStatus) -> WebResponse {
     let user = try await identify(request, info, &progress)
     if user.name != UserInfo.anonymous.name { request.trustConnection() }
+    var request = request
+    // An aggregated server logs the request under the same ID.
+    if let id = progress.auditID { request.headers["audit-id"] = id }
     let call = APICall(
       request: request, info: info, query: query, user: user,
       recordBody: progress.trail.map { bodyRecorder($0, request, info) })

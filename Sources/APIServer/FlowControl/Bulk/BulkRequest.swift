@@ -94,6 +94,7 @@ private final class BufferedWriter: WebWriter {
   init(_ out: any WebWriter) { self.out = out }
 
   func write(_ bytes: [UInt8]) async throws {
+    try Task.checkCancellation()
     let isFull = buffer.withLock { buffer in
       if buffer.isEmpty { buffer.reserveCapacity(Self.size + bytes.count) }
       buffer += bytes
