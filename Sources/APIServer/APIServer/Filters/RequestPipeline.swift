@@ -206,7 +206,7 @@ final class RequestPipeline: Sendable {
     try await authorize(attributes, notes: call.isAudited ? RequestNotes.current : nil)
     // Anonymous clients count too, where the operator has granted them resources.
     if info.isResource { call.request.trustConnection() }
-    if info.verb == "get", ["exec", "attach", "portforward"].contains(info.subresource) {
+    if info.verb == "get", info.group.isEmpty, ["exec", "attach", "portforward"].contains(info.subresource) {
       // A WebSocket can only begin with GET, and does what else takes a POST.
       try await authorize(call, "create")
     }
