@@ -6,7 +6,7 @@ internal import Synchronization
 /// Threads for work that would keep an event loop from its other requests, such as encoding a long list.
 ///
 /// `Task.yield()` is not enough on a loop: NIO reads from its sockets only when it has no task left. Each user has
-/// one lane for each loop. A lane runs for up to about 2 ms, and continues only after its loop has sent what it
+/// one lane for each loop. A lane runs for up to about 4 ms, and continues only after its loop has sent what it
 /// produced and has read from its sockets. So a user with a thousand lists weighs as much as a user with one.
 package final class BulkWorkers: Sendable {
   private struct Key: Hashable {
@@ -58,7 +58,7 @@ package final class BulkWorkers: Sendable {
 
 /// Runs its jobs one after the other, in slices.
 private final class Lane: TaskExecutor {
-  private static let slice = TimeAmount.milliseconds(2)
+  private static let slice = TimeAmount.milliseconds(4)
 
   private let pool: NIOThreadPool
   private let gate: LoopGate
