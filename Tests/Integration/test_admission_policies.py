@@ -326,4 +326,6 @@ def test_a_claim_is_kept_while_it_is_used_also_without_a_controller_manager(api)
     api.done("DELETE", claims)
     eventually(lambda: remaining() == ["a-used"])
     api.done("DELETE", f"{PODS}/user?gracePeriodSeconds=0")
+    # Any change has the claim checked before its next turn.
+    api.send("PATCH", f"{claims}/a-used", {"metadata": {"labels": {"a": "b"}}})
     eventually(lambda: not remaining())

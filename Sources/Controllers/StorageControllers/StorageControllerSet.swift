@@ -19,6 +19,15 @@ package enum StorageControllerSet {
     package init() {}
   }
 
+  /// Those that an API server runs itself while no controller manager is active: they remove the finalizers that its
+  /// admission sets. A watch of all pods would slow every write of a pod down.
+  package static var builtIn: [any Reconciler] {
+    [
+      ClaimProtectionController(watchesPods: false), VolumeProtectionController(),
+      AttributesClassProtectionController(),
+    ]
+  }
+
   package static func all(_ settings: Settings = Settings()) -> [any Reconciler] {
     let standard: [any Reconciler] = [
       VolumeBinder(settings), ClaimProtectionController(), VolumeProtectionController(),

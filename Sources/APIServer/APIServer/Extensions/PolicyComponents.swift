@@ -12,9 +12,7 @@ final class PolicyComponents: ServerExtension {
   private let policies: AdmissionPolicies
   private let parameterAccess: ParameterAccess
   private let informers: [(resource: PolicyResource, informer: ResourceInformer)]
-  /// Upstream does this in the controller manager. That may run too: both skip a generation that has been checked.
-  private let typeChecks = PendingObjects(
-    PolicyResource.validatingPolicies.name, subresource: "status", isPending: PolicyTypeCheck.isDue)
+  private let statuses = PolicyStatusController()
 
   /// - podSecurity: that plugin's part of the admission configuration.
   init(_ context: ServerContext, access: AccessComponents, podSecurity: JSONValue?) throws {
@@ -40,18 +38,14 @@ final class PolicyComponents: ServerExtension {
   func run() async {
     await withDiscardingTaskGroup { group in
       for (resource, informer) in informers { group.addTask { await self.follow(resource, informer) } }
-      for protected in StorageProtection.Protected.allCases {
-        group.addTask { await StorageFinalizers(context: self.context, protected: protected).run() }
-      }
-      let handlers = context.handlers
-      await typeChecks.run(handlers) { PolicyTypeCheck.checked($0, handlers.current.catalog) }
+      await statuses.run(context.handlers, logger: context.logger)
     }
   }
 
   private func follow(_ resource: PolicyResource, _ informer: ResourceInformer) async {
     await informer.run { _, name, object in
       policies.apply(resource, name: name, object)
-      if resource == .validatingPolicies { typeChecks.observe(namespace: "", name: name, object) }
+      if resource == .validatingPolicies, let object { statuses.observe(object) }
     } onSync: {
       policies.markSynced(resource)
     }

@@ -12,6 +12,7 @@ import KubeObject
 import Logging
 import NIOCore
 import NetworkControllers
+import StorageControllers
 import TLS
 
 struct APIServerCommand: AsyncParsableCommand {
@@ -247,7 +248,8 @@ struct APIServerCommand: AsyncParsableCommand {
     let settings = CoreControllerSettings(
       caBundle: loopback.caBundle, tokenSigningKey: loopback.tokenSigningKey)
     let controllers = StandInManager(
-      reconcilers: CoreControllerSet.builtIn(settings) + NetworkControllerSet.builtIn,
+      reconcilers: CoreControllerSet.builtIn(settings) + NetworkControllerSet.builtIn
+        + StorageControllerSet.builtIn,
       seed: ComponentProcess.seed)
     var options = ComponentHost.Options(name: "tern-controllers", config: config)
     var election = LeaderElection.Settings(

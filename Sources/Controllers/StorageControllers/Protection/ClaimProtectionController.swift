@@ -22,14 +22,17 @@ struct ClaimProtectionController: Reconciler {
   let name = "persistentvolumeclaim-protection-controller"
   let serviceAccount = "pvc-protection-controller"
   let queueName = "pvcprotection"
+  /// Without the watch, a claim that is in use is checked again every few seconds.
+  var watchesPods = true
 
   func register(_ watches: inout Watches) {
     watches.index(Self.heldClaims)
-    watches.index(.podsByClaim)
     watches.watch(PersistentVolumeClaim.self) { _, new, _ in
       guard let new else { return [] }
       return [new.isDeleting ? ObjectKey(namespace: new.namespace, name: "") : new.key]
     }
+    guard watchesPods else { return }
+    watches.index(.podsByClaim)
     watches.watch(Pod.self) { old, new, cache in
       guard let old, new?.isDeleting ?? true, cache.count(Self.heldClaims, old.namespace) > 0,
         !old.claimNames.isEmpty
@@ -48,7 +51,8 @@ struct ClaimProtectionController: Reconciler {
       return plan
     }
     let unused = context.cache.list(Self.heldClaims, key.namespace).filter { claim in
-      !context.cache.list(.podsByClaim, claim.key.description).contains { Self.blocks($0, claim) }
+      !watchesPods
+        || !context.cache.list(.podsByClaim, claim.key.description).contains { Self.blocks($0, claim) }
     }
     return unused.isEmpty ? plan : Self.listPods(in: key.namespace, for: unused, continuation: "")
   }
