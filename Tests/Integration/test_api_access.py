@@ -486,3 +486,27 @@ def test_flags_in_place_of_files(tmp_path):
             assert {call.body["apiVersion"] for call in world.server.calls("/tokens")} == {
                 "authentication.k8s.io/v1"
             }
+
+
+@pytest.mark.slow
+def test_servers_that_never_respond(tmp_path):
+    world = World(tmp_path)
+    with world.server, WebhookServer({"*": lambda _: time.sleep(600)}) as silent:
+        authentication = world.authentication()
+        authentication["jwt"][2]["issuer"].update(
+            url=silent.url, certificateAuthority=silent.ca_file.read_text()
+        )
+        connection = {"type": "KubeConfigFile", "kubeConfigFile": str(silent.kubeconfig("/silent"))}
+        hook = world.webhook("first", timeout="200ms", failurePolicy="NoOpinion", connectionInfo=connection)
+        flags = [
+            f"--authentication-config={world.write('authentication', authentication)}",
+            f"--authorization-config={world.write('authorization', world.authorization(hook))}",
+            f"--authentication-token-webhook-config-file={world.server.kubeconfig('/tokens')}",
+        ]
+        with Kube(options=["--no-controllers", *flags]) as world.kube:
+            world.tern = world.kube.replicas[0]
+            assert world.send(world.tern, "user-friend", "GET", MAPS)["code"] == 200
+            assert world.send(world.tern, "user-stranger", "GET", MAPS)["code"] == 500
+            assert 'fail_open_total{name="first",result="timeout"} 2' in world.metrics()
+            world.tern.process.terminate()
+            assert world.tern.process.wait(timeout=60) == 0
