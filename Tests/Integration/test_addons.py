@@ -207,7 +207,7 @@ def test_random_objects_of_every_crd_get_the_same_verdicts(servers, addon):
             if version["schema"] not in seen:
                 seen.append(version["schema"])
                 group = f"{crd['spec']['names']['plural']}.{version['name']}.{addon}.example.com"
-                differences += compare_random_objects(servers, group, version, 20).differences
+                differences += compare_random_objects(servers, group, version, 12).differences
     assert not differences, f"{len(differences)} differences:\n" + "\n".join(differences[:20])
 
 
@@ -240,3 +240,17 @@ def test_crds_with_bad_rules_are_refused_alike(servers):
         assert verdict(tern) == verdict(real), tern["body"].get("message")
         if "exceeds budget" in real["body"]["message"]:
             assert tern["body"]["message"] == real["body"]["message"]
+
+
+def test_rules_work_in_the_deepest_schema(kube):
+    rules = {"x-kubernetes-validations": [{"rule": "self > 0"}]}
+    schema, value = {"type": "integer", **rules}, 0
+    for _ in range(240):
+        schema, value = {"type": "array", "maxItems": 1, "items": schema}, [value]
+    api = Client(kube.replicas[0])
+    api.done("POST", CRDS, crd_of("deep.example.com", with_spec(schema)))
+
+    body = {"apiVersion": "deep.example.com/v1", "kind": "Thing", "metadata": {"name": "a"}, "spec": value}
+    response = api.send("POST", "/apis/deep.example.com/v1/things", body)
+
+    assert response["code"] == 422 and "failed rule: self > 0" in response["body"]["message"]

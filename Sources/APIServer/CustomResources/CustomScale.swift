@@ -40,7 +40,13 @@ package struct CustomScale: Sendable {
   }
 
   private static func countErrors(at steps: [String], in object: JSONValue) -> [FieldError] {
-    guard let value = value(at: steps, in: object) else { return [] }
+    guard let value = value(at: steps, in: object) else {
+      for count in 1..<steps.count {
+        guard let outer = Self.value(at: Array(steps[..<count]), in: object), !outer.isNull else { break }
+        if outer.object == nil { return [wrongType(at: steps, outer, "map[string]interface{}", shown: 0)] }
+      }
+      return []
+    }
     guard let count = value.int64 else { return [wrongType(at: steps, value, "int64", shown: 0)] }
     if count < 0 { return [.invalid(field(steps), value, "should be a non-negative integer")] }
     if count > Int64(Int32.max) {

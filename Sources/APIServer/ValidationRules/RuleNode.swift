@@ -18,10 +18,22 @@ final class RuleNode: Sendable {
   /// Whether it has rules at any depth.
   let hasRules: Bool
 
-  /// - name: of its type, if that is an object.
-  init(_ schema: JSONValue, name: String = "selfType", isRoot: Bool = false) {
+  /// - name: of its type. Those of the objects in it are made of this and their paths.
+  convenience init(root schema: JSONValue, name: String = "selfType") {
+    var longNames = 0
+    self.init(schema, name: name, isRoot: true, &longNames)
+  }
+
+  private init(_ schema: JSONValue, name: String, isRoot: Bool, _ longNames: inout Int) {
     func node(_ schema: JSONValue?, _ step: String) -> RuleNode? {
-      schema.flatMap { $0.object == nil ? nil : RuleNode($0, name: "\(name).\(step)") }
+      guard let schema, schema.object != nil else { return nil }
+      var inner = "\(name).\(step)"
+      // A long path would be copied into the name of everything below it.
+      if inner.utf8.count > 256 {
+        longNames += 1
+        inner = "nestedType\(longNames)"
+      }
+      return RuleNode(schema, name: inner, isRoot: false, &longNames)
     }
     var named: [SchemaTypes.Property] = []
     for (key, inner) in schema["properties"]?.object ?? JSONObject() {

@@ -9,7 +9,7 @@ package final class SchemaRules: Sendable {
   /// A rule that does not compile fails every value that it applies to. `RuleCheck` keeps such rules out.
   /// - schema: a structural `openAPIV3Schema`.
   package init(_ schema: JSONValue) {
-    root = Self.hasRules(schema) ? RuleNode(schema, isRoot: true) : nil
+    root = Self.hasRules(schema) ? RuleNode(root: schema) : nil
   }
 
   package var isEmpty: Bool { root == nil }
@@ -25,7 +25,7 @@ package final class SchemaRules: Sendable {
 
   /// The type of the schema's objects in CEL.
   package static func type(of schema: JSONValue) -> DeclaredType? {
-    RuleNode(schema, name: "Object", isRoot: true).type
+    RuleNode(root: schema, name: "Object").type
   }
 
   private static func hasRules(_ schema: JSONValue) -> Bool {
