@@ -29,15 +29,13 @@ def configure(path, rules):
     path.write_text(json.dumps({**header, "resources": resources}))
 
 
-def stored(kube, key):
-    command = [
-        "etcdctl",
-        f"--endpoints={kube.masters.endpoints}",
-        "get",
-        "--print-value-only",
-        f"/registry/{key}",
-    ]
+def etcdctl(kube, *arguments):
+    command = ["etcdctl", f"--endpoints={kube.masters.endpoints}", *arguments]
     return subprocess.run(command, capture_output=True, check=True).stdout
+
+
+def stored(kube, key):
+    return etcdctl(kube, "get", "--print-value-only", f"/registry/{key}")
 
 
 @pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
@@ -92,6 +90,14 @@ def test_keys_are_rotated_without_a_restart_and_a_missing_key_hides_nothing(tmp_
         file.write_text("resources: [")
         eventually(lambda: "so the previous one stays in use" in server.log_tail())
         assert api.read(secret) == before
+
+        # An object under a lost key can be deleted, and then the watch cache goes on.
+        api.read(f"{CORE}/secrets")
+        etcdctl(kube, "put", "/registry/secrets/default/lost", "k8s:enc:secretbox:v1:lost:value")
+        api.done("DELETE", f"{CORE}/secrets/lost?ignoreStoreReadErrorWithClusterBreakingPotential=true")
+        api.create(f"{CORE}/secrets", "b")
+        eventually(lambda: len(api.read(f"{CORE}/secrets?resourceVersion=0")["items"]) == 2)
+        api.done("DELETE", f"{CORE}/secrets/b")
 
         # A server that lacks the key fails the list, and recovers when it gets the key.
         server.kill()

@@ -3,8 +3,8 @@ internal import Synchronization
 
 /// Encrypts values on their way to a store, and decrypts them on their way back. Caches above it hold plaintext.
 ///
-/// A value that cannot be decrypted fails its page or watch. Were it listed as an empty object, a server that
-/// lacks a key would tell kubelets that their pods are gone. A read of its key alone returns an
+/// A value that cannot be decrypted fails its page, and expires its watch. Were it listed as an empty object,
+/// a server that lacks a key would tell kubelets that their pods are gone. A read of its key alone returns an
 /// `UndecryptableValue`, so that the object can still be deleted.
 package final class EncryptedStore: ObjectStore {
   private let base: any ObjectStore
@@ -112,13 +112,23 @@ private struct DecryptingWatch: StoreWatch {
   let store: EncryptedStore
 
   func next() async throws(StoreFailure) -> StoreWatchEvent {
-    let event = try await base.next()
-    guard case .changes(var changes, let revision) = event else { return event }
+    switch try await base.next() {
+    case .changes(let changes, let revision): .changes(try decrypted(changes), revision: revision)
+    case .progress(let revision): .progress(revision: revision)
+    }
+  }
+
+  private func decrypted(_ changes: consuming [StoredChange]) throws(StoreFailure) -> [StoredChange] {
     // A deletion usually has no value.
     for index in changes.indices where changes[index].kind == .put || !changes[index].object.value.isEmpty {
-      try store.decrypt(&changes[index].object)
+      do {
+        try store.decrypt(&changes[index].object)
+      } catch {
+        // The change stays unreadable after its object is deleted or rewritten, so the watcher has to list again.
+        throw .compacted(oldest: changes[index].object.modRevision)
+      }
     }
-    return .changes(changes, revision: revision)
+    return changes
   }
 
   func requestProgress() async { await base.requestProgress() }
