@@ -5,7 +5,7 @@ internal import KubeSchema
 
 /// The file of `--encryption-provider-config`: which providers protect which resources.
 ///
-/// No error quotes a value, since any of them may be a misplaced secret.
+/// No error quotes a value or an unknown field, since any of them may be a misplaced secret.
 package struct EncryptionConfiguration: Sendable {
   package typealias Failure = ConfigurationFieldError
 
@@ -41,11 +41,11 @@ package struct EncryptionConfiguration: Sendable {
   }
 
   private mutating func read(_ root: ConfigurationField) throws(Failure) {
-    try root.allow(["apiVersion", "kind", "resources"])
+    try Self.allow(root, ["apiVersion", "kind", "resources"])
     _ = try root["apiVersion"].required(root["apiVersion"].choice(["apiserver.config.k8s.io/v1", "v1"]))
     _ = try root["kind"].required(root["kind"].choice(["EncryptionConfiguration", "EncryptionConfig"]))
     for entry in try Self.elements(root["resources"]) {
-      try entry.allow(["resources", "providers"])
+      try Self.allow(entry, ["resources", "providers"])
       var providers: [ProviderList.Provider] = []
       for provider in try Self.elements(entry["providers"]) { providers += try Self.providers(provider) }
       var listed: [GroupResource] = []
@@ -60,6 +60,13 @@ package struct EncryptionConfiguration: Sendable {
         rules[resource] = ProviderList((rules[resource]?.providers ?? []) + providers)
       }
     }
+  }
+
+  /// Does not name an unknown field, which holds the secret if `{secret:BASE64}` lacks its space.
+  private static func allow(_ field: ConfigurationField, _ keys: [String]) throws(Failure) {
+    guard field.value.object?.keys.allSatisfy(keys.contains) == false else { return try field.allow(keys) }
+    let known = keys.isEmpty ? "it takes none" : "the known ones are " + keys.joined(separator: ", ")
+    throw field.failure("has an unknown field; " + known)
   }
 
   private static func elements(_ field: ConfigurationField) throws(Failure) -> [ConfigurationField] {
@@ -98,24 +105,24 @@ package struct EncryptionConfiguration: Sendable {
     guard !field["kms"].isPresent else {
       throw field["kms"].failure("is not supported; use secretbox, aesgcm or aescbc")
     }
-    try field.allow(names)
+    try allow(field, names)
     let given = names.filter { field[$0].isPresent }
     guard given.count == 1 else {
       throw field.failure("needs exactly one of aescbc, aesgcm, secretbox and 'identity: {}'")
     }
     let provider = field[given[0]]
     guard let cipher = EncryptionKey.Cipher(rawValue: given[0]) else {
-      try provider.allow([])
+      try allow(provider, [])
       return [.identity]
     }
-    try provider.allow(["keys"])
+    try allow(provider, ["keys"])
     return try elements(provider["keys"]).map { key throws(Failure) in .key(try self.key(key, of: cipher)) }
   }
 
   private static func key(_ field: ConfigurationField, of cipher: EncryptionKey.Cipher) throws(Failure)
     -> EncryptionKey
   {
-    try field.allow(["name", "secret"])
+    try allow(field, ["name", "secret"])
     guard let name = try field["name"].string(), !name.isEmpty else {
       throw field["name"].failure("is required")
     }

@@ -76,6 +76,8 @@ private func providers(_ list: String...) throws -> ProviderList {
         "resources[0].providers[0].secretbox.keys[0].secret: has 16 bytes",
       "{resources: [secrets], providers: [{aescbc: {keys: {name: a, secret: \(secret)}}}]}":
         "resources[0].providers[0].aescbc.keys: must be a list",
+      "{resources: [secrets], providers: [{aescbc: {keys: [{name: a, secret:\(secret)}]}}]}":
+        "resources[0].providers[0].aescbc.keys[0]: has an unknown field",
     ]
     for (entries, expected) in cases {
       let message =
