@@ -36,7 +36,9 @@ extension APIServerOptions {
 
   /// Sets what kubeadm sets, unless flags have set it.
   private mutating func useFrontProxy(of credentials: ClusterCredentials) {
-    let files = [credentials.frontProxyCAFile, credentials.frontProxyClientFile]
+    let files = [
+      credentials.frontProxyCAFile, credentials.frontProxyClientFile, credentials.frontProxyClientKeyFile,
+    ]
     guard files.allSatisfy({ Glibc.access($0, F_OK) == 0 }) else { return }
     if aggregation.proxyClientCertificateFile.isEmpty {
       aggregation.proxyClientCertificateFile = credentials.frontProxyClientFile
