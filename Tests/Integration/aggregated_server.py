@@ -32,6 +32,7 @@ def _paths(reference: str) -> dict[str, Any]:
 DOCUMENTS = {
     ROOT: {"kind": "APIResourceList", "groupVersion": API_VERSION, "resources": [RESOURCE]},
     "/apis/metrics.k8s.io/v1beta1": {"kind": "APIResourceList", "resources": []},
+    "/apis/large.example.com/v1": {"resources": [{**RESOURCE, "singularName": "a" * (3 << 20)}]},
     "/openapi/v2": {"paths": _paths("#/definitions/Flunder"), "definitions": {"Flunder": SCHEMA}},
     "/openapi/v3": {"paths": {ROOT[1:]: {"serverRelativeURL": f"/openapi/v3{ROOT}?hash=AB"}}},
     f"/openapi/v3{ROOT}": {

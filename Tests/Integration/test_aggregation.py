@@ -165,6 +165,15 @@ def test_an_apiservice_takes_the_place_of_the_built_in_metrics(api, wardle):
     assert len(discovered(api, "metrics.k8s.io")["resources"]) == 2
 
 
+def test_a_list_of_resources_may_be_larger_than_a_request(api, wardle):
+    name = "v1.large.example.com"
+
+    register(api, name, "wardle", wardle.port, caBundle=wardle.ca_bundle)
+
+    eventually(lambda: discovered(api, "large.example.com").get("freshness") == "Current")
+    api.done("DELETE", f"{SERVICES}/{name}")
+
+
 def test_a_server_that_cannot_be_found_or_verified_is_unavailable(api, wardle):
     api.create(f"{CORE}/services", "other", spec={"type": "ExternalName", "externalName": "localhost"})
     register(api, "v1.missing.example.com", "missing", 443)

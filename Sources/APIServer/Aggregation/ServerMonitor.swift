@@ -21,6 +21,8 @@ struct ServerMonitor {
   private static let checkInterval = (available: Duration.seconds(10), failing: Duration.seconds(1))
   private static let openAPIInterval = Duration.seconds(60)
   private static let maxCheckedBackends = 5
+  /// An adapter for custom metrics lists each metric as a resource, which comes to megabytes.
+  private static let discoveryLimits = JSONLimits(maxBytes: 32 << 20, maxDepth: 16)
 
   private let aggregator: Aggregator
   private let server: AggregatedServer
@@ -65,8 +67,8 @@ struct ServerMonitor {
     do throws(Availability) {
       let (backend, resources) = try await discover(service, at: backends.get())
       result = .passed
-      if resources != documents.resources { nextOpenAPIFetch = .now }
-      documents.resources = resources
+      // An unchanged list keeps its storage, so that the aggregator compares it quickly under its lock.
+      if resources != documents.resources { (documents.resources, nextOpenAPIFetch) = (resources, .now) }
       aggregator.record(result, documents, of: name, servedBy: server)
       if .now >= nextOpenAPIFetch { await fetchOpenAPI(service, from: backend) }
     } catch {
@@ -104,7 +106,7 @@ struct ServerMonitor {
         group.addTask {
           do throws(Availability) {
             let document = try await server.get(
-              path, from: backend, as: Self.discoveryUser, maxBytes: JSONLimits.request.maxBytes)
+              path, from: backend, as: Self.discoveryUser, maxBytes: Self.discoveryLimits.maxBytes)
             if (200...299).contains(document.status) { return .success((backend, document.body)) }
             throw .failedDiscovery("bad status from https://\(backend.address)\(path): \(document.status)")
           } catch {
@@ -122,7 +124,7 @@ struct ServerMonitor {
     }
     let (backend, body) = try outcome.get()
     // Go writes an empty list as null.
-    let resources = (try? JSONValue.parse(body))?["resources"]
+    let resources = (try? JSONValue.parse(body, limits: Self.discoveryLimits))?["resources"]
     return (backend, resources.flatMap { $0.isNull ? [] : $0.array })
   }
 
@@ -142,9 +144,12 @@ struct ServerMonitor {
         return
       }
       openAPIV2Tag = tag
-      documents.openAPIV2 = OpenAPIFragment(document, apiVersion: service.apiVersion)
-      if documents.openAPIV2 == nil {
-        log(.warning, "ignoring the OpenAPI v2 document of an APIService", "a reference or a type is invalid")
+      let fragment = OpenAPIFragment(document, apiVersion: service.apiVersion)
+      if fragment != documents.openAPIV2 { documents.openAPIV2 = fragment }
+      if fragment == nil {
+        log(
+          .warning, "ignoring the OpenAPI v2 document of an APIService",
+          "a reference or a type is invalid, or its parameters are too large")
       }
     } catch {
       openAPIFailed(error)

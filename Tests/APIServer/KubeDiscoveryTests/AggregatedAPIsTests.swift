@@ -53,4 +53,13 @@ import Testing
     #expect(recursive.map { $0.paths.keys + $0.definitions.keys } == ["/apis/a.io/v1/as", "A"])
     #expect(try unreadable.compactMap(fragment).isEmpty)
   }
+
+  @Test func `a fragment is refused if its inlined parameters would be too large`() {
+    var document: JSONValue = [:]
+    document.set("parameters", "p", "description", to: .string(String(repeating: "a", count: 100_000)))
+    let references = [JSONValue](repeating: ["$ref": "#/parameters/p"], count: 400)
+    document.set("paths", "/apis/a.io/v1/as", "parameters", to: .array(references))
+
+    #expect(OpenAPIFragment(document, apiVersion: "a.io/v1") == nil)
+  }
 }

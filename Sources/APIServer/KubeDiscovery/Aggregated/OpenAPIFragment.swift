@@ -12,13 +12,13 @@ package final class OpenAPIFragment: Sendable, Equatable {
   let paths: JSONObject
   let definitions: JSONObject
 
-  /// Returns nil if clients could not read the result.
+  /// Returns nil if clients could not read the result, or if inlining the parameters would exceed `limits`.
   package init?(_ document: JSONValue, apiVersion: String) {
     var paths = JSONObject()
-    let shared = document.object(at: "parameters")
+    var shared = SharedParameters(document.object(at: "parameters"))
     for (path, item) in document.object(at: "paths") where (path + "/").hasPrefix("/apis/\(apiVersion)/") {
-      var item = Self.inlining(shared, in: item)
-      for (method, operation) in item.object ?? [:] { item[method] = Self.inlining(shared, in: operation) }
+      var item = shared.inlined(in: item)
+      for (method, operation) in item.object ?? [:] { item[method] = shared.inlined(in: operation) }
       paths[path] = item
     }
     let known = document.object(at: "definitions")
@@ -42,19 +42,6 @@ package final class OpenAPIFragment: Sendable, Equatable {
     one === other || (one.paths == other.paths && one.definitions == other.definitions)
   }
 
-  /// Replaces references to the document's shared parameters, which the merged document does not have.
-  private static func inlining(_ shared: JSONObject, in owner: JSONValue) -> JSONValue {
-    var owner = owner
-    let prefix = "#/parameters/"
-    owner.updateEach("parameters") { parameter in
-      let reference = parameter.string(at: "$ref")
-      if reference.hasPrefix(prefix), let found = shared[String(reference.dropFirst(prefix.count))] {
-        parameter = found
-      }
-    }
-    return owner
-  }
-
   private static func collectReferences(in value: JSONValue, into references: inout [String]) {
     if let reference = value["$ref"]?.string { references.append(reference) }
     for item in value.array ?? [] { collectReferences(in: item, into: &references) }
@@ -71,5 +58,26 @@ package final class OpenAPIFragment: Sendable, Equatable {
     if let items = schema["items"] { parts.append(items) }
     if let values = schema["additionalProperties"], values.bool == nil { parts.append(values) }
     return parts.allSatisfy(isReadable)
+  }
+}
+
+/// A document's shared parameters, which the merged document does not have.
+private struct SharedParameters {
+  private var parameters: [String: (value: JSONValue, size: Int)] = [:]
+  private var remainingBytes = OpenAPIFragment.limits.maxBytes
+
+  init(_ shared: JSONObject) {
+    for (name, value) in shared { parameters["#/parameters/" + name] = (value, value.encoded().count) }
+  }
+
+  /// References beyond the limit stay, and so invalidate the fragment: a small document must not become a huge one.
+  mutating func inlined(in owner: JSONValue) -> JSONValue {
+    var owner = owner
+    owner.updateEach("parameters") { parameter in
+      guard let found = parameters[parameter.string(at: "$ref")], found.size <= remainingBytes else { return }
+      remainingBytes -= found.size
+      parameter = found.value
+    }
+    return owner
   }
 }
