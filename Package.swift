@@ -151,7 +151,7 @@ let modules: [Target] = [
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
   library("BootstrapTokens", in: .kubernetes, ["Bytes", "KubeObject", "PKI"]),
-  library("CEL", in: .kubernetes, ["Bytes", "KubeObject"]),
+  library("CEL", in: .kubernetes, ["Bytes", "Cron", "KubeObject", "Regex"]),
   library("CELCost", in: .kubernetes, ["CEL"]),
   library("ComponentConfig", in: .kubernetes, ["KubeObject", "KubeTypes"]),
   library(
@@ -165,7 +165,7 @@ let modules: [Target] = [
     ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
   library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
   library("HostNetworking", in: .kubernetes, ["KubeObject", "KubeTypes"]),
-  library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats"]),
+  library("KubeCEL", in: .kubernetes, ["CEL", "Cron", "KubeObject", "Regex", "StringFormats"]),
   library(
     "KubeClient", in: .kubernetes,
     ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
@@ -184,17 +184,44 @@ let modules: [Target] = [
   library(
     "APIServer", in: .apiServer,
     [
-      "Admission", "BootstrapTokens", "Bytes", "Catalog", "ConversionWebhooks", "Conversions",
-      "CustomResources", "Encryption", "EtcdClient", "Forwarding", "HTTP", "Host", "KubeAccess",
-      "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI", "Printers",
-      "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies", "TLS", "ValidationCore", "WatchCache",
-      "WebhookClient", logging, nio, nioPosix,
+      "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit", "BootstrapTokens",
+      "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions", "CustomResources",
+      "Encryption", "EtcdClient", "ExternalAccess", "FlowControl", "Forwarding", "HTTP", "Host", "KubeAccess",
+      "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI",
+      "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies", "TLS",
+      "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
     ]),
   library(
     "Admission", in: .apiServer,
     [
-      "Bytes", "Catalog", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "PKI",
-      "Quotas", "ValidationCore",
+      "Bytes", "Catalog", "ComponentConfig", "Host", "KubeAccess", "KubeHelpers", "KubeObject", "KubeSchema",
+      "KubeTypes", "PKI", "Quotas", "ValidationCore",
+    ]),
+  library(
+    "AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeCEL", "KubeObject", "ValidationCore"]),
+  library(
+    "AdmissionPolicies", in: .apiServer,
+    [
+      "Admission", "AdmissionExpressions", "CEL", "Catalog", "CustomResources", "KubeAccess", "KubeCEL",
+      "KubeObject", "KubePatch", "KubeSchema", "Metrics", "ValidationCore", "ValidationRules",
+    ]),
+  library(
+    "AdmissionWebhooks", in: .apiServer,
+    [
+      "Admission", "AdmissionExpressions", "Bytes", "Catalog", "KubeAccess", "KubeClient", "KubeObject",
+      "KubePatch", "KubeSchema", "Metrics", "WebhookClient",
+    ]),
+  library(
+    "Aggregation", in: .apiServer,
+    [
+      "Bytes", "Catalog", "Forwarding", "HTTP", "KubeAccess", "KubeClient", "KubeDiscovery", "KubeObject",
+      "KubeSchema", "Metrics", "PKI", "TLS", "WebhookClient", logging, nio,
+    ]),
+  library(
+    "Audit", in: .apiServer,
+    [
+      "ComponentConfig", "HTTP", "Host", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "Metrics",
+      "TLS", "WebhookClient", deque, logging, nioPosix, system,
     ]),
   library("Catalog", in: .apiServer, ["CustomResources", "KubeObject", "KubeSchema"]),
   library(
@@ -208,11 +235,20 @@ let modules: [Target] = [
     "CustomResources", in: .apiServer,
     [
       "Conversions", "KubeObject", "KubePatch", "KubeSchema", "Printers", "Regex", "StringFormats",
-      "ValidationCore",
+      "ValidationCore", "ValidationRules",
     ]),
   library(
     "Encryption", in: .apiServer,
     ["Bytes", "CCiphers", "ComponentConfig", "KubeObject", "KubeSchema", "KubeStorage"]),
+  library(
+    "ExternalAccess", in: .apiServer,
+    [
+      "Bytes", "CEL", "ComponentConfig", "Host", "KubeAccess", "KubeCEL", "KubeObject", "Metrics", "PKI",
+      "TLS", "WebhookClient", logging,
+    ]),
+  library(
+    "FlowControl", in: .apiServer,
+    ["Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "Metrics", deque, nio, nioPosix]),
   library(
     "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio]),
   library(
@@ -221,6 +257,12 @@ let modules: [Target] = [
     "KubeDiscovery", in: .apiServer,
     ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
   library("KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
+  library(
+    "PodSecurity", in: .apiServer,
+    [
+      "Admission", "Catalog", "ComponentConfig", "KubeAccess", "KubeObject", "KubeSchema", "Metrics",
+      "ValidationCore",
+    ]),
   library("Printers", in: .apiServer, ["Conversions", "KubeObject", "KubeSchema", "ValidationCore"]),
   library(
     "Registry", in: .apiServer,
@@ -234,10 +276,11 @@ let modules: [Target] = [
   library(
     "Strategies", in: .apiServer,
     [
-      "Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "StringFormats", "ValidationCore",
-      "WorkloadStrategies",
+      "AdmissionExpressions", "Bytes", "CEL", "CELCost", "CustomResources", "KubeCEL", "KubeObject",
+      "KubePatch", "KubeSchema", "Regex", "StringFormats", "ValidationCore", "WorkloadStrategies",
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
+  library("ValidationRules", in: .apiServer, ["CEL", "CELCost", "KubeCEL", "KubeObject", "StringFormats"]),
   library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
   library(
     "WebhookClient", in: .apiServer,
@@ -428,14 +471,14 @@ let modules: [Target] = [
   library(
     "KubeCommands", in: .commands,
     [
-      "APILoadGenerator", "APIServer", "BatchControllers", "BootstrapTokens", "CloudController",
-      "ClusterControl", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost", "Configuration",
-      "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient", "Host", "Images",
-      "JoinTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeProxy", "KubeSchema", "KubeTypes",
-      "KubeletHost", "LoadBalancer", "LocalCluster", "LocalNodes", "MachineIdentity", "NetworkControllers",
-      "NodeControllers", "NodeCredentials", "NodeNetwork", "NodeSupervisor", "PKI", "PolicyControllers",
-      "Scheduler", "SimulatedNodes", "StorageControllers", "Strategies", "TLS", "ValidationCore",
-      "WorkloadControllers", arguments, logging, nio, nioPosix,
+      "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers", "BootstrapTokens",
+      "CloudController", "ClusterControl", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
+      "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient",
+      "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeProxy",
+      "KubeSchema", "KubeTypes", "KubeletHost", "LoadBalancer", "LocalCluster", "LocalNodes",
+      "MachineIdentity", "NetworkControllers", "NodeControllers", "NodeCredentials", "NodeNetwork",
+      "NodeSupervisor", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes", "StorageControllers",
+      "Strategies", "TLS", "ValidationCore", "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
     "SimulateCommands", in: .commands,
@@ -502,6 +545,8 @@ let moduleTests: [Target] = [
   tests("SnapshotFile", in: .store),
   tests("WriteAheadLog", in: .store, ["Bytes", "Raft"]),
   tests("BootstrapTokens", in: .kubernetes, ["KubeObject"]),
+  tests("CELCost", in: .kubernetes, ["CEL", "KubeCEL"]),
+  tests("CEL", in: .kubernetes, ["KubeObject"]),
   tests(
     "ComponentHost", in: .kubernetes,
     [
@@ -512,6 +557,7 @@ let moduleTests: [Target] = [
     "ControllerRuntime", in: .kubernetes,
     ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
   tests("Cron", in: .kubernetes, ["KubeObject"]),
+  tests("KubeCEL", in: .kubernetes, ["Bytes", "CEL", "KubeObject", "TestSupport"]),
   tests(
     "KubeClient", in: .kubernetes,
     ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
@@ -529,10 +575,20 @@ let moduleTests: [Target] = [
       "Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "KubeSchema", "PKI", "Strategies", "TLS",
       "ValidationCore",
     ]),
+  tests("AdmissionExpressions", in: .apiServer, ["CEL", "KubeAccess", "KubeObject"]),
+  tests(
+    "AdmissionPolicies", in: .apiServer, ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema"]),
   tests("Admission", in: .apiServer, ["Bytes", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "PKI"]),
+  tests("AdmissionWebhooks", in: .apiServer, ["KubeObject", "WebhookClient"]),
+  tests("Aggregation", in: .apiServer, ["Forwarding", "HTTP", "KubeAccess", "KubeObject", "WebhookClient"]),
+  tests(
+    "Audit", in: .apiServer, ["ComponentConfig", "HTTP", "KubeAccess", "KubeObject", "Metrics", logging]),
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests("Encryption", in: .apiServer, ["ComponentConfig", "KubeSchema"]),
+  tests("ExternalAccess", in: .apiServer, ["ComponentConfig", "KubeAccess", "KubeObject"]),
+  tests(
+    "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
   tests(
     "KubeAccess", in: .apiServer,
@@ -541,6 +597,9 @@ let moduleTests: [Target] = [
     "KubeDiscovery", in: .apiServer,
     ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
   tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
+  tests(
+    "PodSecurity", in: .apiServer,
+    ["Admission", "Catalog", "ComponentConfig", "KubeAccess", "KubeObject", "KubeSchema"]),
   tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests(
     "Registry", in: .apiServer,
@@ -552,6 +611,7 @@ let moduleTests: [Target] = [
   tests(
     "Strategies", in: .apiServer,
     ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  tests("ValidationRules", in: .apiServer, ["CEL", "KubeObject"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
