@@ -63,6 +63,8 @@ def flood(
             try:
                 connection.request("GET", path, headers=headers)
                 response = connection.getresponse()
+                # A short watch may not fill the buffer before the flood ends.
+                received[response.status] += len(response.read1(1024))
                 while not is_over.is_set() and (size := response.readinto(buffer)):
                     received[response.status] += size
             except (OSError, http.client.HTTPException):

@@ -225,6 +225,20 @@ def test_built_in_objects_are_protected(client):
     assert client.read(f"{SCHEMAS}/kube-scheduler")["spec"]["matchingPrecedence"] == 700
 
 
+def test_objects_that_could_not_work_are_refused(client):
+    def fields(path, spec):
+        causes = client.send("POST", path, named("bad", {"spec": spec}))["body"]["details"]["causes"]
+        return [cause["field"].rpartition(".")[2] for cause in causes]
+
+    rule = {
+        "subjects": [{"kind": "ServiceAccount", "serviceAccount": {"name": "*"}}],
+        "nonResourceRules": [{"verbs": ["*", "get"], "nonResourceURLs": ["/a*"]}],
+    }
+    schema = {"priorityLevelConfiguration": {"name": "a"}, "rules": [rule]}
+    assert fields(SCHEMAS, schema) == ["namespace", "verbs", "nonResourceURLs[0]"]
+    assert fields(LEVELS, {"type": "Exempt"}) == ["type"]
+
+
 @pytest.mark.slow
 def test_without_priority_and_fairness_two_plain_limits_apply():
     options = [
