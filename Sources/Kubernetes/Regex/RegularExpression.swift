@@ -22,6 +22,8 @@ package final class RegularExpression: @unchecked Sendable {
   /// RE2 synchronizes its own caches.
   private let compiled: OpaquePointer
   private let mayMatchInsideCharacter: Bool
+  private let atoms: Int
+  private let readsAhead: Bool
 
   /// Throws Go's error for a text that is not a regular expression.
   package init(_ text: String, limit: Limit = .expression) throws(RegexError) {
@@ -39,33 +41,32 @@ package final class RegularExpression: @unchecked Sendable {
     }
     self.compiled = compiled
     mayMatchInsideCharacter = pattern.hasNonBoundary
+    (atoms, readsAhead) = (pattern.size.atoms, pattern.size.readsAhead)
   }
 
   /// Parses a pattern without building its program, which can take a thousand times as long.
   package static func syntaxError(in text: String) -> RegexError? {
     do {
-      let pattern = try RE2Pattern(text, maxLength: Limit.expression.maxLength)
-      let parsed: OpaquePointer = tern_re2_new(pattern.bytes, pattern.bytes.count, 4096)
+      let pattern = try RE2Pattern(text, maxLength: Limit.expression.maxLength, isForSyntax: true)
+      // RE2 cannot be told to stop after parsing, but it does if it ends with a group that is still open.
+      let bytes = (pattern.isBalanced ? Array("(?:".utf8) : []) + pattern.bytes
+      let parsed: OpaquePointer = tern_re2_new(bytes, bytes.count, 4096)
       defer { tern_re2_free(parsed) }
-      return tern_re2_get_status(parsed) == tern_re2_too_large ? nil : RegexError(of: parsed, pattern: text)
+      if pattern.isBalanced, tern_re2_get_status(parsed) == tern_re2_missing_parenthesis { return nil }
+      return RegexError(of: parsed, pattern: text)
     } catch {
       return error
     }
   }
 
-  /// A bound on the size of a pattern's program, for callers that must limit the time they spend compiling.
+  /// About how long a pattern takes to compile, in steps of 40 ns.
   package static func compileWork(_ text: String) -> Int {
-    var (work, copies, number) = (0, 1, 0)
-    var previous: UInt8 = 0
-    for byte in text.utf8 {
-      work += previous == UInt8(ascii: "\\") && byte | 0x20 == UInt8(ascii: "p") ? 1500 : 8
-      if byte == UInt8(ascii: "}") { copies = min(copies * max(number, 1), 1000) }
-      if byte == UInt8(ascii: "{") { number = 0 }
-      if byte &- 48 < 10 { number = min((previous &- 48 < 10 ? number * 10 : 0) + Int(byte - 48), 1000) }
-      previous = byte
-    }
-    return min(work * copies, 1_000_000)
+    let pattern = try? RE2Pattern(text, maxLength: Limit.expression.maxLength)
+    return 10 * text.utf8.count + (pattern?.size.compileWork ?? 0)
   }
+
+  /// The steps of one search. Few searches follow all states at each byte, so this is an eighth of the worst case.
+  package func searchWork(bytes: Int) -> Int { bytes * atoms / 32 }
 
   deinit { tern_re2_free(compiled) }
 
@@ -83,6 +84,11 @@ package final class RegularExpression: @unchecked Sendable {
 
   /// Successive matches that don't overlap. As in Go, an empty match right after another match is left out.
   package func findAll(in text: String, limit: Int = .max) -> [String] {
+    findAll(in: text, limit: limit) { _ in true }
+  }
+
+  /// Each search may read again what the last one read beyond its match. `mayContinue` gets the steps for that.
+  package func findAll(in text: String, limit: Int, mayContinue: (_ work: Int) -> Bool) -> [String] {
     var text = text
     return text.withUTF8 { bytes in
       var found: [String] = []
@@ -94,6 +100,8 @@ package final class RegularExpression: @unchecked Sendable {
         }
         previousEnd = range.upperBound
         position = range.upperBound + (range.isEmpty ? 1 : 0)
+        let ahead = min(bytes.count - range.upperBound, readsAhead ? .max : atoms)
+        guard found.count < limit, mayContinue(5 + searchWork(bytes: ahead)) else { break }
       }
       return found
     }

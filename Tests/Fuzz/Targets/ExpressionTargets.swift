@@ -49,7 +49,9 @@ extension FuzzTarget {
     let (pattern, text) = (
       String(decoding: lines[0], as: UTF8.self), String(decoding: lines.last ?? [], as: UTF8.self)
     )
-    guard let expression = try? RegularExpression(pattern) else { return }
+    guard RegularExpression.compileWork(pattern) < 1_000_000, let expression = try? RegularExpression(pattern)
+    else { return }
+    try check(RegularExpression.syntaxError(in: pattern) == nil, "a pattern that compiles has a syntax error")
     try checkEqual(expression.matches(text), !expression.findAll(in: text, limit: 100).isEmpty, "a match")
   } seeds: {
     [

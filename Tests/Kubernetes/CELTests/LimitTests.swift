@@ -21,12 +21,34 @@ struct LimitTests {
       10000||1|+1  =>  ERROR: <input>:-1:0: max recursion depth exceeded
       10000||raw|.a  =>  ERROR: <input>:-1:0: max recursion depth exceeded
       1000||true|&&true  =>  true
-      30||raw.?a|.optMap(x, x)  =>  ERROR: <input>:-1:0: expression has more than 200000 nodes after its macros are expanded
+      30||raw.?a|.optMap(x, x)  =>  ERROR: <input>:-1:0: expression has more than 5960 nodes after its macros are expanded
       40||[1]|.map(x, {x: x})  =>  ERROR: <input>:-1:0: a type in the expression has more than 64 parts
       70||[1]|.map(x, dyn([x]))  =>  a value is nested more than 64 levels deep
       40||[raw.long]|.map(x, x + x)  =>  operation cancelled: actual cost limit exceeded
       """
     #expect(Fixture.failures(in: table, observe: Self.outcome) == [])
+  }
+
+  @Test func theWorkOfManyEvaluationsAddsUp() throws {
+    let program = try Fixture.environment.compile("size(raw + raw) > 0")
+    let activation = Activation([nil, .bytes([UInt8](repeating: 0, count: 10_000))])
+    var budget = CostBudget(total: 1000)
+
+    for _ in 0..<10 { _ = try program.evaluate(activation, budget: &budget) }
+
+    #expect(budget.spent < 100 && budget.isExceeded)
+  }
+
+  @Test func aHugeDurationOrNumberIsNotParsed() {
+    let number = JSONValue.number(JSONNumber(text: "1." + String(repeating: "0", count: 2000)))
+    #expect(throws: EvaluationError.self) { try CELValue(number, as: nil) }
+    let text = JSONValue.string(String(repeating: "0s", count: 100))
+    #expect(throws: EvaluationError.self) { try CELValue(text, as: DeclaredType(.duration)) }
+  }
+
+  @Test func sharedPartsCountInJSON() {
+    let part = CELValue(JSONValue.array([.string(String(repeating: "a", count: 1 << 20))]))
+    #expect(throws: EvaluationError.self) { _ = try CELValue.list(Array(repeating: part, count: 100)).json() }
   }
 
   @Test func onlySomeErrorsAreReported() {

@@ -19,6 +19,16 @@ struct LibraryTests {
     }
   }
 
+  private static func text(doublings: Int) -> String {
+    "['a']" + String(repeating: ".map(s, s + s)", count: doublings)
+  }
+
+  @Test(arguments: [
+    #"lists.range(2000).all(i, 'a'.matches('^[a-z]{1,500}' + '$'))"#,
+    text(doublings: 16) + ".all(s, s.findAll('a{1,2}').size() == 32768)",
+  ])
+  func `what is cheap is not refused`(source: String) { #expect(Self.outcome(of: source).hasPrefix("true")) }
+
   @Test func `results, errors and runtime costs are those of kube-apiserver`() {
     let lines = libraryCases.split(separator: "\n")
     for index in stride(from: 0, to: lines.count, by: 2) {
@@ -33,6 +43,10 @@ struct LibraryTests {
     "['0123456789']" + String(repeating: ".map(s, s.replace('', s))", count: 5),
     "[lists.range(9000)].map(l, l.map(i, l).flatten())",
     "[lists.range(9000)].map(l, sets.intersects(l, l.reverse()))",
+    "'a'.matches('" + String(repeating: "a{0,1000}", count: 20) + "')",
+    "'a'.matches(r'" + String(repeating: #"\pL"#, count: 5000) + "' + '')",
+    text(doublings: 15) + ".all(s, s.matches('" + String(repeating: "[ab]{1000}c", count: 30) + "'))",
+    text(doublings: 13) + ".all(s, s.findAll('a*" + String(repeating: "b{1000}", count: 9) + "|a') == [])",
   ])
   func `a call cannot fill the memory or run for long`(source: String) {
     #expect(Self.outcome(of: source) == "error: \(EvaluationError.costLimit)")

@@ -24,7 +24,7 @@ struct RegularExpressionTests {
     ])
   func matching(_ text: String, _ accepted: String, _ refused: String) throws {
     let pattern = try RegularExpression(text)
-    #expect(pattern.matches(accepted))
+    #expect(pattern.matches(accepted) && RegularExpression.syntaxError(in: text) == nil)
     #expect(!pattern.matches(refused))
   }
 
@@ -48,6 +48,7 @@ struct RegularExpressionTests {
     #expect { try RegularExpression(text) } throws: {
       ($0 as? RegexError)?.message == "error parsing regexp: " + message
     }
+    #expect(RegularExpression.syntaxError(in: text)?.message == "error parsing regexp: " + message)
   }
 
   @Test(
@@ -72,6 +73,23 @@ struct RegularExpressionTests {
     let text = #"^[\p{L}\p{N}]{1,600}$"#
     #expect(throws: RegexError.self) { try RegularExpression(text) }
     #expect(try RegularExpression(text, limit: .schema).matches("größe"))
+  }
+
+  @Test(
+    "the work of compiling follows the copies of each part",
+    arguments: [
+      (#"\pL{300}"#, true), (#"(a\p{L}{30}){10}"#, true), (#"[a\PL](?i){300}"#, true), (#"\pLa{300}"#, false),
+      (#"\x{1000}\pL"#, false), (#"\pL{0300}"#, false), ("a{1,63}b{1,63}c{1,253}", false),
+    ])
+  func compileWork(_ text: String, _ isLarge: Bool) {
+    let work = RegularExpression.compileWork(text)
+    #expect(isLarge ? work > 10_000_000 : work < 100_000)
+  }
+
+  @Test("a run of optional copies that RE2 would take minutes for is refused")
+  func optionalCopies() {
+    let text = String(repeating: "a{0,1000}", count: 200)
+    #expect(throws: RegexError.self) { try RegularExpression(text, limit: .schema) }
   }
 
   @Test("deeply nested groups are refused, not followed until the stack ends")

@@ -1,3 +1,5 @@
+package import Regex
+
 /// The arguments of a call, with the receiver first. Up to two need no allocation.
 package struct Arguments: RandomAccessCollection {
   package let endIndex: Int
@@ -37,6 +39,19 @@ package struct Arguments: RandomAccessCollection {
 
   /// Counts work that the call's cost leaves out. One pass over each string argument has been counted already.
   package func addWork(_ steps: Int) throws(EvaluationError) { try work.add(steps) }
+
+  /// Compiles an argument that is not constant, with its work counted.
+  package func pattern(_ index: Int, errorPrefix: String = "") throws(EvaluationError) -> RegularExpression {
+    try work.pattern(string(index), errorPrefix: errorPrefix)
+  }
+
+  /// The first argument, with the work of searching it counted. The call's cost is only charged afterwards, and
+  /// ignores that `a{1000}` is a long pattern.
+  package func text(toSearchFor pattern: RegularExpression) throws(EvaluationError) -> String {
+    let text = try string(0)
+    try work.add(pattern.searchWork(bytes: text.utf8.count))
+    return text
+  }
 
   /// What `==` returns, with its work counted.
   package func equal(_ one: CELValue, _ other: CELValue) throws(EvaluationError) -> Bool {

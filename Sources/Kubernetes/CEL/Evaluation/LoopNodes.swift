@@ -33,9 +33,11 @@ struct Loop {
   func bind(_ index: Int, of items: Items, _ frame: inout Frame) throws(EvaluationError) {
     try frame.work.add(1)
     let item = try items.list.element(at: index)
+    if case .bytes = item { try frame.work.add(reading: item) }
     if !hasTwoVariables {
       frame.locals[slot] = item
     } else if let map = items.map {
+      try frame.work.add(reading: item)
       (frame.locals[slot], frame.locals[slot + 1]) = (item, try map.value(for: item) ?? .null)
     } else {
       (frame.locals[slot], frame.locals[slot + 1]) = (.int(Int64(index)), item)

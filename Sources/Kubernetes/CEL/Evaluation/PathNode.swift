@@ -95,12 +95,12 @@ extension PathNode.Step {
   fileprivate func take(_ key: CELValue, from value: inout CELValue, isOptional: Bool, _ frame: inout Frame)
     throws(EvaluationError) -> Bool
   {
-    if index != nil {
-      guard key.isIndex else { throw .failed("invalid qualifier type: \(key.typeName)") }
-      try frame.work.add(reading: key)
-    }
+    if index != nil, !key.isIndex { throw .failed("invalid qualifier type: \(key.typeName)") }
+    try frame.work.add(reading: key)
     if let item = try item(key, of: value) {
       try frame.charge(1)
+      // Bytes are decoded whenever they are read.
+      if case .bytes = item { try frame.work.add(reading: item) }
       value = item
       return true
     }

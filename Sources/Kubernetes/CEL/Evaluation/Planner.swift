@@ -132,8 +132,9 @@ struct Planner {
     var result = overloads
     for index in overloads.indices {
       guard let specialize = overloads[index].specialize else { continue }
-      let pattern = constants.dropFirst().first??.string ?? ""
-      guard (try? work.add(RegularExpression.compileWork(pattern))) != nil else { continue }
+      guard let pattern = constants.dropFirst().first??.string else { continue }
+      let steps = max(RegularExpression.compileWork(pattern), Work.limit / Limits.patterns)
+      guard (try? work.add(steps)) != nil else { continue }
       if let faster = try specialize(constants) { result[index].implementation = faster }
     }
     return result

@@ -11,6 +11,7 @@ package struct Program: Sendable {
     -> CELValue
   {
     var frame = Frame(activation, localCount: localCount, limit: budget.perCall)
+    defer { budget.work += frame.work.done }
     do {
       let value = try root.evaluate(&frame)
       budget.charge(frame.cost)

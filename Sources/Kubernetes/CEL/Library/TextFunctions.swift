@@ -57,7 +57,9 @@ enum TextFunctions {
     let specialize: Overload.Specializer = { constants throws(EvaluationError) in
       guard let pattern = constants[1]?.string else { return nil }
       let expression = try compile(pattern)
-      return { arguments throws(EvaluationError) in .bool(expression.matches(try arguments.string(0))) }
+      return { arguments throws(EvaluationError) in
+        .bool(expression.matches(try arguments.text(toSearchFor: expression)))
+      }
     }
     let overloads = [false, true].map { isMember in
       // cel-go gives a cost only to the member.
@@ -65,9 +67,8 @@ enum TextFunctions {
         isMember ? "matches_string" : "matches", isMember: isMember, [.string, .string], .bool,
         cost: isMember ? cost : nil, specialize: specialize
       ) { arguments throws(EvaluationError) in
-        let pattern = try arguments.string(1)
-        try arguments.work.add(RegularExpression.compileWork(pattern))
-        return .bool(try compile(pattern).matches(arguments.string(0)))
+        let expression = try arguments.pattern(1)
+        return .bool(expression.matches(try arguments.text(toSearchFor: expression)))
       }
     }
     return Function("matches", overloads)

@@ -27,6 +27,8 @@ enum TimeFunctions {
       let implementation: Overload.Implementation = { arguments throws(EvaluationError) in
         if case .duration(let nanoseconds) = arguments[0], let unit { return .int(nanoseconds / unit) }
         guard case .timestamp(let time) = arguments[0] else { throw .noSuchOverload }
+        // The file of a named zone is parsed in each call.
+        if arguments.count > 1 { try arguments.work.add(200) }
         let offset = arguments.count == 1 ? 0 : try offset(of: arguments.string(1), at: time, zones: zones)
         return .int(Int64(part(LocalTime(time, offset: offset))))
       }

@@ -15,6 +15,7 @@ struct Parser {
 
   private let tokens: [Token]
   private let macros: [String: [Macro]]
+  private let maxNodes: Int
   private var position = 0
   private var depth = 0
   private var builder = ExpressionBuilder()
@@ -26,7 +27,9 @@ struct Parser {
         "expression code point size exceeds limit: size: \(length), limit \(Limits.sourceLength)", offset: nil
       )
     }
-    var parser = Parser(tokens: try Lexer.tokens(of: Array(source.unicodeScalars)), macros: macros)
+    var parser = Parser(
+      tokens: try Lexer.tokens(of: Array(source.unicodeScalars)), macros: macros,
+      maxNodes: Limits.nodes(sourceLength: length))
     let root = try parser.expression()
     guard parser.peek().kind == .end else { throw parser.unexpected(expecting: "<EOF>") }
     return root
@@ -76,13 +79,14 @@ struct Parser {
 
   private mutating func make(_ kind: Expression.Kind, at offset: Int) throws(Issue) -> Expression {
     builder.offset = offset
-    return try Self.withinLimits(builder.make(kind))
+    let node = builder.make(kind)
+    return try withinLimits(node)
   }
 
-  private static func withinLimits(_ node: Expression) throws(Issue) -> Expression {
+  private func withinLimits(_ node: Expression) throws(Issue) -> Expression {
     guard node.height <= Limits.height else { throw Issue("max recursion depth exceeded", offset: nil) }
-    guard node.size <= Limits.nodes else {
-      throw Issue("expression has more than \(Limits.nodes) nodes after its macros are expanded", offset: nil)
+    guard node.size <= maxNodes else {
+      throw Issue("expression has more than \(maxNodes) nodes after its macros are expanded", offset: nil)
     }
     return node
   }
@@ -97,7 +101,8 @@ struct Parser {
       $0.argumentCount == arguments.count && $0.isMember == (target != nil)
     }
     let expansion = try macro?.expand(&builder, target, arguments)
-    return try Self.withinLimits(expansion ?? builder.call(function, on: target, arguments))
+    let node = expansion ?? builder.call(function, on: target, arguments)
+    return try withinLimits(node)
   }
 
   // MARK: Operators

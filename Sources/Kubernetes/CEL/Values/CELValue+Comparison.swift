@@ -25,7 +25,8 @@ extension CELValue {
       try work.add(min(left.utf8.count, right.utf8.count) / 10)
       return exactly(left, right)
     case (.bytes(let left), .bytes(let right)):
-      try work.add(min(left.count, right.count) / 10)
+      // Both may have been decoded for this comparison.
+      try work.add(max(left.count, right.count) / 10)
       return left == right
     case (.int(let left), .int(let right)): return left == right
     case (.null, _), (_, .null): return isNull && other.isNull
@@ -35,11 +36,13 @@ extension CELValue {
     case (.map(let left), .map(let right)):
       guard left.count == right.count, left.typeName == right.typeName else { return false }
       try work.add(left.count)
-      return try left.pair(with: right, into: &pending)
+      return try left.pair(with: right, into: &pending, work)
     case (.optional(let left), .optional(let right)):
       if let left, let right { pending.append((left, right)) }
       return (left == nil) == (right == nil)
-    case (.opaque(let value), _): return try value.equals(other)
+    case (.opaque(let value), _):
+      try work.add(reading: self)
+      return try value.equals(other)
     default: return order(other) == 0
     }
   }
@@ -86,12 +89,13 @@ extension CELValue {
 
 extension CELMap {
   /// Pairs the values of two maps of the same size. The result is false if their keys differ.
-  fileprivate func pair(with other: CELMap, into pending: inout [(CELValue, CELValue)])
+  fileprivate func pair(with other: CELMap, into pending: inout [(CELValue, CELValue)], _ work: Work)
     throws(EvaluationError) -> Bool
   {
     guard case .json(let left, let leftType) = storage, case .json(let right, let rightType) = other.storage
     else {
       for entry in try entries() {
+        try work.add(reading: entry.key)
         guard let value = try other.value(for: entry.key) else { return false }
         pending.append((entry.value, value))
       }
@@ -99,6 +103,7 @@ extension CELMap {
     }
     // Fields that the schema preserves without declaring them count too.
     for (key, json) in left {
+      try work.add(key.utf8.count / 10)
       guard let counterpart = right[key] else { return false }
       let one = try CELValue(json, as: leftType?.element ?? leftType?.object?.field(key: key)?.type)
       let other = try CELValue(

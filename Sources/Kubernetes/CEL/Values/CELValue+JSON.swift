@@ -16,6 +16,9 @@ extension CELValue {
 
   /// A view of JSON of a declared type. Only the top level is read now.
   package init(_ json: JSONValue, as declared: DeclaredType?) throws(EvaluationError) {
+    if case .number(let number) = json, number.text.utf8.count > Limits.numberLength {
+      throw .failed("invalid data, a number has more than \(Limits.numberLength) digits")
+    }
     guard let declared else {
       self.init(json)
       return
@@ -31,6 +34,9 @@ extension CELValue {
         throw Self.mismatch(json, declared.type)
       }
       self = .int(value)
+    case (.string(let text), .timestamp) where text.utf8.count > Limits.timeLength,
+      (.string(let text), .duration) where text.utf8.count > Limits.timeLength:
+      throw .failed("invalid data, a timestamp or duration has more than \(Limits.timeLength) bytes")
     case (.string(let text), .timestamp), (.string(let text), .duration), (.string(let text), .bytes):
       self =
         if let parse = declared.parse { try parse(text) } else { try Self.parse(text, as: declared.type) }
@@ -59,10 +65,22 @@ extension CELValue {
   }
 
   /// The value as JSON. Bytes become base64, and timestamps and durations strings; a view returns what it shows.
-  package func json() throws(EvaluationError) -> JSONValue { try json(Work()) }
+  package func json() throws(EvaluationError) -> JSONValue {
+    let work = Work()
+    let result = try json(work)
+    // Parts that are shared here are written out one by one later.
+    var pending = [result]
+    while let next = pending.popLast() {
+      try work.add(1 + (next.string?.utf8.count ?? 0) / 4)
+      if case .array(let elements) = next { pending += elements }
+      if case .object(let object) = next { for (key, value) in object { pending += [.string(key), value] } }
+    }
+    return result
+  }
 
   func json(_ work: Work) throws(EvaluationError) -> JSONValue {
     try work.add(4)
+    try work.add(reading: self)
     switch self {
     case .list(let list):
       if case .json(let elements, _) = list.storage { return .array(elements) }
@@ -76,6 +94,7 @@ extension CELValue {
         guard let key = entry.key.string else {
           throw .failed("a key of type \(entry.key.typeName) has no JSON form")
         }
+        try work.add(reading: entry.key)
         object[key] = try entry.value.json(work)
       }
       return .object(object)

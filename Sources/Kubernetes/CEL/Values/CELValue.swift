@@ -120,6 +120,8 @@ package enum CELValue: Sendable {
 package protocol OpaqueValue: Sendable {
   /// The name of its `CELType.opaque` or `CELType.object`.
   var typeName: String { get }
+  /// About how many bytes a function or `==` may have to read. By default, none.
+  var byteCount: Int { get }
   /// What `==` returns. By default, nothing is equal to the value.
   func equals(_ other: CELValue) throws(EvaluationError) -> Bool
   /// The field for `value.name` and `has(value.name)`, or nil if it is absent. By default there are no fields.
@@ -127,6 +129,8 @@ package protocol OpaqueValue: Sendable {
 }
 
 extension OpaqueValue {
+  package var byteCount: Int { 0 }
+
   package func equals(_ other: CELValue) throws(EvaluationError) -> Bool { false }
 
   package func field(_ name: String) throws(EvaluationError) -> CELValue? { throw .noSuchKey(.string(name)) }

@@ -107,7 +107,7 @@ enum ListLibrary {
     }
     // If the type of the elements was not known to the checker, the call costs only 1.
     let levels = Int.bitWidth - keys.count.leadingZeroBitCount
-    try call.addWork(levels * keys.reduce(0) { $0 + 1 + ($1.string?.utf8.count ?? 0) / 64 })
+    try call.addWork(levels * keys.reduce(0) { $0 + 1 + ($1.string?.utf8.count ?? $1.size ?? 0) / 64 })
     return .list(keys.indices.sorted { (try? keys[$0].compare(keys[$1])) == -1 }.map { elements[$0] })
   }
 }

@@ -48,6 +48,8 @@ enum ListQueryLibrary {
     for element in elements {
       switch element {
       case .null, .list, .map, .type, .optional, .opaque: throw .noSuchOverload
+      case .string(let text): try call.addWork(text.utf8.count / 10)
+      case .bytes(let bytes): try call.addWork(bytes.count / 10)
       default: break
       }
     }

@@ -73,6 +73,7 @@ struct FormatClause {
   }
 
   func text(of value: CELValue, _ call: Arguments) throws(EvaluationError) -> String {
+    if verb == .hex || verb == .upperHex { try call.addWork(value.size ?? 0) }
     let text: String? =
       switch (verb, value) {
       case (.string, .list), (.string, .map): try Self.literal(value, depth: 0, call)
@@ -99,7 +100,9 @@ struct FormatClause {
     return String(number, radix: radix, uppercase: verb == .upperHex)
   }
 
-  private func hex(_ bytes: [UInt8]) -> String { bytes.map { ($0 < 16 ? "0" : "") + digits($0) }.joined() }
+  private func hex(_ bytes: [UInt8]) -> String {
+    bytes.reduce(into: "") { $0 += ($1 < 16 ? "0" : "") + digits($1) }
+  }
 
   private static func decoded(_ bytes: [UInt8]) throws(EvaluationError) -> String {
     guard let text = String(validating: bytes, as: UTF8.self) else {

@@ -71,6 +71,7 @@ enum StringLibrary {
     throws(EvaluationError)
     -> CELValue
   {
+    try call.addWork(Int(call[0].costSize))
     let (text, part) = (Array(try call.string(0).utf8), Array(try call.string(1).utf8))
     if part.isEmpty { return .int(offset) }
     if offset < 0 { throw outOfRange(offset) }
@@ -108,6 +109,7 @@ enum StringLibrary {
   }
 
   private static func replace(_ call: Arguments) throws(EvaluationError) -> CELValue {
+    try call.addWorkOfCutting()
     let (text, old, new) = (
       Array(try call.string(0).utf8), Array(try call.string(1).utf8), try call.string(2).utf8
     )
@@ -117,6 +119,7 @@ enum StringLibrary {
   }
 
   private static func split(_ call: Arguments) throws(EvaluationError) -> CELValue {
+    try call.addWorkOfCutting()
     let (text, separator, limit) = (
       Array(try call.string(0).utf8), Array(try call.string(1).utf8), try call.limit(2)
     )
@@ -158,6 +161,9 @@ enum StringLibrary {
 }
 
 extension Arguments {
+  /// Each character of the receiver may become a part, and the cost is charged only after the call.
+  fileprivate func addWorkOfCutting() throws(EvaluationError) { try addWork(3 * Int(self[0].costSize)) }
+
   /// An optional limit on a count. A negative one means none.
   func limit(_ index: Int) throws(EvaluationError) -> Int {
     let limit = count > index ? try int(index) : -1

@@ -6,6 +6,7 @@ struct SemverValue: LibraryValue {
   static let type = CELType.object(ObjectType("kubernetes.Semver"))
 
   let version: SemanticVersion
+  let byteCount: Int
 
   func equals(_ other: CELValue) throws(EvaluationError) -> Bool { try version == peer(other).version }
 
@@ -28,7 +29,7 @@ struct SemverValue: LibraryValue {
     let text = try call.string(0)
     do throws(FormatError) {
       let version = try call.last?.bool == true ? SemanticVersion(normalizing: text) : SemanticVersion(text)
-      return .opaque(SemverValue(version: version))
+      return .opaque(SemverValue(version: version, byteCount: text.utf8.count))
     } catch {
       throw .failed(error.message)
     }

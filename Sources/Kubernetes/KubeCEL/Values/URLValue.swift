@@ -7,6 +7,7 @@ struct URLValue: LibraryValue {
   static let type = CELType.object(ObjectType("kubernetes.URL"))
 
   let url: RequestURL
+  let byteCount: Int
 
   func equals(_ other: CELValue) throws(EvaluationError) -> Bool { try url == peer(other).url }
 
@@ -14,7 +15,7 @@ struct URLValue: LibraryValue {
     .global("url", [.string], type, cost: RuntimeCost.traversal) { call throws(EvaluationError) in
       let text = try call.string(0)
       do throws(FormatError) {
-        return .opaque(URLValue(url: try RequestURL(text)))
+        return .opaque(URLValue(url: try RequestURL(text), byteCount: text.utf8.count))
       } catch {
         throw .failed("URL parse error during conversion from string: " + error.message)
       }
