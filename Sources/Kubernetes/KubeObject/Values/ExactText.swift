@@ -42,8 +42,13 @@ package struct ExactText: Hashable, Comparable, Sendable, CustomStringConvertibl
 
   package static func == (one: ExactText, other: ExactText) -> Bool { exactly(one.text, other.text) }
 
-  /// Texts of the same bytes are equal for Swift too, so its hash serves.
-  package func hash(into hasher: inout Hasher) { hasher.combine(text) }
+  /// Swift's hash normalizes, so a client could send any number of distinct keys that all collide.
+  package func hash(into hasher: inout Hasher) {
+    var text = text
+    text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+    // No text has this byte, so it separates the parts of a compound key.
+    hasher.combine(UInt8.max)
+  }
 
   /// Go's order of strings: by their bytes.
   package static func < (one: ExactText, other: ExactText) -> Bool {
