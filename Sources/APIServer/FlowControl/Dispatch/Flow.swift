@@ -10,8 +10,14 @@ package final class Flow: Sendable {
   /// Responses carry UIDs, because the names may be none of the client's business.
   package let levelUID: String
   package var schemaUID: String { schema.uid }
+  /// Asks for seats for the level's new demand.
+  private let borrow: @Sendable (_ demand: Int) -> Void
 
-  init(_ schema: FlowSchema, level: PriorityLevel, levelUID: String, metrics: FlowMetrics) {
+  init(
+    _ schema: FlowSchema, level: PriorityLevel, levelUID: String, metrics: FlowMetrics,
+    borrow: @escaping @Sendable (_ demand: Int) -> Void
+  ) {
+    self.borrow = borrow
     self.schema = schema
     self.level = level
     self.levelUID = levelUID
@@ -22,8 +28,10 @@ package final class Flow: Sendable {
   package func takeSeats(
     _ seats: Int, for request: RequestAttributes, timeout: Duration
   ) async throws(APIStatus) -> Seats {
+    let arrival = level.arrive(self, request, seats: seats)
+    if case .waiting = arrival, let demand = level.takeRisenDemand() { borrow(demand) }
     let outcome: PriorityLevel.Outcome =
-      switch level.arrive(self, request, seats: seats) {
+      switch arrival {
       case .executing(let started): .success(started)
       case .waiting(let waiting): await level.wait(for: waiting.id, timeout: timeout)
       case .rejected(let reason): .failure(reason)

@@ -63,7 +63,9 @@ package final class FlowController: Sendable {
         guard let level = levels[schema.levelName] else { return nil }
         let metrics = level.metrics[schema.name] ?? FlowMetrics()
         levels[schema.levelName]?.metrics[schema.name] = metrics
-        return Flow(schema, level: level.level, levelUID: level.configuration.uid, metrics: metrics)
+        return Flow(schema, level: level.level, levelUID: level.configuration.uid, metrics: metrics) {
+          [weak self] demand in self?.reallocate(for: demand, of: schema.levelName)
+        }
       }
       flows.withLock { $0 = ordered }
     }
@@ -76,6 +78,14 @@ package final class FlowController: Sendable {
         levels[name]?.claim.demand.recordSecond(peak: level.level.endSecond())
         if level.isQuiescing, level.level.state.withLock({ $0.queues.isIdle }) { levels[name] = nil }
       }
+      Self.allocate(levels)
+    }
+  }
+
+  /// A burst cannot wait for the next `adjust`: its queues would overflow while other levels' seats are idle.
+  private func reallocate(for demand: Int, of name: String) {
+    levels.withLock { levels in
+      levels[name]?.claim.demand.rise(to: demand)
       Self.allocate(levels)
     }
   }

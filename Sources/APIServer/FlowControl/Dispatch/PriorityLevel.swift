@@ -24,7 +24,12 @@ final class PriorityLevel: Sendable {
     var hasRejected = false
     /// The widest request, so that one flow's hand can't take the whole level.
     var maxSeats = Int.max
+    /// The demand by which the level's limit was last computed.
+    var reportedDemand = 0
   }
+
+  /// In seats. It is well below what the queues of one flow hold, so the level borrows before they overflow.
+  private static let notableRise = 32
 
   let name: String
   let state = Mutex(State())
@@ -46,7 +51,17 @@ final class PriorityLevel: Sendable {
     state.withLock { state in
       state.retryAfter.recordSecond(hadRejections: state.hasRejected)
       state.hasRejected = false
-      return state.queues.takePeakDemand()
+      state.reportedDemand = state.queues.takePeakDemand()
+      return state.reportedDemand
+    }
+  }
+
+  /// Returns the current demand if it has risen notably since it was last reported.
+  func takeRisenDemand() -> Int? {
+    state.withLock { state in
+      guard state.queues.demand >= state.reportedDemand + Self.notableRise else { return nil }
+      state.reportedDemand = state.queues.demand
+      return state.reportedDemand
     }
   }
 

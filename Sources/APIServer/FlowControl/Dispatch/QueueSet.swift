@@ -56,6 +56,7 @@ struct QueueSet {
   private var lastAdvance = 0.0
 
   var isIdle: Bool { executing == 0 && waiting == 0 }
+  var demand: Int { seatsInUse + waitingSeats }
 
   /// Returns the requests that start. Queues beyond a lowered number drain as usual.
   mutating func configure(_ overflow: LevelConfiguration.Overflow, limit: Int, now: Double) -> [Request] {
@@ -67,7 +68,7 @@ struct QueueSet {
 
   /// Returns the most seats that were used and waited for at once since the last call.
   mutating func takePeakDemand() -> Int {
-    defer { peakDemand = seatsInUse + waitingSeats }
+    defer { peakDemand = demand }
     return peakDemand
   }
 
@@ -77,7 +78,7 @@ struct QueueSet {
   ) -> (arrival: Arrival, started: [Request]) {
     precondition(seats > 0)
     advance(to: now)
-    peakDemand = max(peakDemand, seatsInUse + waitingSeats + seats)
+    peakDemand = max(peakDemand, demand + seats)
     var request = Request(id: id, seats: seats, virtualArrival: virtualTime)
     guard case .queue(let queuing) = overflow else {
       return (hasRoom(for: seats) ? .executing(start(request, now)) : .rejected(.concurrencyLimit), [])
@@ -145,7 +146,7 @@ struct QueueSet {
 
   private mutating func advance(to now: Double) {
     if !queues.isEmpty {
-      let seats = min(seatsInUse + waitingSeats, limit)
+      let seats = min(demand, limit)
       virtualTime += (now - lastAdvance) * Double(seats) / Double(queues.count)
     } else {
       // Nothing refers to it, and it would lose precision if it grew for ever.

@@ -18,6 +18,12 @@ enum SeatAllocation {
       self.peak = peak
       smoothed = max(Double(peak), 0.9977 * smoothed + 0.0023 * Double(peak))
     }
+
+    /// Takes in a rise before its second has ended.
+    mutating func rise(to seats: Int) {
+      peak = max(peak, seats)
+      smoothed = max(smoothed, Double(seats))
+    }
   }
 
   struct Claim {

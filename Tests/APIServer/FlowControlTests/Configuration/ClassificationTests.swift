@@ -1,6 +1,7 @@
 import KubeAccess
 import KubeObject
 import Strategies
+import Synchronization
 import Testing
 
 @testable import FlowControl
@@ -51,6 +52,20 @@ struct ClassificationTests {
       }
       #expect(controller.classify(request).schema.name == words[4], "\(line)")
     }
+  }
+
+  @Test("A thousand writes of one user on an idle server borrow their seats at once")
+  func burst() async throws {
+    let controller = FlowController(
+      seats: 6000, mandatoryLevels: SystemFlowControl.levels.map(LevelConfiguration.init),
+      mandatorySchemas: SystemFlowControl.schemas.map(FlowSchema.init))
+    let request = RequestAttributes(
+      user: UserInfo(name: "bob", groups: ["system:authenticated"]), verb: "create")
+    var held: [Seats] = []
+    for _ in 0..<1000 {
+      held.append(try await controller.classify(request).takeSeats(1, for: request, timeout: .seconds(1)))
+    }
+    #expect(controller.classify(request).level.state.withLock { $0.queues.executing } == held.count)
   }
 
   @Test("When all objects are deleted, the mandatory ones remain and a busy level drains")
