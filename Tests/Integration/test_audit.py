@@ -128,6 +128,24 @@ def test_events_have_the_stages_and_objects_of_their_level(kube, recorded):
     assert kube.log.stat().st_mode & 0o777 == 0o600
 
 
+def test_a_malformed_secret_is_not_quoted(kube, recorded):
+    patch = [{"op": "replace", "path": "/data/password", "value": "hunter2!"}]
+    headers = {"Audit-ID": "malformed"}
+    Client(kube.replicas[0]).send("PATCH", f"{SPACE}/secrets/s", patch, JSON_PATCH, headers=headers)
+
+    assert events(kube.log, "malformed")[-1]["responseStatus"]["reason"] == "Invalid"
+    assert "hunter2" not in kube.log.read_text()
+
+
+def test_aliases_do_not_inflate_an_event(kube):
+    lines = ["a0: &a0 " + "x" * 1000, *(f"a{n + 1}: &a{n + 1} [{f'*a{n}, ' * 10}]" for n in range(4))]
+    path, headers = f"{SPACE}/configmaps/c?fieldManager=m", {"Audit-ID": "aliases"}
+    Client(kube.replicas[0]).send("PATCH", path, "\n".join(lines).encode(), APPLY, headers=headers)
+
+    [event] = events(kube.log, "aliases")
+    assert event["responseStatus"]["code"] == 400 and "requestObject" not in event
+
+
 def test_events_say_who_was_refused(recorded):
     [impersonated], [unauthenticated] = recorded["impersonated"], recorded["unauthenticated"]
 

@@ -16,10 +16,13 @@ struct AuditBody: Sendable {
   func decoded() -> JSONValue? {
     guard let bytes = isGzip ? Gzip.expand(bytes, upTo: 4 * Self.limit) : bytes else { return nil }
     if let decoder { return decoder(bytes) }
+    // A few lines of YAML aliases must not stand for more than a handler would have read.
+    let expansion = JSONLimits(
+      maxBytes: max(JSONLimits.request.maxBytes, 2 * bytes.count), maxDepth: JSONLimits.stored.maxDepth)
     let value =
       bytes.starts(with: Protobuf.magic)
       ? Self.message(bytes)
-      : (try? JSONValue.parse(bytes, limits: .stored)) ?? (try? YAML.parse(bytes, limits: .stored))
+      : (try? JSONValue.parse(bytes, limits: .stored)) ?? (try? YAML.parse(bytes, limits: expansion))
     return value?.object == nil && value?.array == nil ? nil : value
   }
 

@@ -38,7 +38,7 @@ package struct AuditEvent: Sendable {
     if !sourceIPs.isEmpty { event["sourceIPs"] = .strings(sourceIPs) }
     if !userAgent.isEmpty { event["userAgent"] = .string(userAgent) }
     if request.isResource { event["objectRef"] = objectReference(requestObject) }
-    event["responseStatus"] = code.map { Self.status($0, responseObject) }
+    event["responseStatus"] = code.map { status($0, responseObject) }
     if verdict.level != .metadata {
       event["requestObject"] = request.verb == "patch" ? requestObject : requestObject.map(trimmed)
     }
@@ -89,13 +89,24 @@ package struct AuditEvent: Sendable {
     return reference
   }
 
-  private static func status(_ code: Int, _ response: JSONValue?) -> JSONValue {
+  private func status(_ code: Int, _ response: JSONValue?) -> JSONValue {
     var status: JSONValue = ["metadata": [:]]
     if let response, response.kind == "Status", response.apiVersion == "v1" {
       for key in ["status", "message", "reason", "details"] { status[key] = response[key] }
+      if verdict.level == .metadata, mayQuoteBody(response, code) {
+        status["message"] = nil
+        status.remove("details", "causes")
+      }
     }
     status["code"] = .integer(Int64(code))
     return status
+  }
+
+  /// The error for a patch that cannot be read quotes all of it, and those for a malformed Secret may quote values.
+  private func mayQuoteBody(_ status: JSONValue, _ code: Int) -> Bool {
+    let isSecret = request.group.isEmpty && request.resource == "secrets"
+    return isSecret && ["create", "update", "patch"].contains(request.verb) && [400, 422, 500].contains(code)
+      || status.array(at: "details", "causes").contains { $0.string(at: "field") == "patch" }
   }
 
   private func trimmed(_ object: JSONValue) -> JSONValue {
