@@ -115,7 +115,7 @@ class World:
             "claimMappings": {
                 "username": {"expression": "claims.sub.lowerAscii()"},
                 "groups": {"expression": "claims.?roles.orValue('').split(',').map(role, role)"},
-                "uid": {"expression": "claims.?org.unit__dot__id.orValue('')"},
+                "uid": {"expression": "claims.?org.unit__dot__id.orValue(claims.?org.a__id__c.orValue(''))"},
                 "extra": [{"key": "example.com/tenant", "valueExpression": "claims.?tenant.orValue(null)"}],
             },
             "userValidationRules": [{"expression": "!user.groups.exists(g, g.startsWith('system:'))"}],
@@ -262,6 +262,7 @@ def test_claims_become_users(world):
     ]
     for claims in accepted:
         assert world.whoami(world.token(**claims)) != 401, claims
+    assert world.whoami(world.token(issuer="b", org={"a__id__c": "7"}))["uid"] == "7"
 
 
 def test_bad_tokens_are_rejected(world):

@@ -71,9 +71,13 @@ struct AccessExpression: Sendable {
     let parts = name.split(separator: "__", omittingEmptySubsequences: false)
     let characters: [Substring: String] = ["dot": ".", "dash": "-", "slash": "/", "underscores": "__"]
     guard !parts.count.isMultiple(of: 2) else { return name }
-    // Any other word between double underscores is a reserved word, such as `__namespace__`.
-    return parts.enumerated().map { $0.isMultiple(of: 2) ? String($1) : characters[$1] ?? String($1) }
-      .joined()
+    // A reserved word, such as `__namespace__`, is escaped only as a whole name.
+    if parts.count == 3, parts[0].isEmpty, parts[2].isEmpty {
+      return characters[parts[1]] ?? String(parts[1])
+    }
+    let texts: [String] = parts.enumerated().compactMap { $0.isMultiple(of: 2) ? String($1) : characters[$1] }
+    // A name such as `acme__role__c` has no escapes.
+    return texts.count == parts.count ? texts.joined() : name
   }
 }
 
