@@ -75,7 +75,8 @@ class Kubelet(http.server.BaseHTTPRequestHandler):
 
 @pytest.fixture(scope="module")
 def kube():
-    with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
+    options = ["--no-controllers", "--requestheader-username-headers=X-Remote-User,X-User"]
+    with Cluster(size=1) as masters, Kube(masters=masters, options=options) as kube:
         Client(kube.replicas[0]).create(f"{CORE}/serviceaccounts", "default")
         yield kube
 
@@ -320,6 +321,12 @@ def test_spdy_is_carried_both_ways_without_credentials(api, kubelet, asked, told
     with api.connection.sock as stream:
         stream.sendall(b"there and back")
         assert stream.recv(100) == b"there and back"
+
+
+def test_a_kubelet_gets_no_header_of_a_front_proxy(api, kubelet):
+    begun(api, f"{PODS}/p/attach?stdout=true", "POST", SPDY | {"X-User": "eve", "X-Other": "kept"})
+    api.connection.close()
+    assert (kubelet.asked.headers["X-User"], kubelet.asked.headers["X-Other"]) == (None, "kept")
 
 
 def test_who_may_only_read_gets_into_no_container(api, kubelet):

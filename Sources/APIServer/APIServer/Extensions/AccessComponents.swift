@@ -17,6 +17,7 @@ package struct AccessOptions: Sendable {
 final class AccessComponents: ServerExtension {
   let authenticator: Authenticator
   let authorizer: ClusterAuthorizer
+  let identity: RequestIdentity
   let tokenKeys: TokenKeys
   let tokenIssuer: TokenIssuer
   private let authentication: AuthenticationController
@@ -62,13 +63,14 @@ final class AccessComponents: ServerExtension {
       requestHeaderCAs: proxyCAs, onRejection: { rejections.record($0) }
     )
     authenticator.reload(external: authentication.authenticators)
+    identity = RequestIdentity(
+      authenticator: authenticator, authorizer: authorizer, frontProxy: options.access.requestHeader)
     tokenIssuer = TokenIssuer(
       issuer: options.accountIssuer, audiences: audiences, key: credentials.accountKeys.value.signing,
       reader: context.reader)
   }
 
   var reviews: AccessReviews { AccessReviews(authorizer: authorizer) }
-  var identity: RequestIdentity { RequestIdentity(authenticator: authenticator, authorizer: authorizer) }
 
   func writeMetrics(into text: inout MetricText) {
     authentication.writeMetrics(into: &text, serverID: serverID)

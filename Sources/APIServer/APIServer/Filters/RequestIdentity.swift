@@ -8,6 +8,7 @@ internal import KubeObject
 struct RequestIdentity: Sendable {
   let authenticator: Authenticator
   let authorizer: any Authorizer
+  let frontProxy: RequestHeaderOptions
 
   func authenticate(_ request: WebRequest, _ info: RequestInfo) async throws(APIStatus) -> UserInfo {
     guard request.headers[ForwardedHeaders.kubeletMark] == nil else {
@@ -28,6 +29,13 @@ struct RequestIdentity: Sendable {
       let impersonation = try Impersonation(headers: request.headers.fields)
     else { return nil }
     return try await impersonation.user(for: info.attributes(of: user), by: authorizer)
+  }
+
+  /// A pod or a kubelet must not get the headers in which a front proxy names a user, whoever has set them.
+  func removeFrontProxyHeaders(from headers: inout WebHeaders) {
+    var kept = WebHeaders()
+    for (name, value) in headers.fields where !frontProxy.isIdentityHeader(name) { kept.add(name, value) }
+    headers = kept
   }
 
   /// A browser can't give a WebSocket a header field, and names its token among the protocols that it offers.

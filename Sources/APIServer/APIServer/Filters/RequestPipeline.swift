@@ -132,14 +132,14 @@ final class RequestPipeline: Sendable {
     var request = request
     // An aggregated server logs the request under the same ID.
     if let id = progress.auditID { request.headers["audit-id"] = id }
+    let isConnection = info.isLongRunning && info.verb != "watch"
+    if isConnection { identity.removeFrontProxyHeaders(from: &request.headers) }
     let call = APICall(
       request: request, info: info, query: query, user: user,
       recordBody: progress.trail.map { bodyRecorder($0, request, info) })
     let attributes = info.attributes(of: user)
     progress.flow = flows.classify(info, attributes)
-    if info.isProbe || (info.isLongRunning && info.verb != "watch") {
-      return try await route(call, attributes)
-    }
+    if info.isProbe || isConnection { return try await route(call, attributes) }
     var timeout = Self.longestTimeout
     if !info.isLongRunning {
       timeout = try Self.timeout(query)
