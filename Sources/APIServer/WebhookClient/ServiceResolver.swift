@@ -29,11 +29,17 @@ package protocol ServiceResolver: Sendable {
   func resolve(_ service: ServiceReference) async throws(WebhookError) -> (host: String, port: Int)
 }
 
+/// A reader that can find the EndpointSlices of a Service without decoding all of its namespace.
+package protocol EndpointSliceReader: ObjectReader {
+  func slices(in namespace: String, _ selector: LabelSelector) async throws(APIStatus) -> [JSONValue]
+}
+
 /// Resolves a Service to a random ready endpoint, or to its external name. A cluster IP would not work, because
 /// masters run no service proxy.
 package struct EndpointResolver: ServiceResolver {
   private static let services = GroupResource(group: "", resource: "services")
   private static let slices = GroupResource(group: "discovery.k8s.io", resource: "endpointslices")
+  private static let serviceLabel = "kubernetes.io/service-name"
 
   private let reader: any ObjectReader
 
@@ -46,7 +52,7 @@ package struct EndpointResolver: ServiceResolver {
     do {
       service = try await reader.object(
         Self.services, namespace: reference.namespace, name: reference.name, isNewest: false)
-      slices = try await reader.objects(Self.slices, namespace: reference.namespace)
+      slices = try await self.slices(of: reference)
     } catch {
       throw WebhookError(error.message)
     }
@@ -54,6 +60,14 @@ package struct EndpointResolver: ServiceResolver {
     guard let chosen = try Self.addresses(of: service, port: reference.port, slices: slices).randomElement()
     else { throw WebhookError("no endpoints available for service \(goQuoted(reference.name))") }
     return chosen
+  }
+
+  private func slices(of service: ServiceReference) async throws(APIStatus) -> [JSONValue] {
+    guard let selecting = reader as? any EndpointSliceReader else {
+      return try await reader.objects(Self.slices, namespace: service.namespace)
+    }
+    let owned = LabelRequirement(Self.serviceLabel, .equals, [service.name])
+    return try await selecting.slices(in: service.namespace, LabelSelector(requirements: [owned]))
   }
 
   /// Returns the ready addresses of a Service's port, of its first IP family if that has any. `slices` may
@@ -72,7 +86,7 @@ package struct EndpointResolver: ServiceResolver {
     let family = service.strings(at: "spec", "ipFamilies").first
     var preferred: [(host: String, port: Int)] = []
     var others: [(host: String, port: Int)] = []
-    for slice in slices where slice.labels["kubernetes.io/service-name"]?.string == service.name {
+    for slice in slices where slice.labels[serviceLabel]?.string == service.name {
       let target = slice.array(at: "ports").first { $0.string(at: "name") == portName }
       guard let number = target?["port"]?.int, (1...65535).contains(number) else { continue }
       let ready = slice.array(at: "endpoints").filter { $0.optionalBool(at: "conditions", "ready") != false }
