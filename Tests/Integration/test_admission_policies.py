@@ -111,6 +111,14 @@ def pod_security(api):
     template = {"metadata": {"annotations": annotations}, "spec": POD}
     response = api.send("POST", f"{NAMESPACES}/baseline-0/podtemplates", named("a", {"template": template}))
     api.note("annotations", [warning for warning in response["warnings"] if "PodSecurity" in warning])
+    for profile in ("unconfined", "localhost/a", "runtime/default"):
+        spec = POD | {"securityContext": {"appArmorProfile": {"type": "RuntimeDefault"}}}
+        metadata = {"name": "a", "annotations": {"container.apparmor.security.beta.kubernetes.io/c": profile}}
+        pod = api.done("POST", PODS + DRY, {"metadata": metadata, "spec": spec})
+        api.note(profile, {"context": pod["spec"]["containers"][0].get("securityContext")})
+    # A refusal has the warnings of decoding and of the strategy.
+    spec = POD | {"misspelt": 1, "nodeSelector": {"beta.kubernetes.io/os": "linux"}}
+    api("POST", f"{NAMESPACES}/restricted-34/pods", named("a", {"spec": spec}))
     api("POST", f"/apis/apps/v1/namespaces/restricted-34/deployments{DRY}", named("a", DEPLOYMENT))
     api("POST", NAMESPACES, named("a", labels={LABEL + "enforce": "strict", LABEL + "warn-version": "v1.05"}))
 
@@ -144,6 +152,8 @@ def validating_policies(api):
     for name, case in CASES["validating"].items():
         for value in ("ok", "x", "y", "z") if "resource" not in case else ():
             api("POST", MAPS + DRY, selected(name, value, data={"a": value}), why=f"{name} {value}")
+    server = {"Impersonate-User": "system:apiserver", "Impersonate-Group": "system:masters"}
+    api("POST", MAPS + DRY, selected("last"), headers=server)
     api("POST", MAPS, selected("kept"))
     api("PATCH", f"{MAPS}/a", {"data": {"a": "b"}})
     api("DELETE", f"{MAPS}/a")
@@ -329,3 +339,11 @@ def test_a_claim_is_kept_while_it_is_used_also_without_a_controller_manager(api)
     # Any change has the claim checked before its next turn.
     api.send("PATCH", f"{claims}/a-used", {"metadata": {"labels": {"a": "b"}}})
     eventually(lambda: not remaining())
+
+
+def test_a_namespace_with_a_claim_goes_without_a_controller_manager(api):
+    api.create(NAMESPACES, "going")
+    spec = {"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1"}}}
+    api.create(f"{NAMESPACES}/going/persistentvolumeclaims", "a", spec=spec)
+    api.done("DELETE", f"{NAMESPACES}/going")
+    eventually(lambda: api.send("GET", f"{NAMESPACES}/going")["code"] == 404)

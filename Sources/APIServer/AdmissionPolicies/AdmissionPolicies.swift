@@ -106,7 +106,7 @@ package final class AdmissionPolicies: DynamicAdmission {
     if name.group == PolicyResource.group, PolicyResource(rawValue: name.resource) != nil { return nil }
     for _ in 0..<500 {
       if let policies = inForce.withLock({ $0 }), environment.knowsAllKinds() { return policies }
-      try? await Task.sleep(for: .milliseconds(10))
+      guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { break }
     }
     throw .serviceUnavailable("the admission policies have not been read from the store yet", retryAfter: 1)
   }

@@ -1,5 +1,6 @@
 internal import Admission
 internal import Catalog
+internal import KubeAccess
 internal import KubeObject
 internal import KubePatch
 internal import KubeSchema
@@ -106,6 +107,7 @@ extension Registry {
     }
     if !errors.isEmpty { throw invalid(errors, scope.name) }
     if scope.subresource.isEmpty { warnings += strategy.warnings(new, old?.object) }
+    if !request.isServersOwn { warnings = RequestNotes.take(warnings) }
 
     if !call.isAdmitted { try await environment.admission.validate(new, request) }
 

@@ -77,8 +77,18 @@ package struct WrittenObject: Sendable {
   }
 }
 
+extension RequestNotes {
+  /// Attaches warnings to the current request, so that they are sent even if it fails later. Without a request, it
+  /// returns them.
+  package static func take(_ warnings: [String]) -> [String] {
+    guard !warnings.isEmpty, let current else { return warnings }
+    for warning in warnings { current.warn(warning) }
+    return []
+  }
+}
+
 extension UserInfo {
-  /// The user on whose behalf the server makes its own writes.
-  package static let server = UserInfo(
-    name: "system:apiserver", groups: ["system:masters", "system:authenticated"])
+  /// The user on whose behalf the server makes its own writes, which no webhook or policy sees. No client can
+  /// be or impersonate this user, because every client is in `system:authenticated` or `system:unauthenticated`.
+  package static let server = UserInfo(name: "system:apiserver", groups: ["system:masters"])
 }

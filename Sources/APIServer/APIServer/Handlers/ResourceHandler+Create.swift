@@ -1,4 +1,5 @@
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
@@ -9,7 +10,8 @@ extension ResourceHandler {
     let options = try WriteOptions(call.query, for: .create)
     let body = try RequestDecoding.object(
       try await call.body(), contentType: call.contentType, served: served, options)
+    let warnings = RequestNotes.take(body.warnings)
     let written = try await registry.create(body.object, writeCall(call, options))
-    return try await respond(written, 201, format, call, body.warnings)
+    return try await respond(written, 201, format, call, warnings)
   }
 }

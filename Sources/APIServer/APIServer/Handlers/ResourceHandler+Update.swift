@@ -1,4 +1,5 @@
 internal import HTTP
+internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
@@ -11,8 +12,9 @@ extension ResourceHandler {
     let options = try WriteOptions(call.query, for: .update)
     let body = try RequestDecoding.object(
       try await call.body(), contentType: call.contentType, served: served, options)
+    let warnings = RequestNotes.take(body.warnings)
     let written = try await registry.update(
       body.object, writeCall(call, options, subresource, mayCreate: mayCreate))
-    return try await respond(written, written.isNew ? 201 : 200, format, call, body.warnings)
+    return try await respond(written, written.isNew ? 201 : 200, format, call, warnings)
   }
 }
