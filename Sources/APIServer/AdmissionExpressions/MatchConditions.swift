@@ -77,12 +77,3 @@ extension AdmissionExpression {
     if let failure { errors.invalid(path, .string(source), failure.description) }
   }
 }
-
-extension String {
-  /// The text without white space at its ends.
-  package var withoutOuterSpace: String {
-    var scalars = unicodeScalars.drop(while: \.properties.isWhitespace)
-    while scalars.last?.properties.isWhitespace == true { scalars.removeLast() }
-    return String(scalars)
-  }
-}

@@ -1,3 +1,4 @@
+internal import KubeCEL
 internal import KubeObject
 
 /// An element of `x-kubernetes-validations`.
@@ -19,7 +20,7 @@ struct Rule: Sendable {
   }
 
   /// How an error of the evaluation names the rule.
-  var title: String { (message.isEmpty ? expression : message).trimmed }
+  var title: String { (message.isEmpty ? expression : message).withoutOuterSpace }
 
   /// The message of a failure, unless `messageExpression` gives one.
   var failureMessage: String { message.isEmpty ? "failed rule: " + title : title }
@@ -47,12 +48,5 @@ struct Rule: Sendable {
 }
 
 extension String {
-  /// Without white space at either end.
-  var trimmed: String {
-    var rest = unicodeScalars.drop(while: \.properties.isWhitespace)
-    while rest.last?.properties.isWhitespace == true { rest.removeLast() }
-    return String(rest)
-  }
-
   var hasLineBreak: Bool { utf8.contains { $0 == 0x0A || $0 == 0x0D } }
 }

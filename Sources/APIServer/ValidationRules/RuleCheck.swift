@@ -1,5 +1,6 @@
 internal import CEL
 internal import CELCost
+internal import KubeCEL
 package import KubeObject
 
 /// The checks of a schema's rules when its CRD is written. The messages are kube-apiserver's.
@@ -77,7 +78,7 @@ package struct RuleCheck {
 
   private mutating func checkFields(_ compiled: CompiledRule, _ path: FieldPath) {
     let rule = compiled.source
-    let (expression, message) = (rule.expression.trimmed, rule.message.trimmed)
+    let (expression, message) = (rule.expression.withoutOuterSpace, rule.message.withoutOuterSpace)
     var found: [FieldError] = []
     func invalid(_ field: String, _ value: String, _ problem: String) {
       found.append(.invalid(path.child(field), .string(value), problem))
@@ -91,7 +92,7 @@ package struct RuleCheck {
     } else if expression.hasLineBreak, message.isEmpty {
       found.append(.required(path.child("message"), "message must be specified if rule contains line breaks"))
     }
-    if !rule.messageExpression.isEmpty, rule.messageExpression.trimmed.isEmpty {
+    if !rule.messageExpression.isEmpty, rule.messageExpression.withoutOuterSpace.isEmpty {
       found.append(
         .required(path.child("messageExpression"), "messageExpression must be non-empty if specified"))
     }
@@ -99,7 +100,7 @@ package struct RuleCheck {
       found.append(.notSupported(path.child("reason"), .string(reason), Self.reasons))
     }
     if !rule.fieldPath.isEmpty {
-      if rule.fieldPath.trimmed.isEmpty {
+      if rule.fieldPath.withoutOuterSpace.isEmpty {
         invalid("fieldPath", rule.fieldPath, "must be non-empty if specified")
       }
       if rule.fieldPath.hasLineBreak { invalid("fieldPath", rule.fieldPath, "must not contain line breaks") }

@@ -117,7 +117,7 @@ struct RuleEvaluation {
     var message = rule.source.failureMessage
     if case .success(let program)? = rule.messageProgram {
       do throws(EvaluationError) {
-        let text = try program.evaluate(activation, budget: &budget).string?.trimmed ?? ""
+        let text = try program.evaluate(activation, budget: &budget).string?.withoutOuterSpace ?? ""
         if !text.isEmpty, text.utf8.count <= KubeLimits.messageBytes, !text.utf8.contains(0x0A) {
           message = text
         }

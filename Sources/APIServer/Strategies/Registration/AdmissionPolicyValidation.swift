@@ -1,5 +1,6 @@
 internal import AdmissionExpressions
 internal import CEL
+internal import KubeCEL
 internal import KubeObject
 internal import ValidationCore
 

@@ -130,9 +130,7 @@ enum StringLibrary {
   }
 
   private static func trim(_ call: Arguments) throws(EvaluationError) -> CELValue {
-    var scalars = try call.string(0).unicodeScalars.drop(while: \.properties.isWhitespace)
-    while scalars.last?.properties.isWhitespace == true { scalars.removeLast() }
-    return .string(String(scalars))
+    .string(try call.string(0).withoutOuterSpace)
   }
 
   private static func join(_ call: Arguments) throws(EvaluationError) -> CELValue {
