@@ -214,6 +214,17 @@ def test_objects_stored_in_an_older_version_are_converted_until_they_are_written
     assert api.read(things.v2 + "/a")["metadata"]["generation"] == 1
 
 
+def test_an_object_in_a_version_that_was_removed_keeps_its_fields(tern_things):
+    things, api = tern_things, tern_things.api
+    things.create("a")
+    api.done("PATCH", things.crd, {"spec": {"versions": [version(0, 1), version(1, 1)]}})
+    api.done("PATCH", things.crd + "/status", {"status": {"storedVersions": ["v2"]}})
+    api.done("PATCH", things.crd, {"spec": {"versions": [version(1, 1)]}})
+    eventually(lambda: api.send("GET", things.v1)["code"] == 404, 60)
+
+    assert api.done("PATCH", things.v2 + "/a", {})["spec"] == {"color": "red"}
+
+
 @pytest.mark.parametrize(
     ("fault", "message"),
     [

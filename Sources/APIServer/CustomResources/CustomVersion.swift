@@ -133,12 +133,15 @@ package final class CustomVersion: Sendable {
 
   /// Prunes and defaults an object from the store by the current schema of the version that it was stored in.
   package func restore(_ object: inout JSONValue) {
-    let schema = storage.schemas[Self.version(of: object)] ?? schema
     if var metadata = object["metadata"] {
       CustomMetadata.dropInvalidFields(&metadata)
       if metadata["generation"] == nil { metadata["generation"] = 1 }
       object["metadata"] = metadata
     }
+    let own = storage.schemas[Self.version(of: object)]
+    // The CRD may have lost that version. Pruning by another would drop the fields that the webhook converts.
+    if own == nil, storage.webhook != nil { return }
+    let schema = own ?? schema
     dropUnknownFields(&object, by: schema)
     SchemaDefaulting.fill(&object, by: schema.root)
   }
