@@ -20,6 +20,7 @@ from upstream import Client, binary, real_apiserver
 FOLDER = pathlib.Path(os.environ.get("TERN_ADDONS", ROOT.parent / "shared/samples/addons"))
 ADDONS = sorted(file.name.removesuffix(".json.gz") for file in FOLDER.glob("*.json.gz"))
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
+POLICY_BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
 RULE_CASES = yaml.safe_load((pathlib.Path(__file__).parent / "validation_rules.yaml").read_text())
 
 needs_addons = pytest.mark.skipif(not ADDONS, reason=f"no add-ons in {FOLDER}")
@@ -106,6 +107,31 @@ def check_two_applies(kube, api, items):
         known = latest[after["metadata"]["uid"]]
         if after.get("status") == known.get("status"):
             assert after["metadata"]["resourceVersion"] == known["metadata"]["resourceVersion"], after["kind"]
+
+
+@needs_addons
+@pytest.mark.slow
+def test_the_policy_of_the_gateway_api_refuses_its_own_crds_alike(kube, real, servers):
+    """The sample has the version v0.0.0-dev, and its policy forbids those before v1.5.0."""
+    items = objects("gateway-api")
+    manifest = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
+    crd, refusals = crds("gateway-api")[0], []
+    path = f"{CRDS}/{crd['metadata']['name']}?dryRun=All"
+    for server, api in zip((real, kube.replicas[0]), servers, strict=True):
+        apply = [f"--server=https://127.0.0.1:{server.port}", "apply", "--server-side", "-f", "-"]
+        binding = f"{POLICY_BINDINGS}/{items[-1]['metadata']['name']}"
+        # Another test may have left the binding.
+        api.send("DELETE", binding)
+        eventually(lambda api=api: api.send("PATCH", path, {})["code"] != 422)
+        kube.kubectl(*apply, input=manifest, timeout=150)
+        eventually(lambda api=api: api.send("PATCH", path, {})["code"] == 422)
+
+        second = kube.run(*apply, input=manifest, timeout=150)
+
+        refusals.append((second.returncode, second.stdout, second.stderr))
+        api.done("DELETE", binding)
+    assert refusals[1] == refusals[0]
+    assert refusals[0][2].count("before v1.5.0 is prohibited") == len(crds("gateway-api"))
 
 
 def is_established(crd):
