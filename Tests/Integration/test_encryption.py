@@ -16,6 +16,7 @@ pytestmark = pytest.mark.tern
 CORE = "/api/v1/namespaces/default"
 MARK = "never-in-the-store"
 KEYS = {name: base64.b64encode(os.urandom(32)).decode() for name in ("old", "new")}
+LOST = "k8s:enc:secretbox:v1:lost:value"
 IDENTITY = {"identity": {}}
 
 
@@ -91,13 +92,31 @@ def test_keys_are_rotated_without_a_restart_and_a_missing_key_hides_nothing(tmp_
         eventually(lambda: "so the previous one stays in use" in server.log_tail())
         assert api.read(secret) == before
 
-        # An object under a lost key can be deleted, and then the watch cache goes on.
-        api.read(f"{CORE}/secrets")
-        etcdctl(kube, "put", "/registry/secrets/default/lost", "k8s:enc:secretbox:v1:lost:value")
+        # An object under a lost key ends watches, and nothing outdated is served until it is deleted.
+        revision = api.read(f"{CORE}/secrets")["metadata"]["resourceVersion"]
+        watch = f"{CORE}/secrets?watch=1&resourceVersion={revision}"
+        watcher = Client(server).connection
+        watcher.request("GET", watch)
+        events = watcher.getresponse()
+        etcdctl(kube, "put", "/registry/secrets/default/lost", LOST)
+        assert b"secretbox key 'lost'" in events.read()
+        assert "secretbox key 'lost'" in api.read(watch)["message"]
+        assert api.read(f"{CORE}/secrets?resourceVersion=0")["code"] == 500
+        before = api.done("PATCH", secret, {"metadata": {"labels": {"a": "b"}}})
+        assert api.read(f"{secret}?resourceVersion=0") == before
+        eventually(lambda: "the watch cache of /registry/secrets/ can't follow" in server.log_tail())
         api.done("DELETE", f"{CORE}/secrets/lost?ignoreStoreReadErrorWithClusterBreakingPotential=true")
         api.create(f"{CORE}/secrets", "b")
         eventually(lambda: len(api.read(f"{CORE}/secrets?resourceVersion=0")["items"]) == 2)
         api.done("DELETE", f"{CORE}/secrets/b")
+
+        # A server is not ready while its roles are out of date.
+        assert api.send("GET", "/readyz")["code"] == 200
+        etcdctl(kube, "put", "/registry/clusterroles/lost", LOST)
+        eventually(lambda: api.send("GET", "/readyz")["code"] == 500)
+        assert b"clusterroles/lost" in api.read("/readyz/informer-sync")
+        etcdctl(kube, "del", "/registry/clusterroles/lost")
+        eventually(lambda: api.send("GET", "/readyz")["code"] == 200)
 
         # A server that lacks the key fails the list, and recovers when it gets the key.
         server.kill()

@@ -1,3 +1,5 @@
+internal import KubeStorage
+
 /// What a cache knows and decides: the objects, the latest changes, and who is to hear of them. Pure: time
 /// comes in as seconds of any steady clock, and what must be told to subscribers comes back as deliveries.
 package struct CacheState: Sendable {
@@ -39,6 +41,9 @@ package struct CacheState: Sendable {
   private var paged: [Snapshot] = []
   /// Changes since the start.
   package private(set) var changeCount = 0
+  /// Why the store refuses to be loaded, as when a value can't be decrypted. Until a load succeeds, the
+  /// snapshot is out of date and nothing is served from it.
+  private(set) var refusal: String?
   private var checkedFloor: (revision: Int64, second: Int) = (0, 0)
 
   package init(prefix: [UInt8], hasIndex: Bool = false, _ limits: CacheLimits = CacheLimits()) {
@@ -59,7 +64,13 @@ package struct CacheState: Sendable {
     snapshot = loaded
     window = EventWindow(after: loaded.revision, limits)
     paged = []
+    refusal = nil
     for subscriber in subscribers.all { subscriber.expire(oldest: loaded.revision) }
+  }
+
+  mutating func refuse(_ reason: String) {
+    refusal = reason
+    for subscriber in subscribers.all { subscriber.fail(.store(.refused(reason))) }
   }
 
   /// Takes in what happened up to `revision`, in the order of revisions. What is known already is passed

@@ -49,6 +49,7 @@ extension StoreCache {
 
   private func run() async {
     var failures = 0
+    var nextReport = ContinuousClock.now
     while !feed.withLock({ $0.isStopped }) {
       do throws(StoreFailure) {
         if feed.withLock({ $0.mustLoad }) { try await load() }
@@ -56,6 +57,12 @@ extension StoreCache {
       } catch {
         switch error {
         case .compacted, .futureRevision: feed.withLock { $0.mustLoad = true }
+        case .refused(let reason):
+          // A watch that was refused can be resumed without a gap, so only a refused load outdates the state.
+          if feed.withLock({ $0.mustLoad }) { state.withLock { $0.refuse(reason) } }
+          guard nextReport <= .now else { break }
+          nextReport = .now + .seconds(60)
+          onRefusal?(reason)
         default: break
         }
         failures += 1

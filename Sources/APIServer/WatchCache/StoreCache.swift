@@ -13,6 +13,7 @@ package final class StoreCache: ResourceCache {
   let reader: AttributeReader
   let limits: CacheLimits
   let clock = SecondsClock()
+  let onRefusal: (@Sendable (String) -> Void)?
 
   /// Keeps the objects, the window and the subscribers at one revision. Nothing slow is done under it:
   /// objects are made before, selectors are asked and watchers woken after.
@@ -26,11 +27,14 @@ package final class StoreCache: ResourceCache {
 
   /// `indexedField`: the path of a field by which many watchers select, for example "spec.nodeName" for pods;
   /// each object is then decoded when it comes in. `memory` is best shared by all caches of a replica.
+  /// `onRefusal` gets the reason when the store refuses the feed, at most once a minute.
   package init(
     store: any ObjectStore, prefix: [UInt8], indexedField: String? = nil, limits: CacheLimits = CacheLimits(),
     memory: DerivedMemory = DerivedMemory(),
-    attributes: @escaping @Sendable (StoredObject) -> ObjectAttributes?
+    attributes: @escaping @Sendable (StoredObject) -> ObjectAttributes?,
+    onRefusal: (@Sendable (String) -> Void)? = nil
   ) {
+    self.onRefusal = onRefusal
     self.store = store
     self.prefix = prefix
     self.limits = limits
@@ -40,6 +44,9 @@ package final class StoreCache: ResourceCache {
 
   /// Whether there is a state to answer from.
   package var isReady: Bool { state.withLock { $0.revision } > 0 }
+
+  /// Why the cache can't be loaded. Meanwhile reads go to the store, and watches fail.
+  package var refusal: String? { state.withLock { $0.refusal } }
 
   package var figures: CacheFigures {
     state.withLock { state in
@@ -59,7 +66,7 @@ package final class StoreCache: ResourceCache {
     // Under the lock: a write that finds a copy of the state about has to copy a part of it.
     if case .any = version {
       let found = state.withLock { state -> (CachedObject?, Int64)? in
-        state.revision > 0 ? (state.snapshot.objects[key], state.revision) : nil
+        state.revision > 0 && state.refusal == nil ? (state.snapshot.objects[key], state.revision) : nil
       }
       if let found { return found }
     }
@@ -122,6 +129,7 @@ package final class StoreCache: ResourceCache {
   /// The state, when it is as new as `version` wants it. nil: it did not become so in time, though the store
   /// may well be so far; throws where the client must come again.
   func newEnough(_ version: VersionMatch) async throws(CacheFailure) -> Snapshot? {
+    guard refusal == nil else { return nil }
     let revision: Int64
     switch version {
     case .any: revision = 1
@@ -175,6 +183,10 @@ package final class StoreCache: ResourceCache {
   func checkRunning() throws(CacheFailure) {
     if Task.isCancelled { throw .store(.cancelled) }
     if feed.withLock({ $0.isStopped }) { throw .stopped }
+  }
+
+  func checkNotRefused() throws(CacheFailure) {
+    if let refusal { throw .store(.refused(refusal)) }
   }
 
   /// Waits for the feed, and has the store asked how far it is: it says nothing by itself while the resource

@@ -4,9 +4,11 @@ internal import Synchronization
 extension StoreCache {
   package func watch(_ request: WatchRequest) async throws(CacheFailure) -> any CacheWatcher {
     start()
+    try checkNotRefused()
     let selection = Selection(request.scope, indexedPath: reader.indexedPath)
     if !isReady, !(await wait(for: 1, limits.loadTimeout)) {
       try checkRunning()
+      try checkNotRefused()
       throw .store(.unavailable("the watch cache is not initialized yet"))
     }
     let deadline = request.deadline.map { clock.second(of: $0) }
@@ -42,7 +44,9 @@ extension StoreCache {
     if request.bookmarks, let next = state.withLock({ $0.subscribers.nextBookmark }) {
       scheduleTick(at: clock.instant(of: next))
     }
+    // Either may have come about before there was a subscriber to fail.
     try checkRunning()
+    try checkNotRefused()
     return watcher
   }
 

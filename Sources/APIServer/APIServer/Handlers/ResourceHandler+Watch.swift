@@ -119,7 +119,10 @@ extension ResourceHandler {
         if isInitialEnd { return events }
       } catch {
         // The client goes on from the last version that it saw, or lists anew.
-        if case .expired = error { try await out.write(events.error(error.status)) }
+        switch error {
+        case .expired, .store: try await out.write(events.error(error.status))
+        default: break
+        }
         return nil
       }
     }

@@ -3,6 +3,7 @@ internal import CustomResources
 internal import Encryption
 internal import KubeSchema
 internal import KubeStorage
+internal import Logging
 internal import Registry
 internal import ResourceMetrics
 internal import ServiceAllocation
@@ -130,10 +131,14 @@ extension HandlerBuilder {
       store: context.objects, storePrefix: context.options.storePrefix, environment: environment,
       allocator: allocator,
       additional: context.options.servesResourceMetrics ? MetricsResources.all : []
-    ) { [store = context.objects] prefix, attributes in
+    ) { [store = context.objects, logger = context.logger] prefix, attributes in
       StoreCache(
         store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
-        attributes: attributes.read)
+        attributes: attributes.read,
+        onRefusal: {
+          logger.error("the watch cache of \(prefix) can't follow the store, and keeps trying: \($0)")
+        })
     }
+    context.health.add(context.informerProgress.check(context.handlers))
   }
 }

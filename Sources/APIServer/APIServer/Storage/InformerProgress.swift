@@ -1,5 +1,6 @@
 internal import KubeSchema
 internal import Synchronization
+internal import WatchCache
 
 /// The revision up to which the informer of each resource has delivered its changes.
 final class InformerProgress: Sendable {
@@ -13,6 +14,17 @@ final class InformerProgress: Sendable {
     let deadline = ContinuousClock.now + .seconds(2)
     while revisions.withLock({ $0[resource] ?? revision }) < revision, .now < deadline {
       guard (try? await Task.sleep(for: .milliseconds(1))) != nil else { return }
+    }
+  }
+
+  /// Fails while an informer that had synced gets no changes: the server would decide by outdated roles,
+  /// policies or CRDs.
+  func check(_ handlers: HandlerTable) -> HealthChecks.Check {
+    let crds = GroupResource(group: "apiextensions.k8s.io", resource: "customresourcedefinitions")
+    return HealthChecks.Check("informer-sync/watch-cache", .readiness) { [self] in
+      let resources = revisions.withLock { Array($0.keys) } + [crds]
+      let current = handlers.current
+      return resources.compactMap { (current.handler($0)?.cache as? StoreCache)?.refusal }.min()
     }
   }
 }
