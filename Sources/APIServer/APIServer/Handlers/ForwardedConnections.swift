@@ -74,9 +74,3 @@ struct ForwardedConnections: Sendable {
     return found
   }
 }
-
-extension ForwardedConnections {
-  init(_ context: ServerContext, forwarder: Forwarder, admission: AdmissionComponents) {
-    self.init(forwarder: forwarder, reader: context.reader)
-  }
-}

@@ -109,7 +109,7 @@ struct VirtualResources: Sendable {
 }
 
 extension VirtualResources {
-  init(_ context: ServerContext, access: AccessComponents, admission: AdmissionComponents) {
+  init(_ context: ServerContext, access: AccessComponents) {
     self.init(
       gate: context.gate, handlers: context.handlers, authenticator: access.authenticator,
       reviews: access.reviews, issuer: access.tokenIssuer, health: context.health)

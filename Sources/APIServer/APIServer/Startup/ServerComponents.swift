@@ -56,8 +56,8 @@ final class ServerComponents: Sendable {
     let router = Router(
       context,
       documents: ServerDocuments(context, access: access, aggregation: aggregation, metrics: metrics),
-      virtualResources: VirtualResources(context, access: access, admission: admission),
-      connections: ForwardedConnections(context, forwarder: forwarder, admission: admission),
+      virtualResources: VirtualResources(context, access: access),
+      connections: ForwardedConnections(forwarder: forwarder, reader: context.reader),
       aggregation: aggregation, watches: watches)
     pipeline = RequestPipeline(
       context, access: access, flowControl: flowControl, audit: audit, router: router)
