@@ -6,6 +6,7 @@ rules, and pods under an admission policy. The servers take turns, each above th
 # mypy: allow-untyped-calls
 
 import argparse
+import contextlib
 import json
 import os
 import pathlib
@@ -14,6 +15,7 @@ import statistics
 import sys
 import urllib.error
 import urllib.request
+from collections.abc import Iterator
 from typing import Any
 
 import yaml  # type: ignore[import-untyped]
@@ -40,7 +42,7 @@ def post(server: Replica, path: str, body: dict[str, Any]) -> int:
         return error.code
 
 
-def measure_row(bench: Bench, row: dict[str, Any], directory: pathlib.Path) -> dict[str, Any]:
+def measure_row(bench: Bench, row: dict[str, Any]) -> dict[str, Any]:
     for step in row.get("setup", []):
         if (code := post(bench.replica, step["path"], step["object"])) != 201:
             raise Failure(f"POST {step['path']} failed with {code}")
@@ -54,7 +56,7 @@ def measure_row(bench: Bench, row: dict[str, Any], directory: pathlib.Path) -> d
             f"{row['name']}: an invalid object is not refused",
             every=0.1,
         )
-    file = directory / "object.json"
+    file = bench.replica.certificates.parent / "object.json"
     file.write_text(json.dumps(row["object"]))
     report: dict[str, Any] = bench.run("post", object=file, path=row["path"])
     if report["errors"]:
@@ -63,15 +65,15 @@ def measure_row(bench: Bench, row: dict[str, Any], directory: pathlib.Path) -> d
     return report
 
 
-def measure(given: argparse.Namespace, peer: str | None) -> list[dict[str, Any]]:
-    """One report for each row, of Tern's API server or of the peer."""
+@contextlib.contextmanager
+def serving(given: argparse.Namespace, peer: str | None, *flags: str) -> Iterator[Bench]:
+    """Tern's API server with these flags, or else the peer, above three new masters."""
     tern = executables.tern()
     with clusters.scratch(executables.BENCHMARKS / ".build", False) as directory:
         masters = clusters.tern(tern, directory / "tern")
         server = Replica.of_tern(tern, masters, directory)
-        if peer:
-            # The peer uses the certificates that Tern's server makes, but not its store.
-            server.command.append("--etcd-prefix=/unused")
+        # The peer uses the certificates that Tern's server makes, but not its objects.
+        server.command += ["--etcd-prefix=/unused"] if peer else flags
         servers = [server, server.peer(peer, masters)] if peer else [server]
         kill = clusters.end_with(masters, clusters.Cluster("API servers", "", servers))
         try:
@@ -80,9 +82,14 @@ def measure(given: argparse.Namespace, peer: str | None) -> list[dict[str, Any]]
             if peer:
                 server.stop()
                 servers[-1].start()
-            return [measure_row(Bench(given, tern, masters, servers[-1]), row, directory) for row in ROWS]
+            yield Bench(given, tern, masters, servers[-1])
         finally:
             kill()
+
+
+def measure(given: argparse.Namespace, peer: str | None) -> list[dict[str, Any]]:
+    with serving(given, peer) as bench:
+        return [measure_row(bench, row) for row in ROWS]
 
 
 def main() -> int:

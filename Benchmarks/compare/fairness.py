@@ -2,7 +2,7 @@
 """The latency of Lease updates while one client floods the API server with large lists, at Tern's API server
 and at kube-apiserver. The servers take turns, each above three new masters."""
 
-# apiserver.py and clusters.py have no annotations.
+# apiserver.py has no annotations.
 # mypy: allow-untyped-calls
 
 import argparse
@@ -18,12 +18,10 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-import clusters
-import executables
 from apiserver import Bench, Replica
 from clusters import Failure
 from compare import say
-from extensions import post
+from extensions import post, serving
 
 BAR_MILLISECONDS = 100
 PODS = "/api/v1/namespaces/bench/pods"
@@ -106,28 +104,10 @@ def measure_row(bench: Bench, name: str) -> dict[str, Any]:
 
 def measure(given: argparse.Namespace, peer: str | None) -> dict[str, dict[str, Any]]:
     """One report for each flood, of Tern's API server or of the peer."""
-    tern = executables.tern()
-    with clusters.scratch(executables.BENCHMARKS / ".build", False) as directory:
-        masters = clusters.tern(tern, directory / "tern")
-        server = Replica.of_tern(tern, masters, directory)
-        server.command.append("--no-controllers")
-        if peer:
-            # The peer uses the certificates that Tern's server makes, but not its store.
-            server.command.append("--etcd-prefix=/unused")
-        servers = [server, server.peer(peer, masters)] if peer else [server]
-        kill = clusters.end_with(masters, clusters.Cluster("API servers", "", servers))
-        try:
-            masters.start()
-            server.start()
-            if peer:
-                server.stop()
-                servers[-1].start()
-            bench = Bench(given, tern, masters, servers[-1])
-            post(bench.replica, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", BINDING)
-            bench.run("fill", objects=given.objects)
-            return {name: measure_row(bench, name) for name in FLOODS}
-        finally:
-            kill()
+    with serving(given, peer, "--no-controllers") as bench:
+        post(bench.replica, "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings", BINDING)
+        bench.run("fill", objects=given.objects)
+        return {name: measure_row(bench, name) for name in FLOODS}
 
 
 def main() -> int:
