@@ -88,7 +88,8 @@ def serving(given: argparse.Namespace, peer: str | None, *flags: str) -> Iterato
 
 
 def measure(given: argparse.Namespace, peer: str | None) -> list[dict[str, Any]]:
-    with serving(given, peer) as bench:
+    # The peer runs without its controllers too.
+    with serving(given, peer, "--no-controllers") as bench:
         return [measure_row(bench, row) for row in ROWS]
 
 

@@ -54,13 +54,16 @@ struct ResourceInformer: Sendable {
   fileprivate let hasSynced: ReadyFlag
 
   /// Reports every object and then every change, until the task is cancelled.
-  func run(_ change: CacheInformer.Change, onSync: @Sendable () -> Void = {}) async {
+  func run(requiring field: String? = nil, _ change: CacheInformer.Change, onSync: @Sendable () -> Void = {})
+    async
+  {
     @Sendable func markSynced() {
       onSync()
       hasSynced.set()
     }
     guard let handler = handlers.current.handler(resource) else { return markSynced() }
     var informer = CacheInformer(handler: handler)
+    informer.requiredField = field
     informer.onProgress = { progress.record(resource, $0) }
     await informer.run(change, hasSynced: markSynced)
   }

@@ -12,6 +12,8 @@ struct CacheInformer: Sendable {
   let handler: ResourceHandler
   /// Empty for all.
   var namespace = ""
+  /// Objects in which this selectable field is empty count as absent, and are never decoded.
+  var requiredField: String?
   /// Gets the revision up to which everything has been reported.
   var onProgress: @Sendable (Int64) -> Void = { _ in }
 
@@ -34,7 +36,8 @@ struct CacheInformer: Sendable {
             case .added(let object), .modified(let object), .replaced(_, let object):
               known.insert(object.key)
               fresh?.insert(object.key)
-              await notify(object.key, StoredObject(object), change)
+              let isWanted = requiredField.map { object.attributes?.fields[$0]?.isEmpty == false } ?? true
+              await notify(object.key, isWanted ? StoredObject(object) : nil, change)
               if fresh == nil { onProgress(object.modRevision) }
             case .deleted(let object, let revision):
               known.remove(object.key)

@@ -9,6 +9,13 @@ internal import WatchCache
 
 /// Other objects, as decisions need them, from the caches and the store of this replica.
 struct CachedObjectReader: ObjectReader {
+  /// Admission reads these for every pod. Each has one version, and they rarely change.
+  private static let keptDecoded: Set<GroupResource> = [
+    GroupResource(group: "", resource: "namespaces"), GroupResource(group: "", resource: "serviceaccounts"),
+    GroupResource(group: "", resource: "limitranges"),
+    GroupResource(group: "scheduling.k8s.io", resource: "priorityclasses"),
+  ]
+
   private let handlers: HandlerTable
   private let decoded = DecodedObjects()
 
@@ -29,7 +36,7 @@ struct CachedObjectReader: ObjectReader {
       guard let found = try await handler.cache.get(Array(key.utf8), version: .any).object else {
         return nil
       }
-      if resource.resource == "namespaces" { return try? await decoded.tree(of: found, handler) }
+      if Self.keptDecoded.contains(resource) { return try? await decoded.tree(of: found, handler) }
       return try? codec.decode(StoredObject(found), key: key)
     } catch {
       throw error.status
@@ -51,8 +58,15 @@ struct CachedObjectReader: ObjectReader {
       let request = ListRequest(
         scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
       let prefix = Array((scope.keyPrefix + namePrefix).utf8)
-      return try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
-        .compactMap { try? codec.decode(StoredObject($0)) }
+      let found = try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
+      guard !found.isEmpty, Self.keptDecoded.contains(resource) else {
+        return found.compactMap { try? codec.decode(StoredObject($0)) }
+      }
+      var trees: [JSONValue] = []
+      for object in found {
+        if let tree = try? await decoded.tree(of: object, handler) { trees.append(tree) }
+      }
+      return trees
     } catch {
       throw error.status
     }

@@ -6,7 +6,7 @@ internal import Registry
 internal import Synchronization
 internal import WatchCache
 
-/// The trees of cached objects that admission reads again and again: namespaces, and the parameters of policies.
+/// The trees of cached objects that admission reads again and again, such as namespaces and policies' parameters.
 final class DecodedObjects: Sendable {
   private struct Key: Hashable {
     let object: ObjectIdentifier

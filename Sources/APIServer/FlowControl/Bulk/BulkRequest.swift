@@ -68,7 +68,7 @@ package struct BulkRequest: Sendable {
   /// The event loop would compress and encrypt a whole response in one step.
   private static func streamedIfLong(_ response: WebResponse, _ acceptsGzip: Bool) -> WebResponse {
     guard case .full(let status, var headers, let body) = response,
-      body.count > (acceptsGzip ? Gzip.threshold : 4 * BufferedWriter.size)
+      body.count > (acceptsGzip ? Gzip.threshold : BufferedWriter.size)
     else { return response }
     if acceptsGzip {
       headers["content-encoding"] = "gzip"
@@ -76,8 +76,10 @@ package struct BulkRequest: Sendable {
     }
     return .stream(status: status, headers: headers) { out in
       let gzip = acceptsGzip ? GzipWriter(out) : nil
-      for start in stride(from: 0, to: body.count, by: BufferedWriter.size) {
-        try await (gzip ?? out).write(Array(body[start...].prefix(BufferedWriter.size)))
+      // Compressing takes longer than encoding.
+      let step = BufferedWriter.size / 4
+      for start in stride(from: 0, to: body.count, by: step) {
+        try await (gzip ?? out).write(Array(body[start...].prefix(step)))
       }
       try await gzip?.finish()
     }
@@ -86,7 +88,8 @@ package struct BulkRequest: Sendable {
 
 /// Joins small writes, because each one crosses to the event loop and back.
 private final class BufferedWriter: WebWriter {
-  static let size = 256 << 10
+  /// About what a lane encodes in one slice.
+  static let size = 1 << 20
 
   private let out: any WebWriter
   private let buffer = Mutex<[UInt8]>([])
