@@ -78,7 +78,7 @@ struct CRDValidationTests {
 
   @Test("a schema that stays isn't looked at again")
   func unchanged() throws {
-    let schema = Self.field(#"{"type":"string","x-kubernetes-validations":[{"rule":"self != ''"}]}"#)
+    let schema = Self.field(##"{"$ref":"#/x","type":"string"}"##)
     #expect(try problems(schema, old: schema) == [])
     #expect(try problems(schema, old: #"{"type":"object"}"#).count == 1)
   }
