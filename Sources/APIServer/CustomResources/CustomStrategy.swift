@@ -29,8 +29,17 @@ extension CustomVersion {
     }
     if hasStatus { new["status"] = old["status"] }
     let generation = old.at("metadata", "generation")?.int ?? 0
-    let grows = Self.content(new) != Self.content(old)
+    let grows = Self.content(new) != Self.content(old) && differAsStored(new, old)
     new.set("metadata", "generation", to: .number(JSONNumber(grows ? generation &+ 1 : generation)))
+  }
+
+  /// A default that only the request's version has is never stored, and so is no change.
+  private func differAsStored(_ new: JSONValue, _ old: JSONValue) -> Bool {
+    guard storage.webhook == nil, kind.version != storage.version else { return true }
+    var (new, old) = (new, old)
+    relabel(&new, as: storage.version)
+    relabel(&old, as: storage.version)
+    return Self.content(new) != Self.content(old)
   }
 
   private static func content(_ object: JSONValue) -> JSONObject {
