@@ -9,6 +9,7 @@ import os
 import re
 import shutil
 import ssl
+import statistics
 import subprocess
 import sys
 import time
@@ -20,12 +21,14 @@ import executables
 import load
 from clusters import Failure, Member
 from compare import busy_cores, say, settle
-from report import mark, number
+from report import mark, number, of_rounds
 
 SPREAD = {"clients": 64, "connections": 8}
 # As many as the store is measured with: a large cluster has a kubelet for each.
 CROWD = {"clients": 1000, "connections": 20}
 MEBIBYTE = 1 << 20
+# The figures of a row that are medians over the rounds.
+MEDIANS = ("value", "p50", "p99", "replica", "masters", "load")
 
 
 def arguments():
@@ -33,13 +36,16 @@ def arguments():
         description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter,
         epilog="TERN in the environment names the program's file; KUBERNETES_BIN a folder with kube-apiserver.")
     parser.add_argument("--seconds", type=float, default=10, help="how long each load goes on (default 10)")
+    parser.add_argument("--rounds", type=int, default=3, help="how often each side is measured (default 3)")
     parser.add_argument("--objects", type=int, default=100_000, help="for the memory that they take")
     parser.add_argument("--watchers", type=int, default=1000, help="how many follow the writes (default 1000)")
-    parser.add_argument("--quick", action="store_true", help="2 s each and 10,000 objects: to see that it works")
+    parser.add_argument("--quick", action="store_true", help="one round of 2 s, 10,000 objects: to see that it works")
     parser.add_argument("--keep", action="store_true", help="keep the servers' data and logs")
     given = parser.parse_args()
     if given.quick:
-        given.seconds, given.objects = 2, 10_000
+        given.rounds, given.seconds, given.objects = 1, 2, 10_000
+    if given.rounds < 1:
+        parser.error("--rounds must be at least 1")
     return given
 
 
@@ -52,9 +58,9 @@ class Replica(Member):
         super().__init__("apiserver", command, directory / "apiserver", port, port)
 
     @classmethod
-    def of_tern(cls, executable, masters, directory):
+    def of_tern(cls, executable, masters, directory, port=None):
         command = [executable, "apiserver", f"--cert-dir={directory}/certificates"]
-        return cls(command, masters, directory, clusters.free_ports(1)[0])
+        return cls(command, masters, directory, port or clusters.free_ports(1)[0])
 
     def peer(self, executable, masters):
         """A kube-apiserver in this one's place: its port, its keys."""
@@ -156,10 +162,12 @@ class Bench:
             say(f"! {report['errors']} requests failed in {workload}: its line is not to be trusted")
         return report
 
-    def measure(self, name, workload, unit="/s", bar=None, **options):
+    def measure(self, name, workload, unit="/s", bar=None, target=None, **options):
+        """`target` is the least ratio to kube-apiserver."""
         report = self.run(workload, **options)
         value = report["operationsPerSecond"]
-        self.add(name, value, unit, f"≥ {bar:,}" if bar else "", value >= bar if bar else None, report)
+        row = self.add(name, value, unit, f"≥ {bar:,}" if bar else "", value >= bar if bar else None, report)
+        row["target"] = target
 
 
 def loads(bench):
@@ -168,16 +176,16 @@ def loads(bench):
     time.sleep(5)
     idle = bench.replica.memory()["VmRSS"] * MEBIBYTE / 1e6
     bench.add("resident memory, idle", idle, "MB", "≤ 60", idle <= 60)
-    bench.measure("Lease updates, 1,000 clients", "lease", bar=8000, **CROWD)
+    bench.measure("Lease updates, 1,000 clients", "lease", bar=8000, target=10, **CROWD)
     bench.measure("Lease updates, 64 clients", "lease")
     bench.measure("creates of ConfigMaps", "create")
     bench.measure("reads of a ConfigMap", "get")
     listed = min(given.objects, 10_000)
-    bench.measure("creates of pods", "fill", objects=listed)
-    bench.measure(f"LISTs of {listed:,} pods", "list", clients=2, connections=2, objects=0)
+    bench.measure("creates of pods", "fill", target=8, objects=listed)
+    bench.measure(f"LISTs of {listed:,} pods", "list", target=8, clients=2, connections=2, objects=0)
     watching = {"clients": 5, "connections": 20, "watchers": given.watchers}
     bench.measure(f"events to {given.watchers:,} watchers, 5 writes/s", "watch", rate=5, **watching)
-    bench.measure(f"events to {given.watchers:,} watchers, all that fit", "watch", **watching)
+    bench.measure(f"events to {given.watchers:,} watchers, all that fit", "watch", target=5, **watching)
 
 
 def cached_pods(replica):
@@ -211,33 +219,72 @@ def measure(given, tern, masters, replica):
     return bench.rows
 
 
-def compare(rows, given, tern, replica, directory):
-    """Adds to the rows what a real kube-apiserver does above new masters, where there is one."""
-    executable = shutil.which("kube-apiserver", path=os.environ.get("KUBERNETES_BIN"))
-    if not executable:
-        return say("nothing to compare with: no kube-apiserver in KUBERNETES_BIN or on the PATH")
-    say(subprocess.check_output([executable, "--version"], text=True).strip())
-    masters = clusters.tern(tern, directory / "peer")
-    bench = Bench(given, tern, masters, replica.peer(executable, masters))
-    kill = clusters.end_with(masters, clusters.Cluster("peer", "", [bench.replica]))
-    try:
-        masters.start()
-        bench.replica.start()
-        loads(bench)
-    finally:
-        kill()
-    for row, other in zip(rows, bench.rows):
-        row["peer"], row["peerReport"] = other["value"], other
+def measure_loads(given, tern, masters, replica):
+    bench = Bench(given, tern, masters, replica)
+    replica.start()
+    loads(bench)
+    return bench.rows
+
+
+def alternate(given, tern, directory):
+    """The rows of each round by side, and Tern's version. Each server runs alone, above new masters. Tern's goes
+    first in the first round, because it makes the certificates; only that round measures the memory of many pods."""
+    peer = shutil.which("kube-apiserver", path=os.environ.get("KUBERNETES_BIN"))
+    say(subprocess.check_output([peer, "--version"], text=True).strip() if peer
+        else "nothing to compare with: no kube-apiserver in KUBERNETES_BIN or on the PATH")
+    sides = ["tern", "kube-apiserver"] if peer else ["tern"]
+    rounds = {side: [] for side in sides}
+    port = None
+    for index in range(given.rounds):
+        for side in sides if index % 2 == 0 else sides[::-1]:
+            say(f"round {index + 1}/{given.rounds}: {side}")
+            with clusters.scratch(directory, given.keep) as data:
+                masters = clusters.tern(tern, data)
+                replica = Replica.of_tern(tern, masters, directory, port)
+                port = replica.client
+                if side != "tern":
+                    replica = replica.peer(peer, masters)
+                kill = clusters.end_with(masters, clusters.Cluster("replica", "", [replica]))
+                try:
+                    masters.start()
+                    part = measure if (index, side) == (0, "tern") else measure_loads
+                    rounds[side].append(part(given, tern, masters, replica))
+                finally:
+                    kill()
+    return rounds, masters.version
+
+
+def medians(rounds):
+    """Rows by name. What is not a median is that of the round with the middle value."""
+    rows = {}
+    for name in (row["name"] for row in rounds[0]):
+        same = [row for each in rounds for row in each if row["name"] == name]
+        middle = sorted(same, key=lambda row: row["value"])[len(same) // 2]
+        figures = {key: statistics.median(row[key] for row in same) for key in MEDIANS if key in middle}
+        rows[name] = {**middle, **figures, "rounds": [row["value"] for row in same]}
+    return rows
+
+
+def compare(rounds):
+    """Tern's rows, with what a real kube-apiserver does, where there is one."""
+    rows = medians(rounds["tern"])
+    for name, other in medians(rounds.get("kube-apiserver", [[]])).items():
+        row = rows[name]
+        row["peer"], row["peerReport"], row["ratio"] = other["value"], other, row["value"] / other["value"]
+        if row.get("target"):
+            row["targetMet"] = row["ratio"] >= row["target"]
+    return list(rows.values())
 
 
 def table(rows):
     titles = ["", "", "", "bar", "", "p50 ms", "p99 ms", "API server µs", "masters µs", "load µs"]
-    titles += ["kube-apiserver", "tern/kube"]
+    titles += ["kube-apiserver", "tern/kube", "target", ""]
     cells = [titles]
     for row in rows:
         times = [f"{row[key] / 1000:.2f}" if key in row else "" for key in ("p50", "p99")]
         spent = [f"{row[key]:.0f}" if key in row else "" for key in ("replica", "masters", "load")]
-        peer = [number(row["peer"]), f"{row['value'] / row['peer']:.2f}"] if "peer" in row else ["", ""]
+        peer = [number(row["peer"]), f"{row['ratio']:.2f}"] if "peer" in row else ["", ""]
+        peer += [f"≥ {row['target']}×" if row.get("target") else "", mark(row.get("targetMet"))]
         cells.append(
             [row["name"], number(row["value"]), row["unit"], row["bar"], mark(row["met"]), *times, *spent, *peer])
     widths = [max(len(row[column]) for row in cells) for column in range(len(titles))]
@@ -257,24 +304,20 @@ def main():
     try:
         tern = executables.tern()
         with clusters.scratch(executables.BENCHMARKS / ".build", given.keep) as directory:
-            masters = clusters.tern(tern, directory / "tern")
-            replica = Replica.of_tern(tern, masters, directory)
-            kill = clusters.end_with(masters, clusters.Cluster("replica", "", [replica]))
-            try:
-                masters.start()
-                rows = measure(given, tern, masters, replica)
-            finally:
-                kill()
-            compare(rows, given, tern, replica, directory)
+            rounds, version = alternate(given, tern, directory)
+        rows = compare(rounds)
     except Failure as failure:
         print(f"apiserver: {failure}", file=sys.stderr)
         return 1
     except KeyboardInterrupt:
         return 130
     print(
-        f"one API server of {masters.version}, three masters and the load on {os.cpu_count()} cores; "
-        f"{given.seconds:g} s each; {started:%Y-%m-%d %H:%M}; processor time is for each operation\n")
+        f"one API server of {version}, three masters and the load on {os.cpu_count()} cores; "
+        f"{of_rounds(vars(given))} of {given.seconds:g} s; {started:%Y-%m-%d %H:%M}; processor time is for each operation\n")
     print(table(rows))
+    for side, each in rounds.items():
+        for row in (row for one in each for row in one if row.get("errors")):
+            print(f"! {row['errors']} requests to {side} failed in one round of: {row['name']}")
     if busy > 0.2:
         print(f"! other programs took {busy:.1f} cores before the start: take no figure for more than a hint")
     results = executables.BENCHMARKS / "results"

@@ -18,6 +18,8 @@ import urllib.request
 NAMES = ("a", "b", "c")
 TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 PR_SET_PDEATHSIG = 1
+# Tern has no quota by default. etcd's 2 GiB would end the larger loads.
+ETCD_QUOTA_BYTES = 32 << 30
 libc = ctypes.CDLL(None)
 
 
@@ -115,11 +117,11 @@ class Member:
         return (int(fields[11]) + int(fields[12])) / TICKS_PER_SECOND
 
     def memory(self):
-        """Resident MiB: all, of anonymous memory, of files."""
+        """Resident MiB: all, of anonymous memory, of files, and the peak of all."""
         status = pathlib.Path(f"/proc/{self.process.pid}/status").read_text()
         return {
             key: int(re.search(rf"^{key}:\s+(\d+) kB", status, re.MULTILINE).group(1)) / 1024
-            for key in ("VmRSS", "RssAnon", "RssFile")
+            for key in ("VmRSS", "RssAnon", "RssFile", "VmHWM")
         }
 
 
@@ -167,15 +169,18 @@ class Cluster:
             member.stop(signal.SIGKILL)
 
 
-def tern(executable, directory, limits=""):
-    """Three masters with default settings, but for `limits`: lines of the file's section of that name."""
+def tern(executable, directory, limits="", count=3, relay=None):
+    """Three masters with default settings, but for `limits`: lines of the file's section of that name. `relay` maps
+    a member's peer port to the port that the others are to dial."""
     ports = free_ports(9)
     lines = ['cluster = "compare"', f'data-dir = "{directory}"']
-    for name, client, peer, metrics in zip(NAMES, ports[0:3], ports[3:6], ports[6:9]):
+    for name, client, peer, metrics in zip(NAMES[:count], ports[0:3], ports[3:6], ports[6:9]):
         lines += [
             "[[members]]", f'name = "{name}"', f'client = "127.0.0.1:{client}"', f'peer = "127.0.0.1:{peer}"',
             f'metrics = "127.0.0.1:{metrics}"',
         ]
+        if relay:
+            lines.append(f'advertise-peer = "127.0.0.1:{relay(peer)}"')
     if limits:
         lines += ["[limits]", limits]
     os.makedirs(directory, exist_ok=True)
@@ -187,25 +192,28 @@ def tern(executable, directory, limits=""):
                 executable, "master", "--config", str(configuration), "--name", name, "--data-dir",
                 str(directory)
             ], pathlib.Path(directory) / name, client, metrics)
-        for name, client, metrics in zip(NAMES, ports[0:3], ports[6:9])
+        for name, client, metrics in zip(NAMES[:count], ports[0:3], ports[6:9])
     ]
     version = subprocess.run([executable, "--version"], capture_output=True, text=True).stdout.strip()
     return Cluster("tern", version.splitlines()[-1] if version else "", members)
 
 
-def etcd(executable, version, directory):
-    """Three members of a real etcd with default settings."""
+def etcd(executable, version, directory, count=3, relay=None):
+    """Three members of a real etcd with default settings, but for the quota."""
     ports = free_ports(6)
-    cluster = ",".join(f"{name}=http://127.0.0.1:{port}" for name, port in zip(NAMES, ports[3:6]))
+    advertised = {
+        name: f"http://127.0.0.1:{relay(port) if relay else port}" for name, port in zip(NAMES[:count], ports[3:6])}
+    cluster = ",".join(f"{name}={url}" for name, url in advertised.items())
     os.makedirs(directory, exist_ok=True)
     members = []
-    for name, client, peer in zip(NAMES, ports[0:3], ports[3:6]):
+    for name, client, peer in zip(NAMES[:count], ports[0:3], ports[3:6]):
         data = pathlib.Path(directory) / name
         client_url, peer_url = f"http://127.0.0.1:{client}", f"http://127.0.0.1:{peer}"
         command = [
             executable, "--name", name, "--data-dir", str(data), "--listen-client-urls", client_url,
             "--advertise-client-urls", client_url, "--listen-peer-urls", peer_url,
-            "--initial-advertise-peer-urls", peer_url, "--initial-cluster", cluster,
+            "--initial-advertise-peer-urls", advertised[name], "--initial-cluster", cluster,
+            "--quota-backend-bytes", str(ETCD_QUOTA_BYTES),
         ]
         members.append(Member(name, command, data, client, client))
     return Cluster("etcd", version, members)

@@ -3,6 +3,7 @@
 load by turns. Prints one table; docs/benchmarks.md says how to read it."""
 
 import argparse
+import contextlib
 import datetime
 import json
 import os
@@ -33,13 +34,15 @@ class Workload:
     def __init__(self, kind, target="all", **options):
         self.kind = kind
         self.target = target
-        self.options = options
+        self.options = {"value_size": 256, **options}
 
 
 WORKLOADS = {
     "put-alone": Workload("put", target="leader", clients=1, connections=1),
     "put-alone-follower": Workload("put", target="follower", clients=1, connections=1),
     "put": Workload("put", **MANY),
+    "put-64": Workload("put", clients=64, connections=64),
+    "put-large": Workload("put", clients=200, connections=100, value_size=8192),
     "linearizable": Workload("range", consistency="linearizable", **MANY),
     "serializable": Workload("range", consistency="serializable", **MANY),
     # 200 puts/s to 100 watchers: a load that both bear, for latency; then as much as there is room for.
@@ -117,7 +120,7 @@ def measure_round(given, groups, tern, sides, number, results):
                 settle(sides)
                 report = load.measure(
                     tern, cluster, workload.kind, endpoints(cluster, workload.target), duration=given.seconds,
-                    warmup=1, value_size=256, threads=given.threads, seed=number + 1,
+                    warmup=1, threads=given.threads, seed=number + 1,
                     **workload.options, **cluster.access)
                 for member in cluster.members:
                     member.check()
@@ -161,12 +164,9 @@ def evaluate(given, results):
     return rows
 
 
-def run(given):
-    tern = executables.tern()
-    etcd, etcd_version = executables.etcd() if "etcd" in given.sides else (None, None)
-    started = datetime.datetime.now()
-    RESULTS.mkdir(exist_ok=True)
-    busy = busy_cores()
+@contextlib.contextmanager
+def new_clusters(given, tern, etcd, etcd_version):
+    """Each round has its own, so that no round inherits the data or the memory of another."""
     with clusters.scratch(executables.BENCHMARKS / ".build", given.keep) as directory:
         sides = []
         if "tern" in given.sides:
@@ -181,19 +181,30 @@ def run(given):
                 side.start()
             if clusters.file_system(directory) in ("tmpfs", "ramfs"):
                 say("the data lies in memory: nothing here waits for a disk, and the figures mean little")
-            results = {side.name: {} for side in sides}
-            time.sleep(3)
-            for side in sides:
-                results[side.name]["memory-idle"] = [side.memory()]
-            for number in range(given.rounds):
-                measure_round(given, [group for group in given.groups if group != "secure"], tern, sides, number, results)
-            time.sleep(2)
-            for side in sides:
-                results[side.name]["memory-loaded"] = [side.memory()]
+            yield sides
         finally:
             kill()
-        if "secure" in given.groups:
-            say("starting both again, with TLS and auth")
+
+
+def run(given):
+    tern = executables.tern()
+    etcd, etcd_version = executables.etcd() if "etcd" in given.sides else (None, None)
+    started = datetime.datetime.now()
+    RESULTS.mkdir(exist_ok=True)
+    busy = busy_cores()
+    results = {side: {"memory-idle": [], "memory-loaded": []} for side in given.sides}
+    for number in range(given.rounds):
+        with new_clusters(given, tern, etcd, etcd_version) as sides:
+            time.sleep(3)
+            for side in sides:
+                results[side.name]["memory-idle"].append(side.memory())
+            measure_round(given, [group for group in given.groups if group != "secure"], tern, sides, number, results)
+            time.sleep(3)
+            for side in sides:
+                results[side.name]["memory-loaded"].append(side.memory())
+    if "secure" in given.groups:
+        say("starting both again, with TLS and auth")
+        with clusters.scratch(executables.BENCHMARKS / ".build", given.keep) as directory:
             with secure.started(tern, etcd, given.sides, directory / "secure") as secured:
                 for number in range(given.rounds):
                     measure_round(given, ["secure"], tern, secured, number, results)
@@ -224,7 +235,9 @@ def save(started, heading, rows, results):
     lines = [
         {"name": row["line"].name, "unit": row["line"].unit, "group": row["line"].group, "rounds": row["rounds"],
          "median": row["median"], "ratio": row["ratio"], "budget": row["line"].budget, "aim": row["line"].aim,
-         "met": row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].budget)}
+         "met": row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].budget),
+         "target": row["line"].target,
+         "targetMet": row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].target)}
         for row in rows
     ]
     document = {"heading": heading, "lines": lines, "reports": results}

@@ -3,7 +3,8 @@
 # Which loads each --only word stands for, in the order of their running.
 GROUPS = {
     "alone": ["put-alone", "put-alone-follower"],
-    "put": ["put"],
+    "put": ["put", "put-64"],
+    "large": ["put-large"],
     "range": ["linearizable", "serializable"],
     "watch": ["watch", "watch-flood"],
     "memory": [],
@@ -13,10 +14,10 @@ GROUPS = {
 
 class Line:
     """`budget` must be met and `aim` should be: bounds of the ratio tern/etcd, from below where `more_is_better` and
-    from above where not; with `absolute`, of Tern's own value."""
+    from above where not; with `absolute`, of Tern's own value. `target` is such a bound for the headline rows."""
 
     def __init__(self, group, workload, name, unit, value, more_is_better=False, budget=None, aim=None,
-                 absolute=False):
+                 absolute=False, target=None):
         self.group = group
         self.workload = workload
         self.name = name
@@ -25,6 +26,7 @@ class Line:
         self.more_is_better = more_is_better
         self.budget = budget
         self.aim = aim
+        self.target = target
         self.absolute = absolute
 
     def met(self, ratio, own, bound):
@@ -74,21 +76,24 @@ def memory(kind):
     return lambda report: report[kind]
 
 
-def puts(group, workload, name, throughput, latencies, **cost):
+def puts(group, workload, name, throughput, latencies, tail=None, **cost):
     """Throughput and the three percentiles of one load."""
     lines = [Line(group, workload, name, "/s", per_second, more_is_better=True, **throughput)]
     for percentile, label in (("p50", "p50"), ("p99", "p99"), ("p999", "p99.9")):
-        asked = latencies if percentile == "p50" else {}
+        asked = {"p50": latencies, "p99": tail}.get(percentile) or {}
         lines.append(Line(group, workload, f"  latency {label}", "ms", latency(percentile), **asked))
     lines.append(Line(group, workload, "  server CPU each", "µs", server_cost, **cost))
     return lines
 
 
 LINES = [
-    *puts("alone", "put-alone", "puts, 1 client, at the leader", {}, {"budget": 1, "aim": 0.4}),
+    *puts("alone", "put-alone", "puts, 1 client, at the leader", {}, {"budget": 1, "aim": 0.4, "target": 0.5}),
     *puts("alone", "put-alone-follower", "puts, 1 client, at a follower", {}, {}),
-    *puts("put", "put", "puts, 1,000 clients", {"budget": 2, "aim": 3}, {}, budget=1 / 3, aim=1 / 6),
-    *puts("range", "linearizable", "linearizable reads", {"budget": 2.5, "aim": 3}, {}, aim=1 / 10),
+    *puts("put", "put", "puts, 1,000 clients", {"budget": 2, "aim": 3, "target": 3}, {}, budget=1 / 3, aim=1 / 6,
+          target=0.17),
+    *puts("put", "put-64", "puts, 64 clients", {"target": 3}, {}, target=0.25),
+    *puts("large", "put-large", "puts of 8 KiB, 200 clients", {"target": 2.5}, {}, {"target": 0.5}, target=0.3),
+    *puts("range", "linearizable", "linearizable reads", {"budget": 2.5, "aim": 3}, {}, aim=1 / 10, target=0.15),
     *puts("range", "serializable", "serializable reads", {"budget": 2.5, "aim": 3}, {}, aim=1 / 10),
     Line("watch", "watch", "watch events, 200 puts/s × 100: p50", "ms", latency("p50", "watch event")),
     Line("watch", "watch", "  latency p99", "ms", latency("p99", "watch event")),
@@ -101,9 +106,10 @@ LINES = [
     Line("memory", "memory-idle", "memory of an idle member", "MiB", memory("VmRSS"), aim=30, absolute=True),
     Line("memory", "memory-idle", "  of it anonymous", "MiB", memory("RssAnon")),
     Line("memory", "memory-idle", "  of it files", "MiB", memory("RssFile")),
-    Line("memory", "memory-loaded", "memory of a member, loaded", "MiB", memory("VmRSS")),
+    Line("memory", "memory-loaded", "memory of a member, loaded", "MiB", memory("VmRSS"), target=0.5),
     Line("memory", "memory-loaded", "  of it anonymous", "MiB", memory("RssAnon")),
     Line("memory", "memory-loaded", "  of it files", "MiB", memory("RssFile")),
+    Line("memory", "memory-loaded", "  its peak during the loads", "MiB", memory("VmHWM")),
     *puts("secure", "secure-put-alone", "TLS, auth: puts, 1 client", {}, {"budget": 1, "aim": 0.4}),
     *puts("secure", "secure-put", "TLS, auth: puts, 1,000 clients", {"budget": 2, "aim": 3}, {}, budget=1 / 3),
     *puts("secure", "secure-linearizable", "TLS, auth: linearizable reads", {"budget": 2.5, "aim": 3}, {}),

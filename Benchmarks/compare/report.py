@@ -16,7 +16,7 @@ def mark(met):
 
 
 def table(heading, rows):
-    titles = ["", "tern", "etcd", "", "tern/etcd", "budget", "", "aim", ""]
+    titles = ["", "tern", "etcd", "", "tern/etcd", "budget", "", "aim", "", "target", ""]
     cells = []
     for row in rows:
         line, median, ratio = row["line"], row["median"], row["ratio"]
@@ -26,6 +26,7 @@ def table(heading, rows):
             f"{ratio:.2f}×" if ratio is not None else "–",
             line.bound(line.budget), mark(line.met(ratio, own, line.budget)),
             line.bound(line.aim), mark(line.met(ratio, own, line.aim)),
+            line.bound(line.target), mark(line.met(ratio, own, line.target)),
         ])
     widths = [max(len(row[column]) for row in [titles, *cells]) for column in range(len(titles))]
     right = {1, 2, 4}
@@ -61,12 +62,13 @@ def of_rounds(heading):
 def verdict(rows):
     budgets = [row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].budget) for row in rows]
     aims = [row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].aim) for row in rows]
+    targets = [row["line"].met(row["ratio"], row["median"].get("tern"), row["line"].target) for row in rows]
 
     def of(marks):
         known = [each for each in marks if each is not None]
         return f"{sum(known)} of {len(known)}"
 
-    return f"budgets met: {of(budgets)}; aims met: {of(aims)}"
+    return f"budgets met: {of(budgets)}; aims met: {of(aims)}; targets met: {of(targets)}"
 
 
 WIDTH, LABEL, BAR, ROW, TOP = 900, 300, 420, 34, 70
