@@ -82,6 +82,9 @@ fuzz:
 bench: build
 	scripts/setup test
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
+	for part in floor scaling; do \
+	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
+	done
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
 	for part in extensions fairness nodes services; do \
