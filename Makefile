@@ -16,7 +16,7 @@
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
-# make bench         Compare Tern with etcd and with each component of Kubernetes; nodes and Services need root.
+# make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean
@@ -82,7 +82,7 @@ fuzz:
 bench: build
 	scripts/setup test
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
-	for part in floor scaling; do \
+	for part in floor scaling watchers lists maintenance capacity distance; do \
 	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
@@ -90,6 +90,7 @@ bench: build
 	for part in extensions fairness nodes services; do \
 	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
 	done
+	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" python3 Benchmarks/compare/hops.py $(filter --quick --keep,$(ARGS))
 
 clean:
 	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist
