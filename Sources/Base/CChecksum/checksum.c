@@ -39,51 +39,71 @@ uint32_t tern_crc32c_portable(uint32_t crc, const void *bytes, size_t length) {
 }
 
 #if defined(__x86_64__)
-
 #include <nmmintrin.h>
+#define INSTRUCTION __attribute__((target("sse4.2")))
+#define HAS_INSTRUCTION __builtin_cpu_supports("sse4.2")
+#define ADD_WORD _mm_crc32_u64
+#define ADD_BYTE _mm_crc32_u8
+#elif defined(__aarch64__) && defined(__ARM_FEATURE_CRC32)
+#include <arm_acle.h>
+#define INSTRUCTION
+#define HAS_INSTRUCTION 1
+#define ADD_WORD(sum, word) __crc32cd((uint32_t)(sum), word)
+#define ADD_BYTE __crc32cb
+#endif
 
-__attribute__((target("sse4.2"))) static uint32_t by_instruction(uint32_t crc, const void *bytes, size_t length) {
+#ifdef INSTRUCTION
+
+// The instruction takes three cycles, but one can start in every cycle. Long input is therefore summed as three
+// stripes side by side. The CRC is linear, so a stripe's sum joins the next by being advanced over a stripe of zeros.
+enum { STRIPE = 512 };
+static uint32_t advanced[4][256];
+static pthread_once_t advanced_once = PTHREAD_ONCE_INIT;
+
+INSTRUCTION static void fill_advanced(void) {
+  for (int byte = 0; byte < 4; byte++)
+    for (uint32_t value = 0; value < 256; value++) {
+      uint64_t sum = value << (8 * byte);
+      for (int at = 0; at < STRIPE; at += 8) sum = ADD_WORD(sum, 0);
+      advanced[byte][value] = (uint32_t)sum;
+    }
+}
+
+static inline uint64_t advance(uint64_t sum) {
+  return advanced[0][sum & 0xFF] ^ advanced[1][(sum >> 8) & 0xFF] ^ advanced[2][(sum >> 16) & 0xFF] ^
+         advanced[3][(sum >> 24) & 0xFF];
+}
+
+static inline uint64_t word_at(const uint8_t *p) {
+  uint64_t word;
+  memcpy(&word, p, 8);
+  return word;
+}
+
+INSTRUCTION static uint32_t by_instruction(uint32_t crc, const void *bytes, size_t length) {
   const uint8_t *p = bytes;
   uint64_t sum = ~crc;
-  while (length >= 8) {
-    uint64_t word;
-    memcpy(&word, p, 8);
-    sum = _mm_crc32_u64(sum, word);
-    p += 8;
-    length -= 8;
+  if (length >= 3 * STRIPE) pthread_once(&advanced_once, fill_advanced);
+  for (; length >= 3 * STRIPE; p += 3 * STRIPE, length -= 3 * STRIPE) {
+    uint64_t second = 0, third = 0;
+    for (int at = 0; at < STRIPE; at += 8) {
+      sum = ADD_WORD(sum, word_at(p + at));
+      second = ADD_WORD(second, word_at(p + STRIPE + at));
+      third = ADD_WORD(third, word_at(p + 2 * STRIPE + at));
+    }
+    sum = advance(advance(sum) ^ second) ^ third;
   }
+  for (; length >= 8; p += 8, length -= 8) sum = ADD_WORD(sum, word_at(p));
   uint32_t rest = (uint32_t)sum;
-  while (length--) rest = _mm_crc32_u8(rest, *p++);
+  while (length--) rest = ADD_BYTE(rest, *p++);
   return ~rest;
 }
 
-uint32_t tern_crc32c(uint32_t crc, const void *bytes, size_t length) {
-  if (__builtin_cpu_supports("sse4.2")) return by_instruction(crc, bytes, length);
-  return tern_crc32c_portable(crc, bytes, length);
-}
-
-#elif defined(__aarch64__) && defined(__ARM_FEATURE_CRC32)
-
-#include <arm_acle.h>
-
-uint32_t tern_crc32c(uint32_t crc, const void *bytes, size_t length) {
-  const uint8_t *p = bytes;
-  crc = ~crc;
-  while (length >= 8) {
-    uint64_t word;
-    memcpy(&word, p, 8);
-    crc = __crc32cd(crc, word);
-    p += 8;
-    length -= 8;
-  }
-  while (length--) crc = __crc32cb(crc, *p++);
-  return ~crc;
-}
-
-#else
-
-uint32_t tern_crc32c(uint32_t crc, const void *bytes, size_t length) {
-  return tern_crc32c_portable(crc, bytes, length);
-}
-
 #endif
+
+uint32_t tern_crc32c(uint32_t crc, const void *bytes, size_t length) {
+#ifdef INSTRUCTION
+  if (HAS_INSTRUCTION) return by_instruction(crc, bytes, length);
+#endif
+  return tern_crc32c_portable(crc, bytes, length);
+}

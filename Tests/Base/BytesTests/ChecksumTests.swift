@@ -14,7 +14,8 @@ import Testing
 
   @Test func `is the same by instruction and by table, at every length and seed`() {
     var generator = SystemRandomNumberGenerator()
-    for length in 0..<300 {
+    // Long input is summed in blocks of 1,536 bytes.
+    for length in [0..<300, 1530..<1550, 3070..<3075, 9001..<9002].joined() {
       let bytes = (0..<length).map { _ in UInt8.random(in: 0...255, using: &generator) }
       let seed = UInt32.random(in: 0 ... .max, using: &generator)
       #expect(CRC32C.sum(bytes, seed: seed) == CRC32C.portableChecksum(bytes, seed: seed))
