@@ -190,7 +190,7 @@ package final class Member: ServingMember {
             logger: options.logger)),
         snapshotFolder: snapshotFolder,
         inspectSnapshot: options.inspectSnapshot,
-        logSize: { [log = opened.log] in log.sizeOnDisk },
+        logSize: { [log = opened.log] in log.sizeInUse },
         checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },
         onLeaving: options.onLeaving, onFatal: fatal.call), monitor: monitor)
     reference.set(loop)

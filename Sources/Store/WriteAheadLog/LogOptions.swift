@@ -13,7 +13,7 @@ package struct LogOptions: Sendable {
   package var blockBytes: Int
   /// A batch is closed when its records reach this many bytes; a single larger entry makes its own batch.
   package var batchBytes: Int
-  /// Zero-filled segments to hold ready. Recycled ones beyond it are deleted.
+  /// Segments to hold ready, zero-filled if need be. Recycled ones are kept up to twice this number.
   package var spareSegments: Int
   /// `RecoveredLog.tail` holds the last entries up to this many bytes on disk.
   package var tailBytes: Int

@@ -36,6 +36,8 @@ struct LogWriter: ~Copyable {
   var closedState: LogState
 
   var active: Segment?
+  /// The file of `active` that batches are written to, from the first on.
+  var output: (any LogFile)?
   /// Where the next batch goes in `active`.
   var offset: Int
   /// Nothing more goes into `active`.

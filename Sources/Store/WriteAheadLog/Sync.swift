@@ -45,10 +45,12 @@ extension WriteAheadLog {
     }
     let offset = writer.offset
     assert(offset % options.blockBytes == 0 && offset + length <= segment.header.endOfBatches)
+    let output = writer.output ?? storage.bypassingCache(segment.file, named: segment.name)
+    writer.output = output
     let bytes = writer.seal(batch, nonce: segment.header.nonce)
     do throws(LogError) {
       try LogError.reach(.logBeforeWrite, "pwrite", segment.name)
-      try segment.file.write(bytes, at: offset)
+      try output.write(bytes, at: offset)
       if batch.isMark {
         try Self.write(.proof, number: writer.nextBatch - 1, in: segment, at: segment.header.endOfBatches)
         Failpoints.reach(.logProofWritten)
@@ -97,6 +99,7 @@ extension WriteAheadLog {
       try Self.end(previous, at: writer.offset, nextBatch: writer.nextBatch)
       shared.withLock { $0.segments[header.sequence] = segment }
       writer.active = segment
+      writer.output = nil
       writer.offset = options.blockBytes
       writer.isFull = false
       writer.isProven = true

@@ -44,6 +44,12 @@ package final class WriteAheadLog: @unchecked Sendable {
       + supply.readyCount * options.segmentBytes
   }
 
+  /// `sizeOnDisk` without the recycled segments beyond `LogOptions.spareSegments`, which come and go with each cut
+  /// and should not shorten what the log retains. Any thread.
+  package var sizeInUse: Int {
+    sizeOnDisk - max(0, supply.readyCount - options.spareSegments) * options.segmentBytes
+  }
+
   /// Any thread.
   package var metrics: LogMetrics {
     shared.withLock {
@@ -66,6 +72,7 @@ package final class WriteAheadLog: @unchecked Sendable {
       $0.segments.removeAll()
     }
     writer.active = nil
+    writer.output = nil
     storage.close()
   }
 

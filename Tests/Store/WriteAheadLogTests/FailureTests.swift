@@ -57,6 +57,20 @@ import WriteAheadLog
     #expect(log.metrics.spares == 2)
   }
 
+  @Test func `recycles segments although its spares are complete, up to twice their number`() throws {
+    let (log, _) = try WriteAheadLog.open(storage: CrashDisk(), options: .tiny())
+    for index in LogIndex(1)...40 {
+      try log.append(hardState: nil, entries: [entry(index, .init(repeating: 1, count: 1500))], commit: index)
+      try log.sync()
+    }
+    while try log.prepareSpare() {}
+
+    try log.cut(through: LogPosition(index: 40, term: 1))
+
+    #expect(log.metrics.spares == 4)
+    #expect(log.sizeOnDisk - log.sizeInUse == 2 * 8192)
+  }
+
   @Test func `refuses options that make no sense`() {
     for (segment, block) in [(0, 512), (8192, 500), (8192, 256), (1024, 512), (8000, 512), (-1, -1)] {
       #expect(throws: LogError.self) {

@@ -49,6 +49,21 @@ import WriteAheadLog
     }
   }
 
+  /// Each read caches the blocks that the next batch overwrites. Small blocks mix direct and cached writes.
+  @Test(arguments: [512, 4096])
+  func `reads each batch as it was written`(blockBytes: Int) throws {
+    try withDirectory { path in
+      let options = LogOptions(segmentBytes: 128 << 10, blockBytes: blockBytes)
+      let (log, _) = try WriteAheadLog.open(directory: path, options: options)
+      for index in LogIndex(1)...40 {
+        let entries = [entry(index, .init(repeating: UInt8(index), count: index % 8 < 4 ? 3500 : 4000))]
+        try log.append(hardState: nil, entries: entries, commit: index)
+        try log.sync()
+        try #require(try log.read(from: index, through: index, maxBytes: .max) == entries)
+      }
+    }
+  }
+
   @Test func `is open once at a time`() throws {
     try withDirectory { path in
       let (log, _) = try WriteAheadLog.open(directory: path, options: options)

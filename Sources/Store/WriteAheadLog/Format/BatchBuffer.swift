@@ -1,14 +1,14 @@
 internal import Raft
 
 /// Where batches are put together, headers and padding included, so that each leaves in one write. Reused from
-/// sync to sync; aligned as direct I/O would want it.
+/// sync to sync; aligned for direct I/O.
 ///
 /// Invariant: `count <= capacity`; bytes below `count` are initialized.
 struct BatchBuffer: ~Copyable {
   private var base: UnsafeMutableRawPointer
   private var capacity: Int
   private(set) var count = 0
-  private static let alignment = 4096
+  private static let alignment = DirectFile.alignment
   private static let restingCapacity = 256 << 10
 
   init() {

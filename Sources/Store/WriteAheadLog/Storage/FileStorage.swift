@@ -57,6 +57,14 @@ package final class FileStorage: LogStorage {
     try PosixFile(path: "\(path)/\(name)", flags: O_RDWR | O_CREAT | O_TRUNC)
   }
 
+  package func bypassingCache(_ file: any LogFile, named name: String) -> any LogFile {
+    // Some file systems have no direct I/O.
+    guard let direct = try? PosixFile(path: "\(path)/\(name)", flags: O_WRONLY | __O_DIRECT) else {
+      return file
+    }
+    return DirectFile(cached: file, direct: direct)
+  }
+
   package func rename(_ name: String, to newName: String) throws(LogError) {
     guard Glibc.rename("\(path)/\(name)", "\(path)/\(newName)") == 0 else {
       throw .io(operation: "rename", path: "\(path)/\(name)", code: errno)

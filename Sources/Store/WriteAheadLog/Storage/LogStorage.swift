@@ -6,12 +6,18 @@ package protocol LogStorage: AnyObject, Sendable {
   func open(_ name: String) throws(LogError) -> any LogFile
   /// An empty file, whether there was one of that name or not.
   func create(_ name: String) throws(LogError) -> any LogFile
+  /// The open `file`, for writing much that will not be read soon. The result may hold a descriptor of its own.
+  func bypassingCache(_ file: any LogFile, named name: String) -> any LogFile
   /// Replaces what has the new name. Durable after `syncDirectory`, as are `create` and `remove`.
   func rename(_ name: String, to newName: String) throws(LogError)
   func remove(_ name: String) throws(LogError)
   func syncDirectory() throws(LogError)
   /// Lets others open the log.
   func close()
+}
+
+extension LogStorage {
+  package func bypassingCache(_ file: any LogFile, named name: String) -> any LogFile { file }
 }
 
 /// An open file. It stays usable when its name changes or goes.

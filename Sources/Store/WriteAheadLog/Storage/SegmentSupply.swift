@@ -61,10 +61,13 @@ final class SegmentSupply: Sendable {
 
   /// Renames segments that are no longer needed, oldest first, and makes that durable before any of them can
   /// be written to: else a crash could bring a segment's name back over another segment's bytes.
+  ///
+  /// It keeps up to twice the wanted number. `prepare` has usually made up the wanted number before a cut comes, so
+  /// with no room above it every used segment would be deleted and every new one zero-filled.
   func recycle(_ segments: [Spare]) throws(LogError) {
     guard !segments.isEmpty else { return }
     var recycled: [Spare] = []
-    var missing = wanted - readyCount
+    var missing = 2 * wanted - readyCount
     for segment in segments {
       if missing > 0, try segment.file.count == segmentBytes {
         let name = nextName()
@@ -104,13 +107,13 @@ final class SegmentSupply: Sendable {
     do throws(LogError) {
       let file = try storage.create(temporary)
       try LogError.reach(point, "pwrite", temporary)
-      let zeros = [UInt8](repeating: 0, count: min(Self.pieceBytes, segmentBytes))
+      let direct = storage.bypassingCache(file, named: temporary)
+      var zeros = BatchBuffer()
+      zeros.appendZeros(min(Self.pieceBytes, segmentBytes))
       var offset = 0
       while offset < segmentBytes {
         let length = min(zeros.count, segmentBytes - offset)
-        try zeros.withRawBytes { (zeros) throws(LogError) in
-          try file.write(UnsafeRawBufferPointer(rebasing: zeros[..<length]), at: offset)
-        }
+        try direct.write(zeros.bytes(0..<length), at: offset)
         offset += length
         try file.sync()
       }
