@@ -1,3 +1,4 @@
+import Bytes
 import Keyspace
 import NIOCore
 import Raft
@@ -106,12 +107,21 @@ struct PeerFrameTests {
   func random() {
     var generator = SystemRandomNumberGenerator()
     for _ in 0..<20_000 {
-      let body = (0..<Int.random(in: 0...40, using: &generator)).map { index in
+      let body = (0..<Int.random(in: 1...40, using: &generator)).map { index in
         index == 0
           ? UInt8.random(in: 0...14, using: &generator) : UInt8.random(in: 0...255, using: &generator)
       }
-      _ = try? PeerFrame.decode(body: body, checksum: PeerFrame.checksum(of: body))
+      _ = try? PeerFrame.decode(
+        type: body[0], body: Array(body[1...]), checksum: PeerFrame.checksum(of: body))
     }
+  }
+
+  @Test("without a type end the connection")
+  func empty() {
+    var decoder = FrameDecoder()
+    var bytes = ByteBuffer(repeating: 0, count: PeerFrame.headerLength)
+    decoder.append(&bytes)
+    #expect(throws: PeerFrameError.malformed(.truncated(needed: 1, available: 0))) { try decoder.next() }
   }
 
   @Test("that claim to be longer than any of ours end the connection at once")

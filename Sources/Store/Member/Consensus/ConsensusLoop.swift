@@ -364,7 +364,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case .persist(let persist): parts.logWriter.submit(.persist(persist))
     case .send(let message, let peer):
       parts.platform.sends(message, to: peer)
-      link(to: peer)?.send(.consensus(MessageCodec.encode(message)))
+      peers.send(message, to: peer)
     case .committed(let index): handToApply(upTo: index)
     case .proposalAccepted(let id, _): forwarded[id] = nil
     case .proposalRefused(let id, let refusal): refused(id, refusal)

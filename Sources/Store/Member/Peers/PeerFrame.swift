@@ -1,4 +1,5 @@
 package import Bytes
+internal import NIOCore
 package import Raft
 
 /// What members say to one another, besides handshake: one frame each.
@@ -73,29 +74,33 @@ extension PeerFrame {
   package static let maximumLength: UInt32 = 80 << 20
 
   package var encoded: [UInt8] {
-    var writer = ByteWriter(capacity: 64 + bodySizeHint)
-    writer.fixed(UInt32(0))
-    writer.fixed(UInt32(0))
-    encodeBody(into: &writer)
-    let length = writer.count - Self.headerLength
-    let checksum = writer.bytes.withUnsafeBytes {
-      CRC32C.sum(UnsafeRawBufferPointer(rebasing: $0[Self.headerLength...]))
-    }
-    writer.overwrite(UInt32(length), at: 0)
-    writer.overwrite(checksum, at: 4)
-    return writer.bytes
+    var buffer = ByteBuffer()
+    write(to: &buffer)
+    return Array(buffer: buffer)
   }
 
-  private var bodySizeHint: Int {
+  func write(to buffer: inout ByteBuffer) {
+    var writer = ByteWriter(capacity: 64)
+    encodeFields(into: &writer)
+    let (fields, payload) = (writer.bytes, payload)
+    let length = fields.count + payload.count
+    buffer.reserveCapacity(minimumWritableBytes: Self.headerLength + length)
+    buffer.writeInteger(UInt32(length), endianness: .little)
+    buffer.writeInteger(CRC32C.sum(payload, seed: CRC32C.sum(fields)), endianness: .little)
+    fields.withUnsafeBytes { _ = buffer.writeBytes($0) }
+    payload.withUnsafeBytes { _ = buffer.writeBytes($0) }
+  }
+
+  /// The bytes that follow the fields to the end of the frame.
+  private var payload: [UInt8] {
     switch self {
-    case .consensus(let bytes): bytes.count
-    case .forward(_, _, let payload): payload.count
-    case .snapshotChunk(_, let bytes): bytes.count
-    default: 0
+    case .consensus(let bytes), .forward(_, _, let bytes), .snapshotChunk(_, let bytes), .report(let bytes):
+      bytes
+    default: []
     }
   }
 
-  private func encodeBody(into writer: inout ByteWriter) {
+  private func encodeFields(into writer: inout ByteWriter) {
     switch self {
     case .hello(let hello):
       writer.fixed(UInt8(1))
@@ -103,14 +108,11 @@ extension PeerFrame {
     case .welcome(let welcome):
       writer.fixed(UInt8(2))
       welcome.encode(into: &writer)
-    case .consensus(let bytes):
-      writer.fixed(UInt8(3))
-      writer.raw(bytes)
-    case .forward(let term, let id, let payload):
+    case .consensus: writer.fixed(UInt8(3))
+    case .forward(let term, let id, _):
       writer.fixed(UInt8(4))
       writer.fixed(term)
       writer.fixed(id)
-      writer.raw(payload)
     case .forwardRefused(let id, let isOverload):
       writer.fixed(UInt8(5))
       writer.fixed(id)
@@ -130,10 +132,9 @@ extension PeerFrame {
     case .snapshotResume(let offset):
       writer.fixed(UInt8(9))
       writer.fixed(offset)
-    case .snapshotChunk(let offset, let bytes):
+    case .snapshotChunk(let offset, _):
       writer.fixed(UInt8(10))
       writer.fixed(offset)
-      writer.raw(bytes)
     case .snapshotDone: writer.fixed(UInt8(11))
     case .snapshotAccepted: writer.fixed(UInt8(12))
     case .welcomeVersion4(let welcome):
@@ -142,9 +143,7 @@ extension PeerFrame {
     case .announce(let announcement):
       writer.fixed(UInt8(14))
       announcement.encode(into: &writer)
-    case .report(let bytes):
-      writer.fixed(UInt8(15))
-      writer.raw(bytes)
+    case .report: writer.fixed(UInt8(15))
     case .ping(let time):
       writer.fixed(UInt8(16))
       writer.fixed(time)
@@ -156,26 +155,26 @@ extension PeerFrame {
 
   package static func checksum(of body: [UInt8]) -> UInt32 { CRC32C.sum(body) }
 
-  /// Decodes what stands behind a frame's header. `checksum` is the header's.
-  package static func decode(body: [UInt8], checksum: UInt32) throws(PeerFrameError) -> PeerFrame {
-    guard Self.checksum(of: body) == checksum else { throw .badChecksum }
+  /// Decodes what stands behind a frame's header. `checksum` is the header's. The type comes apart from the body, so
+  /// that a consensus message is the body's own array and not a copy.
+  static func decode(type: UInt8, body: [UInt8], checksum: UInt32) throws(PeerFrameError) -> PeerFrame {
+    let seed = withUnsafeBytes(of: type) { CRC32C.sum($0) }
+    guard CRC32C.sum(body, seed: seed) == checksum else { throw .badChecksum }
     var reader = ByteReader(body)
     do throws(ByteReaderError) {
-      return try decode(&reader)
+      return type == 3 ? .consensus(body) : try decode(type, &reader)
     } catch .invalid(let what) where what == "type" {
-      throw .unknownType(body.first ?? 0)
+      throw .unknownType(type)
     } catch {
       throw .malformed(error)
     }
   }
 
-  private static func decode(_ reader: inout ByteReader) throws(ByteReaderError) -> PeerFrame {
-    let type: UInt8 = try reader.fixed()
+  private static func decode(_ type: UInt8, _ reader: inout ByteReader) throws(ByteReaderError) -> PeerFrame {
     let frame: PeerFrame
     switch type {
     case 1: frame = .hello(try Hello(from: &reader))
     case 2: frame = .welcome(try Welcome(from: &reader))
-    case 3: frame = .consensus(reader.rest())
     case 4: frame = .forward(term: try reader.fixed(), id: try reader.fixed(), payload: reader.rest())
     case 5: frame = .forwardRefused(id: try reader.fixed(), isOverload: try reader.flag())
     case 6:

@@ -96,7 +96,13 @@ final class PeerLink {
 
   func send(_ frame: PeerFrame) {
     guard case .open = state else { return }
-    outgoing.writeBytes(frame.encoded)
+    frame.write(to: &outgoing)
+  }
+
+  /// Sends a frame that other links may share. It is copied only if it has to join others.
+  func send(encoded frame: ByteBuffer) {
+    guard case .open = state else { return }
+    if outgoing.readableBytes == 0 { outgoing = frame } else { outgoing.writeImmutableBuffer(frame) }
   }
 
   /// Hands what `send` gathered to the socket, in one write.

@@ -1,4 +1,5 @@
 internal import Keyspace
+internal import NIOCore
 internal import Raft
 internal import Reconfiguration
 
@@ -19,6 +20,8 @@ final class PeerSet {
   var guests: [Announcement] = []
   /// The process that each peer last connected from.
   var processes: [MemberID: UInt64] = [:]
+  /// The last append since `flush`, which the next follower usually gets too.
+  private var lastAppend: (message: Message, frame: ByteBuffer)?
 
   /// Returns the link that is open to exactly this data directory. What is meant for one directory must not reach
   /// another in the same slot.
@@ -58,7 +61,19 @@ final class PeerSet {
     for link in links where link.speaksVersion4 { link.send(frame) }
   }
 
+  func send(_ message: Message, to id: MemberID) {
+    guard let link = link(to: id) else { return }
+    guard case .append = message.content else { return link.send(.consensus(MessageCodec.encode(message))) }
+    // Equal appends share their array of entries, so comparing them reads no payload.
+    if let lastAppend, lastAppend.message == message { return link.send(encoded: lastAppend.frame) }
+    var frame = ByteBuffer()
+    PeerFrame.consensus(MessageCodec.encode(message)).write(to: &frame)
+    lastAppend = (message, frame)
+    link.send(encoded: frame)
+  }
+
   func flush() {
+    lastAppend = nil
     for link in links { link.flush() }
   }
 

@@ -126,9 +126,10 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
       taken?()
       return
     }
-    guard let taken else { return context.channel.writeAndFlush(bytes, promise: nil) }
-    let bound = NIOLoopBound(taken, eventLoop: context.eventLoop)
-    context.channel.writeAndFlush(bytes).whenComplete { _ in bound.value() }
+    guard let taken else { return context.writeAndFlush(NIOAny(bytes), promise: nil) }
+    let promise = context.eventLoop.makePromise(of: Void.self)
+    promise.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { _ in taken() }
+    context.writeAndFlush(NIOAny(bytes), promise: promise)
   }
 
   func close() {
@@ -137,6 +138,9 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
 
   func markEstablished() {
     slot?.markBusy()
+    // NIO's default shrinks with every few heartbeats, and then takes many reads for one append.
+    let buffers = FixedSizeRecvByteBufferAllocator(capacity: 256 << 10)
+    try? context?.channel.syncOptions?.setOption(.recvAllocator, value: buffers)
   }
 
   // MARK: ChannelInboundHandler
