@@ -129,12 +129,13 @@ package struct Raft: Sendable {
     advanceCommit()
     startReadRound()
     forwardReads()
+    releaseBatch()
     replicate()
     acknowledge()
     var result: [Output] = []
     result.reserveCapacity(outputs.count + 3)
     // The disk is the slowest, so it is asked first; nothing behind it waits for it.
-    if let persist = nextPersist() { result.append(.persist(persist)) }
+    if batchDeadline == nil, let persist = nextPersist() { result.append(.persist(persist)) }
     result.append(contentsOf: outputs)
     outputs.removeAll(keepingCapacity: true)
     let status = self.status
@@ -229,7 +230,10 @@ package struct Raft: Sendable {
       min(follower.wakesAt, follower.reads.underWay?.retryAt ?? .distantFuture)
     case .preCandidate(let candidate): candidate.deadline
     case .candidate(let candidate): candidate.deadline
-    case .leader(let leader): min(leader.heartbeatDeadline, leader.transfer?.deadline ?? .distantFuture)
+    case .leader(let leader):
+      min(
+        leader.heartbeatDeadline, leader.transfer?.deadline ?? .distantFuture, batchDeadline ?? .distantFuture
+      )
     }
   }
 

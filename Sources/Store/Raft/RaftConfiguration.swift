@@ -9,6 +9,8 @@ package struct RaftConfiguration: Sendable {
   package var suspicionStagger: UInt64
   /// A leader whose disk has not answered for so long steps down.
   package var diskStallTimeout: UInt64
+  /// The longest that a leader holds new entries back for a larger batch, counted from when the last batch left.
+  package var maxBatchDelay: UInt64
   /// Appends under way to one peer that it has not made durable yet.
   package var maxInflightMessages: Int
   package var maxInflightBytes: Int
@@ -18,7 +20,8 @@ package struct RaftConfiguration: Sendable {
   package var maxUncommittedBytes: Int
   /// One proposal's payload; beyond it the proposal is refused as `.tooLarge`.
   package var maxEntryBytes: Int
-  /// Payloads kept in memory for peers that lag; what is uncommitted or not applied stays beyond it.
+  /// Payloads kept in memory for peers that lag; what is uncommitted or not applied stays beyond it. A
+  /// sixteenth of it is kept even if no peer lags, for the first appends after a change of leader.
   package var maxCachedBytes: Int
   /// Who shall rather lead: a member of higher priority campaigns sooner. 0 where none is given.
   package var priorities: [MemberID: Int]
@@ -33,12 +36,13 @@ package struct RaftConfiguration: Sendable {
     electionTimeout: UInt64 = 150_000_000,
     suspicionStagger: UInt64 = 5_000_000,
     diskStallTimeout: UInt64 = 2_000_000_000,
+    maxBatchDelay: UInt64 = 0,
     maxInflightMessages: Int = 256,
     maxInflightBytes: Int = 16 << 20,
     maxMessageBytes: Int = 1 << 20,
     maxUncommittedBytes: Int = 64 << 20,
     maxEntryBytes: Int = 2 << 20,
-    maxCachedBytes: Int = 32 << 20,
+    maxCachedBytes: Int = 16 << 20,
     priorities: [MemberID: Int] = [:],
     slotMask: UInt64 = .max,
     seed: UInt64
@@ -54,6 +58,7 @@ package struct RaftConfiguration: Sendable {
     self.electionTimeout = electionTimeout
     self.suspicionStagger = suspicionStagger
     self.diskStallTimeout = diskStallTimeout
+    self.maxBatchDelay = maxBatchDelay
     self.maxInflightMessages = maxInflightMessages
     self.maxInflightBytes = maxInflightBytes
     self.maxMessageBytes = maxMessageBytes

@@ -99,6 +99,7 @@ struct Leader: Sendable {
   var peers: [Peer]
   var heartbeatDeadline: MonotonicTime
   var uncommittedBytes = 0
+  var batch = Batch()
   var reads = ReadRounds()
   var transfer: Transfer?
 

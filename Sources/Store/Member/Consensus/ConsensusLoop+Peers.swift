@@ -107,6 +107,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       id: myself,
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
       electionTimeout: configuration.timing.electionTimeout.nanoseconds,
+      maxBatchDelay: 5_000_000,
       maxInflightMessages: limits.maxInflightMessages,
       maxInflightBytes: limits.maxInflightBytes,
       maxMessageBytes: limits.maxMessageBytes,

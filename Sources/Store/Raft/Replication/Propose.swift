@@ -24,6 +24,7 @@ extension Raft {
         outputs.append(.proposalAccepted(proposal.id, at: log.lastPosition))
       }
     }
+    state.leader?.batch.waitingBytes += uncommitted - leader.uncommittedBytes
     state.leader?.uncommittedBytes = uncommitted
   }
 }

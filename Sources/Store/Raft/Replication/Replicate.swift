@@ -1,4 +1,4 @@
-// The leader's half of §5.3, pipelined: what is proposed goes to a peer that replicates at once.
+// The leader's half of §5.3, pipelined: each `Batch` goes to a peer that replicates at once.
 
 extension Raft {
   /// Sends each peer what it lacks and can take. Peers that stand at the same entry share one array of entries.
@@ -6,7 +6,7 @@ extension Raft {
     guard case .leader(var leader) = state else { return }
     // Taken out, so that the peers are changed in place.
     state = .candidate(.placeholder)
-    var slices = Slices()
+    var slices = Slices(through: leader.batch.lastIndex)
     for at in leader.peers.indices where leader.peers[at].isOpen {
       sendWork(to: &leader.peers[at], &slices)
     }
@@ -18,7 +18,7 @@ extension Raft {
     switch peer.mode {
     case .probe(let probe):
       sendProbe(probe, to: &peer, &slices)
-    case .replicate(let replicate) where replicate.next > log.lastIndex && replicate.sentCommit >= committed:
+    case .replicate(let replicate) where replicate.next > slices.through && replicate.sentCommit >= committed:
       break
     case .replicate(var replicate):
       peer.mode = .snapshot
@@ -51,7 +51,7 @@ extension Raft {
   private mutating func sendEntries(
     _ replicate: inout Peer.Replicate, to peer: MemberID, _ slices: inout Slices
   ) -> Bool {
-    while replicate.next <= log.lastIndex, hasCapacity(replicate.inflight), !replicate.isLoading {
+    while replicate.next <= slices.through, hasCapacity(replicate.inflight), !replicate.isLoading {
       guard log.term(at: replicate.next - 1) != nil else { return false }
       guard let slice = slices.entries(from: replicate.next, of: log, maxBytes: configuration.maxMessageBytes)
       else {
@@ -109,11 +109,17 @@ private struct Slices {
     let bytes: Int
   }
 
+  /// The last entry that may be sent.
+  let through: LogIndex
   private var last: Slice?
+
+  init(through: LogIndex) {
+    self.through = through
+  }
 
   mutating func entries(from: LogIndex, of log: EntryLog, maxBytes: Int) -> Slice? {
     if let last, last.entries.first?.index == from { return last }
-    guard let entries = log.cached(from: from, through: log.lastIndex, maxBytes: maxBytes) else { return nil }
+    guard let entries = log.cached(from: from, through: through, maxBytes: maxBytes) else { return nil }
     last = Slice(entries: entries, bytes: entries.reduce(0) { $0 + $1.payload.count })
     return last
   }

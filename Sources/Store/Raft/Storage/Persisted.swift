@@ -1,6 +1,7 @@
 extension Raft {
   mutating func persisted(_ ticket: PersistTicket) {
     durability.persisted(ticket)
+    shortenBatchDeadline()
     while let first = deferred.first, first.ticket <= ticket {
       deferred.removeFirst()
       outputs.append(.send(first.message, to: first.to))
@@ -16,7 +17,12 @@ extension Raft {
 
   mutating func evict() {
     // What the disk doesn't hold yet could not be read from there.
-    log.evict(beyond: configuration.maxCachedBytes, upTo: min(applied, committed, durability.index))
+    var unneeded = min(applied, committed, durability.index)
+    log.evict(beyond: configuration.maxCachedBytes, upTo: unneeded)
+    if case .leader(let leader) = state {
+      for peer in leader.peers where peer.isOpen { unneeded = min(unneeded, peer.next - 1) }
+    }
+    log.evict(beyond: configuration.maxCachedBytes / 16, upTo: unneeded)
   }
 
   mutating func cutLog(to descriptor: SnapshotDescriptor) {

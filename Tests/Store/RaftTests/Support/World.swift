@@ -66,7 +66,8 @@ struct World {
 
   static func configuration(_ id: MemberID, seed: UInt64) -> RaftConfiguration {
     RaftConfiguration(
-      id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000, maxInflightMessages: 4,
+      id: id, heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
+      maxBatchDelay: seed % 2 * 5_000_000, maxInflightMessages: 4,
       maxInflightBytes: 4096, maxMessageBytes: 64, maxUncommittedBytes: 4096, maxEntryBytes: 1024,
       maxCachedBytes: 2048, seed: seed)
   }

@@ -1,0 +1,75 @@
+import Raft
+import Testing
+
+@Suite struct `A leader's batches` {
+  private var scenario = Scenario()
+
+  /// `a` leads, and its disk finishes only when told to.
+  init() {
+    scenario.maxBatchDelay = 5_000_000
+    scenario.maxCachedBytes = 1600
+    play("given three members a b c", "a times out", "settle", "disks stall a")
+  }
+
+  private mutating func play(_ lines: String...) {
+    for line in lines { #expect(scenario.play(line) == nil, "\(line)") }
+  }
+
+  private mutating func propose(_ count: Int) {
+    scenario.step(.propose((0..<count).map { Proposal(id: RequestID($0), payload: []) }), on: "a")
+  }
+
+  /// The sizes of the batches that the disk of `a` has not finished.
+  private var writes: [Int] { scenario.nodes["a"]!.writes.map(\.entries.count).filter { $0 > 0 } }
+
+  @Test(arguments: [("disk of a finishes", [2]), ("settle", [1, 2])])
+  mutating func `leave at once when it is idle, and else when the last is written or committed`(
+    event: String, expected: [Int]
+  ) {
+    for _ in 1...3 { propose(1) }
+    #expect(writes == [1] && scenario.wires.count == 2)
+
+    play(event, "settle", "then b committed 4")
+
+    #expect(writes == expected)
+  }
+
+  @Test(arguments: [(1, 2), (2, 4), (3, 5), (4, 5)] as [(UInt64, UInt64)])
+  mutating func `wait twice as long as the disk took for a crowded one, up to the limit`(
+    diskTime: UInt64, wait: UInt64
+  ) {
+    let due = MonotonicTime(nanoseconds: scenario.time + wait * 1_000_000)
+    propose(8)
+    propose(1)
+
+    play("\(diskTime) ms pass", "disk of a finishes")
+    #expect(writes == [] && scenario.nodes["a"]!.raft.nextDeadline == due)
+    play("\(wait - diskTime) ms pass", "then b committed 10")
+  }
+
+  @Test mutating func `do not wait for a stalled disk beyond the limit`() {
+    propose(8)
+    propose(1)
+    play("4 ms pass", "then b committed 9", "1 ms pass", "then b committed 10")
+  }
+
+  @Test mutating func `do not wait when they are full`() {
+    for count in [8, 255, 1] { propose(count) }
+    #expect(writes == [8, 256])
+  }
+
+  @Test(arguments: [false, true])
+  mutating func `stay in memory only for a follower that lags`(lags: Bool) {
+    play("disks run a")
+    if lags { play("disks stall c") }
+    for _ in 1...10 {
+      propose(1)
+      play("settle")
+    }
+
+    let isCached = ["a", "b"].map {
+      scenario.nodes[$0]!.raft.cachedEntries(from: 8, through: 8, maxBytes: 1) != nil
+    }
+    #expect(isCached == [lags, false])
+  }
+}
