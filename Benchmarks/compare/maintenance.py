@@ -67,12 +67,12 @@ def measure(side: Side) -> Rows:
 
 
 def main() -> None:
-    parser = experiment.parser(__doc__, seconds=12)
+    parser = experiment.parser(__doc__, seconds=15)
     add = parser.add_argument
     add(
         "--megabytes",
         type=experiment.positive,
-        default=200,
+        default=100,
         help="size of the live data (default %(default)s)",
     )
     add("--rate", type=experiment.positive, default=1000, help="puts a second (default %(default)s)")

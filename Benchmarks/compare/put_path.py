@@ -29,7 +29,7 @@ class Put:
         self.calls = calls
 
     def first(self, process: int, kind: str, target: int, after: float, size: int = 1) -> Call:
-        """Raises LookupError if there is none. A read counts from its end, and a write from its start."""
+        """Raises LookupError if there is none. A read counts from its end, others from their start."""
         for call in self.calls:
             moment = call.end if kind == "read" else call.start
             if (call.process, call.kind, call.target) == (process, kind, target):
@@ -40,11 +40,7 @@ class Put:
     def logged(self, member: int, after: float) -> tuple[float, float]:
         """When the member began to write the entry, and when it was durable."""
         write = self.first(member, "write", DISK, after, VALUE_BYTES)
-        for call in self.calls:
-            if (call.process, call.descriptor, call.kind) == (member, write.descriptor, "sync"):
-                if call.start >= write.end:
-                    return write.start, call.end
-        raise LookupError
+        return write.start, self.first(member, "sync", DISK, write.end, size=0).end
 
     def replicated(self, leader: int, follower: int, after: float) -> list[float]:
         """The moments from the leader's send until it has read the acknowledgement."""

@@ -30,7 +30,6 @@ class Call:
     process: int
     # The process at the other end of the connection, or DISK.
     target: int
-    descriptor: int
     kind: str
     size: int
     # Seconds.
@@ -88,6 +87,7 @@ def trace(processes: Sequence[int], seconds: float) -> list[Call]:
         elif (entry := entered.pop(thread, None)) and int(result) >= 0:
             descriptor, start = entry
             if (target := known.get((int(process), descriptor))) is not None:
-                kind = kinds[int(number)]
-                calls.append(Call(int(process), target, descriptor, kind, int(result), start, float(moment)))
+                calls.append(
+                    Call(int(process), target, kinds[int(number)], int(result), start, float(moment))
+                )
     return calls

@@ -54,7 +54,7 @@ def test_a_put_is_followed_through_the_first_follower_to_the_second_durable_copy
         (CLIENT, "write", LEADER, 300, 70, 71),
         (CLIENT, "write", LEADER, 300, 80, 81),
     ]
-    calls = [Call(process, target, target, kind, *rest) for process, kind, target, *rest in rows]
+    calls = [Call(process, target, kind, *rest) for process, kind, target, *rest in rows]
     calls.sort(key=lambda call: call.end)
 
     puts, count = put_path.follow(calls, CLIENT, LEADER, [SLOW, FAST])
