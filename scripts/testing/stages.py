@@ -115,7 +115,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]]),
         Stage("crash-images", [[crash_images, "--images", "20000"], [crash_images, "--faults"]]),
     ]
-    return [
+    stages = [
         RESOLVE,
         Stage(faults, [["scripts/build-faults"]], is_background=True, needs=["resolve"]),
         Stage("lint", [["scripts/lint"]]),
@@ -137,6 +137,12 @@ def test(arguments: Sequence[str]) -> list[Stage]:
             needs=["build"],
         ),
         *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
+    ]
+    # In CI nobody waits for the first results, so these use the CPU time that the last stages leave.
+    late = [stage for stage in stages if IS_CI and stage.name in ("unit", "lint")]
+    return [
+        *(stage for stage in stages if stage not in late),
+        *(dataclasses.replace(stage, is_background=True, after=["unit-serial"]) for stage in late),
     ]
 
 
