@@ -24,6 +24,7 @@ SUBJECTS = {
     "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
     "test_audit.py": "APIServer/Audit APIServer/APIServer",
     "test_auth.py": f"{STORE} Network/PKI",
+    "test_benchmark_scripts.py": "",
     "test_cel_upstream.py": "",
     "test_certs.py": "Tools/ClusterCertificates Network/* Commands/StoreCommands",
     "test_check_history.py": "Tools/Checkers Commands/StoreCommands",
@@ -174,6 +175,8 @@ def select_tests(root: Path, changed: list[str]) -> Selection:
     affected = with_importers({Path(name).stem for name in names} | readers, imports)
     if any(file.startswith("scripts/testing/") for file in changed):
         affected.add("test_test_scripts")
+    if any(file.startswith("Benchmarks/compare/") for file in changed):
+        affected.add("test_benchmark_scripts")
     has_sources = any(file.startswith("Sources/") for file in changed)
     files = [
         f"Tests/Integration/{file.name}"
