@@ -96,12 +96,18 @@ struct ServiceTests {
       }
       var request = Self.range("key-")
       request.rangeEnd = Data("key.".utf8)
-      let all: Etcdserverpb_RangeResponse = try await server.call(RPC.KV.range, request)
-      #expect(all.count == 1500 && all.kvs.count == 1500 && !all.more)
-      #expect(all.kvs.last?.key == Data("key-11499".utf8))
-      request.limit = 10
-      let some: Etcdserverpb_RangeResponse = try await server.call(RPC.KV.range, request)
-      #expect(some.count == 1500 && some.kvs.count == 10 && some.more)
+      let keys = (0..<1500).map { Data("key-\(10_000 + $0)".utf8) }
+      for (limit, descends) in [
+        (0, false), (10, false), (1024, false), (1100, false), (0, true), (600, true),
+      ] {
+        request.limit = Int64(limit)
+        request.sortOrder = descends ? .descend : .none
+        let found: Etcdserverpb_RangeResponse = try await server.call(RPC.KV.range, request)
+        let expected = (descends ? keys.reversed() : keys).prefix(limit > 0 ? limit : .max)
+        #expect(
+          found.kvs.map(\.key) == Array(expected) && found.kvs.allSatisfy { $0.value == Data("v".utf8) })
+        #expect(found.count == 1500 && found.more == (limit > 0) && found.header.revision == 1501)
+      }
     }
   }
 

@@ -47,12 +47,19 @@ extension HTTP2Connection {
       if last { endSending(slot) }
       return
     }
+    queueMessage(slot, parts: CollectionOfOne(message), last: last)
+  }
+
+  /// Queues one length-prefixed gRPC message, which is the concatenation of `parts`.
+  mutating func queueMessage(_ slot: Int, parts: some Collection<ByteBuffer>, last: Bool) {
+    guard case .body = streams[slot].sending else { return }
+    let length = parts.reduce(0) { $0 + $1.readableBytes }
     var prefix = ByteBuffer()
-    prefix.writeMultipleIntegers(UInt8(0), UInt32(message.readableBytes))
+    prefix.writeMultipleIntegers(UInt8(0), UInt32(length))
     streams[slot].queue.append(prefix)
-    if message.readableBytes > 0 { streams[slot].queue.append(message) }
-    streams[slot].queuedBytes += bytes
-    queuedBytes += bytes
+    for part in parts where part.readableBytes > 0 { streams[slot].queue.append(part) }
+    streams[slot].queuedBytes += 5 + length
+    queuedBytes += 5 + length
     if last { streams[slot].sending = .ending(.data) }
     takeTurn(slot)
     pump()

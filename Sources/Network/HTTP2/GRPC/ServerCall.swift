@@ -28,11 +28,19 @@ package protocol ServerCall: AnyObject {
   func finish(with message: ByteBuffer)
   /// While paused, the client gets no more flow-control window. What its window still allows is delivered.
   func setReceivingPaused(_ isPaused: Bool)
+  /// Like `finish(with:)` for the concatenation of `parts`, each of which is freed once it is sent.
+  func finish(withParts parts: [ByteBuffer])
 }
 
 extension ServerCall {
   package var clientCommonName: String? { nil }
   package func setReceivingPaused(_ isPaused: Bool) {}
+
+  package func finish(withParts parts: [ByteBuffer]) {
+    var message = ByteBufferAllocator().buffer(capacity: parts.reduce(0) { $0 + $1.readableBytes })
+    for part in parts { message.writeImmutableBuffer(part) }
+    finish(with: message)
+  }
 }
 
 /// What a service does with one call. All of these come on the call's event loop.

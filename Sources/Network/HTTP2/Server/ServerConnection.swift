@@ -333,11 +333,21 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   }
 
   func send(_ message: ByteBuffer, on call: ServerStream, finishing: Bool = false) {
+    send(on: call, finishing: finishing) { $0.sendMessage(call.slot, message, last: false) }
+  }
+
+  func finish(withParts parts: [ByteBuffer], on call: ServerStream) {
+    send(on: call, finishing: true) { $0.queueMessage(call.slot, parts: parts, last: false) }
+  }
+
+  private func send(
+    on call: ServerStream, finishing: Bool, message frame: (inout HTTP2Connection<ServerStream>) -> Void
+  ) {
     if !call.hasSentHead {
       call.hasSentHead = true
       http2.sendHead(call.slot, ResponseTemplates.head)
     }
-    http2.sendMessage(call.slot, message, last: false)
+    frame(&http2)
     if finishing {
       _ = endCall(call)
       http2.sendEnd(call.slot, .trailers(ResponseTemplates.ok))

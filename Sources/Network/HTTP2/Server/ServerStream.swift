@@ -51,6 +51,11 @@ final class ServerStream: ServerCall {
     connection.send(message, on: self, finishing: true)
   }
 
+  func finish(withParts parts: [ByteBuffer]) {
+    guard !isEnded else { return }
+    connection.finish(withParts: parts, on: self)
+  }
+
   func setReceivingPaused(_ isPaused: Bool) {
     guard !isEnded else { return }
     connection.setReceivingPaused(isPaused, on: self)

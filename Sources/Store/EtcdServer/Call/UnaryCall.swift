@@ -68,12 +68,16 @@ final class UnaryCall: CallHandler {
   var isOpen: Bool { call != nil }
 
   func respond(_ message: ByteBuffer) {
+    respond { $0.finish(with: message) }
+  }
+
+  private func respond(by finish: (any ServerCall) -> Void) {
     if let refusal = authorization.refusal { return fail(refusal) }
     guard let call else { return }
     self.call = nil
     counters.count(.ok, after: eventLoop.now - start)
     Failpoints.reach(.requestBeforeAnswer)
-    call.finish(with: message)
+    finish(call)
     Failpoints.reach(.requestAnswered)
   }
 
@@ -172,6 +176,13 @@ extension UnaryCall {
   func respondFromPool(
     _ pool: (any BlockingPool)? = nil, work: @escaping @Sendable () -> Result<ByteBuffer, GRPCStatus>
   ) {
+    respondInPartsFromPool(pool) { work().map { [$0] } }
+  }
+
+  /// The same, for a response that is the concatenation of what `work` gives.
+  func respondInPartsFromPool(
+    _ pool: (any BlockingPool)? = nil, work: @escaping @Sendable () -> Result<[ByteBuffer], GRPCStatus>
+  ) {
     let metrics = context.metrics
     guard metrics.largeReads.enter(limit: context.limits.maxLargeReads) else {
       return fail(EtcdError.tooManyRequests)
@@ -179,12 +190,13 @@ extension UnaryCall {
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
     let loop = eventLoop
     (pool ?? context.pools.reads).submit { state in
-      let result: Result<ByteBuffer, GRPCStatus> =
+      let result: Result<[ByteBuffer], GRPCStatus> =
         if case .active = state { work() } else { .failure(EtcdError.stopped) }
       metrics.largeReads.leave()
       loop.execute {
         switch result {
-        case .success(let message): bound.value.respond(message)
+        case .success(let parts) where parts.count == 1: bound.value.respond(parts[0])
+        case .success(let parts): bound.value.respond { $0.finish(withParts: parts) }
         case .failure(let status): bound.value.fail(status)
         }
       }

@@ -43,27 +43,32 @@ extension KVService {
     if first.isDone {
       return call.respond(KVEncoding.range(context.header(revision: first.revision), first.scan.result))
     }
-    call.respondFromPool { continueReading(query, first, caller, context) }
+    call.respondInPartsFromPool { continueReading(query, first, caller, context) }
   }
 
+  /// Encodes each page as it is read, so that the values are in memory once, in parts that the allocator can reuse.
   private static func continueReading(
     _ query: RangeQuery, _ first: (scan: RangeScan, isDone: Bool, revision: Int64), _ caller: Caller,
     _ context: ServiceContext
-  ) -> Result<ByteBuffer, GRPCStatus> {
+  ) -> Result<[ByteBuffer], GRPCStatus> {
     let keyspace = context.keyspace
     do throws(KeyspaceError) {
       do throws(KeyspaceError) {
         var (scan, isDone, revision) = first
+        var page = RangeResult(keyValues: [], more: false, count: 0)
+        var parts = [KVEncoding.range(context.header(revision: revision), page)]
         while !isDone {
+          page.keyValues = scan.takeFound()
+          if !page.keyValues.isEmpty { parts.append(KVEncoding.range(nil, page)) }
           isDone = try keyspace.store.read { (reader) throws(KeyspaceError) in try scan.step(reader, .page) }
           Failpoints.reach(.rangeContinued)
         }
-        return .success(KVEncoding.range(context.header(revision: revision), scan.result))
+        return .success(parts + [KVEncoding.range(nil, scan.result)])
       } catch .compacted where query.revision <= 0 {
         // A compaction overtook the scan; a newer moment is as good an answer.
         let (result, revision) = try keyspace.range(query)
         try context.permissions(of: caller).check(query)
-        return .success(KVEncoding.range(context.header(revision: revision), result))
+        return .success([KVEncoding.range(context.header(revision: revision), result)])
       }
     } catch {
       return .failure(GRPCStatus(error))

@@ -143,7 +143,7 @@ package enum KVEncoding {
     }
   }
 
-  package static func range(_ header: Header, _ result: RangeResult) -> ByteBuffer {
+  package static func range(_ header: Header?, _ result: RangeResult) -> ByteBuffer {
     WireWriter.buffer(size: RangeEncoding.size(header, result)) {
       RangeEncoding.write(header, result, to: &$0)
     }

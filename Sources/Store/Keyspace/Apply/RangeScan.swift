@@ -121,6 +121,14 @@ package struct RangeScan: Sendable {
       count: Planted.has(.rangeMiscounts) ? Int64(keyValues.count) : count)
   }
 
+  /// Takes the start of the result, as far as it is certain, so that a long range need not be held whole. `result`
+  /// then has the keys after it.
+  package mutating func takeFound() -> [KeyValue] {
+    guard isInKeyOrder else { return [] }
+    defer { candidates.removeAll(keepingCapacity: true) }
+    return result.keyValues
+  }
+
   private func check(_ position: StorePosition) throws(KeyspaceError) {
     guard revision >= position.compactRevision || Planted.has(.servesCompacted) else {
       throw .compacted(compactRevision: position.compactRevision)
