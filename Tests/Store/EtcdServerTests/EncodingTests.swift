@@ -109,11 +109,17 @@ struct EncodingTests {
       Event(kind: .delete, keyValue: gone, revision: Revision(main: 5), previous: long),
     ]
     var encoder = WatchEncoder()
-    for withPrevious in [true, false, true] {
+    // Each differs in at most one respect from the one before, whose bytes it may share.
+    let responses: [(withPrevious: Bool, watchID: Int64, isFragment: Bool, events: [Event])] = [
+      (true, 9, true, events), (false, 9, true, events), (false, 9, true, events), (false, 300, true, events),
+      (false, 9, true, events), (false, 9, false, events), (false, 9, false, [events[0]]),
+      (false, 9, false, [events[1]]),
+    ]
+    for (withPrevious, watchID, isFragment, events) in responses {
       var expected = Etcdserverpb_WatchResponse()
       expected.header = header.message
-      expected.watchID = 9
-      expected.fragment = true
+      expected.watchID = watchID
+      expected.fragment = isFragment
       expected.events = events.map { event in
         var message = Mvccpb_Event()
         message.type = event.kind == .put ? .put : .delete
@@ -122,7 +128,7 @@ struct EncodingTests {
         return message
       }
       let answer = WatchEvents(
-        watchID: 9, revision: 300, events: events, withPrevious: withPrevious, isFragment: true)
+        watchID: watchID, revision: 300, events: events, withPrevious: withPrevious, isFragment: isFragment)
       try expect(encoder.events(header, answer), expected)
     }
   }

@@ -3,23 +3,24 @@ import HTTP2
 package import Keyspace
 package import NIOCore
 
-/// Writes `WatchResponse`s. Within one batch of outputs an event is encoded once for each form, with or
-/// without its previous version, and its bytes are copied into the answers of all watches that see it.
+/// Writes `WatchResponse`s. Watches of one range get the same events one after the other, so within one batch of
+/// outputs a response takes the bytes of its events from the one before, if they are the same.
 package struct WatchEncoder {
-  private struct Form: Hashable {
-    var revision: Revision
-    var withPrevious: Bool
+  private struct Encoded {
+    var header: Header
+    var events: WatchEvents
+    var message: ByteBuffer
+    /// Where the events begin in `message`.
+    var headSize: Int
   }
 
-  private var encoded: [Form: ByteBuffer] = [:]
-  /// Below this many bytes an event is quicker written than looked up.
-  private static let sharedFrom = 512
+  private var last: Encoded?
 
   package init() {}
 
   /// To be called between batches: what is shared lives no longer than what it was made for.
   package mutating func endBatch() {
-    if !encoded.isEmpty { encoded.removeAll(keepingCapacity: encoded.count < 1024) }
+    last = nil
   }
 
   package static func created(_ header: Header, watchID: Int64) -> ByteBuffer {
@@ -65,46 +66,46 @@ package struct WatchEncoder {
   }
 
   package mutating func events(_ header: Header, _ events: WatchEvents) -> ByteBuffer {
-    var sizes: [Int] = []
-    sizes.reserveCapacity(events.events.count)
-    var size =
+    let headSize =
       WireSize.message(header.size) + WireSize.field(events.watchID) + WireSize.field(events.isFragment)
-    for event in events.events {
-      let eventSize = event.wireSize(withPrevious: events.withPrevious)
-      sizes.append(eventSize)
-      size += WireSize.message(eventSize)
-    }
-    var buffer = ByteBufferAllocator().buffer(capacity: size)
-    let headSize = size - sizes.reduce(0) { $0 + WireSize.message($1) }
-    WireWriter.append(to: &buffer, size: headSize) { writer in
+    func writeHead(_ writer: inout WireWriter) {
       header.write(to: &writer)
       writer.field(0x10, events.watchID)
       writer.field(0x38, events.isFragment)
     }
-    for (event, eventSize) in zip(events.events, sizes) {
-      append(event, eventSize, events.withPrevious, to: &buffer)
+    if let last, last.events.hasSameEvents(as: events) {
+      if last.header == header, last.events.watchID == events.watchID,
+        last.events.isFragment == events.isFragment
+      {
+        return last.message
+      }
+      return WireWriter.buffer(size: headSize + last.message.readableBytes - last.headSize) { writer in
+        writeHead(&writer)
+        last.message.withUnsafeReadableBytes {
+          writer.raw(UnsafeRawBufferPointer(rebasing: $0[last.headSize...]))
+        }
+      }
     }
-    return buffer
-  }
-
-  private mutating func append(
-    _ event: Event, _ size: Int, _ withPrevious: Bool, to buffer: inout ByteBuffer
-  ) {
-    func write(_ target: inout ByteBuffer) {
-      WireWriter.append(to: &target, size: WireSize.message(size)) { writer in
-        writer.message(0x5A, size: size)
+    let withPrevious = events.withPrevious
+    let size = events.events.reduce(headSize) {
+      $0 + WireSize.message($1.wireSize(withPrevious: withPrevious))
+    }
+    let message = WireWriter.buffer(size: size) { writer in
+      writeHead(&writer)
+      for event in events.events {
+        writer.message(0x5A, size: event.wireSize(withPrevious: withPrevious))
         event.write(to: &writer, withPrevious: withPrevious)
       }
     }
-    guard size >= Self.sharedFrom else { return write(&buffer) }
-    let form = Form(revision: event.revision, withPrevious: withPrevious)
-    if let shared = encoded[form] {
-      buffer.writeImmutableBuffer(shared)
-      return
-    }
-    var shared = ByteBufferAllocator().buffer(capacity: WireSize.message(size))
-    write(&shared)
-    encoded[form] = shared
-    buffer.writeImmutableBuffer(shared)
+    last = Encoded(header: header, events: events, message: message, headSize: headSize)
+    return message
+  }
+}
+
+extension WatchEvents {
+  /// An event is one of a kind by its revision.
+  fileprivate func hasSameEvents(as other: WatchEvents) -> Bool {
+    withPrevious == other.withPrevious && events.count == other.events.count
+      && events.indices.allSatisfy { events[$0].revision == other.events[$0].revision }
   }
 }

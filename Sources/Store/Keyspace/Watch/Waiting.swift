@@ -24,7 +24,7 @@ extension WatchShard {
 
   /// Lets the stream take part in turns, if it has room and somebody waits.
   mutating func makeReady(_ stream: WatchStreamID) {
-    guard let state = streams[stream], !state.isReady, state.capacity > 0, state.waiting.count > 0 else {
+    guard let state = streams[stream], !state.isReady, hasCapacity(stream), state.waiting.count > 0 else {
       return
     }
     streams[stream]?.isReady = true

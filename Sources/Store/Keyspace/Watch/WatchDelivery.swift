@@ -40,16 +40,16 @@ extension WatchShard {
     var shared: [Int: [Event]] = [:]
     let events = changes.count == 1 ? changes[0].events : changes.flatMap(\.events)
     for hit in hits {
-      guard let watch = watches[hit.slot] else { continue }
-      if hit.lacksPrevious, hit.firstRevision < compactRevision, hasCapacity(watch.stream) {
+      guard let stream = watches[hit.slot]?.stream else { continue }
+      if hit.lacksPrevious, hit.firstRevision < compactRevision, hasCapacity(stream) {
         // History doesn't have these events any more, and had no version before them.
         var compacted = hit
-        compacted.events.removeAll { events[$0].revision.main >= compactRevision }
+        compacted.removeAll(from: events.firstIndex { $0.revision.main >= compactRevision } ?? events.count)
         deliver(compacted, of: events, through: compactRevision - 1, &shared)
         fallBehind(hit.slot, from: compactRevision)
         continue
       }
-      guard !hit.lacksPrevious, hasCapacity(watch.stream) else {
+      guard !hit.lacksPrevious, hasCapacity(stream) else {
         fallBehind(hit.slot, from: hit.firstRevision)
         continue
       }
@@ -67,13 +67,13 @@ extension WatchShard {
           guard let (from, hit, needsPrevious) = admission(of: slot, event, catchUp), change.revision >= from
           else { return }
           if hit >= 0 {
-            hits[hit].events.append(place)
+            hits[hit].append(place)
             if needsPrevious { hits[hit].lacksPrevious = true }
           } else {
             watches[slot]?.hit = hits.count
             hits.append(
               WatchHit(
-                slot: slot, events: [place], firstRevision: change.revision, lacksPrevious: needsPrevious))
+                slot: slot, place: place, firstRevision: change.revision, lacksPrevious: needsPrevious))
           }
         }
         place += 1
@@ -109,21 +109,21 @@ extension WatchShard {
     let withPrevious = watch.request.wantsPrevious
     let allowsFragments = watch.request.allowsFragments
     let selected: [Event]
-    if hit.events.count == events.count {
+    if hit.count == events.count {
       selected = events
-    } else if hit.events.count == 1, let only = hit.events.first {
-      selected = shared[only] ?? [events[only]]
-      shared[only] = selected
+    } else if hit.count == 1 {
+      selected = shared[hit.first] ?? [events[hit.first]]
+      shared[hit.first] = selected
     } else {
-      selected = hit.events.map { events[$0] }
+      selected = hit.places.map { events[$0] }
     }
     var response = WatchEvents(watchID: watch.id, revision: through, events: [], withPrevious: withPrevious)
     var size = WatchCost.control
     var partStart = 0
-    for (place, event) in selected.enumerated() {
-      let cost = WatchCost.of(event, withPrevious: withPrevious)
+    for place in selected.indices {
+      let cost = WatchCost.of(selected[place], withPrevious: withPrevious)
       if place > partStart, size + cost > limits.fragmentBytes,
-        allowsFragments || selected[place - 1].revision.main < event.revision.main
+        allowsFragments || selected[place - 1].revision.main < selected[place].revision.main
       {
         response.events = Array(selected[partStart..<place])
         response.isFragment = allowsFragments

@@ -21,6 +21,9 @@ package struct WatchShard: Sendable {
   package internal(set) var compactRevision: Int64
 
   var streams: [WatchStreamID: WatchStream] = [:]
+  /// For each of `streams`, the bytes that may still be sent before the shell says more. Every response reads and
+  /// changes them, so they stand apart from the rest.
+  private var capacities: [WatchStreamID: Int] = [:]
   var watches: [Watch?] = []
   var freeSlots: [Int] = []
   var index = WatchIndex()
@@ -63,7 +66,9 @@ package struct WatchShard: Sendable {
   /// `currentRevision` is the keyspace's now, which may be ahead of what is published here: a watch without a
   /// start revision begins after it.
   package mutating func create(_ stream: WatchStreamID, _ request: WatchRequest, currentRevision: Int64) {
-    var state = streams[stream] ?? WatchStream(capacity: limits.initialCapacity)
+    open(stream)
+    // Taken out, or each new watch would copy the stream's others.
+    var state = streams.removeValue(forKey: stream) ?? WatchStream()
     let header = max(revision, currentRevision)
     if let reason = request.refusal {
       streams[stream] = state
@@ -75,6 +80,7 @@ package struct WatchShard: Sendable {
       id = state.nextID
       state.nextID += 1
     } else if state.slots[id] != nil {
+      streams[stream] = state
       let reason = "mvcc: duplicate watch ID provided on the WatchStream"
       return outputs.append(.refused(stream, reason: reason, revision: header))
     }
@@ -114,13 +120,14 @@ package struct WatchShard: Sendable {
     guard let state = streams[stream] else { return }
     for slot in state.slots.values.sorted() { remove(slot) }
     streams[stream] = nil
+    capacities[stream] = nil
     owingStreams.remove(stream)
   }
 
   /// The stream may be sent `bytes` from now on; 0 or less stops it. Passed over for a stream without a
   /// request so far, or closed.
   package mutating func setStreamCapacity(_ stream: WatchStreamID, bytes: Int) {
-    streams[stream]?.capacity = bytes
+    if let index = capacities.index(forKey: stream) { capacities.values[index] = bytes }
     if bytes > 0, !behindStreams.isEmpty { makeReady(stream) }
     payProgress()
   }
@@ -128,7 +135,8 @@ package struct WatchShard: Sendable {
   /// Answered on watch id -1, once for all requests that wait, as soon as every watch of the stream is
   /// synced.
   package mutating func progressRequest(_ stream: WatchStreamID) {
-    streams[stream, default: WatchStream(capacity: limits.initialCapacity)].owesProgress = true
+    open(stream)
+    streams[stream]?.owesProgress = true
     owingStreams.insert(stream)
     payProgress()
   }
@@ -149,12 +157,18 @@ package struct WatchShard: Sendable {
 
   // MARK: The watches' states
 
+  private mutating func open(_ stream: WatchStreamID) {
+    guard capacities[stream] == nil else { return }
+    streams[stream] = WatchStream()
+    capacities[stream] = limits.initialCapacity
+  }
+
   func hasCapacity(_ stream: WatchStreamID) -> Bool {
-    (streams[stream]?.capacity ?? 0) > 0
+    (capacities[stream] ?? 0) > 0
   }
 
   mutating func spend(_ bytes: Int, of stream: WatchStreamID) {
-    streams[stream]?.capacity -= bytes
+    if let index = capacities.index(forKey: stream) { capacities.values[index] -= bytes }
   }
 
   mutating func fallBehind(_ slot: Int, from: Int64) {
@@ -200,7 +214,7 @@ package struct WatchShard: Sendable {
   mutating func payProgress() {
     guard !owingStreams.isEmpty else { return }
     for stream in owingStreams.sorted() {
-      guard let state = streams[stream], state.behind.isEmpty, state.capacity > 0 else { continue }
+      guard let state = streams[stream], state.behind.isEmpty, hasCapacity(stream) else { continue }
       for slot in state.future {
         guard case .synced(let wantsFrom)? = watches[slot]?.state, wantsFrom > revision + 1 else {
           streams[stream]?.future.remove(slot)

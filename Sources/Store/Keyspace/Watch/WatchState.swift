@@ -53,8 +53,6 @@ struct WatchStream: Sendable {
   /// By the id that the client sees.
   var slots: [Int64: Int] = [:]
   var nextID: Int64 = 0
-  /// Bytes that may still be sent before the shell says more.
-  var capacity: Int
   /// Those not synced.
   var behind: Set<Int> = []
   /// Of these, those that no read of history is under way for, in their turns.
@@ -65,18 +63,37 @@ struct WatchStream: Sendable {
   var future: Set<Int> = []
   /// A progress request waits until all watches are synced.
   var owesProgress = false
-
-  init(capacity: Int) {
-    self.capacity = capacity
-  }
 }
 
 /// What a batch holds for one watch.
 struct WatchHit: Sendable {
   var slot: Int
-  /// The batch's events, by their place in it.
-  var events: [Int]
   var firstRevision: Int64
   /// An event lacks the version before, which this watch wants: only history has it.
-  var lacksPrevious = false
+  var lacksPrevious: Bool
+  /// The batch's events, by their place in it: those that follow each other from the first on, which are mostly all
+  /// and need no allocation, and then the others.
+  private var run: Range<Int>
+  private var others: [Int] = []
+
+  init(slot: Int, place: Int, firstRevision: Int64, lacksPrevious: Bool) {
+    self.slot = slot
+    self.firstRevision = firstRevision
+    self.lacksPrevious = lacksPrevious
+    run = place..<place + 1
+  }
+
+  var count: Int { run.count + others.count }
+  var first: Int { run.lowerBound }
+  var places: [Int] { run + others }
+
+  /// `place` is above all that it has.
+  mutating func append(_ place: Int) {
+    if place == run.upperBound { run = run.lowerBound..<place + 1 } else { others.append(place) }
+  }
+
+  mutating func removeAll(from end: Int) {
+    run = run.clamped(to: 0..<end)
+    others.removeAll { $0 >= end }
+  }
 }
