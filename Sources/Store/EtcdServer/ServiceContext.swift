@@ -41,13 +41,10 @@ package final class ServiceContext: Sendable {
   }
 
   package func header(revision: Int64) -> Header {
-    header(revision: revision, term: member.status.raft.term)
-  }
-
-  func header(revision: Int64, term: UInt64) -> Header {
     let identity = member.identity
     return Header(
-      clusterID: identity.clusterID, memberID: identity.memberID.rawValue, revision: revision, term: term)
+      clusterID: identity.clusterID, memberID: identity.memberID.rawValue, revision: revision,
+      term: member.raftStatus.term)
   }
 
   /// A header at the keyspace's newest revision.
@@ -63,9 +60,9 @@ package final class ServiceContext: Sendable {
 
   /// Whether this member was added as a learner. One that is only catching up, to become a voter, serves all calls.
   var isLearner: Bool {
-    member.status.raft.role == .learner
+    member.raftStatus.role == .learner
       && keyspace.system.members.member(holding: member.identity.memberID.rawValue)?.isLearner == true
   }
 
-  var hasLeader: Bool { member.status.raft.leader != nil }
+  var hasLeader: Bool { member.raftStatus.leader != nil }
 }

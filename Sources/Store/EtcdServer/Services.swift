@@ -11,7 +11,8 @@ package import NIOCore
 /// The service table: every method of etcd's API, who may call it, and what handles it.
 package final class Services: CallRouter {
   package let context: ServiceContext
-  private let routes: [String: (route: Route, counters: MethodCounters)]
+  /// By the length of their path, which few share; comparing those is quicker than hashing.
+  private let routes: [[(path: String, route: Route, counters: MethodCounters)]]
   private let watches: WatchHub
   private let monitorLoop: any EventLoop
 
@@ -29,10 +30,15 @@ package final class Services: CallRouter {
     self.context = context
     self.watches = watches
     monitorLoop = loops.next()
-    routes = Dictionary(
-      uniqueKeysWithValues: Self.routes(watches).map {
-        ($0.rpc.path, ($0, metrics.counters(service: $0.rpc.service, method: $0.rpc.method)))
-      })
+    let all = Self.routes(watches).map {
+      (
+        path: $0.rpc.path, route: $0,
+        counters: metrics.counters(service: $0.rpc.service, method: $0.rpc.method)
+      )
+    }
+    routes = (0...all.reduce(0) { max($0, $1.path.utf8.count) }).map { length in
+      all.filter { $0.path.utf8.count == length }
+    }
     metrics.observe(context)
   }
 
@@ -49,7 +55,12 @@ package final class Services: CallRouter {
 
   /// Every call passes through here, whichever way it came.
   private func handler(for call: any ServerCall, credentials: CallCredentials) -> (any CallHandler)? {
-    guard let (route, counters) = routes[call.path] else { return nil }
+    let path = call.path
+    let length = path.utf8.count
+    guard length < routes.count, let index = routes[length].firstIndex(where: { $0.path == path }) else {
+      return nil
+    }
+    let (route, counters) = (routes[length][index].route, routes[length][index].counters)
     counters.started.add()
     if !route.isUnary && context.streams.isEnded { return RefusedCall(call, counters, EtcdError.stopped) }
     if !route.onLearner && context.isLearner { return RefusedCall(call, counters, EtcdError.notForLearner) }
@@ -66,7 +77,7 @@ package final class Services: CallRouter {
   }
 
   package func serves(_ service: String) -> Bool {
-    routes.values.contains { $0.route.rpc.service == service }
+    routes.joined().contains { $0.route.rpc.service == service }
   }
 
   /// Starts the watch feeds; succeeds when watches can be served.

@@ -113,7 +113,8 @@ package final class Member: ServingMember {
     logger = options.logger
     keyspace = opened.keyspace
     log = opened.log
-    feeds = WatchFeeds(revision: opened.keyspace.position.revision)
+    feeds = WatchFeeds(
+      revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision)
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try SmallFile.makeFolder(snapshotFolder)
@@ -166,7 +167,7 @@ package final class Member: ServingMember {
       feeds: feeds, platform: platform,
       sinks: Applier.Sinks(
         applied: { reference.object?.post(.applied($0)) },
-        release: { reference.object?.release($0) },
+        release: { reference.object?.release(proposalBytes: $0) },
         checkpointWanted: { checkpointer.want() },
         awaitCapacity: { checkpointer.awaitCapacity() },
         whilePaused: { try checkpointer.whilePaused($0) },
@@ -261,7 +262,7 @@ package final class Member: ServingMember {
   }
 
   private func deadline(after timeout: TimeAmount) -> NIODeadline {
-    platform.eventLoop.now + timeout
+    loop.eventLoop.now + timeout
   }
 
   /// Whether enough peers know its data directory; on the event loop.
@@ -295,7 +296,11 @@ package final class Member: ServingMember {
     MemberIdentity(clusterID: ownID.cluster, memberID: ownID.value, name: name)
   }
 
-  package var status: MemberStatus { loop.published.withLock { $0 } }
+  package var status: MemberStatus { loop.publishedStatus }
+
+  package var raftStatus: Status { loop.published.withLock { $0.raft } }
+
+  package var changeCounts: ChangeCounts { feeds.counts }
 
   package func propose(
     _ command: Command, timeout: TimeAmount, on eventLoop: any EventLoop,
@@ -338,7 +343,7 @@ package final class Member: ServingMember {
     completion: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
     let read = PendingRead(deadline: deadline(after: timeout), eventLoop: eventLoop, completion: completion)
-    if !loop.post(.read(read)) { eventLoop.execute { completion(.failure(.stopping)) } }
+    if !loop.submit(read) { eventLoop.execute { completion(.failure(.stopping)) } }
   }
 
   package func renewLease(
@@ -378,6 +383,14 @@ package final class Member: ServingMember {
     on eventLoop: any EventLoop, body: @escaping @Sendable (AppliedChanges) -> Void
   ) -> EventLoopFuture<Int64> {
     eventLoop.makeSucceededFuture(feeds.join(eventLoop: eventLoop, body: body))
+  }
+
+  package func pauseChanges(on eventLoop: any EventLoop) {
+    _ = feeds.setPaused(true, on: eventLoop)
+  }
+
+  package func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges? {
+    feeds.setPaused(false, on: eventLoop)
   }
 
   package func changePreviousWanted(by count: Int) {

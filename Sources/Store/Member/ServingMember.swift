@@ -11,6 +11,9 @@ package protocol ServingMember: AnyObject, Sendable {
   var keyspace: Keyspace { get }
   /// A copy of what the consensus loop last published; never blocks on it.
   var status: MemberStatus { get }
+  /// Equals `status.raft`, and is cheap enough for every call.
+  var raftStatus: Status { get }
+  var changeCounts: ChangeCounts { get }
 
   /// Replicates and applies `command`, here or through the leader, and completes once it is applied on this
   /// member. A change of leader on the way is ridden out: the command is proposed again when, and only when,
@@ -45,6 +48,13 @@ package protocol ServingMember: AnyObject, Sendable {
     on eventLoop: any EventLoop, body: @escaping @Sendable (AppliedChanges) -> Void
   ) -> EventLoopFuture<Int64>
 
+  /// Tells the member that `eventLoop` has no watches, so that it need not be woken for changes.
+  func pauseChanges(on eventLoop: any EventLoop)
+
+  /// Ends the pause, and returns a batch without changes at the position after which the feed continues, or nil if it
+  /// has left nothing out. Batches from before the pause may still arrive.
+  func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges?
+
   /// So many more (or, negative, fewer) watches want the versions before the events that they get. Events
   /// applied while there are none come without, and so may a few after the first one.
   func changePreviousWanted(by count: Int)
@@ -70,6 +80,16 @@ extension ServingMember {
   }
 
   package var peerTraffic: PeerTraffic? { nil }
+  package var raftStatus: Status { status.raft }
+  package var changeCounts: ChangeCounts { ChangeCounts() }
+  package func pauseChanges(on eventLoop: any EventLoop) {}
+  package func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges? { nil }
+}
+
+/// How many keys a member has put and deleted since it started.
+package struct ChangeCounts: Hashable, Sendable {
+  package var puts: UInt64 = 0
+  package var deletes: UInt64 = 0
 }
 
 package struct MemberChangeOutcome: Sendable {

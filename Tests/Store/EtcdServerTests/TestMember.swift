@@ -13,6 +13,8 @@ final class TestMember: ServingMember {
   private struct State {
     var index: UInt64 = 0
     var feeds: [(loop: any EventLoop, body: @Sendable (AppliedChanges) -> Void)] = []
+    var paused: Set<ObjectIdentifier> = []
+    var lastChanges: AppliedChanges?
     var leader: MemberID? = MemberID(7)
     var isLeader = true
     var isLearner = false
@@ -99,7 +101,10 @@ final class TestMember: ServingMember {
         let changes = AppliedChanges(
           changes: batch.changes, revision: batch.position.revision,
           compactRevision: batch.position.compactRevision)
-        for feed in state.feeds { feed.loop.execute { feed.body(changes) } }
+        state.lastChanges = changes
+        for feed in state.feeds where !state.paused.contains(ObjectIdentifier(feed.loop)) {
+          feed.loop.execute { feed.body(changes) }
+        }
         guard let outcome = batch.outcomes.first, let result = outcome.result else {
           return .failure(.stopping)
         }
@@ -179,6 +184,20 @@ final class TestMember: ServingMember {
       return keyspace.position.revision
     }
     return eventLoop.makeSucceededFuture(revision)
+  }
+
+  func pauseChanges(on eventLoop: any EventLoop) {
+    state.withLock { _ = $0.paused.insert(ObjectIdentifier(eventLoop)) }
+  }
+
+  /// The last batch arrives after this, as one may that was on its way when the feed paused.
+  func resumeChanges(on eventLoop: any EventLoop) -> AppliedChanges? {
+    state.withLock { state in
+      state.paused.remove(ObjectIdentifier(eventLoop))
+      guard let last = state.lastChanges else { return nil }
+      for feed in state.feeds where feed.loop === eventLoop { eventLoop.execute { feed.body(last) } }
+      return AppliedChanges(changes: [], revision: last.revision, compactRevision: last.compactRevision)
+    }
   }
 
   func changePreviousWanted(by count: Int) {

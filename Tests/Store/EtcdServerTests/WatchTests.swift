@@ -3,6 +3,7 @@ import Foundation
 import HTTP2
 import NIOCore
 import NIOPosix
+import SwiftProtobuf
 import Synchronization
 import Testing
 
@@ -38,6 +39,23 @@ struct WatchTests {
       try stream.send(cancel)
       let cancelled = try await stream.watchResponse()
       #expect(cancelled.canceled && cancelled.watchID == 0)
+    }
+  }
+
+  @Test("the first stream of a loop starts at the current revision, although its feed was paused")
+  func afterPause() async throws {
+    try await TestServer.run { server in
+      for value in ["one", "two", "three"] {
+        let _: Etcdserverpb_PutResponse = try await server.call(RPC.KV.put, ServiceTests.put("k", value))
+      }
+      let stream = try server.open(RPC.Watch.watch)
+      try stream.send(
+        Etcdserverpb_WatchRequest.with { $0.progressRequest = Etcdserverpb_WatchProgressRequest() })
+      #expect(try await stream.watchResponse().header.revision == 4)
+      try stream.send(Self.create("k") { $0.startRevision = 5 })
+      #expect(try await stream.watchResponse().created)
+      let _: Etcdserverpb_PutResponse = try await server.call(RPC.KV.put, ServiceTests.put("k", "four"))
+      #expect(try await stream.watchResponse().events.map(\.kv.modRevision) == [5])
     }
   }
 

@@ -2,9 +2,10 @@ import Auth
 import Authentication
 import EtcdAPI
 import HTTP2
+import Keyspace
 
 /// One method of the API: who may call it, and what handles it. `Services` enforces the former.
-struct Route: Sendable {
+final class Route: Sendable {
   /// Who may call a method while authentication is enabled.
   enum Access: Sendable {
     case anyone
@@ -37,6 +38,17 @@ struct Route: Sendable {
   let onLearner: Bool
   let isUnary: Bool
   let makeHandler: @Sendable (IncomingCall) -> any CallHandler
+
+  private init(
+    rpc: RPC, access: Access, onLearner: Bool, isUnary: Bool,
+    makeHandler: @escaping @Sendable (IncomingCall) -> any CallHandler
+  ) {
+    self.rpc = rpc
+    self.access = access
+    self.onLearner = onLearner
+    self.isUnary = isUnary
+    self.makeHandler = makeHandler
+  }
 
   static func unary(_ rpc: RPC, _ access: Access, onLearner: Bool = false, _ body: @escaping UnaryBody)
     -> Route
@@ -82,6 +94,10 @@ struct Authorization: Sendable {
   /// Returns the refusal. A token that was valid when the call began does not expire during it.
   @discardableResult
   mutating func update(_ context: ServiceContext) -> GRPCStatus? {
+    guard context.keyspace.isAuthEnabled else {
+      (caller, refusal) = (.anonymous, nil)
+      return nil
+    }
     let state = context.authState
     if !state.isEnabled || caller == .anonymous || refusal != nil || access == .anyone {
       caller = context.authenticator.caller(for: credentials, in: state)

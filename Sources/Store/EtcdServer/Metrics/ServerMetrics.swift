@@ -11,8 +11,6 @@ import Synchronization
 package final class ServerMetrics: Sendable {
   package let registry: MetricsRegistry
   let ranges: Counter
-  let puts: Counter
-  let deletes: Counter
   let txns: Counter
   let eventsSent: Counter
   /// Reads of many pages and hashes that run on the pool.
@@ -27,8 +25,6 @@ package final class ServerMetrics: Sendable {
   package init(_ registry: MetricsRegistry) {
     self.registry = registry
     ranges = registry.counter("etcd_mvcc_range_total", "Ranges read at this member.")
-    puts = registry.counter("etcd_mvcc_put_total", "Puts applied at this member.")
-    deletes = registry.counter("etcd_mvcc_delete_total", "Keys deleted at this member.")
     txns = registry.counter("etcd_mvcc_txn_total", "Transactions requested at this member.")
     eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Watch events sent by this member.")
   }
@@ -102,6 +98,12 @@ package final class ServerMetrics: Sendable {
     gauge("tern_raft_last_index", "Index of the log's last entry.") { $0.lastLogIndex }
     gauge("tern_raft_commit_index", "Index of the last committed entry.") { $0.commitIndex }
     gauge("tern_raft_applied_index", "Index of the last applied entry.") { $0.appliedIndex }
+    registry.register("etcd_mvcc_put_total", "Puts applied at this member.", .counter) {
+      "\(member.changeCounts.puts)"
+    }
+    registry.register("etcd_mvcc_delete_total", "Keys deleted at this member.", .counter) {
+      "\(member.changeCounts.deletes)"
+    }
     registry.register(
       "etcd_server_id", "This member's ID; always 1.", .gauge,
       series: { [("server_id=\"\(member.identity.memberID)\"", "1")] })

@@ -1,6 +1,5 @@
 import Keyspace
 import Member
-import Metrics
 import NIOCore
 
 /// The watch shards: one for each event loop, fed by the member for its whole life.
@@ -27,11 +26,11 @@ final class WatchHub: Sendable {
 
   func start() -> EventLoopFuture<Void> {
     guard let first = loops.first else { preconditionFailure("the server has no event loops") }
-    let starts = loops.enumerated().map { index, loop in start(loop, countsChanges: index == 0) }
+    let starts = loops.map { start($0) }
     return EventLoopFuture.andAllSucceed(starts, on: first)
   }
 
-  private func start(_ loop: any EventLoop, countsChanges: Bool) -> EventLoopFuture<Void> {
+  private func start(_ loop: any EventLoop) -> EventLoopFuture<Void> {
     guard let box = boxes[ObjectIdentifier(loop)] else {
       preconditionFailure("no watch state for this event loop")
     }
@@ -40,7 +39,6 @@ final class WatchHub: Sendable {
       // Changes that come before the feed's start is known wait here.
       let early = NIOLoopBoundBox<[AppliedChanges]>([], eventLoop: loop)
       let started = context.member.followChanges(on: loop) { changes in
-        if countsChanges { context.metrics.count(changes) }
         if let watches = box.value {
           watches.publish(changes)
         } else {
@@ -55,19 +53,5 @@ final class WatchHub: Sendable {
         watches.startTimers()
       }
     }
-  }
-}
-
-extension ServerMetrics {
-  func count(_ changes: AppliedChanges) {
-    var putCount: UInt64 = 0
-    var deleteCount: UInt64 = 0
-    for change in changes.changes {
-      for event in change.events {
-        if event.kind == .put { putCount += 1 } else { deleteCount += 1 }
-      }
-    }
-    if putCount > 0 { puts.add(putCount) }
-    if deleteCount > 0 { deletes.add(deleteCount) }
   }
 }

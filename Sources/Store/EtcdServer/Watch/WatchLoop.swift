@@ -21,6 +21,10 @@ final class WatchLoop {
   private var nextStream: WatchStreamID = 1
   private var isReading = false
   private var isDelivering = false
+  /// The feed pauses while there are no streams.
+  private var isPaused = false
+  /// The revision at which the feed last resumed.
+  private var resumedAt: Int64 = 0
   /// The auth revision by which all open watches are permitted, or nil while authentication is disabled.
   private var checkedAuthRevision: UInt64?
 
@@ -38,6 +42,10 @@ final class WatchLoop {
   // MARK: Streams
 
   func open(_ call: WatchCall) -> WatchStreamID {
+    if exchange(&isPaused, with: false), let position = context.member.resumeChanges(on: loop) {
+      resumedAt = position.revision
+      shard.publish([], revision: position.revision, compactRevision: position.compactRevision)
+    }
     defer { nextStream += 1 }
     calls[nextStream] = call
     context.metrics.watchStreams.add(1)
@@ -108,6 +116,11 @@ final class WatchLoop {
   // MARK: Changes
 
   func publish(_ changes: AppliedChanges) {
+    // A batch that was on its way when the feed paused has been skipped since.
+    guard changes.revision > resumedAt || (changes.revision == resumedAt && changes.changes.isEmpty) else {
+      return
+    }
+    if calls.isEmpty, !exchange(&isPaused, with: true) { context.member.pauseChanges(on: loop) }
     changeWatches {
       $0.publish(changes.changes, revision: changes.revision, compactRevision: changes.compactRevision)
     }
@@ -122,24 +135,28 @@ final class WatchLoop {
     while true {
       let outputs = shard.takeOutputs()
       if outputs.isEmpty { break }
-      let term = context.member.status.raft.term
-      var touched: Set<WatchStreamID> = []
+      let header = context.header(revision: 0)
+      var touched: [(stream: WatchStreamID, call: WatchCall)] = []
+      var eventCount = 0
       for output in outputs {
-        guard let call = calls[output.stream] else { continue }
-        call.send(encode(output, term))
+        let stream = output.stream
+        guard let call = calls[stream] else { continue }
+        if case .events(_, let events) = output { eventCount += events.events.count }
+        call.send(encode(output, header))
         if Failpoints.isPossible { output.reachFailpoint() }
-        touched.insert(output.stream)
+        if touched.last?.stream != stream { touched.append((stream, call)) }
       }
       encoder.endBatch()
-      for stream in touched.sorted() {
-        if let call = calls[stream] { shard.setStreamCapacity(stream, bytes: call.capacity) }
-      }
+      context.metrics.eventsSent.add(UInt64(eventCount))
+      for (stream, call) in touched { shard.setStreamCapacity(stream, bytes: call.capacity) }
     }
     catchUp()
   }
 
-  private func encode(_ output: WatchOutput, _ term: UInt64) -> ByteBuffer {
-    func header(_ revision: Int64) -> Header { context.header(revision: revision, term: term) }
+  private func encode(_ output: WatchOutput, _ base: Header) -> ByteBuffer {
+    func header(_ revision: Int64) -> Header {
+      Header(clusterID: base.clusterID, memberID: base.memberID, revision: revision, term: base.term)
+    }
     switch output {
     case .created(_, let watchID, let revision):
       return WatchEncoder.created(header(revision), watchID: watchID)
@@ -154,7 +171,6 @@ final class WatchLoop {
     case .progress(_, let watchID, let revision):
       return WatchEncoder.progress(header(revision), watchID: watchID)
     case .events(_, let events):
-      context.metrics.eventsSent.add(UInt64(events.events.count))
       return encoder.events(header(events.revision), events)
     }
   }

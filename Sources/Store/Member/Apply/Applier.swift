@@ -10,6 +10,8 @@ struct AppliedNews: Sendable {
   var leaseChanges: [LeaseChange]
   /// nil if the batch has not changed it.
   var system: SystemState?
+  /// Whether the loop has to act on it. If not, it only moves the applied index, and waits for the loop's next turn.
+  var isUrgent: Bool
 }
 
 /// The one thread that changes the keyspace: it applies what is committed, in order, answers this member's own
@@ -33,7 +35,8 @@ package final class Applier: Sendable {
 
   struct Sinks: Sendable {
     var applied: @Sendable (AppliedNews) -> Void
-    var release: @Sendable (PendingProposal) -> Void
+    /// Proposals of this size in all have their response.
+    var release: @Sendable (Int) -> Void
     var checkpointWanted: @Sendable () -> Void
     /// Waits until the Delta has room again; false: nothing is to be applied any more.
     var awaitCapacity: @Sendable () -> Bool
@@ -80,6 +83,7 @@ package final class Applier: Sendable {
     weak var owner: Applier?
     /// Nothing is applied any more.
     var hasStopped = false
+    private var reportedTerm: Term = 0
 
     init(
       keyspace: Keyspace, myself: OwnID, pending: PendingProposals, feeds: WatchFeeds,
@@ -121,6 +125,7 @@ package final class Applier: Sendable {
     private func apply(_ entries: [Entry]) throws {
       var origins: [(id: RequestID, index: Int)] = []
       var committed: [CommittedEntry] = []
+      var changesMembership = false
       let myself = myself.value
       committed.reserveCapacity(entries.count)
       for (index, entry) in entries.enumerated() {
@@ -134,6 +139,7 @@ package final class Applier: Sendable {
         case .membership:
           let membership = try Membership(decoding: entry.payload)
           owner?.appliedMembership.withLock { $0 = (membership, entry.index) }
+          changesMembership = true
           Failpoints.reach(.applyMembership)
         }
         committed.append(
@@ -150,9 +156,11 @@ package final class Applier: Sendable {
       Failpoints.reach(.applyBeforeAnswers)
       completions.dispatch()
       Failpoints.reach(.applyAnswered)
+      let isNewTerm = exchange(&reportedTerm, with: batch.position.appliedTerm) != batch.position.appliedTerm
       sinks.applied(
         AppliedNews(
-          position: batch.position, leaseChanges: batch.leaseChanges, system: batch.system))
+          position: batch.position, leaseChanges: batch.leaseChanges, system: batch.system,
+          isUrgent: isNewTerm || changesMembership || batch.system != nil || !batch.leaseChanges.isEmpty))
       // A compaction frees no space before it is checkpointed.
       if keyspace.store.wantsCheckpoint || batch.position.compactRevision > compactRevision {
         sinks.checkpointWanted()
@@ -164,11 +172,18 @@ package final class Applier: Sendable {
       into completions: inout CompletionBatch
     ) {
       guard !origins.isEmpty else { return }
+      var responses: [(proposal: PendingProposal, outcome: CommandOutcome)] = []
+      responses.reserveCapacity(origins.count)
+      var bytes = 0
       for (origin, proposal) in zip(origins, pending.take(origins.map(\.id))) {
         guard let proposal, let result = outcomes[origin.index].result else { continue }
-        sinks.release(proposal)
-        let outcome = CommandOutcome(result: result, revision: outcomes[origin.index].revision)
-        completions.add(proposal.eventLoop) { proposal.completion(.success(outcome)) }
+        bytes += proposal.size
+        responses.append(
+          (proposal, CommandOutcome(result: result, revision: outcomes[origin.index].revision)))
+      }
+      sinks.release(bytes)
+      completions.add(each: responses, on: { $0.proposal.eventLoop }) {
+        $0.proposal.completion(.success($0.outcome))
       }
     }
 

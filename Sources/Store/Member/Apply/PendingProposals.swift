@@ -1,3 +1,4 @@
+internal import DequeModule
 internal import Keyspace
 internal import NIOCore
 internal import Raft
@@ -12,6 +13,9 @@ struct PendingProposal: Sendable {
   var completion: @Sendable (Result<CommandOutcome, RequestError>) -> Void
   /// Set once a try was lost with its leader; says which error a timeout gives.
   var sawLeaderLost = false
+
+  /// What it counts against the limits on memory.
+  var size: Int { command.count + 64 }
 
   func fail(_ error: RequestError, into completions: inout CompletionBatch) {
     completions.add(eventLoop) { [completion] in completion(.failure(error)) }
@@ -28,74 +32,97 @@ struct PendingProposal: Sendable {
 /// The lock is there because the consensus loop adds and the apply thread completes.
 final class PendingProposals: Sendable {
   private struct Try {
-    var proposal: PendingProposal
-    var term: Term
+    let id: RequestID
+    let term: Term
+    /// nil once it is taken.
+    var proposal: PendingProposal?
   }
 
-  private let tries = Mutex<[RequestID: Try]>([:])
+  /// Tries mostly end in the order of their IDs, so a queue finds them without hashing.
+  ///
+  /// Invariant: the IDs in `tries` ascend, its first has not been taken, and no deadline is before `earliest`.
+  private struct Queue {
+    var tries = Deque<Try>()
+    var count = 0
+    var earliest = NIODeadline.distantFuture
 
-  var count: Int { tries.withLock { $0.count } }
+    mutating func take(_ id: RequestID) -> PendingProposal? {
+      var (low, high) = (0, tries.count)
+      if high > 0, tries[0].id == id { high = 0 }
+      while low < high {
+        let middle = (low + high) / 2
+        if tries[middle].id < id { low = middle + 1 } else { high = middle }
+      }
+      guard low < tries.count, tries[low].id == id, let proposal = tries[low].proposal.take() else {
+        return nil
+      }
+      count -= 1
+      while !tries.isEmpty, tries[0].proposal == nil { tries.removeFirst() }
+      return proposal
+    }
+  }
 
-  func add(_ proposal: PendingProposal, id: RequestID, term: Term) {
-    tries.withLock { $0[id] = Try(proposal: proposal, term: term) }
+  private let queue = Mutex(Queue())
+
+  var count: Int { queue.withLock { $0.count } }
+
+  /// The proposals get consecutive IDs from `first` on, which must be above all earlier ones.
+  func add(_ proposals: [PendingProposal], from first: RequestID, term: Term) {
+    queue.withLock { queue in
+      precondition(queue.tries.last.map { $0.id < first } ?? true, "request IDs must ascend")
+      for (offset, proposal) in proposals.enumerated() {
+        queue.earliest = min(queue.earliest, proposal.deadline)
+        queue.tries.append(Try(id: first + RequestID(offset), term: term, proposal: proposal))
+      }
+      queue.count += proposals.count
+    }
   }
 
   func take(_ id: RequestID) -> PendingProposal? {
-    tries.withLock { $0.removeValue(forKey: id)?.proposal }
+    queue.withLock { $0.take(id) }
   }
 
   /// Takes those of `ids` that wait here; nil where one does not.
   func take(_ ids: [RequestID]) -> [PendingProposal?] {
-    tries.withLock { tries in ids.map { tries.removeValue(forKey: $0)?.proposal } }
+    queue.withLock { queue in ids.map { queue.take($0) } }
   }
 
   /// Takes all tries of terms before `term`, in the order of their proposing.
   func takeVoid(before term: Term) -> [PendingProposal] {
-    takeAll { $0.term < term }
+    takeAll { tried, _ in tried < term }
   }
 
   func takeExpired(now: NIODeadline) -> [PendingProposal] {
-    takeAll { $0.proposal.deadline <= now }
+    // Behind a try that is stuck, those that were taken pile up until a pass drops them.
+    guard queue.withLock({ $0.earliest <= now || $0.tries.count > 2 * $0.count }) else { return [] }
+    return takeAll { _, proposal in proposal.deadline <= now }
   }
 
   func takeAll() -> [PendingProposal] {
-    takeAll { _ in true }
+    takeAll { _, _ in true }
   }
 
   /// The forwarded tries of `term`, to be sent once more over a new connection to the same leader.
   func payloads(of term: Term) -> [(id: RequestID, command: [UInt8])] {
-    tries.withLock { tries in
-      tries.filter { $0.value.term == term }.sorted { $0.key < $1.key }
-        .map { ($0.key, $0.value.proposal.command) }
+    queue.withLock { queue in
+      queue.tries.compactMap { each in each.term == term ? each.proposal.map { (each.id, $0.command) } : nil }
     }
   }
 
-  private func takeAll(where matches: (Try) -> Bool) -> [PendingProposal] {
-    tries.withLock { tries in
-      let ids = tries.filter { matches($0.value) }.keys.sorted()
-      return ids.compactMap { tries.removeValue(forKey: $0)?.proposal }
-    }
-  }
-}
-
-/// Completions gathered over a batch and handed to each event loop in one go.
-struct CompletionBatch {
-  private var byLoop: [(loop: any EventLoop, bodies: [@Sendable () -> Void])] = []
-
-  mutating func add(_ loop: any EventLoop, _ body: @escaping @Sendable () -> Void) {
-    for index in byLoop.indices where byLoop[index].loop === loop {
-      byLoop[index].bodies.append(body)
-      return
-    }
-    byLoop.append((loop, [body]))
-  }
-
-  mutating func dispatch() {
-    for (loop, bodies) in byLoop {
-      loop.execute {
-        for body in bodies { body() }
+  private func takeAll(where matches: (Term, PendingProposal) -> Bool) -> [PendingProposal] {
+    queue.withLock { queue in
+      var taken: [PendingProposal] = []
+      for each in exchange(&queue, with: Queue()).tries {
+        guard let proposal = each.proposal else { continue }
+        if matches(each.term, proposal) {
+          taken.append(proposal)
+        } else {
+          queue.tries.append(each)
+          queue.earliest = min(queue.earliest, proposal.deadline)
+        }
       }
+      queue.count = queue.tries.count
+      return taken
     }
-    byLoop.removeAll(keepingCapacity: true)
   }
 }

@@ -6,25 +6,30 @@ internal import Synchronization
 ///
 /// Invariant: a feed gets every revision after the one that it was given when it joined, in order, without
 /// gaps, except that an installed snapshot shows as a batch whose revision is ahead of its changes: the feed's
-/// shard then reads what lies between from history. The lock makes joining one step with the knowledge of where
-/// the keyspace stands.
+/// shard then reads what lies between from history. A paused feed gets nothing. The lock makes joining and resuming
+/// one step with the knowledge of where the keyspace stands.
 final class WatchFeeds: Sendable {
   private struct Feed {
     var eventLoop: any EventLoop
     var body: @Sendable (AppliedChanges) -> Void
+    var isPaused = false
   }
 
   private struct State {
     var feeds: [Feed] = []
     var revision: Int64
+    var compactRevision: Int64
+    var counts = ChangeCounts()
   }
 
   private let state: Mutex<State>
   private let previousWanted = Atomic(0)
 
-  init(revision: Int64) {
-    state = Mutex(State(revision: revision))
+  init(revision: Int64, compactRevision: Int64) {
+    state = Mutex(State(revision: revision, compactRevision: compactRevision))
   }
+
+  var counts: ChangeCounts { state.withLock { $0.counts } }
 
   /// Whether events should carry the versions before them, which costs every put a look at the old value.
   var wantsPrevious: Bool { previousWanted.load(ordering: .relaxed) > 0 }
@@ -40,6 +45,16 @@ final class WatchFeeds: Sendable {
     }
   }
 
+  /// Returns a batch without changes at the position that was last published.
+  func setPaused(_ isPaused: Bool, on eventLoop: any EventLoop) -> AppliedChanges {
+    state.withLock { state in
+      for index in state.feeds.indices where state.feeds[index].eventLoop === eventLoop {
+        state.feeds[index].isPaused = isPaused
+      }
+      return AppliedChanges(changes: [], revision: state.revision, compactRevision: state.compactRevision)
+    }
+  }
+
   /// Lets go of the feeds, which may hold the member.
   func removeAll() {
     let feeds = state.withLock { exchange(&$0.feeds, with: []) }
@@ -50,9 +65,18 @@ final class WatchFeeds: Sendable {
     _ changes: [RevisionEvents], position: StorePosition, system: SystemState?,
     into completions: inout CompletionBatch
   ) {
+    var counts = ChangeCounts()
+    for change in changes {
+      for event in change.events {
+        if event.kind == .put { counts.puts += 1 } else { counts.deletes += 1 }
+      }
+    }
     let feeds = state.withLock { state in
       state.revision = position.revision
-      return state.feeds
+      state.compactRevision = position.compactRevision
+      state.counts.puts += counts.puts
+      state.counts.deletes += counts.deletes
+      return state.feeds.filter { !$0.isPaused }
     }
     guard !feeds.isEmpty else { return }
     let applied = AppliedChanges(

@@ -251,7 +251,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func receivedAll() {
-    endTurn()
+    drain()
   }
 }
 

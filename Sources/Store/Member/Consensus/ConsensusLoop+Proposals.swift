@@ -11,25 +11,16 @@ internal import Synchronization
 /// Commands on their way into the log: proposed here when this member leads, forwarded when it follows, kept
 /// while nobody is known to lead.
 extension ConsensusLoop {
-  /// Bounds what clients can pile up in memory; beyond it requests are refused at once.
-  static let proposalBytesLimit = 128 << 20
-
   /// Takes a command from any thread.
   func submit(_ proposal: PendingProposal) -> RequestError? {
-    let size = proposal.command.count + 64
     let limit = parts.configuration.limits.maxRequestBytes + (64 << 10)
-    guard size <= limit else { return .tooLarge(bytes: size, limit: limit) }
-    let refusal: RequestError? = inbox.withLock { inbox in
-      if inbox.isStopped { return .stopping }
-      guard inbox.proposalBytes + size <= Self.proposalBytesLimit else { return .overloaded }
-      inbox.proposalBytes += size
+    guard proposal.size <= limit else { return .tooLarge(bytes: proposal.size, limit: limit) }
+    switch inbox.withLock({ $0.add(proposal) }) {
+    case .failure(let refusal): return refusal
+    case .success(let action):
+      perform(action, for: proposal.eventLoop)
       return nil
     }
-    if refusal == nil, !post(.propose(proposal)) {
-      release(proposal)
-      return .stopping
-    }
-    return refusal
   }
 
   /// Proposes a command from the loop itself. `completion` runs on the loop.
@@ -55,9 +46,8 @@ extension ConsensusLoop {
   }
 
   /// Every accepted command ends here, from the loop or the apply thread.
-  func release(_ proposal: PendingProposal) {
-    let size = proposal.command.count + 64
-    inbox.withLock { $0.proposalBytes -= size }
+  func release(proposalBytes bytes: Int) {
+    inbox.withLock { $0.release(proposalBytes: bytes) }
   }
 
   func propose(_ proposals: [PendingProposal]) {
@@ -66,27 +56,25 @@ extension ConsensusLoop {
       waitingProposals.append(contentsOf: proposals)
       return
     }
-    let term = now.term
-    if leader == myself {
-      for proposal in proposals {
-        let id = newRequestID()
-        parts.pending.add(proposal, id: id, term: term)
-        gathered.append(
-          Proposal(
-            id: id, payload: CommandEnvelope.encode(origin: myself, id: id, command: proposal.command)))
-      }
-      return
-    }
-    guard let link = link(to: leader) else {
+    let (term, myself) = (now.term, myself)
+    let link = leader == myself ? nil : link(to: leader)
+    guard leader == myself || link != nil else {
       waitingProposals.append(contentsOf: proposals)
       return
     }
-    for proposal in proposals {
-      let id = newRequestID()
-      parts.pending.add(proposal, id: id, term: term)
-      // A closed link swallows it; it is sent again when the link opens (`resendForwarded`).
-      link.send(.forward(term: term, id: id, payload: proposal.command))
-      Failpoints.reach(.forwardSent)
+    let first = nextRequestID + 1
+    nextRequestID += RequestID(proposals.count)
+    parts.pending.add(proposals, from: first, term: term)
+    for (id, proposal) in zip(first..., proposals) {
+      if let link {
+        // A closed link swallows it; it is sent again when the link opens (`resendForwarded`).
+        link.send(.forward(term: term, id: id, payload: proposal.command))
+        Failpoints.reach(.forwardSent)
+      } else {
+        gathered.append(
+          Proposal(id: id, payload: CommandEnvelope.encode(origin: myself, id: id, command: proposal.command))
+        )
+      }
     }
   }
 
@@ -165,7 +153,7 @@ extension ConsensusLoop {
 
   func fail(_ proposal: PendingProposal, _ error: RequestError, into completions: inout CompletionBatch) {
     failedProposals += 1
-    release(proposal)
+    release(proposalBytes: proposal.size)
     proposal.fail(error, into: &completions)
   }
 
@@ -176,6 +164,7 @@ extension ConsensusLoop {
 
   /// Answers what has waited too long, and tries again what waits for a leader that takes it.
   func sweep() {
+    takeInbox()
     let now = eventLoop.now
     var completions = CompletionBatch()
     for proposal in parts.pending.takeExpired(now: now) {

@@ -1,5 +1,7 @@
 internal import NIOCore
+internal import PlantedBugs
 internal import Raft
+internal import Synchronization
 
 struct PendingRead: Sendable {
   var deadline: NIODeadline
@@ -44,6 +46,18 @@ struct ReadRounds {
 extension ConsensusLoop {
   /// A round without an answer for so long was lost on the way to the leader or back.
   private static let roundLimit = TimeAmount.milliseconds(250)
+
+  /// Takes a read from any thread; false when the loop has stopped.
+  func submit(_ read: PendingRead) -> Bool {
+    guard let action = inbox.withLock({ $0.add(read) }) else { return false }
+    perform(action, for: read.eventLoop)
+    return true
+  }
+
+  func enqueue(_ new: [PendingRead]) {
+    guard !Planted.has(.readsLocally) else { return complete(new) }
+    if reads.queued.isEmpty { reads.queued = new } else { reads.queued += new }
+  }
 
   func startReadRound() {
     guard core != nil, status.leader != nil, reads.round == nil, !reads.queued.isEmpty else { return }
@@ -96,9 +110,7 @@ extension ConsensusLoop {
 
   private func complete(_ reads: [PendingRead]) {
     var completions = CompletionBatch()
-    for read in reads {
-      completions.add(read.eventLoop) { read.completion(.success(())) }
-    }
+    completions.add(each: reads, on: { $0.eventLoop }) { $0.completion(.success(())) }
     completions.dispatch()
   }
 }

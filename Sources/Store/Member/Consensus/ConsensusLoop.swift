@@ -16,8 +16,6 @@ internal import Synchronization
 final class ConsensusLoop: @unchecked Sendable {
   /// What other threads have to say. Drained whole, in order.
   enum Event: Sendable {
-    case propose(PendingProposal)
-    case read(PendingRead)
     case queryLease(PendingLeaseQuery)
     case transfer(PendingTransfer)
     case proposeAtLevel2(PendingProposal)
@@ -69,14 +67,6 @@ final class ConsensusLoop: @unchecked Sendable {
     init(_ raft: Raft) { self.raft = raft }
   }
 
-  struct Inbox {
-    var events: [Event] = []
-    var isScheduled = false
-    var isStopped = false
-    /// Bytes of commands that have been taken and not yet answered.
-    var proposalBytes = 0
-  }
-
   let eventLoop: any EventLoop
   let parts: Parts
   let logger: Logger
@@ -107,6 +97,8 @@ final class ConsensusLoop: @unchecked Sendable {
   var forwarded: [RequestID: (origin: MemberID, id: RequestID)] = [:]
   var lastForwarded: [MemberID: (term: Term, id: RequestID)] = [:]
   var reads = ReadRounds()
+  /// What the inbox was last told.
+  private var awaitsApply = false
   var transfers: [PendingTransfer] = []
   var waiters: [Waiter] = []
   var leases: LeaseManager
@@ -157,41 +149,40 @@ final class ConsensusLoop: @unchecked Sendable {
   /// Hands an event over from any thread; false when the loop has stopped and will not see it.
   @discardableResult
   func post(_ event: Event) -> Bool {
-    let (isTaken, mustWake) = inbox.withLock { inbox in
-      guard !inbox.isStopped else { return (false, false) }
-      inbox.events.append(event)
-      defer { inbox.isScheduled = true }
-      return (true, !inbox.isScheduled)
-    }
-    if mustWake { eventLoop.execute { self.drain() } }
-    return isTaken
+    guard let action = inbox.withLock({ $0.add(event) }) else { return false }
+    perform(action, for: eventLoop)
+    return true
   }
 
-  private func drain() {
-    let events = inbox.withLock { inbox in
-      inbox.isScheduled = false
-      let events = inbox.events
-      inbox.events = []
-      return events
-    }
-    var proposals: [PendingProposal] = []
-    for event in events {
-      if case .propose(let proposal) = event {
-        proposals.append(proposal)
-      } else {
-        handle(event)
+  /// Does what the inbox asks for, on any thread. `caller` is the event loop of the request that was added.
+  func perform(_ action: Inbox.Action, for caller: any EventLoop) {
+    switch action {
+    case .nothing: break
+    case .wake: eventLoop.execute { self.drain() }
+    case .finishTurn:
+      let finish: @Sendable () -> Void = { [self] in
+        perform(inbox.withLock { $0.endTurn(of: ObjectIdentifier(caller)) }, for: caller)
       }
+      // A task runs after the loop has read all of its sockets that were ready.
+      if caller !== eventLoop, caller.inEventLoop { caller.execute(finish) } else { finish() }
     }
-    if !proposals.isEmpty { propose(proposals) }
+  }
+
+  /// Handles what is in the inbox, and ends the turn.
+  func drain() {
+    takeInbox()
     endTurn()
+  }
+
+  func takeInbox() {
+    let taken = inbox.withLock { $0.take() }
+    for event in taken.events { handle(event) }
+    if !taken.reads.isEmpty { enqueue(taken.reads) }
+    if !taken.proposals.isEmpty { propose(taken.proposals) }
   }
 
   private func handle(_ event: Event) {
     switch event {
-    case .propose(let proposal): propose([proposal])
-    case .read(let read) where Planted.has(.readsLocally):
-      read.eventLoop.execute { read.completion(.success(())) }
-    case .read(let read): reads.queued.append(read)
     case .queryLease(let query): ask(query)
     case .transfer(let transfer): start(transfer)
     case .proposeAtLevel2(let proposal): proposeAtLevel2(proposal)
@@ -221,10 +212,10 @@ final class ConsensusLoop: @unchecked Sendable {
     parts.snapshots.stop()
     snapshotReceiver?.stop()
     var completions = CompletionBatch()
-    for event in unseen {
+    waitingProposals += unseen.proposals
+    reads.queued += unseen.reads
+    for event in unseen.events {
       switch event {
-      case .propose(let proposal): waitingProposals.append(proposal)
-      case .read(let read): reads.queued.append(read)
       case .queryLease(let query): leases.waiting.append(query)
       case .transfer(let transfer): transfers.append(transfer)
       case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
@@ -263,12 +254,8 @@ final class ConsensusLoop: @unchecked Sendable {
   }
 
   /// Nothing is decided or taken in any more; gives what nobody has looked at.
-  private func close() -> [Event] {
-    let unseen = inbox.withLock { inbox in
-      inbox.isStopped = true
-      defer { inbox.events = [] }
-      return inbox.events
-    }
+  private func close() -> Inbox.Contents {
+    let unseen = inbox.withLock { $0.close() }
     hasStopped = true
     timer?.cancel()
     sweeper?.cancel()
@@ -305,6 +292,10 @@ final class ConsensusLoop: @unchecked Sendable {
     let pendingCount = parts.pending.count + waitingProposals.count
     scheduleSweep(pendingCount)
     publish(pendingCount)
+    let awaits = !reads.unapplied.isEmpty
+    if exchange(&awaitsApply, with: awaits) != awaits {
+      perform(inbox.withLock { $0.setAwaitsApply(awaits) }, for: eventLoop)
+    }
   }
 
   private func stepGathered() {
@@ -326,20 +317,30 @@ final class ConsensusLoop: @unchecked Sendable {
   private func timerFired() {
     timerDue = .max
     timer = nil
+    takeInbox()
     step(.tick)
     proposeLeaseWork()
     endTurn()
   }
 
-  /// A member that nobody waits for is left alone.
+  /// A member that nobody waits for is left alone. The sweep also takes the applier's reports that woke nobody.
   private func scheduleSweep(_ pendingCount: Int) {
     guard sweeper == nil, !hasStopped,
       pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty || !waiters.isEmpty
+        || appliedIndex < handedToApply
     else { return }
     sweeper = eventLoop.scheduleTask(in: .milliseconds(20)) {
       self.sweeper = nil
       self.sweep()
     }
+  }
+
+  /// What was last published, with what the applier has reported since; for any thread.
+  var publishedStatus: MemberStatus {
+    var status = published.withLock { $0 }
+    status.appliedIndex = max(
+      status.appliedIndex, min(status.commitIndex, inbox.withLock { $0.appliedIndex }))
+    return status
   }
 
   private func publish(_ pendingCount: Int) {

@@ -1,0 +1,129 @@
+internal import Keyspace
+internal import NIOCore
+internal import Raft
+
+/// What other threads hand to the consensus loop, and the rules for when that is worth waking it.
+///
+/// A wake-up costs more than a request does, so the requests of one turn of a client loop share one, and most
+/// reports of the applier wait for the loop's next turn.
+///
+/// Invariant: while there are requests, `areRequestsDue` is set or a loop in `gathering` has yet to call `endTurn`.
+struct Inbox {
+  /// What the caller must do after adding something.
+  enum Action: Equatable {
+    case nothing
+    /// Schedule a call of `take` on the consensus loop.
+    case wake
+    /// Call `endTurn` at the end of the current turn of the request's event loop.
+    case finishTurn
+  }
+
+  struct Contents {
+    var events: [ConsensusLoop.Event] = []
+    var proposals: [PendingProposal] = []
+    var reads: [PendingRead] = []
+  }
+
+  /// Bounds what clients can pile up in memory; beyond it requests are refused at once.
+  static let proposalBytesLimit = 128 << 20
+  /// A long turn hands over what it has at these sizes, so that the later stages work meanwhile.
+  static let batchCount = 256
+  static let batchBytes = 256 << 10
+
+  private var contents = Contents()
+  /// The client loops that have added requests in their current turn.
+  private var gathering: [ObjectIdentifier] = []
+  private var gatheredBytes = 0
+  private var areRequestsDue = false
+  private var isWaking = false
+  private var awaitsApply = false
+  /// The size of the proposals that were accepted and have no response yet.
+  private var proposalBytes = 0
+  private(set) var isClosed = false
+  /// The newest index that the applier has reported, which the consensus loop may not have seen yet.
+  private(set) var appliedIndex: LogIndex = 0
+
+  // MARK: Other threads
+
+  /// Returns nil if the inbox is closed.
+  mutating func add(_ event: consuming ConsensusLoop.Event) -> Action? {
+    guard !isClosed else { return nil }
+    var mayWait = false
+    if case .applied(let news) = event {
+      appliedIndex = news.position.appliedIndex
+      mayWait = !news.isUrgent && !awaitsApply
+    }
+    contents.events.append(event)
+    return mayWait ? .nothing : wake()
+  }
+
+  mutating func add(_ proposal: consuming PendingProposal) -> Result<Action, RequestError> {
+    guard !isClosed else { return .failure(.stopping) }
+    let (size, loop) = (proposal.size, ObjectIdentifier(proposal.eventLoop))
+    guard proposalBytes + size <= Self.proposalBytesLimit else { return .failure(.overloaded) }
+    proposalBytes += size
+    gatheredBytes += size
+    contents.proposals.append(proposal)
+    return .success(gather(on: loop))
+  }
+
+  /// Returns nil if the inbox is closed.
+  mutating func add(_ read: consuming PendingRead) -> Action? {
+    guard !isClosed else { return nil }
+    let loop = ObjectIdentifier(read.eventLoop)
+    contents.reads.append(read)
+    return gather(on: loop)
+  }
+
+  mutating func endTurn(of loop: ObjectIdentifier) -> Action {
+    gathering.removeAll { $0 == loop }
+    guard !contents.proposals.isEmpty || !contents.reads.isEmpty else { return .nothing }
+    areRequestsDue = true
+    return wake()
+  }
+
+  /// Makes room for other proposals, once these have their response.
+  mutating func release(proposalBytes bytes: Int) {
+    proposalBytes -= bytes
+  }
+
+  private mutating func gather(on loop: ObjectIdentifier) -> Action {
+    guard gathering.contains(loop) else {
+      gathering.append(loop)
+      return .finishTurn
+    }
+    guard contents.proposals.count >= Self.batchCount || gatheredBytes >= Self.batchBytes else {
+      return .nothing
+    }
+    areRequestsDue = true
+    return wake()
+  }
+
+  private mutating func wake() -> Action {
+    exchange(&isWaking, with: true) ? .nothing : .wake
+  }
+
+  // MARK: The consensus loop
+
+  /// Takes all events, in order, and the requests if they are due.
+  mutating func take() -> Contents {
+    isWaking = false
+    guard exchange(&areRequestsDue, with: false) else {
+      return Contents(events: exchange(&contents.events, with: []))
+    }
+    gatheredBytes = 0
+    return exchange(&contents, with: Contents())
+  }
+
+  /// While this is set, every report of the applier wakes the loop, and so does one that is waiting already.
+  mutating func setAwaitsApply(_ awaits: Bool) -> Action {
+    awaitsApply = awaits
+    return awaits && !contents.events.isEmpty ? wake() : .nothing
+  }
+
+  /// Refuses everything from here on, and returns what was not taken.
+  mutating func close() -> Contents {
+    isClosed = true
+    return exchange(&contents, with: Contents())
+  }
+}

@@ -1,0 +1,55 @@
+import Keyspace
+import NIOCore
+import NIOEmbedded
+import Synchronization
+import Testing
+
+@testable import Member
+
+@Suite("What the applier hands to event loops")
+struct WatchFeedsTests {
+  private let loops = [EmbeddedEventLoop(), EmbeddedEventLoop()]
+
+  @Test("a paused feed gets nothing, learns where it resumes, and all changes are counted")
+  func pause() {
+    let feeds = WatchFeeds(revision: 1, compactRevision: -1)
+    let seen = Mutex<[[Int64]]>([[], []])
+    for (index, loop) in loops.enumerated() {
+      _ = feeds.join(eventLoop: loop) { changes in seen.withLock { $0[index].append(changes.revision) } }
+    }
+    func publish(_ kind: Event.Kind, at revision: Int64) {
+      let pair = KeyValue(key: [1], value: [], createRevision: 2, modRevision: revision, version: 1, lease: 0)
+      let event = Event(kind: kind, keyValue: pair, revision: Revision(main: revision), previous: nil)
+      var completions = CompletionBatch()
+      feeds.publish(
+        [RevisionEvents(revision: revision, events: [event])],
+        position: StorePosition(revision: revision, compactRevision: revision - 1), system: nil,
+        into: &completions)
+      completions.dispatch()
+      for loop in loops { loop.run() }
+    }
+
+    publish(.put, at: 2)
+    _ = feeds.setPaused(true, on: loops[0])
+    publish(.put, at: 3)
+    let resumed = feeds.setPaused(false, on: loops[0])
+    publish(.delete, at: 4)
+
+    #expect(seen.withLock { $0 } == [[2, 4], [2, 3, 4]])
+    #expect(resumed.revision == 3 && resumed.compactRevision == 2)
+    #expect(feeds.counts == ChangeCounts(puts: 2, deletes: 1))
+  }
+
+  @Test("each completion runs once, on its own loop and in order")
+  func completions() {
+    let seen = Mutex<[Int]>([])
+    var completions = CompletionBatch()
+    completions.add(each: [0, 2, 1, 4, 3], on: { [loops] in loops[$0 % 2] }) { item in
+      seen.withLock { $0.append(item) }
+    }
+    completions.dispatch()
+    for loop in loops.reversed() { loop.run() }
+
+    #expect(seen.withLock { $0 } == [1, 3, 0, 2, 4])
+  }
+}
