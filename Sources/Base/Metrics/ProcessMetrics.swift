@@ -24,7 +24,7 @@ package enum ProcessMetrics {
     }
   }
 
-  private static func residentBytes() -> UInt64? {
+  package static func residentBytes() -> UInt64? {
     guard let file = fopen("/proc/self/statm", "r") else { return nil }
     defer { fclose(file) }
     var line = [CChar](repeating: 0, count: 256)

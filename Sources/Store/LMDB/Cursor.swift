@@ -64,6 +64,19 @@ package struct Cursor: ~Copyable {
       appending ? "appending a record" : "writing a record")
   }
 
+  /// Returns false, and changes nothing, if there is a record under `key`. Unlike a transaction's `insert`, it
+  /// does not search from the root for a key that belongs in the cursor's page.
+  package mutating func insert(
+    _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
+  ) throws(LMDBError) -> Bool {
+    var key = MDB_val(key)
+    var value = MDB_val(value)
+    let code = mdb_cursor_put(raw, &key, &value, UInt32(MDB_NOOVERWRITE))
+    if code == MDB_KEYEXIST { return false }
+    try check(code, "writing a record")
+    return true
+  }
+
   /// Deletes the record at the cursor; `next` moves to the one after it.
   package mutating func delete() throws(LMDBError) {
     try check(mdb_cursor_del(raw, 0), "deleting a record")

@@ -49,6 +49,7 @@ extension Apply {
   ) throws(KeyspaceError) -> AppliedBatch {
     var batch = AppliedBatch(position: writer.position)
     batch.outcomes.reserveCapacity(entries.count)
+    batch.changes.reserveCapacity(entries.count)
     var previousBytes = 0
     var system = system
     for entry in entries {
@@ -59,6 +60,7 @@ extension Apply {
         without gaps
         """)
       var result: Result<CommandResult, KeyspaceError>?
+      var isAccepted = false
       var position = writer.position
       if entry.start < entry.payload.count {
         let command = try CommandCodec.decode(entry.payload, from: entry.start)
@@ -67,8 +69,9 @@ extension Apply {
           collectsPrevious: collectsPrevious && previousBytes < WriteRun.maxPreviousBytes)
         previousBytes += applied.previousBytes
         result = applied.result
+        if case .success = applied.result { isAccepted = true }
         if let events = applied.events { batch.changes.append(events) }
-        batch.leaseChanges.append(contentsOf: applied.leaseChanges)
+        if !applied.leaseChanges.isEmpty { batch.leaseChanges += applied.leaseChanges }
         position = writer.position
         if let changed = applied.system {
           system = changed
@@ -80,7 +83,7 @@ extension Apply {
       position.appliedTerm = entry.term
       position.rollingHash = RollingHash.continued(
         position.rollingHash, index: entry.index, term: entry.term, payload: entry.payload[entry.start...],
-        position: position, accepted: (try? result?.get()) != nil)
+        position: position, accepted: isAccepted)
       writer.setPosition(position)
       batch.outcomes.append(
         EntryOutcome(index: entry.index, term: entry.term, result: result, revision: position.revision))

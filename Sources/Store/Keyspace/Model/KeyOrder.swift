@@ -12,13 +12,14 @@ package enum KeyOrder {
 
   /// Negative, zero or positive as `left` comes before, is, or comes after `right`.
   package static func compare(_ left: [UInt8], _ right: [UInt8]) -> Int {
-    let common = min(left.count, right.count)
-    let order = left.withUnsafeBytes { left in
-      right.withUnsafeBytes { right in
-        guard let left = left.baseAddress, let right = right.baseAddress, common > 0 else { return Int32(0) }
-        return memcmp(left, right, common)
-      }
+    left.withUnsafeBytes { left in right.withUnsafeBytes { compare(left, $0) } }
+  }
+
+  static func compare(_ left: UnsafeRawBufferPointer, _ right: UnsafeRawBufferPointer) -> Int {
+    guard let leftBase = left.baseAddress, let rightBase = right.baseAddress else {
+      return left.count - right.count
     }
+    let order = memcmp(leftBase, rightBase, min(left.count, right.count))
     return order == 0 ? left.count - right.count : Int(order)
   }
 

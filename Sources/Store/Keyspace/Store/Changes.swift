@@ -191,10 +191,11 @@ extension StoreReader {
       var index = generation.log.first(atOrAfter: scan.place)
       while index < generation.log.count, scan.begin(generation.log.revision(index)) {
         let version = generation.log[index]
-        if scan.wants(version.key) {
-          scan.add(version.info, version.value)
+        let key = generation.tree.table.key(Int(version.key))
+        if scan.wants(key) {
+          scan.add(version.info(key: key), generation.value(at: index))
         } else {
-          scan.skip(version.key.count)
+          scan.skip(key.count)
         }
         index += 1
       }

@@ -128,7 +128,7 @@ private enum CheckpointWriting {
   ) throws(LMDBError) {
     var cursor = try transaction.cursor(databases.revisions)
     for index in 0..<generation.log.count where dropped.isEmpty || !dropped[index] {
-      try RevisionRecord.write(generation.log[index], with: &cursor, tally, scratch: &scratch)
+      try RevisionRecord.write(generation.log[index], of: generation, with: &cursor, tally, scratch: &scratch)
     }
   }
 
@@ -136,10 +136,9 @@ private enum CheckpointWriting {
     _ generation: Generation, _ dropped: [Bool], _ transaction: borrowing WriteTransaction,
     _ databases: Databases, _ tally: ContentTally, _ scratch: inout WriteScratch
   ) throws(LMDBError) {
-    var writer = IndexWriter(databases, tally)
+    var writer = try IndexWriter(transaction, databases, tally)
     var place = generation.tree.start
-    while !generation.tree.isEnd(place) {
-      let entry = generation.tree.entry(place)
+    while let entry = generation.tree.entry(place) {
       KeyEncoding.encode(entry.key, into: &scratch.encoded)
       var index = entry.head
       while index >= 0 {

@@ -52,7 +52,7 @@ private enum CompactionStep {
     let target = start.position.compactRevision
     let (candidates, next) = try gather(
       from: start.compactedBefore, through: target, maxRevisions, transaction.handle, databases)
-    var writer = IndexWriter(databases, tally)
+    var writer = try IndexWriter(transaction, databases, tally)
     for candidate in newest(candidates) {
       try treat(candidate, target: target, &writer, transaction, databases, tally)
     }

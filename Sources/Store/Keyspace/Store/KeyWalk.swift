@@ -11,6 +11,9 @@ struct KeyWalk: ~Copyable {
   private let range: KeyRange
   private var activePlace: KeyTree.Place
   private var frozenPlace: KeyTree.Place
+  /// The entries at those places. Each is a copy, so it is read once.
+  private var activeEntry: KeyTree.Entry?
+  private var frozenEntry: KeyTree.Entry?
   /// The user key at the cursor, when that is valid.
   private var storedKey: [UInt8] = []
   private var encoded: [UInt8] = []
@@ -34,8 +37,12 @@ struct KeyWalk: ~Copyable {
     self.session = session
     self.range = range
     self.cursor = cursor
-    activePlace = active.tree.seek(range.start)
-    frozenPlace = frozen.map { $0.tree.seek(range.start) } ?? KeyTree.Place(leaf: 0, slot: 0)
+    let activeStart = active.tree.seek(range.start)
+    let frozenStart = frozen?.tree.seek(range.start) ?? KeyTree.Place(leaf: 0, slot: 0)
+    activePlace = activeStart
+    frozenPlace = frozenStart
+    activeEntry = active.tree.entry(activeStart)
+    frozenEntry = frozen?.tree.entry(frozenStart)
   }
 
   static func begin(
@@ -64,12 +71,9 @@ struct KeyWalk: ~Copyable {
     }
     var least: [UInt8]?
     if cursor.isValid { least = storedKey }
-    let activeEntry = active.tree.isEnd(activePlace) ? nil : active.tree.entry(activePlace)
     if let activeEntry, least == nil || KeyOrder.precedes(activeEntry.key, least ?? []) {
       least = activeEntry.key
     }
-    var frozenEntry: KeyTree.Entry?
-    if let frozen, !frozen.tree.isEnd(frozenPlace) { frozenEntry = frozen.tree.entry(frozenPlace) }
     if let frozenEntry, least == nil || KeyOrder.precedes(frozenEntry.key, least ?? []) {
       least = frozenEntry.key
     }
@@ -82,10 +86,12 @@ struct KeyWalk: ~Copyable {
     if let activeEntry, activeEntry.key == found {
       activeHead = activeEntry.head
       active.tree.advance(&activePlace)
+      self.activeEntry = active.tree.entry(activePlace)
     }
     if let frozenEntry, let frozen, frozenEntry.key == found {
       frozenHead = frozenEntry.head
       frozen.tree.advance(&frozenPlace)
+      self.frozenEntry = frozen.tree.entry(frozenPlace)
     }
     key = found
     return true
@@ -113,7 +119,7 @@ struct KeyWalk: ~Copyable {
 
     func info(key: [UInt8]) -> VersionInfo {
       switch self {
-      case .inMemory(let generation, let index): generation.log[index].info
+      case .inMemory(let generation, let index): generation.log[index].info(key: key)
       case .stored(let record): record.info(key: key)
       }
     }

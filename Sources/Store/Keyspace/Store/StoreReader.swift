@@ -88,8 +88,8 @@ package struct StoreReader: VersionReading {
 
   package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
     if version.isDeletion || version.valueLength == 0 { return [] }
-    if let index = active.log.find(version.revision) { return active.log[index].value }
-    if let frozen, let index = frozen.log.find(version.revision) { return frozen.log[index].value }
+    if let index = active.log.find(version.revision) { return active.value(at: index) }
+    if let frozen, let index = frozen.log.find(version.revision) { return frozen.value(at: index) }
     return try reading { () throws(LMDBError) in
       let handle = try session.handle()
       return try RevisionRecord.value(of: version, handle, session.databases)

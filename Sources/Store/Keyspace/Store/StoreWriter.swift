@@ -6,7 +6,7 @@ internal import LMDB
 package struct StoreWriter: VersionWriting {
   /// Where in memory the last version lies that was looked up: apply asks for its value next.
   private final class Memory {
-    var place: (revision: Revision, generation: Generation, index: Int)?
+    var place: (revision: Revision, isActive: Bool, index: Int)?
   }
 
   package private(set) var position: StorePosition
@@ -26,7 +26,7 @@ package struct StoreWriter: VersionWriting {
   package func version(of key: [UInt8], at revision: Int64) throws(KeyspaceError) -> VersionInfo? {
     let found = try below.find(key, atOrBefore: .end(of: revision))
     if case .inMemory(let generation, let index) = found {
-      memory.place = (generation.log.revision(index), generation, index)
+      memory.place = (generation.log.revision(index), generation === below.active, index)
     }
     return found.flatMap { $0.isDeletion ? nil : $0.info(key: key) }
   }
@@ -44,8 +44,10 @@ package struct StoreWriter: VersionWriting {
   }
 
   package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
-    if let place = memory.place, place.revision == version.revision {
-      return place.generation.log[place.index].value
+    if let place = memory.place, place.revision == version.revision,
+      let generation = place.isActive ? below.active : below.frozen
+    {
+      return generation.value(at: place.index)
     }
     return try below.value(of: version)
   }
@@ -65,10 +67,7 @@ package struct StoreWriter: VersionWriting {
     precondition(
       before.map { $0.key == info.key && $0.revision < info.revision && !$0.isDeletion } ?? true,
       "a version replaces one of a different key or one that is not live")
-    below.active.append(
-      DeltaVersion(
-        key: info.key, value: value, revision: info.revision, createRevision: info.createRevision,
-        version: info.version, lease: info.lease, isDeletion: info.isDeletion))
+    below.active.append(info, value: value)
     if let before, before.lease != 0 { below.active.detach(before.revision, from: before.lease) }
     if info.lease != 0, !info.isDeletion { below.active.attach(info.key, info.revision, to: info.lease) }
   }

@@ -34,6 +34,7 @@ package final class VersionStore: @unchecked Sendable {
     var position: StorePosition
     var checkpoint: StorePosition
     var activeBytes = 0
+    var isActiveDue = false
     var frozenBytes = 0
     var compactedBefore: Int64
     var system: SystemState
@@ -65,6 +66,7 @@ package final class VersionStore: @unchecked Sendable {
   private let published: Mutex<Published>
   private let publishedAuthEnabled: Atomic<Bool>
   private let sessions = Mutex<[ReadSession]>([])
+  private let maintenanceSteps = Atomic(0)
 
   private init(directory: String, options: StoreOptions, core: Core, meta: MetaRecord) {
     self.directory = directory
@@ -147,11 +149,16 @@ package final class VersionStore: @unchecked Sendable {
     published.withLock { $0.compactedBefore >= revision }
   }
 
+  /// Whether `compactStep` has work to do.
+  package var isCompactionPending: Bool {
+    published.withLock { $0.compactedBefore < $0.checkpoint.compactRevision }
+  }
+
   /// Bytes in memory that no checkpoint holds yet.
   package var deltaBytes: Int { published.withLock { $0.activeBytes + $0.frozenBytes } }
-  /// Whether the active generation has grown to half of `deltaLimit`, or the file has another level's format.
+  /// Whether the active generation is due for a checkpoint, or the file has another level's format.
   package var wantsCheckpoint: Bool {
-    published.withLock { $0.activeBytes >= options.deltaLimit / 2 || $0.system.level != $0.checkpointLevel }
+    published.withLock { $0.isActiveDue || $0.system.level != $0.checkpointLevel }
   }
   /// Whether `deltaLimit` is reached: proposals should wait for a checkpoint.
   package var isDeltaFull: Bool { deltaBytes >= options.deltaLimit }
@@ -163,6 +170,7 @@ package final class VersionStore: @unchecked Sendable {
       $0.checkpoint = meta.position
       $0.compactedBefore = meta.compactedBefore.main
       $0.activeBytes = core.active.bytes
+      $0.isActiveDue = core.active.isDue(limit: options.deltaLimit)
       $0.frozenBytes = core.frozen?.bytes ?? 0
       $0.system = core.system
       $0.checkpointLevel = meta.level
@@ -206,6 +214,7 @@ package final class VersionStore: @unchecked Sendable {
     published.withLock {
       $0.position = core.position
       $0.activeBytes = core.active.bytes
+      $0.isActiveDue = core.active.isDue(limit: options.deltaLimit)
       guard withSystem else { return }
       $0.system = core.system
       publishedAuthEnabled.store(core.system.auth.isEnabled, ordering: .releasing)
@@ -235,12 +244,16 @@ package final class VersionStore: @unchecked Sendable {
 
   // MARK: Maintenance
 
+  /// Counts checkpoints and the steps of compactions, checks and defragmentations.
+  package var maintenanceCount: Int { maintenanceSteps.load(ordering: .relaxed) }
+
   /// Runs `body` alone among those that write LMDB. An error of LMDB's stops the store for good: after a
   /// failed write or sync nobody knows what the disk holds, and trying again would hide it.
   func maintain<R>(_ body: () throws(StoreError) -> R) throws(StoreError) -> R {
     maintenance.lockAlone()
     defer { maintenance.unlock() }
     if let poison { throw .poisoned(poison) }
+    maintenanceSteps.wrappingAdd(1, ordering: .relaxed)
     do throws(StoreError) {
       return try body()
     } catch {

@@ -1,13 +1,14 @@
 internal import Keyspace
 internal import NIOCore
 
-/// The thread that makes checkpoints: when it is asked to, and `Checkpointing.intervalSeconds` after the last
-/// change otherwise.
+/// The thread that makes checkpoints: when it is asked to, when a burst of writes has ended, and
+/// `Checkpointing.intervalSeconds` after the last one otherwise. It also returns unused memory to the system.
 ///
 /// `@unchecked Sendable`: `state` is touched under `lock` only.
 final class CheckpointThread: Checkpointer, @unchecked Sendable {
   private struct State {
-    var isWanted = false
+    /// The applied index at the last request for a checkpoint that has not been looked at yet.
+    var wanted: UInt64?
     /// Nobody waits for room any more.
     var isClosing = false
     var isStopping = false
@@ -16,6 +17,8 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     /// The last checkpoint that was tried found no space.
     var lacksSpace = false
   }
+
+  private static let interval = TimeAmount.seconds(Int64(Checkpointing.intervalSeconds))
 
   private let checkpointing: Checkpointing
   private let lock = ConditionLock()
@@ -28,7 +31,8 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
   }
 
   func want() {
-    update { $0.isWanted = true }
+    let index = checkpointing.keyspace.position.appliedIndex
+    update { $0.wanted = index }
   }
 
   func stop() {
@@ -44,8 +48,9 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     var isBlocked = false
     defer { if isBlocked { checkpointing.sinks.blocksApply(false) } }
     while checkpointing.isDeltaFull {
+      let index = checkpointing.keyspace.position.appliedIndex
       let now = lock.withLock {
-        state.isWanted = true
+        state.wanted = index
         lock.broadcast()
         if !state.isClosing { lock.wait(milliseconds: 20) }
         return state
@@ -78,24 +83,33 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
   private func run() {
     var compacts = true
     var waitsForSpace = false
+    let store = checkpointing.keyspace.store
+    var due = NIODeadline.now() + Self.interval
+    var release = MemoryRelease(at: .now())
     while true {
       if waitsForSpace, !restWithoutSpace() { return }
-      let (isWanted, isStopping) = lock.withLock {
-        if !state.isWanted && !state.isStopping && !state.isPaused && !waitsForSpace {
+      let (wanted, isStopping) = lock.withLock {
+        if state.wanted == nil && !state.isStopping && !state.isPaused && !waitsForSpace {
           lock.wait(
             milliseconds: compacts
-              ? Checkpointing.compactionPauseMilliseconds : Checkpointing.intervalSeconds * 1000)
+              ? Checkpointing.compactionPauseMilliseconds : MemoryRelease.periodMilliseconds)
         }
         while state.isPaused && !state.isStopping { lock.wait() }
-        defer {
-          state.isWanted = false
-          state.isWorking = true
-        }
-        return (state.isWanted || !compacts || waitsForSpace, state.isStopping)
+        state.isWorking = true
+        return (state.wanted.take(), state.isStopping)
       }
       do {
-        if isWanted || isStopping { try checkpointing.checkpoint() }
-        if !isStopping { compacts = try checkpointing.compactStep() }
+        // A request that was made just before the last checkpoint froze the Delta is met already.
+        let isWanted = wanted ?? 0 > store.checkpointPosition.appliedIndex
+        let isDue = isWanted || isStopping || waitsForSpace || NIODeadline.now() >= due
+        if isDue {
+          try checkpointing.checkpoint()
+          due = .now() + Self.interval
+        }
+        if !isStopping {
+          compacts = try (isDue || store.isCompactionPending) && checkpointing.compactStep()
+          if !compacts { try carryOut(&release) }
+        }
         if waitsForSpace { checkpointing.waitsForSpace(nil) }
         waitsForSpace = false
         update { $0.lacksSpace = false }
@@ -111,6 +125,24 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
       }
       update { $0.isWorking = false }
       if isStopping { return }
+    }
+  }
+
+  private func carryOut(_ release: inout MemoryRelease) throws {
+    let store = checkpointing.keyspace.store
+    let step = release.step(
+      at: .now(), deltaBytes: store.deltaBytes, checkpointIndex: store.checkpointPosition.appliedIndex,
+      maintenanceCount: store.maintenanceCount, residentBytes: ProcessMemory.residentBytes)
+    switch step {
+    case nil: break
+    case .decay: ProcessMemory.decay()
+    case .release(let checkpoints):
+      if checkpoints { try checkpointing.checkpoint() }
+      let isReopened = store.reopenFile()
+      ProcessMemory.purge()
+      release.released(
+        maintenanceCount: store.maintenanceCount,
+        residentBytes: isReopened ? ProcessMemory.residentBytes() : nil)
     }
   }
 

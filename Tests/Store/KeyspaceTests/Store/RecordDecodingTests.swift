@@ -26,16 +26,19 @@ import Testing
   }
 
   @Test func `any changed byte of an index entry fails its checksum`() throws {
-    let version = DeltaVersion(
-      key: [1], value: [1, 2, 3], revision: Revision(main: 300, sub: 2), createRevision: 7, version: 5,
-      lease: -9, isDeletion: false)
+    let version = VersionInfo(
+      key: [1], revision: Revision(main: 300, sub: 2), createRevision: 7, version: 5, lease: -9,
+      valueLength: 3,
+      isDeletion: false)
+    let generation = Generation()
+    generation.append(version, value: [1, 2, 3])
     var key: [UInt8] = []
     KeyEncoding.encode(version.key, into: &key)
     KeyEncoding.appendSuffix(version.revision, to: &key)
     var body = ByteWriter()
-    IndexRecord(version).write(key: key, into: &body)
+    IndexRecord(generation.log[0]).write(key: key, into: &body)
     let read = try decode(key, body.bytes).info(key: [1])
-    #expect(read == version.info)
+    #expect(read == version)
     for at in body.bytes.indices {
       var corrupt = body.bytes
       corrupt[at] ^= 0x10

@@ -63,6 +63,7 @@ private struct Run {
     case 78..<86:
       for store in stores where Bool.random(using: &numbers) { _ = try store.compactStep(maxRevisions: 7) }
     case 86..<89: try reopen()
+    case 89: for store in stores { store.reopenFile() }
     default: try compare(rounds: 2)
     }
   }

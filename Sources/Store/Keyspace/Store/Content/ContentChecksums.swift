@@ -114,11 +114,10 @@ final class ContentTally {
 
   /// Of a record that must be new.
   func insert(
-    _ key: [UInt8], _ record: [UInt8], into part: ContentPart, _ transaction: borrowing WriteTransaction,
-    _ databases: Databases
+    _ key: [UInt8], _ record: [UInt8], into part: ContentPart, with cursor: inout Cursor
   ) throws(LMDBError) {
     try withBytes(key, record) { (key, record) throws(LMDBError) in
-      guard try transaction.insert(key, record, into: databases[part]) else {
+      guard try cursor.insert(key, record) else {
         throw .corrupt("\(part.name) already contains a record that should be new")
       }
       added(record, under: key, to: part)

@@ -1,11 +1,15 @@
+internal import Bytes
+
 /// What changed since a checkpoint: versions by key and by revision, and leases. The active generation is
 /// written by the apply thread alone; a frozen one never changes again.
 ///
 /// `@unchecked Sendable`: the active one is guarded by the store's lock (written while it is held alone, read
 /// while it is shared); a frozen one is only read.
 final class Generation: @unchecked Sendable {
-  /// What a version costs beyond its key and value: its places in log and tree and two array headers.
-  static let versionOverhead = 224
+  /// What a version costs beyond its key and value: its place in the log, and about as much in the file.
+  static let versionOverhead = 80
+  /// What a key costs beyond that: its places in the tree.
+  static let keyOverhead = 48
   static let leaseOverhead = 96
 
   struct Attachments {
@@ -22,17 +26,34 @@ final class Generation: @unchecked Sendable {
 
   private(set) var tree = KeyTree()
   private(set) var log = VersionLog()
+  private(set) var values = ByteArena()
   private(set) var leases: [LeaseID: LeaseChange] = [:]
   private(set) var attachments: [LeaseID: Attachments] = [:]
   private(set) var bytes = 0
 
   /// Versions are appended in the order of their revisions; revisions and depths are the log's to keep.
-  func append(_ version: consuming DeltaVersion) {
-    precondition(
-      log.isEmpty || log.revision(log.count - 1) < version.revision, "versions appended out of order")
-    bytes += version.key.count + version.value.count + Generation.versionOverhead
-    let previous = tree.exchange(version.key, head: log.nextIndex)
+  func append(_ info: VersionInfo, value: [UInt8]) {
+    precondition(log.isEmpty || log.revision(log.count - 1) < info.revision, "versions appended out of order")
+    let (key, previous) = tree.exchange(info.key, head: log.nextIndex)
+    bytes += info.key.count + value.count + Self.versionOverhead + (previous < 0 ? Self.keyOverhead : 0)
+    let version = DeltaVersion(
+      revision: info.revision, createRevision: info.createRevision, version: info.version, lease: info.lease,
+      isDeletion: info.isDeletion, key: key, value: values.add(value), valueChecksum: CRC32C.sum(value))
     log.append(version, previous: previous)
+  }
+
+  /// Returns the value of the version at `index` in `log`.
+  func value(at index: Int) -> [UInt8] { values.value(log[index].value) }
+
+  /// Returns whether to checkpoint this generation, in a Delta that may take `limit` bytes.
+  ///
+  /// A checkpoint rewrites up to one index page for each key, however many versions the key has, and LMDB holds
+  /// all changed pages in memory until the commit. Waiting spreads those pages over more versions. That gains
+  /// little once the values outweigh them, and costs too much memory once there are many keys.
+  func isDue(limit: Int) -> Bool {
+    if bytes >= limit / 4 { return true }
+    let indexBytes = tree.count * 4096
+    return bytes >= 4 << 20 && (bytes >= indexBytes || indexBytes >= limit)
   }
 
   /// Its index in `log`.

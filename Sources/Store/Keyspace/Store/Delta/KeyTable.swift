@@ -7,7 +7,9 @@
 /// Invariants: at most half of `places` is taken; a place holds the upper half of its key's hash and the key's
 /// number plus one, or 0.
 struct KeyTable {
-  private var keys: ContiguousArray<[UInt8]> = []
+  private var keys = ByteArena()
+  /// By number: the key, and the index of its newest version.
+  private(set) var entries: ContiguousArray<(key: ByteArena.Location, head: Int32)> = []
   private var places: ContiguousArray<UInt64> = []
 
   enum Found {
@@ -27,17 +29,34 @@ struct KeyTable {
       if held == 0 { return .free(place: place, tag: tag) }
       if held & ~0xFFFF_FFFF == tag {
         let number = Int(truncatingIfNeeded: held & 0xFFFF_FFFF) - 1
-        if KeyOrder.compare(keys[number], key) == 0 { return .number(number) }
+        if compare(number, key) == 0 { return .number(number) }
       }
       place = (place + 1) & mask
     }
   }
 
-  /// Gives `key` the next number. `place` and `tag` are what `find` said of it.
-  mutating func insert(_ key: [UInt8], at place: Int, tag: UInt64) {
-    keys.append(key)
-    let held = tag | UInt64(keys.count)
-    if keys.count * 2 > places.count {
+  func key(_ number: Int) -> [UInt8] { keys.value(entries[number].key) }
+
+  /// The pointer is valid only within `body`.
+  func withKey<R>(_ number: Int, _ body: (UnsafeRawBufferPointer) -> R) -> R {
+    keys.withBytes(entries[number].key, body)
+  }
+
+  /// Compares the key of this number with `key`, as `KeyOrder` does.
+  func compare(_ number: Int, _ key: [UInt8]) -> Int {
+    withKey(number) { own in key.withUnsafeBytes { KeyOrder.compare(own, $0) } }
+  }
+
+  /// Returns the head before.
+  mutating func exchange(_ number: Int, head: Int32) -> Int32 {
+    Swift.exchange(&entries[number].head, with: head)
+  }
+
+  /// Gives `key` the next number. `place` and `tag` are what `find` returned for it.
+  mutating func insert(_ key: [UInt8], head: Int32, at place: Int, tag: UInt64) {
+    entries.append((keys.add(key), head))
+    let held = tag | UInt64(entries.count)
+    if entries.count * 2 > places.count {
       grow()
       insert(held)
     } else {

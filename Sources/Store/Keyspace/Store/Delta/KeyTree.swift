@@ -3,14 +3,8 @@
 /// Delta holds, two levels are enough.
 struct KeyTree {
   struct Entry {
-    var key: [UInt8]
+    let key: [UInt8]
     var head: Int32
-  }
-
-  /// A key and its number in `table` and `heads`.
-  private struct Numbered {
-    var key: [UInt8]
-    var number: Int32
   }
 
   /// Where an entry stands; valid until the next insertion. At the end, `leaf` is the number of leaves.
@@ -19,18 +13,15 @@ struct KeyTree {
     var slot: Int
   }
 
-  private final class Leaf {
-    var entries: ContiguousArray<Numbered> = []
-  }
-
   private static let capacity = 128
 
-  private var leaves: ContiguousArray<Leaf> = []
-  private var firsts: ContiguousArray<[UInt8]> = []
-  private var table = KeyTable()
-  private var heads: ContiguousArray<Int32> = []
+  /// Keys are named by their numbers in `table`. No leaf is empty.
+  private var leaves: ContiguousArray<ContiguousArray<Int32>> = []
+  private var firsts: ContiguousArray<Int32> = []
+  private(set) var table = KeyTable()
 
-  var isEmpty: Bool { heads.isEmpty }
+  var count: Int { table.entries.count }
+  var isEmpty: Bool { table.entries.isEmpty }
 
   /// The last leaf whose first key is not after `key`, or the first.
   private func leaf(for key: [UInt8]) -> Int {
@@ -38,67 +29,64 @@ struct KeyTree {
     var high = firsts.count
     while low < high {
       let middle = (low + high) / 2
-      if KeyOrder.compare(firsts[middle], key) <= 0 { low = middle + 1 } else { high = middle }
+      if table.compare(Int(firsts[middle]), key) <= 0 { low = middle + 1 } else { high = middle }
     }
     return max(low - 1, 0)
   }
 
   /// The slot of the first entry of `leaf` that is not before `key`.
   private func slot(for key: [UInt8], in leaf: Int) -> Int {
-    let entries = leaves[leaf].entries
+    let entries = leaves[leaf]
     var low = 0
     var high = entries.count
     while low < high {
       let middle = (low + high) / 2
-      if KeyOrder.compare(entries[middle].key, key) < 0 { low = middle + 1 } else { high = middle }
+      if table.compare(Int(entries[middle]), key) < 0 { low = middle + 1 } else { high = middle }
     }
     return low
   }
 
   /// The newest version of `key`; -1: it is not here.
   func head(of key: [UInt8]) -> Int32 {
-    if case .number(let number) = table.find(key) { heads[number] } else { -1 }
+    if case .number(let number) = table.find(key) { table.entries[number].head } else { -1 }
   }
 
-  /// Lets `head` be the newest version of `key`. Returns the one before it; -1: there was none.
-  mutating func exchange(_ key: [UInt8], head: Int32) -> Int32 {
+  /// Makes `head` the newest version of `key`. Returns the key's number and the head before, or -1 for a new key.
+  mutating func exchange(_ key: [UInt8], head: Int32) -> (number: Int32, previous: Int32) {
     switch table.find(key) {
     case .number(let number):
-      let before = heads[number]
-      heads[number] = head
-      return before
+      return (Int32(number), table.exchange(number, head: head))
     case .free(let place, let tag):
-      table.insert(key, at: place, tag: tag)
-      heads.append(head)
-      insert(Numbered(key: key, number: Int32(heads.count - 1)))
-      return -1
+      let number = Int32(count)
+      table.insert(key, head: head, at: place, tag: tag)
+      insert(key, number: number)
+      return (number, -1)
     }
   }
 
-  /// `entry`'s key is not here yet.
-  private mutating func insert(_ entry: Numbered) {
+  /// `key` is in no leaf yet.
+  private mutating func insert(_ key: [UInt8], number: Int32) {
     if leaves.isEmpty {
-      leaves.append(Leaf())
-      firsts.append(entry.key)
+      leaves.append([])
+      firsts.append(number)
     }
-    let at = leaf(for: entry.key)
-    let slot = slot(for: entry.key, in: at)
-    leaves[at].entries.insert(entry, at: slot)
-    if slot == 0 { firsts[at] = entry.key }
-    if leaves[at].entries.count >= KeyTree.capacity { split(at, insertedAt: slot) }
+    let at = leaf(for: key)
+    let slot = slot(for: key, in: at)
+    leaves[at].insert(number, at: slot)
+    if slot == 0 { firsts[at] = number }
+    if leaves[at].count >= KeyTree.capacity { split(at, insertedAt: slot) }
   }
 
   /// Keys that arrive in order leave full leaves behind.
   private mutating func split(_ at: Int, insertedAt slot: Int) {
-    let left = leaves[at]
-    let isAtEnd = at == leaves.count - 1 && slot == left.entries.count - 1
-    let cut = isAtEnd ? left.entries.count - 1 : left.entries.count / 2
-    let right = Leaf()
-    right.entries.reserveCapacity(KeyTree.capacity)
-    right.entries.append(contentsOf: left.entries[cut...])
-    left.entries.removeSubrange(cut...)
+    let count = leaves[at].count
+    let cut = at == leaves.count - 1 && slot == count - 1 ? slot : count / 2
+    var right = ContiguousArray<Int32>()
+    right.reserveCapacity(KeyTree.capacity)
+    right.append(contentsOf: leaves[at][cut...])
+    leaves[at].removeSubrange(cut...)
+    firsts.insert(right[0], at: at + 1)
     leaves.insert(right, at: at + 1)
-    firsts.insert(right.entries[0].key, at: at + 1)
   }
 
   // MARK: Order
@@ -108,20 +96,20 @@ struct KeyTree {
     if leaves.isEmpty { return Place(leaf: 0, slot: 0) }
     let leaf = leaf(for: key)
     let slot = slot(for: key, in: leaf)
-    return slot < leaves[leaf].entries.count ? Place(leaf: leaf, slot: slot) : Place(leaf: leaf + 1, slot: 0)
+    return slot < leaves[leaf].count ? Place(leaf: leaf, slot: slot) : Place(leaf: leaf + 1, slot: 0)
   }
 
   var start: Place { Place(leaf: 0, slot: 0) }
 
-  func isEnd(_ place: Place) -> Bool { place.leaf >= leaves.count }
-
-  func entry(_ place: Place) -> Entry {
-    let entry = leaves[place.leaf].entries[place.slot]
-    return Entry(key: entry.key, head: heads[Int(entry.number)])
+  /// Returns nil at the end.
+  func entry(_ place: Place) -> Entry? {
+    guard place.leaf < leaves.count else { return nil }
+    let number = Int(leaves[place.leaf][place.slot])
+    return Entry(key: table.key(number), head: table.entries[number].head)
   }
 
   func advance(_ place: inout Place) {
     place.slot += 1
-    if place.slot >= leaves[place.leaf].entries.count { place = Place(leaf: place.leaf + 1, slot: 0) }
+    if place.slot >= leaves[place.leaf].count { place = Place(leaf: place.leaf + 1, slot: 0) }
   }
 }

@@ -1,24 +1,27 @@
-/// One version in memory.
+/// One version in memory. It holds no references, so copying and freeing it touch no reference counts.
 struct DeltaVersion {
-  var key: [UInt8]
-  var value: [UInt8]
   var revision: Revision
   var createRevision: Int64
   var version: Int64
   var lease: LeaseID
   var isDeletion: Bool
+  /// The key's number in the generation's `KeyTree`.
+  var key: Int32
+  var value: ByteArena.Location
+  /// The value's CRC32C, taken while its bytes are in the processor's cache.
+  var valueChecksum: UInt32
   /// The version of the same key before this one in the same log, none: -1.
   var previous: Int32 = -1
-  /// A version further back, so that chains of any length are searched in logarithmic time: skew-binary jump
-  /// pointers (Myers, "An applicative random-access stack", 1983).
+  /// The version of the same key whose depth is this one's without its lowest set bit, as in a Fenwick tree, or
+  /// -1 at depth 0. A chain of n versions is searched in log² n steps, and most appends read only `previous`.
   var jump: Int32 = -1
   /// How many versions of the key stand before this one in the log.
   var depth: Int32 = 0
 
-  var info: VersionInfo {
+  func info(key: [UInt8]) -> VersionInfo {
     VersionInfo(
       key: key, revision: revision, createRevision: createRevision, version: version, lease: lease,
-      valueLength: value.count, isDeletion: isDeletion)
+      valueLength: Int(value.count), isDeletion: isDeletion)
   }
 }
 
@@ -31,7 +34,7 @@ struct VersionLog {
   private(set) var count = 0
 
   subscript(index: Int) -> DeltaVersion {
-    _read { yield pieces[index >> VersionLog.shift][index & (VersionLog.pieceLength - 1)] }
+    pieces[index >> VersionLog.shift][index & (VersionLog.pieceLength - 1)]
   }
 
   func revision(_ index: Int) -> Revision {
@@ -47,16 +50,10 @@ struct VersionLog {
   mutating func append(_ version: consuming DeltaVersion, previous: Int32) {
     version.previous = previous
     if previous >= 0 {
-      let before = Int(previous)
-      let (depth, jump) = (self[before].depth, self[before].jump)
-      version.depth = depth + 1
-      if jump >= 0, self[Int(jump)].jump >= 0,
-        depth - self[Int(jump)].depth == self[Int(jump)].depth - self[Int(self[Int(jump)].jump)].depth
-      {
-        version.jump = self[Int(jump)].jump
-      } else {
-        version.jump = previous
-      }
+      version.depth = self[Int(previous)].depth + 1
+      var jump = previous
+      for _ in 0..<version.depth.trailingZeroBitCount { jump = self[Int(jump)].jump }
+      version.jump = jump
     }
     if count & (VersionLog.pieceLength - 1) == 0 {
       var piece = ContiguousArray<DeltaVersion>()

@@ -30,14 +30,14 @@ struct IndexRecord {
     valueChecksum = try reader.fixed32()
   }
 
-  init(_ version: borrowing DeltaVersion) {
+  init(_ version: DeltaVersion) {
     revision = version.revision
     createRevision = version.createRevision
     self.version = version.version
     lease = version.lease
-    valueLength = version.value.count
+    valueLength = Int(version.value.count)
     isDeletion = version.isDeletion
-    valueChecksum = CRC32C.sum(version.value)
+    valueChecksum = version.valueChecksum
   }
 
   func write(key: [UInt8], into body: inout ByteWriter) {

@@ -5,11 +5,19 @@ internal import LMDB
 struct IndexWriter: ~Copyable {
   private let databases: Databases
   private let tally: ContentTally
+  private var trunk: Cursor
+  private var branches: Cursor
   private var nextBranch: UInt64?
   private var key: [UInt8] = []
   private var body = ByteWriter(capacity: 64)
 
-  init(_ databases: Databases, _ tally: ContentTally) {
+  init(
+    _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
+  ) throws(LMDBError) {
+    let trunk = try transaction.cursor(databases.index)
+    let branches = try transaction.cursor(databases.branches)
+    self.trunk = trunk
+    self.branches = branches
     self.databases = databases
     self.tally = tally
   }
@@ -32,7 +40,15 @@ struct IndexWriter: ~Copyable {
     setKey(branch, encoded[offset...])
     KeyEncoding.appendSuffix(record.revision, to: &key)
     record.write(key: key, into: &body)
-    try tally.insert(key, body.bytes, into: part(branch), transaction, databases)
+    try insert(into: branch)
+  }
+
+  private mutating func insert(into branch: UInt64?) throws(LMDBError) {
+    if branch == nil {
+      try tally.insert(key, body.bytes, into: .index, with: &trunk)
+    } else {
+      try tally.insert(key, body.bytes, into: .branches, with: &branches)
+    }
   }
 
   private func limit(_ branch: UInt64?) -> Int {
@@ -62,7 +78,7 @@ struct IndexWriter: ~Copyable {
     if let nextBranch { number = nextBranch } else { number = try firstFreeBranch(transaction.handle) }
     nextBranch = number + 1
     IndexRecord.write(branch: number, key: key, into: &body)
-    try tally.insert(key, body.bytes, into: part(branch), transaction, databases)
+    try insert(into: branch)
     return number
   }
 

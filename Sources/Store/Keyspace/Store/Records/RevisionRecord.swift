@@ -67,18 +67,18 @@ struct RevisionRecord {
   // MARK: Write
 
   static func write(
-    _ version: borrowing DeltaVersion, with cursor: inout Cursor, _ tally: ContentTally,
+    _ version: DeltaVersion, of generation: Generation, with cursor: inout Cursor, _ tally: ContentTally,
     scratch: inout WriteScratch
   ) throws(LMDBError) {
     scratch.body.removeAll()
     scratch.body.fixed(version.isDeletion ? deletion : UInt8(0))
-    scratch.body.varint(UInt64(version.key.count))
+    scratch.body.varint(UInt64(generation.tree.table.entries[Int(version.key)].key.count))
     scratch.body.varint(UInt64(version.value.count))
     scratch.body.varint(UInt64(bitPattern: version.revision.main &- version.createRevision))
     scratch.body.varint(UInt64(bitPattern: version.version))
     scratch.body.varint(UInt64(bitPattern: version.lease))
-    scratch.body.raw(version.key)
-    scratch.body.raw(version.value)
+    generation.tree.table.withKey(Int(version.key)) { scratch.body.raw($0) }
+    generation.values.withBytes(version.value) { scratch.body.raw($0) }
     let total = scratch.body.count
     var chunk = 0
     var offset = 0

@@ -1,0 +1,44 @@
+internal import LMDB
+
+#if canImport(Glibc)
+  internal import Glibc
+#else
+  internal import Musl
+#endif
+
+extension VersionStore {
+  /// Replaces LMDB's environment by a new one on the same file, and returns whether it did. Only closing makes
+  /// LMDB free the page buffers of its largest transaction. It also unmaps the pages that were read, which stay in
+  /// the page cache. Reads and writes wait only while a reference is swapped.
+  ///
+  /// Nothing depends on it, so it gives up at any obstacle and leaves the store as it was.
+  @discardableResult
+  package func reopenFile() -> Bool {
+    var replaced: Environment?
+    // Unmapping can take long, so no lock is held for it.
+    defer { withExtendedLifetime(replaced) {} }
+    maintenance.lockAlone()
+    defer { maintenance.unlock() }
+    // The file is mapped twice for a moment. The new lock file is written through a map, which raises SIGBUS on
+    // a full disk.
+    guard poison == nil, AddressSpace.remaining() == nil,
+      StoreFiles.size(of: StoreFiles.data(directory)) != nil,
+      !StoreFiles.isFull(directory, below: options.fullBelow)
+    else { return false }
+    // Two environments of one process must not share a table of readers.
+    unlink(StoreFiles.lock(directory))
+    guard let (opened, found) = try? Self.openFile(directory: directory, options: options), found == meta
+    else {
+      return false
+    }
+    lock.lockAlone()
+    defer { lock.unlock() }
+    dropSessions()
+    // The new environment would reuse pages that a reader of the old one, such as a snapshot, still needs.
+    guard isKnownUniquelyReferenced(&core.environment) else { return false }
+    replaced = core.environment
+    core.environment = opened.environment
+    core.databases = opened.databases
+    return true
+  }
+}
