@@ -31,8 +31,9 @@ package final class WriteAheadLog: @unchecked Sendable {
 
   /// Makes one zero-filled segment if fewer than `LogOptions.spareSegments` are ready; returns whether it did.
   /// Slow. Any thread. `outOfSpace` from here comes before any entry depends on that space.
-  package func prepareSpare() throws(LogError) -> Bool {
-    try supply.prepare()
+  /// `next` is called between two pieces, with the bytes of the first, and may take its time.
+  package func prepareSpare(next: (Int) -> SpareStep = { _ in .fill }) throws(LogError) -> Bool {
+    try supply.prepare(next: next)
   }
 
   /// Whether `prepareSpare` has something to do. Any thread.
@@ -132,4 +133,6 @@ package struct LogMetrics: Hashable, Sendable {
   package var entries: UInt64 = 0
   package var segments: Int = 0
   package var spares: Int = 0
+
+  package init() {}
 }

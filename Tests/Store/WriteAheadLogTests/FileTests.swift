@@ -64,6 +64,26 @@ import WriteAheadLog
     }
   }
 
+  @Test func `continues in a spare that is only partly zero-filled`() throws {
+    try withDirectory { path in
+      let options = LogOptions(segmentBytes: 3 << 20)
+      let (log, _) = try WriteAheadLog.open(directory: path, options: options)
+      var pieces = 0
+      _ = try log.prepareSpare { _ in
+        pieces += 1
+        return .allocate
+      }
+      let entries = (LogIndex(1)...2).map { entry($0, .init(repeating: 7, count: 2 << 20)) }
+      try log.append(hardState: nil, entries: entries, commit: 2)
+      try log.close()
+
+      let (_, recovered) = try WriteAheadLog.open(directory: path, options: options)
+
+      let isIntact = recovered.tail == entries
+      #expect(pieces == 1 && isIntact)
+    }
+  }
+
   @Test func `is open once at a time`() throws {
     try withDirectory { path in
       let (log, _) = try WriteAheadLog.open(directory: path, options: options)

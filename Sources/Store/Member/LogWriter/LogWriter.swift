@@ -6,6 +6,10 @@ internal import Raft
 internal import Synchronization
 internal import WriteAheadLog
 
+#if canImport(Glibc)
+  internal import Glibc
+#endif
+
 /// The one thread that writes the log. It gathers all that came while its last sync ran, writes it as one
 /// batch, syncs once, and reports the newest durable ticket.
 ///
@@ -35,7 +39,8 @@ final class LogWriter: Sendable {
   ) {
     let spares: any Worker<Void> = platform.startWorker("log-spares") { _ in
       do throws(LogError) {
-        while try log.prepareSpare() {}
+        var pacer = SparePacer(metrics: { log.metrics }, sleep: { usleep(10_000) })
+        while try log.prepareSpare(next: { pacer.next(after: $0) }) {}
       } catch {
         logger.warning("failed to preallocate a WAL segment", metadata: ["error": "\(error)"])
       }

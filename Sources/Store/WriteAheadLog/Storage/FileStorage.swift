@@ -135,6 +135,13 @@ final class PosixFile: LogFile {
     return done
   }
 
+  func allocate(upTo count: Int) throws(LogError) -> Bool {
+    let code = posix_fallocate(descriptor, 0, off_t(count))
+    if code == EINVAL || code == EOPNOTSUPP || code == EINTR { return false }
+    guard code == 0 else { throw .io(operation: "fallocate", path: path, code: code) }
+    return true
+  }
+
   /// Not repeated on an error, EINTR included: the kernel may have dropped what it could not write.
   func sync() throws(LogError) {
     guard fdatasync(descriptor) == 0 else { throw .io(operation: "fdatasync", path: path, code: errno) }

@@ -26,6 +26,12 @@ package protocol LogFile: SegmentBytes, AnyObject {
   func write(_ bytes: UnsafeRawBufferPointer, at offset: Int) throws(LogError)
   /// Returns when all that was written is durable (fdatasync).
   func sync() throws(LogError)
+  /// Extends the file with zeros whose space is reserved but not written; false if this kind of file cannot.
+  func allocate(upTo count: Int) throws(LogError) -> Bool
+}
+
+extension LogFile {
+  package func allocate(upTo count: Int) throws(LogError) -> Bool { false }
 }
 
 /// What recovery reads: one segment's bytes.

@@ -5,7 +5,14 @@ internal import Synchronization
   internal import Glibc
 #endif
 
-/// Files ready to become segments: of the right size, their blocks allocated and written once, so that
+/// How to go on with a spare that is partly zero-filled.
+package enum SpareStep: Sendable {
+  case fill
+  /// Reserves the rest without writing it. It reads as zeros too, but a sync there also has to write metadata.
+  case allocate
+}
+
+/// Files ready to become segments: of the right size, their blocks allocated and normally written once, so that
 /// overwriting them needs no metadata to reach the disk. Used by the writer and by whoever makes spares.
 final class SegmentSupply: Sendable {
   private struct State {
@@ -37,12 +44,12 @@ final class SegmentSupply: Sendable {
   /// A ready file, or one made now.
   func take() throws(LogError) -> Spare {
     if let ready = state.withLock({ $0.ready.popLast() }) { return ready }
-    return try make(.logWithoutSpare)
+    return try make(.logWithoutSpare) { _ in .fill }
   }
 
-  func prepare() throws(LogError) -> Bool {
+  func prepare(next: (Int) -> SpareStep) throws(LogError) -> Bool {
     guard needsSpare else { return false }
-    let spare = try make(.logBeforeSpare)
+    let spare = try make(.logBeforeSpare, next: next)
     state.withLock { $0.ready.append(spare) }
     return true
   }
@@ -101,7 +108,7 @@ final class SegmentSupply: Sendable {
 
   /// Synced piece by piece, so that the log's own syncs do not queue up behind a whole segment.
   /// - point: the caller's own, because a failure ends the writer and only delays who works ahead of it.
-  private func make(_ point: Failpoint) throws(LogError) -> Spare {
+  private func make(_ point: Failpoint, next: (Int) -> SpareStep) throws(LogError) -> Spare {
     let name = nextName()
     let temporary = name + Self.temporarySuffix
     do throws(LogError) {
@@ -116,6 +123,10 @@ final class SegmentSupply: Sendable {
         try direct.write(zeros.bytes(0..<length), at: offset)
         offset += length
         try file.sync()
+        if offset < segmentBytes, next(length) == .allocate, try file.allocate(upTo: segmentBytes) {
+          try file.sync()
+          break
+        }
       }
       Failpoints.reach(.logSpareWritten)
       try storage.rename(temporary, to: name)
