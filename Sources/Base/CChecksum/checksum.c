@@ -85,6 +85,8 @@ INSTRUCTION static uint32_t by_instruction(uint32_t crc, const void *bytes, size
   uint64_t sum = ~crc;
   if (length >= 3 * STRIPE) pthread_once(&advanced_once, fill_advanced);
   for (; length >= 3 * STRIPE; p += 3 * STRIPE, length -= 3 * STRIPE) {
+    // The processor's own prefetcher does not follow three stripes, so input that is not cached would be slower.
+    for (size_t at = 3 * STRIPE; at < 6 * STRIPE && at < length; at += 64) __builtin_prefetch(p + at);
     uint64_t second = 0, third = 0;
     for (int at = 0; at < STRIPE; at += 8) {
       sum = ADD_WORD(sum, word_at(p + at));
