@@ -20,6 +20,9 @@ SSL_CTX *tern_tls_context(int is_server) {
     SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_options(
     context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
+  // AES-128 is the fastest, and Go's first choice too.
+  SSL_CTX_set_ciphersuites(
+    context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
   /// Tickets name a session, not a client: one that resumes must not keep an identity that a reload revoked.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   if (is_server) {
@@ -94,12 +97,9 @@ void tern_tls_verify_peer(SSL_CTX *context, int required) {
 int tern_tls_restrict(SSL_CTX *context, int minimum, int maximum, const char *ciphers) {
   // Otherwise every handshake would verify our own certificate, to send its CA along.
   SSL_CTX_set_mode(context, SSL_MODE_NO_AUTO_CHAIN);
-  // AES-128 is the fastest, and Go's first choice too.
-  const char *suites = "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
   int good = SSL_CTX_set_min_proto_version(context, minimum) == 1
              && SSL_CTX_set_max_proto_version(context, maximum) == 1
-             && SSL_CTX_set_cipher_list(context, ciphers) == 1
-             && SSL_CTX_set_ciphersuites(context, suites) == 1;
+             && SSL_CTX_set_cipher_list(context, ciphers) == 1;
   ERR_clear_error();
   return good;
 }
