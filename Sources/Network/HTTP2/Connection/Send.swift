@@ -112,7 +112,7 @@ extension HTTP2Connection {
   }
 
   /// A server that has answered doesn't wait for the rest of the request (§8.1).
-  private mutating func endSending(_ slot: Int) {
+  mutating func endSending(_ slot: Int) {
     streams[slot].sending = .ended
     if streams[slot].hasEndedReceiving {
       close(slot)

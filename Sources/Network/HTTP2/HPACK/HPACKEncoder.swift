@@ -39,7 +39,9 @@ struct HPACKEncoder {
 
   mutating func encode(_ field: HeaderField, _ indexing: Indexing, into output: inout [UInt8]) {
     let inStatic = Self.findStatic(field)
-    let inTable = table.find(field)
+    // The dynamic table is searched entry by entry, so only where it may give a shorter encoding.
+    let isSettled = indexing == .insert ? inStatic.full != nil : inStatic.name != nil
+    let inTable: (full: Int?, name: Int?) = isSettled ? (nil, nil) : table.find(field)
     if indexing != .never {
       if let index = inStatic.full ?? inTable.full.map({ $0 + staticTable.count + 1 }) {
         Self.integer(index, prefix: 7, flags: 0x80, into: &output)
@@ -58,7 +60,10 @@ struct HPACKEncoder {
   }
 
   private static func findStatic(_ field: HeaderField) -> (full: Int?, name: Int?) {
-    guard let range = staticPlaces[field.name] else { return (nil, nil) }
+    let places = staticPlaces[bucket(of: field.name)]
+    guard let range = places.first(where: { staticTable[$0.lowerBound - 1].name == field.name }) else {
+      return (nil, nil)
+    }
     for index in range where staticTable[index - 1].value == field.value {
       return (index, range.lowerBound)
     }
@@ -98,12 +103,18 @@ struct HPACKEncoder {
   }
 }
 
-/// Where in the static table a name's entries are; they lie together.
-private let staticPlaces: [String: ClosedRange<Int>] = {
-  var places: [String: ClosedRange<Int>] = [:]
-  for (offset, field) in staticTable.enumerated() {
-    let first = places[field.name]?.lowerBound ?? offset + 1
-    places[field.name] = first...(offset + 1)
+/// The static table is fixed, so finding a name in it needs no keyed hash.
+private func bucket(of name: String) -> Int { (name.utf8.count * 31 + Int(name.utf8.last ?? 0)) & 255 }
+
+/// Where in the static table a name's entries are, by the name's bucket. The entries of a name lie together.
+private let staticPlaces: [[ClosedRange<Int>]] = {
+  var places = [[ClosedRange<Int>]](repeating: [], count: 256)
+  var first = 1
+  for index in 1...staticTable.count {
+    let name = staticTable[index - 1].name
+    guard index == staticTable.count || staticTable[index].name != name else { continue }
+    places[bucket(of: name)].append(first...index)
+    first = index + 1
   }
   return places
 }()

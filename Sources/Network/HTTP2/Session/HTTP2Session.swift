@@ -30,8 +30,8 @@ package struct HTTP2Head: Sendable {
 }
 
 /// An HTTP/2 connection for other modules: plain HTTP instead of gRPC, and specialized here, since generic code
-/// isn't across modules.
-package struct HTTP2Session {
+/// isn't across modules. It is noncopyable, or each read of a class's session would retain all its buffers.
+package struct HTTP2Session: ~Copyable {
   package enum Event {
     case needMoreBytes
     /// To be given its owner by `attach`.
@@ -69,6 +69,8 @@ package struct HTTP2Session {
     configuration.maxHeaderListBytes = limits.maxHeaderListBytes
     configuration.streamOutboundBytes = limits.streamOutboundBytes
     configuration.resetsAfterResponse = false
+    // Three full frames and a small one still fit the buffer that a connection reuses, and the processor's cache.
+    configuration.outboundTurnBytes = 48 << 10
     if isServer {
       configuration.resetBurst = limits.resetBurst
       configuration.resetsPerSecond = limits.resetsPerSecond
@@ -204,11 +206,25 @@ package struct HTTP2Session {
 }
 
 extension HTTP2Connection {
-  /// Bytes of a body, by way of the stream's queue; with `last` the stream's end on their last frame.
+  /// Bytes of a body, at once where windows allow and queued otherwise; with `last` the stream's end on their last frame.
   mutating func sendData(_ slot: Int, _ bytes: ByteBuffer, last: Bool) {
     guard case .body = streams[slot].sending else { return }
     guard bytes.readableBytes > 0 else {
       if last { sendEnd(slot, .data) }
+      return
+    }
+    let count = bytes.readableBytes
+    if streams[slot].queuedBytes == 0, socketTakesMore, count <= min(sendWindow, streams[slot].sendWindow),
+      count <= peer.maxFrameBytes, outbound.readableBytes < configuration.outboundTurnBytes
+    {
+      sendWindow -= count
+      streams[slot].sendWindow -= count
+      outbound.writeFrameHeader(
+        .data, flags: last ? FrameFlags.endStream : 0, stream: streams[slot].id, length: count)
+      outbound.writeImmutableBuffer(bytes)
+      idleFrames.regain(4)
+      hasSentSincePing = true
+      if last { endSending(slot) }
       return
     }
     streams[slot].queue.append(bytes)
