@@ -55,12 +55,13 @@ enum HTTP1Text {
     buffer.writeStaticString("\r\n")
   }
 
-  static func writeChunk(_ bytes: [UInt8], into buffer: inout ByteBuffer) {
-    buffer.reserveCapacity(minimumWritableBytes: bytes.count + 20)
-    buffer.writeString(String(bytes.count, radix: 16))
+  static func chunk(_ bytes: ByteBuffer) -> ByteBuffer {
+    var buffer = ByteBufferAllocator().buffer(capacity: bytes.readableBytes + 20)
+    buffer.writeString(String(bytes.readableBytes, radix: 16))
     buffer.writeStaticString("\r\n")
-    buffer.writeBytes(bytes)
+    buffer.writeImmutableBuffer(bytes)
     buffer.writeStaticString("\r\n")
+    return buffer
   }
 
   static func reason(_ status: Int) -> StaticString {

@@ -4,7 +4,11 @@ package struct QueryItems: Sendable {
 
   /// Items beyond `limit` are dropped.
   package init(_ query: String?, limit: Int = 1000) {
-    items = (query ?? "").utf8.split(separator: UInt8(ascii: "&")).prefix(limit).map { part in
+    guard let query else {
+      items = []
+      return
+    }
+    items = query.utf8.split(separator: UInt8(ascii: "&")).prefix(limit).map { part in
       let pair = part.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
       return (Self.decoded(pair[0]), pair.count > 1 ? Self.decoded(pair[1]) : "")
     }
@@ -17,6 +21,12 @@ package struct QueryItems: Sendable {
 
   /// Where a percent sign begins nothing it stands for itself; bytes that are no UTF-8 become U+FFFD.
   package static func decoded(_ text: some Collection<UInt8>, plusIsSpace: Bool = true) -> String {
+    // Generic code is not specialized for other modules, and would make several calls for each byte.
+    text.withContiguousStorageIfAvailable { decoded(bytes: $0, plusIsSpace: plusIsSpace) }
+      ?? Array(text).withUnsafeBufferPointer { decoded(bytes: $0, plusIsSpace: plusIsSpace) }
+  }
+
+  package static func decoded(bytes text: UnsafeBufferPointer<UInt8>, plusIsSpace: Bool) -> String {
     let isPlain = !text.contains { $0 == UInt8(ascii: "%") || ($0 == UInt8(ascii: "+") && plusIsSpace) }
     if isPlain { return String(decoding: text, as: UTF8.self) }
     var bytes: [UInt8] = []
@@ -37,8 +47,7 @@ package struct QueryItems: Sendable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  private static func hexPair<Text: Collection<UInt8>>(_ text: Text, _ at: Text.Index) -> (UInt8, Text.Index)?
-  {
+  private static func hexPair(_ text: UnsafeBufferPointer<UInt8>, _ at: Int) -> (UInt8, Int)? {
     guard at != text.endIndex, let high = hex(text[at]) else { return nil }
     let second = text.index(after: at)
     guard second != text.endIndex, let low = hex(text[second]) else { return nil }

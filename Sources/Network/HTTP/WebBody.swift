@@ -1,5 +1,5 @@
 internal import DequeModule
-internal import NIOCore
+package import NIOCore
 
 /// The bytes of a message, as they come. One reader.
 ///
@@ -15,6 +15,8 @@ package final class WebBody: @unchecked Sendable {
   /// The reader is gone before the end; on the loop.
   var onAbandon: (@Sendable () -> Void)?
   private var isHeld = false
+  /// Set during `forEach`. It gets the bytes in place of the waiter.
+  private var consumer: (@Sendable (ByteBuffer) -> Void)?
 
   /// Bytes that may wait for the reader.
   private static let high = 128 << 10
@@ -39,6 +41,12 @@ package final class WebBody: @unchecked Sendable {
   var bufferedBytes: Int { buffered }
 
   // MARK: For the connection, on the loop
+
+  /// Copies the bytes only if they have to wait for the reader.
+  func feed(buffer: ByteBuffer) {
+    if let consumer, waiter != nil { return consumer(buffer) }
+    feed(buffer.getBytes(at: buffer.readerIndex, length: buffer.readableBytes) ?? [])
+  }
 
   func feed(_ bytes: [UInt8]) {
     guard end == nil, !bytes.isEmpty else { return }
@@ -89,6 +97,14 @@ package final class WebBody: @unchecked Sendable {
     } onCancel: {
       leave(loop)
     }
+  }
+
+  /// Passes the rest of the body to `consume`, in order and one call at a time. Where it can, it calls it from the
+  /// event loop as the bytes arrive, without a copy and without waking the task.
+  package func forEach(_ consume: @escaping @Sendable (ByteBuffer) -> Void) async throws {
+    loop?.run { self.consumer = consume }
+    defer { loop?.run { self.consumer = nil } }
+    while let chunk = try await next() { consume(ByteBuffer(bytes: chunk)) }
   }
 
   private func leave(_ loop: any EventLoop) {

@@ -48,7 +48,8 @@ package struct WebRequest: Sendable {
   /// Lifts the tight memory limits that a connection starts with. Call it once the client is authenticated.
   package func trustConnection() {
     guard let exchange else { return }
-    exchange.loop.run { exchange.account.trust() }
+    if exchange.loop.inEventLoop { return exchange.account.trust() }
+    exchange.loop.execute { exchange.account.trust() }
   }
 }
 
@@ -65,6 +66,15 @@ package protocol WebWriter: Sendable {
   /// Throws when
   /// the reader is gone.
   func write(_ bytes: [UInt8]) async throws
+}
+
+/// A writer that can also be used without a task, on its connection's event loop.
+package protocol LoopWriter: WebWriter {
+  var loop: any EventLoop { get }
+  /// False when `write` would wait or throw.
+  var hasRoom: Bool { get }
+  /// Ask `hasRoom` first: this queues any amount.
+  func writeNow(_ bytes: ByteBuffer)
 }
 
 /// Bytes both ways.

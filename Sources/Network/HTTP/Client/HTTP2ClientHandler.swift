@@ -31,7 +31,10 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     self.loop = loop
     self.pingAfter = pingAfter
     deadlines = Deadlines(loop)
-    session = HTTP2Session(isServer: false, limits: HTTP2Session.Limits(), now: .now())
+    var limits = HTTP2Session.Limits()
+    // Responses are longer than requests, and each WINDOW_UPDATE costs both sides a system call.
+    limits.streamWindowBytes = 1 << 20
+    session = HTTP2Session(isServer: false, limits: limits, now: .now())
   }
 
   var isUsable: Bool { !isClosed && !isDraining && session.isOpen }
@@ -180,8 +183,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
         (owner.user as? ClientExchange)?.receive(
           status: head.status, WebHeaders(lowercased: head.headers.fields))
         if endStream { take(owner)?.finish() }
-      case .data(let owner, var bytes, let endStream):
-        (owner.user as? ClientExchange)?.body?.feed(bytes.readBytes(length: bytes.readableBytes) ?? [])
+      case .data(let owner, let bytes, let endStream):
+        (owner.user as? ClientExchange)?.body?.feed(buffer: bytes)
         if endStream { finish(owner) }
       case .trailers(let owner, _): finish(owner)
       case .reset(let owner, let code):

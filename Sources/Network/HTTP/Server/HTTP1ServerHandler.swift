@@ -324,11 +324,9 @@ final class HTTP1ServerHandler: ChannelDuplexHandler, ExchangeSink {
     }
   }
 
-  func sendBody(_ exchange: ServerExchange, _ bytes: [UInt8], last: Bool) {
+  func sendBody(_ exchange: ServerExchange, _ bytes: ByteBuffer, last: Bool) {
     guard exchange === current, let context else { return }
-    var buffer = context.channel.allocator.buffer(capacity: bytes.count + 20)
-    if isChunking { HTTP1Text.writeChunk(bytes, into: &buffer) } else { buffer.writeBytes(bytes) }
-    context.write(wrapOutboundOut(buffer), promise: nil)
+    context.write(wrapOutboundOut(isChunking ? HTTP1Text.chunk(bytes) : bytes), promise: nil)
     if last { flushSoon() } else { flush() }
   }
 

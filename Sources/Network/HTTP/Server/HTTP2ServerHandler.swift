@@ -133,9 +133,9 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
       switch session.next(&input, now: lastHeard) {
       case .needMoreBytes: return
       case .request(let slot, let id, let head, let endStream): begin(slot, id, head, endStream)
-      case .data(let owner, var bytes, let endStream):
+      case .data(let owner, let bytes, let endStream):
         guard let exchange = owner.user as? ServerExchange else { continue }
-        exchange.body.feed(bytes.readBytes(length: bytes.readableBytes) ?? [])
+        exchange.body.feed(buffer: bytes)
         if endStream { exchange.body.finish() }
       case .trailers(let owner, _):
         (owner.user as? ServerExchange)?.body.finish()
@@ -172,10 +172,13 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     timeout = info.limits.idleTimeout
     info.slot?.markBusy()
     owner.user = exchange
-    body.onDemand = { [weak self, weak owner] wanted in
-      guard let self, let owner else { return }
-      session.hold(owner, !wanted)
-      scheduleFlush()
+    if !endStream {
+      // The body lets go of this when it ends, at the latest with its exchange. Weak references would slow down
+      // every retain of the connection.
+      body.onDemand = { wanted in
+        self.session.hold(owner, !wanted)
+        self.scheduleFlush()
+      }
     }
     guard target != nil else {
       sendHead(exchange, status: 400, [:], .none)
@@ -221,9 +224,9 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     scheduleFlush()
   }
 
-  func sendBody(_ exchange: ServerExchange, _ bytes: [UInt8], last: Bool) {
+  func sendBody(_ exchange: ServerExchange, _ bytes: ByteBuffer, last: Bool) {
     guard let stream = exchange.stream else { return }
-    session.sendData(stream, ByteBuffer(bytes: bytes), endStream: last)
+    session.sendData(stream, bytes, endStream: last)
     scheduleFlush()
   }
 

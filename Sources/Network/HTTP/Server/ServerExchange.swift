@@ -12,7 +12,7 @@ enum ResponseFraming: Equatable {
 /// A connection, as an exchange needs it. On the loop.
 protocol ExchangeSink: AnyObject {
   func sendHead(_ exchange: ServerExchange, status: Int, _ headers: WebHeaders, _ framing: ResponseFraming)
-  func sendBody(_ exchange: ServerExchange, _ bytes: [UInt8], last: Bool)
+  func sendBody(_ exchange: ServerExchange, _ bytes: ByteBuffer, last: Bool)
   func end(_ exchange: ServerExchange)
   /// The answer broke off: what was sent must not look whole.
   func abort(_ exchange: ServerExchange)
@@ -25,7 +25,7 @@ protocol ExchangeSink: AnyObject {
 /// A request and its answer.
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`.
-final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
+final class ServerExchange: LoopWriter, DeadlineHolder, @unchecked Sendable {
   /// How long a tunnel's handler may take to pass on the last bytes of a client that is gone.
   private static let tunnelDrainTimeout = TimeAmount.seconds(30)
 
@@ -80,8 +80,12 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
   func start(_ request: WebRequest, on executor: LoopTaskExecutor, _ handler: @escaping WebServer.Handler) {
     var request = request
     request.exchange = self
-    task = Task(executorPreference: executor) { [request] in
-      await self.answer(await handler(request))
+    task = Task(executorPreference: executor) { [self, request] in
+      let response = await handler(request)
+      guard case .full(let status, let headers, let bytes) = response, loop.inEventLoop else {
+        return await answer(response)
+      }
+      sendFull(status, headers, bytes)
     }
   }
 
@@ -191,7 +195,7 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
       return finish()
     }
     sink.sendHead(self, status: status, headers, .length(bytes.count))
-    sink.sendBody(self, bytes, last: true)
+    sink.sendBody(self, ByteBuffer(bytes: bytes), last: true)
     finish()
   }
 
@@ -207,10 +211,16 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
     if self.sink != nil { over(.disconnected) }
   }
 
+  var hasRoom: Bool { sink?.isFull(self) == false }
+
+  func writeNow(_ bytes: ByteBuffer) {
+    if bytes.readableBytes > 0 { sink?.sendBody(self, bytes, last: false) }
+  }
+
   func write(_ bytes: [UInt8]) async throws {
     if loop.inEventLoop {
       guard let sink else { throw WebError.disconnected }
-      if !bytes.isEmpty { sink.sendBody(self, bytes, last: false) }
+      if !bytes.isEmpty { sink.sendBody(self, ByteBuffer(bytes: bytes), last: false) }
       guard !isOver else { throw WebError.disconnected }
       guard sink.isFull(self) else { return }
     }
@@ -236,7 +246,7 @@ final class ServerExchange: WebWriter, DeadlineHolder, @unchecked Sendable {
 
   private func wait(_ continuation: CheckedContinuation<Void, any Error>, _ bytes: [UInt8]) {
     guard let sink else { return continuation.resume(throwing: WebError.disconnected) }
-    if !bytes.isEmpty { sink.sendBody(self, bytes, last: false) }
+    if !bytes.isEmpty { sink.sendBody(self, ByteBuffer(bytes: bytes), last: false) }
     if self.sink != nil, sink.isFull(self) {
       waiters.append(continuation)
     } else {
