@@ -132,7 +132,8 @@ package struct APILoad: Sendable {
         }
       }
     }
-    let seconds = workload == .fill ? (ContinuousClock.now - began) / .seconds(1) : seconds
+    // The requests that were under way at the end count, and so does the wait for them.
+    let seconds = max((ContinuousClock.now - began) / .seconds(1), workload == .fill ? 0 : seconds)
     if workload == .watch { try await Task.sleep(for: .milliseconds(500)) }
     for task in watchTasks { task.cancel() }
     let result = measurements.result
@@ -196,7 +197,7 @@ package struct APILoad: Sendable {
       _ = try await client.raw("POST", template.path, body: template.body(named: "\(name)-\(count)"))
     case .get: _ = try await client.raw("GET", Self.namespace + "/configmaps/get")
     case .fill: break
-    case .list: _ = try await client.raw("GET", Self.namespace + "/pods?resourceVersion=0")
+    case .list: try await Self.list(client)
     case .watch: try await put(client, name, "\(Self.microseconds)")
     case .lease:
       let isNew = version.isEmpty
@@ -204,6 +205,25 @@ package struct APILoad: Sendable {
       let response = try await client.raw(
         isNew ? "POST" : "PUT", isNew ? Self.leases : Self.leases + "/" + name, body: body)
       version = Self.version(in: response.body)
+    }
+  }
+
+  /// Keeps only the two ends of the list: collecting it would cost more than the server takes to send it.
+  private static func list(_ client: KubeClient) async throws(APIStatus) {
+    let response = try await client.stream(
+      namespace + "/pods", query: [("resourceVersion", "0")], accept: "application/json")
+    let (start, end) = (Array(#"{"kind":"PodList","#.utf8), Array("]}\n".utf8))
+    let ends = Mutex<(first: [UInt8], last: [UInt8])>(([], []))
+    try await response.forEach { bytes in
+      ends.withLock { ends in
+        let view = bytes.readableBytesView
+        ends.first += view[..<min(view.startIndex + start.count - ends.first.count, view.endIndex)]
+        ends.last += view[max(view.endIndex - end.count, view.startIndex)...]
+        ends.last.removeFirst(max(ends.last.count - end.count, 0))
+      }
+    }
+    guard ends.withLock({ $0 == (start, end) }) else {
+      throw .internalError("the response is not a whole PodList")
     }
   }
 
@@ -231,22 +251,32 @@ package struct APILoad: Sendable {
     let path = Self.namespace + "/configmaps"
     let start = try await pool[0].raw("GET", path, query: [("limit", "1")]).json().resourceVersion
     var tasks: [Task<Void, Never>] = []
+    let events = SharedEvents(watchers: watchers, measurements)
     for index in 0..<watchers {
       let watch = try await pool[index % pool.count].stream(
         path, query: [("watch", "true"), ("resourceVersion", start)], accept: "application/json")
-      tasks.append(Task(executorPreference: executor) { await Self.note(watch, measurements) })
+      tasks.append(
+        Task(executorPreference: executor) { try? await watch.forEach { events.add($0, of: index) } })
     }
     return tasks
   }
 
-  private static func note(_ watch: ResponseStream, _ measurements: SharedMeasurements) async {
-    var frames = WatchFrames(isProtobuf: false)
-    while let bytes = try? await watch.next() {
-      frames.add(bytes)
-      while let frame = try? frames.next() {
-        let event = try? JSONTape(Array(frame), limits: .stored).root
-        guard let sent = event?["object"]?["data"]?["at"]?.string.flatMap({ Int64($0) }) else { continue }
-        measurements.record(UInt64(max(microseconds - sent, 1)) * 1000)
+  private final class SharedEvents: Sendable {
+    private let log: Mutex<EventLog>
+    private let measurements: SharedMeasurements
+
+    init(watchers: Int, _ measurements: SharedMeasurements) {
+      log = Mutex(EventLog(watchers: watchers))
+      self.measurements = measurements
+    }
+
+    func add(_ bytes: ByteBuffer, of watcher: Int) {
+      let now = APILoad.microseconds
+      log.withLock { log in
+        log.add(bytes, of: watcher) { sent in
+          guard let sent else { return measurements.failed("a watcher received an unexpected event") }
+          measurements.record(UInt64(max(now - sent, 1)) * 1000)
+        }
       }
     }
   }
