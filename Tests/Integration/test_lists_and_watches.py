@@ -3,11 +3,12 @@
 import base64
 import contextlib
 import json
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster, eventually, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
 from test_definitions import DEFINITIONS
@@ -133,6 +134,25 @@ def test_a_watch_of_tables_names_its_columns_once(kube, secrets):
     assert [bool(table.get("columnDefinitions")) for table in tables] == [True, False]
 
 
+def test_repeated_lists_are_the_same_in_each_form_and_show_each_write(one, secrets):
+    metadata = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+    for name in "efg":
+        add(one, secrets, name, data={"long": "A" * 400_000})
+    for label in "xy":
+        one.done("PATCH", f"{secrets}/b", {"metadata": {"labels": {"label": label}}})
+        for accept in ("application/json", metadata):
+            first, *later = (one.read(secrets, accept=accept)["items"] for _ in range(3))
+            assert later == [first, first]
+            assert (first[1]["metadata"]["labels"], "data" in first[4]) == ({"label": label}, accept != metadata)
+
+
+@pytest.mark.parametrize("load", ["watch --watchers=50", "list --objects=300"])
+def test_the_load_generator_finds_all_watchers_events_alike_and_lists_whole(kube, load):
+    options = f"{load} --clients=2 --connections=2 --duration=0.3 --output=json".split()
+    output = subprocess.check_output([tern_binary(), "bench-api", *options, "--kubeconfig", kube.kubeconfig])
+    assert json.loads(output)["errors"] == 0
+
+
 def test_a_collection_is_deleted_page_by_page(one, other, secrets):
     first = one("DELETE", f"{secrets}?limit=2&dryRun=All")
     assert names(first) == "ab"
@@ -183,8 +203,9 @@ def test_a_default_that_a_definition_gains_can_be_selected_by(kube, one):
     path = define(kube, "defaults.io")
     add(one, path, "a", apiVersion="defaults.io/v1", kind="Thing")
     assert names(one.read(f"{path}?fieldSelector=colour=red")) == ""
+    assert [one.read(path)["items"][0].get("colour") for _ in range(3)] == [None] * 3
     define(kube, "defaults.io", colour={"type": "string", "default": "red"})
-    assert one.read(f"{path}/a")["colour"] == "red"
+    assert one.read(f"{path}/a")["colour"] == one.read(path)["items"][0]["colour"] == "red"
     assert names(one.read(f"{path}?fieldSelector=colour=red")) == "a"
 
 

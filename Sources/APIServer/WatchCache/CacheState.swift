@@ -24,7 +24,9 @@ package struct CacheState: Sendable {
 
     /// In the order of the batches, by one caller.
     package func deliver() {
-      for delivery in deliveries { delivery.deliver() }
+      var wakeups = Wakeups()
+      for delivery in deliveries { delivery.deliver(&wakeups) }
+      wakeups.schedule()
       for subscriber in bookmarks { subscriber.offerBookmark(revision) }
     }
   }

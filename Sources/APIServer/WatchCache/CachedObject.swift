@@ -5,16 +5,31 @@ internal import Synchronization
 ///
 /// There may be 100,000 of them, so it holds little besides the stored bytes: attributes are read from these
 /// when a selector asks. All but what is derived is fixed when it is made, so it is read without a lock.
-package final class CachedObject: Sendable {
+package final class CachedObject: Sendable, Equatable {
   private final class CachedAttributes: Sendable {
     let attributes: ObjectAttributes?
 
     init(_ attributes: ObjectAttributes?) { self.attributes = attributes }
   }
 
+  private struct Form: Sendable {
+    let format: Int
+    let bytes: [UInt8]
+    /// When a list last used it. Such a form belongs to `ItemMemory`, and one without a time to `DerivedMemory`.
+    var listedAt: Int?
+  }
+
   private struct Derived: Sendable {
-    var formats: [Int: [UInt8]] = [:]
+    var forms: [Form] = []
     var attributes: CachedAttributes?
+    /// When the object was last encoded for a list.
+    var listedAt = Int.min
+
+    func index(of format: Int, isItem: Bool) -> Int? {
+      forms.indices.first { forms[$0].format == format && (forms[$0].listedAt != nil) == isItem }
+    }
+
+    func kept(_ format: Int) -> [UInt8]? { index(of: format, isItem: false).map { forms[$0].bytes } }
   }
 
   /// About what attributes take: two dictionaries and their strings.
@@ -30,25 +45,18 @@ package final class CachedObject: Sendable {
 
   private let reader: AttributeReader
   /// Keeps the forms whole while two watchers ask for them.
-  private let derived: Mutex<Derived>
+  private let derived = Mutex(Derived())
 
-  /// `isNews`: the object comes with an event, for which its attributes will soon be asked.
-  package init(_ object: StoredObject, _ reader: AttributeReader, isNews: Bool = false) {
+  package init(_ object: StoredObject, _ reader: AttributeReader) {
     key = Self.fitted(object.key)
     value = Self.fitted(object.value)
     modRevision = object.modRevision
     createRevision = object.createRevision
     self.reader = reader
-    guard let path = reader.indexedPath else {
-      fieldValue = []
-      derived = Mutex(Derived())
-      return
-    }
-    let attributes = reader.read(object)
-    fieldValue = attributes.map { Array(($0.fields[path] ?? "").utf8) }
-    derived = Mutex(Derived(attributes: isNews ? CachedAttributes(attributes) : nil))
-    if isNews { reader.memory.charge(self, bytes: Self.attributeBytes) }
+    fieldValue = reader.indexedValue(of: object)
   }
+
+  package static func == (left: CachedObject, right: CachedObject) -> Bool { left === right }
 
   /// nil: the bytes could not be decoded. Such an object is listed and can be deleted. Read anew where not at
   /// hand.
@@ -64,6 +72,11 @@ package final class CachedObject: Sendable {
     derived.withLock { $0.attributes = made }
     reader.memory.charge(self, bytes: Self.attributeBytes)
     return made.attributes
+  }
+
+  /// Whether a selectable field has a value. For the indexed field, nothing is decoded.
+  package func hasField(_ path: String) -> Bool {
+    (path == reader.indexedPath ? fieldValue?.isEmpty : attributes?.fields[path]?.isEmpty) == false
   }
 
   package var isUndecodable: Bool { attributes == nil }
@@ -83,11 +96,11 @@ package final class CachedObject: Sendable {
   package func encoded<Failure: Error>(
     format: Int, make: () throws(Failure) -> [UInt8]
   ) throws(Failure) -> [UInt8] {
-    if let kept = derived.withLock({ $0.formats[format] }) { return kept }
+    if let kept = derived.withLock({ $0.kept(format) }) { return kept }
     let made = try make()
     let (result, isOurs) = derived.withLock { derived in
-      if let kept = derived.formats[format] { return (kept, false) }
-      derived.formats[format] = made
+      if let kept = derived.kept(format) { return (kept, false) }
+      derived.forms.append(Form(format: format, bytes: made))
       return (made, true)
     }
     if isOurs { reader.memory.charge(self, bytes: made.count) }
@@ -95,13 +108,49 @@ package final class CachedObject: Sendable {
   }
 
   /// Returns what `encoded` has kept of a form, if anything.
-  package func kept(format: Int) -> [UInt8]? { derived.withLock { $0.formats[format] } }
+  package func kept(format: Int) -> [UInt8]? { derived.withLock { $0.kept(format) } }
+
+  /// Returns the object as an item of a list, which is kept as `ItemMemory` describes. `now` is of its clock.
+  package func listItem<Failure: Error>(
+    format: Int, now: Int, make: () throws(Failure) -> [UInt8]
+  ) throws(Failure) -> [UInt8] {
+    var isRepeated = false
+    let kept = derived.withLock { derived -> [UInt8]? in
+      guard let index = derived.index(of: format, isItem: true) else {
+        isRepeated = exchange(&derived.listedAt, with: now) > now - ItemMemory.seconds
+        return nil
+      }
+      derived.forms[index].listedAt = now
+      return derived.forms[index].bytes
+    }
+    if let kept { return kept }
+    let made = try make()
+    guard isRepeated else { return made }
+    derived.withLock { derived in
+      guard derived.index(of: format, isItem: true) == nil,
+        reader.memory.items.admit(self, format: format, bytes: made.count)
+      else { return }
+      derived.forms.append(Form(format: format, bytes: Self.fitted(made), listedAt: now))
+    }
+    return made
+  }
+
+  /// Returns whether the item is gone.
+  func dropItem(format: Int, unlessListedAfter second: Int) -> Bool {
+    derived.withLock { derived in
+      guard let index = derived.index(of: format, isItem: true) else { return true }
+      guard derived.forms[index].listedAt ?? second <= second else { return false }
+      // A new array, so that an empty one takes no memory.
+      derived.forms = derived.forms.filter { $0.format != format || $0.listedAt == nil }
+      return true
+    }
+  }
 
   func dropDerived() {
     // What was there is freed after the lock is released.
     _ = derived.withLock { derived in
       let old = derived
-      derived = Derived()
+      derived = Derived(forms: old.forms.filter { $0.listedAt != nil }, listedAt: old.listedAt)
       return old
     }
   }

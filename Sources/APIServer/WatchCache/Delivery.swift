@@ -17,8 +17,11 @@ package struct Delivery: Sendable {
   var revision: Int64
 
   /// Wakes each subscriber once at most. To be called in the order of the batches, by one caller.
-  package func deliver() {
+  func deliver(_ wakeups: inout Wakeups) {
     let plain = Plain(changes)
-    for subscriber in subscribers { subscriber.offer(changes, plain: plain, upTo: revision) }
+    for subscriber in subscribers {
+      guard let waiter = subscriber.offer(changes, plain: plain, upTo: revision) else { continue }
+      wakeups.add(waiter, of: subscriber)
+    }
   }
 }

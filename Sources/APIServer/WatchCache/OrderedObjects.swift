@@ -82,13 +82,16 @@ package struct OrderedObjects: Sendable {
   }
 
   /// Calls `body` for the objects from `start` on that have its field value and whose keys begin with
-  /// `prefix`, until it returns false.
+  /// `prefix`, until it returns false. The key of `start` must not come before `prefix`.
   func forEach(prefix: [UInt8], from start: Position, _ body: (CachedObject) -> Bool) {
     var place = place(of: start)
     while place.chunk < chunks.count {
+      // If the last key of a chunk has the prefix, so have those before it. Reading each would miss the cache.
+      let isInside =
+        !isByField && chunks[place.chunk].last.map { ByteOrder.begins($0.key, with: prefix) } == true
       for object in chunks[place.chunk][place.index...] {
         if isByField, object.fieldValue != start.field { return }
-        guard ByteOrder.begins(object.key, with: prefix), body(object) else { return }
+        guard isInside || ByteOrder.begins(object.key, with: prefix), body(object) else { return }
       }
       place.chunk += 1
       place.index = 0

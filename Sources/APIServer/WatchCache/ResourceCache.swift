@@ -118,7 +118,7 @@ package struct WatchRequest: Sendable {
 }
 
 /// An event as one watcher sees it, its selectors applied to the object before and after.
-package enum CacheEvent: Sendable {
+package enum CacheEvent: Sendable, Equatable {
   case added(CachedObject)
   case modified(CachedObject)
   case replaced(CachedObject, by: CachedObject)
@@ -142,8 +142,14 @@ package enum CacheFailure: Error, Sendable, Equatable {
 package protocol CacheWatcher: Sendable {
   /// Events that are there, some 64 KB at a time, waiting for one at least; nil after `cancel`, and when the
   /// calling task is cancelled. One caller at a time.
-  func next() async throws(CacheFailure) -> [CacheEvent]?
+  ///
+  /// Events that come while it waits go to `outlet` instead, as long as that has room.
+  func next(outlet: EventOutlet?) async throws(CacheFailure) -> [CacheEvent]?
   func cancel()
+}
+
+extension CacheWatcher {
+  package func next() async throws(CacheFailure) -> [CacheEvent]? { try await next(outlet: nil) }
 }
 
 /// One resource's objects, kept in step with the store. This is all the registry calls.

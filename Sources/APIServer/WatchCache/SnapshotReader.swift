@@ -33,6 +33,7 @@ struct SnapshotReader: Sendable {
     var size = 0
     var looked = 0
     var stop: [UInt8]?
+    let isByKey = selection.isByKey
     let mostLooked = selection.hasSelector ? Self.step : .max
     snapshot.forEach(selection, from: next) { object in
       guard found.count < count, size < bytes, looked < mostLooked else {
@@ -40,9 +41,9 @@ struct SnapshotReader: Sendable {
         return false
       }
       looked += 1
-      if selection.admits(object) {
+      if isByKey || selection.admits(object) {
         found.append(object)
-        size += object.value.count
+        if bytes < .max { size += object.value.count }
       }
       return true
     }

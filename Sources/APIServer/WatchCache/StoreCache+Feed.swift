@@ -119,7 +119,7 @@ extension StoreCache {
       writes = changes.map { change in
         change.kind == .delete
           ? .delete(change.object.key, revision: change.object.modRevision)
-          : .put(CachedObject(change.object, reader, isNews: true))
+          : .put(CachedObject(change.object, reader))
       }
     case .progress(let revision): reached = revision
     }

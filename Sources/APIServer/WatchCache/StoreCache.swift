@@ -26,19 +26,21 @@ package final class StoreCache: ResourceCache {
   let timer = DeadlineTimer()
 
   /// `indexedField`: the path of a field by which many watchers select, for example "spec.nodeName" for pods;
-  /// each object is then decoded when it comes in. `memory` is best shared by all caches of a replica.
+  /// it is read from each object that comes in. `memory` is best shared by all caches of a replica.
   /// `onRefusal` gets the reason when the store refuses the feed, at most once a minute.
   package init(
     store: any ObjectStore, prefix: [UInt8], indexedField: String? = nil, limits: CacheLimits = CacheLimits(),
     memory: DerivedMemory = DerivedMemory(),
     attributes: @escaping @Sendable (StoredObject) -> ObjectAttributes?,
+    indexedAttributes: (@Sendable (StoredObject) -> ObjectAttributes?)? = nil,
     onRefusal: (@Sendable (String) -> Void)? = nil
   ) {
     self.onRefusal = onRefusal
     self.store = store
     self.prefix = prefix
     self.limits = limits
-    reader = AttributeReader(indexedPath: indexedField, memory: memory, attributes: attributes)
+    reader = AttributeReader(
+      indexedPath: indexedField, memory: memory, attributes: attributes, indexedAttributes: indexedAttributes)
     state = Mutex(CacheState(prefix: prefix, hasIndex: indexedField != nil, limits))
   }
 

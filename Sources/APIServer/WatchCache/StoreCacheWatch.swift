@@ -69,12 +69,12 @@ final class StoreCacheWatcher: CacheWatcher {
 
   deinit { cancel() }
 
-  func next() async throws(CacheFailure) -> [CacheEvent]? {
+  func next(outlet: EventOutlet?) async throws(CacheFailure) -> [CacheEvent]? {
     while true {
       var events: [CacheEvent] = []
       switch subscriber.turn() {
       case .events(let queued): events = queued
-      case .nothing: await subscriber.wait()
+      case .nothing: await subscriber.wait(outlet: outlet)
       case .ended(let failure):
         cache.state.withLock { $0.unsubscribe(subscriber) }
         if let failure { throw failure }

@@ -32,6 +32,13 @@ package final class Subscriber: Sendable {
     case ended(CacheFailure?)
   }
 
+  /// The watcher's suspended task. Whoever holds this value must resume it or pass it to `suspendIfIdle`, once.
+  /// The continuation is unchecked, because copying a checked one costs more than the rest of an event's delivery.
+  struct Waiter: Sendable {
+    let continuation: UnsafeContinuation<Void, Never>
+    let outlet: EventOutlet?
+  }
+
   private struct Inbox {
     var events: [CacheEvent] = []
     var bytes = 0
@@ -45,14 +52,14 @@ package final class Subscriber: Sendable {
     /// Told when `events` has been taken.
     var failure: CacheFailure?
     /// Set only while there is nothing to do: whoever changes that takes it out and resumes it.
-    var waiting: CheckedContinuation<Void, Never>?
+    var waiting: Waiter?
 
     var isIdle: Bool { isLive && events.isEmpty && failure == nil && !isCancelled }
 
-    mutating func end() -> CheckedContinuation<Void, Never>? {
+    mutating func end() -> UnsafeContinuation<Void, Never>? {
       isLive = false
       initial = nil
-      return waiting.take()
+      return waiting.take()?.continuation
     }
   }
 
@@ -87,11 +94,18 @@ package final class Subscriber: Sendable {
     }
   }
 
+  func takeEvents() -> [CacheEvent]? {
+    inbox.withLock { inbox in inbox.events.isEmpty ? nil : Self.take(&inbox) }
+  }
+
   private static func take(_ inbox: inout Inbox) -> [CacheEvent] {
     var size = 0
-    let end = inbox.events.firstIndex { event in
-      defer { size += event.size }
-      return size >= turnBytes
+    var end: Int?
+    if inbox.bytes >= turnBytes {
+      end = inbox.events.firstIndex { event in
+        defer { size += event.size }
+        return size >= turnBytes
+      }
     }
     guard let end else {
       inbox.bytes = 0
@@ -113,19 +127,22 @@ package final class Subscriber: Sendable {
   }
 
   /// Returns when there may be something to do; ends the watch when the calling task is cancelled.
-  func wait() async {
+  func wait(outlet: EventOutlet? = nil) async {
     await withTaskCancellationHandler {
-      await withCheckedContinuation { continuation in
-        let mustWait = inbox.withLock { inbox in
-          guard inbox.isIdle else { return false }
-          inbox.waiting = continuation
-          return true
-        }
-        if !mustWait { continuation.resume() }
-      }
+      await withUnsafeContinuation { suspendIfIdle(Waiter(continuation: $0, outlet: outlet)) }
     } onCancel: {
       cancel()
     }
+  }
+
+  /// Resumes the task if there is something to do, and else keeps it until there is.
+  func suspendIfIdle(_ waiter: Waiter) {
+    let isIdle = inbox.withLock { inbox in
+      guard inbox.isIdle else { return false }
+      inbox.waiting = waiter
+      return true
+    }
+    if !isIdle { waiter.continuation.resume() }
   }
 
   func cancel() {
@@ -154,11 +171,12 @@ package final class Subscriber: Sendable {
   }
 
   /// Hands over what happened up to `revision`. `plain` are the events as who selects by key alone sees them.
-  func offer(_ changes: [Change], plain: Delivery.Plain, upTo revision: Int64) {
-    let waiting = inbox.withLock { inbox -> CheckedContinuation<Void, Never>? in
-      guard inbox.isLive, revision > inbox.revision, let first = changes.first else { return nil }
+  /// Returns the watcher's task if it has to be woken.
+  func offer(_ changes: [Change], plain: Delivery.Plain, upTo revision: Int64) -> Waiter? {
+    inbox.withLock { inbox in
+      guard inbox.isLive, revision > inbox.revision, !changes.isEmpty else { return nil }
       var (events, bytes) = (plain.events, plain.bytes)
-      if !selection.isByKey || first.revision <= inbox.revision {
+      if !selection.isByKey || changes[0].revision <= inbox.revision {
         events = changes.compactMap { $0.revision > inbox.revision ? selection.event(of: $0) : nil }
         bytes = events.reduce(0) { $0 + $1.size }
       }
@@ -177,16 +195,15 @@ package final class Subscriber: Sendable {
       inbox.bytes += bytes
       return inbox.waiting.take()
     }
-    waiting?.resume()
   }
 
   /// Tells how far all was delivered: `revision`, when all up to there was offered.
   func offerBookmark(_ revision: Int64) {
-    let waiting = inbox.withLock { inbox -> CheckedContinuation<Void, Never>? in
+    let waiting = inbox.withLock { inbox -> UnsafeContinuation<Void, Never>? in
       guard inbox.isLive, revision >= inbox.revision else { return nil }
       inbox.revision = revision
       inbox.events.append(.bookmark(revision: revision, endsInitialEvents: false))
-      return inbox.waiting.take()
+      return inbox.waiting.take()?.continuation
     }
     waiting?.resume()
   }

@@ -65,7 +65,7 @@ struct CacheStateTests {
           createRevision: old?.createRevision ?? revision)
         objects[key] = object
         log.append(StoredChange(kind: .put, object: object))
-        writes.append(.put(CachedObject(object, reader, isNews: true)))
+        writes.append(.put(CachedObject(object, reader)))
       }
       if writes.isEmpty { revision += 1 }
       now += Int.random(in: 0...2, using: &random)

@@ -1,6 +1,9 @@
 internal import ConversionWebhooks
+internal import HTTP
 internal import KubeObject
 internal import KubeStorage
+internal import Metrics
+internal import NIOCore
 internal import WatchCache
 
 /// Events in a watcher's form. An event that many watchers take in one form is encoded once, and kept with
@@ -23,6 +26,29 @@ struct CachedEvents: Sendable {
     case .bookmark(let revision, let endsInitialEvents):
       return (try? writer.bookmark(revision, endsInitialEvents: endsInitialEvents)) ?? []
     }
+  }
+
+  mutating func frames(_ batch: [CacheEvent]) -> [UInt8] {
+    // One alone is sent as it is kept for all who watch.
+    var bytes = batch.first.map { frame($0) } ?? []
+    for event in batch.dropFirst() { bytes += frame(event) }
+    return bytes
+  }
+
+  /// Returns nil for tables, which depend on the events before them, and for a writer that is not the connection.
+  func outlet(to out: any WebWriter, counting sent: Counter) -> EventOutlet? {
+    guard let format, let out = out as? any LoopWriter else { return nil }
+    return EventOutlet(
+      on: out.loop, format: format,
+      encode: { batch in
+        var events = self
+        return ByteBuffer(bytes: events.frames(batch))
+      },
+      hasRoom: { out.hasRoom },
+      send: { bytes, count in
+        sent.add(UInt64(count))
+        out.writeNow(bytes)
+      })
   }
 
   /// Frames events whose objects a webhook converts.
@@ -48,7 +74,6 @@ struct CachedEvents: Sendable {
     let key = { String(decoding: object.key, as: UTF8.self) }
     do throws(APIStatus) {
       guard let format else { return try writer.event(kind, stored, key: key()) }
-      var writer = writer
       return try object.encoded(format: format * 4 + kind.number) { () throws(APIStatus) in
         try writer.event(kind, stored, key: key())
       }

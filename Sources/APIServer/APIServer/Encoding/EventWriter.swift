@@ -69,12 +69,7 @@ struct EventWriter: Sendable {
     frame(kind, try writer.body(writer.placeholder(key, revision: revision, why: why)))
   }
 
-  /// The number of a form in which all watchers get the same bytes; nil where they don't, as tables have
-  /// ages.
-  var sharedFormat: Int? {
-    if case .table = writer.format.shape { return nil }
-    return SharedFormats.number(of: writer.served.kind, writer.format)
-  }
+  var sharedFormat: Int? { writer.sharedFormat }
 
   func error(_ status: APIStatus) -> [UInt8] {
     frame(.error, ResponseEncoding.status(status, writer.format).body)
@@ -97,7 +92,15 @@ struct EventWriter: Sendable {
   }
 }
 
-/// Numbers for the forms that events were ever asked for in: some few for each kind.
+extension ObjectWriter {
+  /// The number of a form in which all clients get the same bytes; nil where they don't, as tables have ages.
+  var sharedFormat: Int? {
+    if case .table = format.shape { return nil }
+    return SharedFormats.number(of: served.kind, format)
+  }
+}
+
+/// Numbers for the forms that events and lists were ever asked for in: some few for each kind.
 private enum SharedFormats {
   private struct Format: Hashable {
     var kind: GroupVersionKind

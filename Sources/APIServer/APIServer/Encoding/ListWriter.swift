@@ -2,6 +2,7 @@ internal import Catalog
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
+internal import WatchCache
 
 /// What a list says of itself.
 struct ListMetadata: Sendable {
@@ -29,12 +30,17 @@ struct ListMetadata: Sendable {
 struct ListWriter: Sendable {
   private let writer: ObjectWriter
   private let metadata: ListMetadata
+  /// The format under which the cache keeps items, and the time of this list. Protobuf is little more than a copy
+  /// of the stored bytes, and tables have ages.
+  private let keeping: (format: Int, now: Int)?
   private var count = 0
   private var gathered: [JSONValue] = []
 
   init(_ writer: ObjectWriter, _ metadata: ListMetadata) {
     self.writer = writer
     self.metadata = metadata
+    let isKept = writer.format.encoding == .json && !writer.format.isPretty
+    keeping = isKept ? writer.sharedFormat.map { ($0, ItemMemory.now) } : nil
   }
 
   private var format: ResponseFormat { writer.format }
@@ -88,19 +94,41 @@ struct ListWriter: Sendable {
     return head + items + end
   }
 
-  /// What the item adds.
-  mutating func item(_ stored: StoredObject, key: String) throws(APIStatus) -> [UInt8] {
-    if let bytes = try writer.transcoded(stored, key: key, isItem: true) { return add(encoded: bytes) }
-    return try add(try writer.object(stored, key))
+  /// Appends the item, or what stands for one that can't be read: its name, so that it can be found and deleted.
+  mutating func append(_ item: CachedObject, to bytes: inout [UInt8], unreadable: inout [String]) {
+    var key: String { String(decoding: item.key, as: UTF8.self) }
+    do throws(APIStatus) {
+      if let keeping {
+        let json = try item.listItem(format: keeping.format, now: keeping.now) { () throws(APIStatus) in
+          let stored = StoredObject(item)
+          if let json = try writer.transcoded(stored, key: key, isItem: true) { return json }
+          return shaped(try writer.object(stored, key)).encoded()
+        }
+        append(encoded: json, to: &bytes)
+      } else if let encoded = try writer.transcoded(StoredObject(item), key: key, isItem: true) {
+        append(encoded: encoded, to: &bytes)
+      } else {
+        bytes += try add(try writer.object(StoredObject(item), key))
+      }
+    } catch {
+      unreadable.append(error.message)
+      bytes += (try? add(writer.placeholder(key, revision: item.modRevision, why: error.message))) ?? []
+    }
   }
 
-  /// What stands for an item that can't be read: that it is there, and why no more of it is shown.
-  mutating func placeholder(_ key: String, revision: Int64, why: String) throws(APIStatus) -> [UInt8] {
-    try add(writer.placeholder(key, revision: revision, why: why))
-  }
-
-  /// An item in the served version.
+  /// Returns what an item in the served version adds.
   mutating func add(_ object: JSONValue) throws(APIStatus) -> [UInt8] {
+    let item = shaped(object)
+    guard isWrittenInParts else {
+      gathered.append(item)
+      return []
+    }
+    var bytes: [UInt8] = []
+    append(encoded: format.encoding == .protobuf ? try writer.message(item) : item.encoded(), to: &bytes)
+    return bytes
+  }
+
+  private func shaped(_ object: JSONValue) -> JSONValue {
     var item = object
     switch format.shape {
     case .object:
@@ -112,16 +140,16 @@ struct ListWriter: Sendable {
       item = writer.metadata(object, kind: "PartialObjectMetadata", version: version)
     case .table(let version): item = writer.row(object, version: version)
     }
-    guard isWrittenInParts else {
-      gathered.append(item)
-      return []
-    }
-    return add(encoded: format.encoding == .protobuf ? try writer.message(item) : item.encoded())
+    return item
   }
 
-  private mutating func add(encoded item: [UInt8]) -> [UInt8] {
-    defer { count += 1 }
-    if format.encoding == .protobuf { return Protobuf.field(2, item[...]) }
-    return count == 0 ? item : [UInt8(ascii: ",")] + item
+  private mutating func append(encoded item: [UInt8], to bytes: inout [UInt8]) {
+    if format.encoding == .protobuf {
+      bytes += Protobuf.field(2, item[...])
+    } else {
+      if count > 0 { bytes.append(UInt8(ascii: ",")) }
+      bytes += item
+    }
+    count += 1
   }
 }

@@ -22,13 +22,10 @@ struct RequestIdentity: Sendable {
   }
 
   /// Returns nil if the request impersonates nobody.
-  func impersonated(by user: UserInfo, _ request: WebRequest, _ info: RequestInfo) async throws(APIStatus)
-    -> UserInfo?
-  {
-    guard request.headers.fields.contains(where: { $0.name.hasPrefix("impersonate-") }),
-      let impersonation = try Impersonation(headers: request.headers.fields)
-    else { return nil }
-    return try await impersonation.user(for: info.attributes(of: user), by: authorizer)
+  func impersonation(in request: WebRequest) throws(APIStatus) -> Impersonation? {
+    let fields = request.headers.fields
+    guard fields.contains(where: { $0.name.hasPrefix("impersonate-") }) else { return nil }
+    return try Impersonation(headers: fields)
   }
 
   /// A pod or a kubelet must not get the headers in which a front proxy names a user, whoever has set them.

@@ -37,7 +37,7 @@ struct RequestInfo: Sendable, Equatable {
   }
 
   private init(method: String, path bytes: UnsafeBufferPointer<UInt8>) {
-    path = QueryItems.decoded(bytes, plusIsSpace: false)
+    path = QueryItems.decoded(bytes: bytes, plusIsSpace: false)
     var segments = PathSegments(rest: bytes)
     guard let groupVersion = segments.takeGroupVersion() else {
       verb = method.lowercased()
@@ -119,7 +119,7 @@ private struct PathSegments {
     return rest.extracting(start..<end)
   }
 
-  mutating func takeDecoded() -> String { QueryItems.decoded(take(), plusIsSpace: false) }
+  mutating func takeDecoded() -> String { QueryItems.decoded(bytes: take(), plusIsSpace: false) }
 
   func begins(_ word: StaticString) -> Bool {
     var ahead = self

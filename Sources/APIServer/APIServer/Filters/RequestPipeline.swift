@@ -69,8 +69,8 @@ final class RequestPipeline: Sendable {
       let handler = info.isResource && error.code != 401 ? router.handlers.current[info.resourceName] : nil
       response = handler?.served.deprecationWarning.map { Responses.warned(failure, $0) } ?? failure
     }
-    response = Responses.bounded(notes.warnings).reduce(response, Responses.warned)
-    response = Self.addingHeaders(of: progress, to: response)
+    for warning in Responses.bounded(notes.warnings) { response = Responses.warned(response, warning) }
+    response = Self.addingHeaders(of: progress, to: consume response)
     if let trail = progress.trail {
       if progress.isAuthenticated {
         response = await trail.finish(
@@ -179,7 +179,8 @@ final class RequestPipeline: Sendable {
     progress.isAuthenticated = true
     progress.trail = beginTrail?(user)
     try await progress.trail?.begin()
-    guard let impersonated = try await identity.impersonated(by: user, request, info) else { return user }
+    guard let impersonation = try identity.impersonation(in: request) else { return user }
+    let impersonated = try await impersonation.user(for: info.attributes(of: user), by: identity.authorizer)
     progress.trail?.record(impersonated: impersonated)
     return impersonated
   }
@@ -257,7 +258,8 @@ final class RequestPipeline: Sendable {
 extension RequestInfo {
   /// Whether it has no time in which it should end.
   var isLongRunning: Bool {
-    verb == "watch" || ["log", "exec", "attach", "portforward", "proxy"].contains(subresource)
+    verb == "watch"
+      || !subresource.isEmpty && ["log", "exec", "attach", "portforward", "proxy"].contains(subresource)
   }
 
   /// Whoever asks for its health would take "too many requests" for illness.
@@ -265,5 +267,5 @@ extension RequestInfo {
     !isResource && ["/healthz", "/livez", "/readyz"].contains { path.hasPrefix($0) }
   }
 
-  var isReadOnly: Bool { ["get", "list", "watch", "head"].contains(verb) }
+  var isReadOnly: Bool { verb == "get" || verb == "list" || verb == "watch" || verb == "head" }
 }

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import ConversionWebhooks
 internal import CustomResources
+internal import FlowControl
 internal import HTTP
 internal import KubeObject
 internal import KubeSchema
@@ -38,7 +39,7 @@ extension ResourceHandler {
       if let object = item.object {
         body += try list.add(object)
       } else {
-        body += list.lenientItem(item.cached, &unreadable)
+        list.append(item.cached, to: &body, unreadable: &unreadable)
       }
     }
     return Responses.body(
@@ -140,7 +141,7 @@ extension ResourceHandler {
     if size <= Self.maxWhole || !list.isWrittenInParts {
       var body: [UInt8] = []
       var unreadable: [String] = []
-      for item in items { body += list.lenientItem(item, &unreadable) }
+      for item in items { list.append(item, to: &body, unreadable: &unreadable) }
       return Responses.body(200, contentType: contentType, try list.whole(body), warnings: unreadable)
     }
     let takesGzip = call.takesGzip
@@ -155,11 +156,13 @@ extension ResourceHandler {
       var length = 0
       if writer.format.encoding == .protobuf {
         // Its length comes first, so it is written twice rather than held (as in KEP-5116).
-        try await list.write(items) { length += $0.count }
+        try await list.write(items, pieceBytes: ListWriter.stepBytes) { length += $0.count }
       }
       let (head, end) = try list.frame(around: length)
       try await out.write(head)
-      try await list.write(items, to: out.write)
+      // Compressing a piece is one step.
+      try await list.write(
+        items, pieceBytes: takesGzip ? ListWriter.stepBytes : BulkRequest.pieceBytes, to: out.write)
       try await out.write(end)
       try await gzip?.finish()
     }
@@ -198,29 +201,28 @@ extension ResourceHandler {
 }
 
 extension ListWriter {
-  /// The items in pieces, between which the event loop's other requests have their turn.
-  fileprivate func write(_ items: [CachedObject], to out: ([UInt8]) async throws -> Void) async throws {
+  /// After so many bytes other tasks have their turn.
+  fileprivate static let stepBytes = 64 << 10
+
+  /// Writes the items in pieces of `pieceBytes` and a little more.
+  fileprivate func write(
+    _ items: [CachedObject], pieceBytes: Int, to out: ([UInt8]) async throws -> Void
+  ) async throws {
     var list = self
     var piece: [UInt8] = []
+    piece.reserveCapacity(pieceBytes + Self.stepBytes)
+    var stepEnd = Self.stepBytes
     var unreadable: [String] = []
     for item in items {
-      piece += list.lenientItem(item, &unreadable)
-      guard piece.count >= 64 << 10 else { continue }
-      try await out(piece)
-      piece.removeAll(keepingCapacity: true)
+      list.append(item, to: &piece, unreadable: &unreadable)
+      guard piece.count >= min(stepEnd, pieceBytes) else { continue }
+      if piece.count >= pieceBytes {
+        try await out(piece)
+        piece.removeAll(keepingCapacity: true)
+      }
+      stepEnd = piece.count + Self.stepBytes
       await Task.yield()
     }
     try await out(piece)
-  }
-
-  /// The item, or what stands for one that can't be read: its name, so that it can be found and deleted.
-  mutating func lenientItem(_ item: CachedObject, _ unreadable: inout [String]) -> [UInt8] {
-    let key = String(decoding: item.key, as: UTF8.self)
-    do throws(APIStatus) {
-      return try self.item(StoredObject(item), key: key)
-    } catch {
-      unreadable.append(error.message)
-      return (try? placeholder(key, revision: item.modRevision, why: error.message)) ?? []
-    }
   }
 }

@@ -93,13 +93,14 @@ extension ResourceHandler {
     counting sent: Counter, untilInitialEnd end: InitialEnd? = nil
   ) async throws -> CachedEvents? {
     var events = events
+    let outlet = view == nil && end == nil ? events.outlet(to: out, counting: sent) : nil
     while true {
       do throws(CacheFailure) {
-        guard var batch = try await watcher.next() else { return nil }
+        guard var batch = try await watcher.next(outlet: outlet) else { return nil }
         var isInitialEnd = false
         if end != nil, case .bookmark(_, endsInitialEvents: true)? = batch.last { isInitialEnd = true }
         if isInitialEnd, end == .hidden { batch.removeLast() }
-        var bytes: [UInt8]
+        let bytes: [UInt8]
         if let view, view.isNeeded(for: batch) {
           do throws(APIStatus) {
             bytes = try await events.frames(batch, view)
@@ -110,9 +111,7 @@ extension ResourceHandler {
           }
           if bytes.isEmpty, !isInitialEnd { continue }
         } else {
-          // One alone is sent as it is kept for all who watch.
-          bytes = batch.first.map { events.frame($0) } ?? []
-          for event in batch.dropFirst() { bytes += events.frame(event) }
+          bytes = events.frames(batch)
         }
         sent.add(UInt64(batch.count))
         try await Self.write(bytes, out)

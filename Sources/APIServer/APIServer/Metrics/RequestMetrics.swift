@@ -28,6 +28,12 @@ package final class RequestMetrics: Sendable {
       self.isDryRun = isDryRun
     }
 
+    /// The other labels tell few series apart, and each request pays for the hash.
+    package func hash(into hasher: inout Hasher) {
+      hasher.combine(verb)
+      hasher.combine(resource)
+    }
+
     fileprivate var text: String {
       """
       verb="\(verb)",group="\(MetricText.escaped(group))",version="\(MetricText.escaped(version))",\
@@ -44,9 +50,19 @@ package final class RequestMetrics: Sendable {
     case mutating
   }
 
+  private struct Series {
+    /// By response code.
+    var counts: [Int: UInt64] = [:]
+    let durations = Histogram(boundsInNanoseconds: RequestMetrics.durationBounds)
+
+    mutating func count(_ code: Int) -> Histogram {
+      counts[code, default: 0] += 1
+      return durations
+    }
+  }
+
   private struct State {
-    var counts: [Labels: [Int: UInt64]] = [:]
-    var durations: [Labels: Histogram] = [:]
+    var series: [Labels: Series] = [:]
     var inFlight = [0, 0]
     var longRunning: [Labels: Int] = [:]
     var watchEvents: [GroupVersionResource: Counter] = [:]
@@ -93,28 +109,22 @@ package final class RequestMetrics: Sendable {
   }
 
   package func finished(_ labels: Labels, code: Int, nanoseconds: UInt64) {
-    let durations = state.withLock { state in
-      state.counts[labels, default: [:]][code, default: 0] += 1
-      if let known = state.durations[labels] { return known }
-      let histogram = Histogram(boundsInNanoseconds: Self.durationBounds)
-      state.durations[labels] = histogram
-      return histogram
-    }
+    let durations = state.withLock { $0.series[labels, default: Series()].count(code) }
     durations.record(nanoseconds: nanoseconds)
   }
 
   package func write(into text: inout MetricText) {
     let state = state.withLock { $0 }
     text.family("apiserver_request_total", .counter, "Requests by verb, resource and HTTP response code.")
-    for (labels, codes) in state.counts {
-      for (code, count) in codes {
+    for (labels, series) in state.series {
+      for (code, count) in series.counts {
         text.sample("apiserver_request_total", "\(labels.textWithDryRun),code=\"\(code)\"", Double(count))
       }
     }
     text.family(
       "apiserver_request_duration_seconds", .histogram, "Response latency in seconds.")
-    for (labels, histogram) in state.durations {
-      histogram.write("apiserver_request_duration_seconds", labels: labels.textWithDryRun, into: &text)
+    for (labels, series) in state.series {
+      series.durations.write("apiserver_request_duration_seconds", labels: labels.textWithDryRun, into: &text)
     }
     text.family("apiserver_current_inflight_requests", .gauge, "Requests in flight.")
     for (kind, name) in [(Kind.readOnly, "readOnly"), (.mutating, "mutating")] {

@@ -134,7 +134,7 @@ extension HandlerBuilder {
     ) { [store = context.objects, logger = context.logger] prefix, attributes in
       StoreCache(
         store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
-        attributes: attributes.read,
+        attributes: attributes.read, indexedAttributes: attributes.indexedOnly.read,
         onRefusal: {
           logger.error("the watch cache of \(prefix) can't follow the store, and keeps trying: \($0)")
         })

@@ -5,7 +5,7 @@ internal import Synchronization
 /// All that is served now. A change of the custom resources puts a new state in the place of the old;
 /// requests under way keep theirs.
 final class HandlerTable: Sendable {
-  struct State: Sendable {
+  final class State: Sendable {
     let catalog: ServedCatalog
     fileprivate let handlers: [GroupVersionResource: ResourceHandler]
 

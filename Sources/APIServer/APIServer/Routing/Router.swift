@@ -46,13 +46,15 @@ final class Router: Sendable {
     if let route = try aggregation.route(group: info.group, version: info.version) {
       return await aggregation.proxy(call, by: route)
     }
-    let handler = try await handler(info.resourceName)
+    let handler =
+      if let known = handlers.current[info.resourceName] { known } else {
+        try await newHandler(info.resourceName)
+      }
     let response = try await respond(call, handler, allows)
     return handler.served.deprecationWarning.map { Responses.warned(response, $0) } ?? response
   }
 
-  private func handler(_ name: GroupVersionResource) async throws(APIStatus) -> ResourceHandler {
-    if let handler = handlers.current[name] { return handler }
+  private func newHandler(_ name: GroupVersionResource) async throws(APIStatus) -> ResourceHandler {
     try gate.checkKnowsPaths()
     return try await handlers.waitForCRD(of: name)
   }

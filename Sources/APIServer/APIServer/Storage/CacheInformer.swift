@@ -36,7 +36,7 @@ struct CacheInformer: Sendable {
             case .added(let object), .modified(let object), .replaced(_, let object):
               known.insert(object.key)
               fresh?.insert(object.key)
-              let isWanted = requiredField.map { object.attributes?.fields[$0]?.isEmpty == false } ?? true
+              let isWanted = requiredField.map(object.hasField) ?? true
               await notify(object.key, isWanted ? StoredObject(object) : nil, change)
               if fresh == nil { onProgress(object.modRevision) }
             case .deleted(let object, let revision):

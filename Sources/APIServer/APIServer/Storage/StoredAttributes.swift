@@ -9,10 +9,16 @@ internal import WatchCache
 struct StoredAttributes: Sendable {
   let served: ServedResource
   let fields: [SelectableFields.Field]
+  var readsLabels = true
 
   /// By which most watchers of pods, the kubelets, choose theirs.
   var indexedField: String? {
     fields.contains { $0.name == "status.nominatedNodeName" } ? "spec.nodeName" : nil
+  }
+
+  /// Reads the indexed field alone, which the cache needs of every write.
+  var indexedOnly: StoredAttributes {
+    StoredAttributes(served: served, fields: fields.filter { $0.name == indexedField }, readsLabels: false)
   }
 
   /// nil for what can't be read.
@@ -39,7 +45,9 @@ struct StoredAttributes: Sendable {
     }
     let object = ProtobufView(bytes[envelope.raw], type)
     guard let metadata = object["metadata"] else { return false }
-    for (key, value) in metadata.pairs("labels") { attributes.labels[key] = value }
+    if readsLabels {
+      for (key, value) in metadata.pairs("labels") { attributes.labels[key] = value }
+    }
     for field in fields where !field.path.isEmpty {
       var view: ProtobufView? = object
       for step in field.path.dropLast() { view = view?[step] }

@@ -6,6 +6,8 @@ internal import Synchronization
 
 /// A request with a long response. It runs on the bulk workers, and holds its seats until the response is written.
 package struct BulkRequest: Sendable {
+  /// A write of at least this size goes to the event loop as it is. Smaller ones are joined.
+  package static let pieceBytes = BufferedWriter.size / 2
   /// A client that has kept its response waiting for this long in all loses its seats; the response goes on.
   private static let seatPatience = 2.0
   /// A client that takes nothing for this long loses the response, which keeps old objects in memory.
@@ -98,15 +100,21 @@ private final class BufferedWriter: WebWriter {
 
   func write(_ bytes: [UInt8]) async throws {
     try Task.checkCancellation()
+    if bytes.count >= BulkRequest.pieceBytes {
+      try await flush()
+      return try await out.write(bytes)
+    }
     let isFull = buffer.withLock { buffer in
-      if buffer.isEmpty { buffer.reserveCapacity(Self.size + bytes.count) }
       buffer += bytes
       return buffer.count >= Self.size
     }
     if isFull { try await flush() }
   }
 
-  func flush() async throws { try await out.write(buffer.withLock { exchange(&$0, with: []) }) }
+  func flush() async throws {
+    let bytes = buffer.withLock { exchange(&$0, with: []) }
+    if !bytes.isEmpty { try await out.write(bytes) }
+  }
 }
 
 /// Measures how long writes wait for the client. It must be made on the connection's event loop.

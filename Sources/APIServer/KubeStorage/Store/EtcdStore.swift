@@ -159,7 +159,7 @@ package final class EtcdStore: ObjectStore {
   ) async throws(StoreFailure) -> WriteOutcome {
     if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
     let lane = lane
-    var lease = try await lease(ttl, lane)
+    var lease = ttl == nil ? 0 : try await lease(ttl, lane)
     var isFirst = true
     while true {
       let request = StoreRequests.put(key, value, at: modRevision, lease: lease)
