@@ -5,7 +5,7 @@ package final class Schema: Sendable {
 
   private let types: [TypeInfo]
   private let byName: [String: TypeID]
-  private let byKind: [GroupVersionKind: TypeID]
+  private let byKind: KindIndex
   package let resources: [ResourceInfo]
   private let byResource: [GroupVersionResource: Int]
   private let columnsByKind: [String: [ColumnInfo]]
@@ -20,7 +20,7 @@ package final class Schema: Sendable {
       for kind in type.kinds { byKind[kind] = TypeID(index: index) }
     }
     self.byName = byName
-    self.byKind = byKind
+    self.byKind = KindIndex(byKind)
     resources = ResourcesReader.read(resourcesTable, byKind)
     var byResource: [GroupVersionResource: Int] = [:]
     for (index, resource) in resources.enumerated() {
@@ -57,6 +57,22 @@ package final class Schema: Sendable {
   }
 
   package func columns(of kind: String) -> [ColumnInfo] { columnsByKind[kind] ?? [] }
+}
+
+/// Finds the type of a kind, which each write does several times.
+private final class KindIndex: Sendable {
+  private let names: NameIndex
+  private let versions: [[(kind: GroupVersionKind, type: TypeID)]]
+
+  init(_ types: [GroupVersionKind: TypeID]) {
+    let groups = Dictionary(grouping: types, by: \.key.kind)
+    names = NameIndex(Array(groups.keys))
+    versions = groups.values.map { $0.map { ($0.key, $0.value) } }
+  }
+
+  subscript(_ kind: GroupVersionKind) -> TypeID? {
+    names[kind.kind].flatMap { versions[$0].first { $0.kind == kind }?.type }
+  }
 }
 
 /// A table's lines, and their words.

@@ -106,7 +106,7 @@ package final class TypeInfo: Sendable {
   package let ranks: [Int]
   /// For each of `fields`, whether JSON always has it: most are absent, and are passed over unseen.
   package let alwaysWritten: [Bool]
-  private let byName: [String: Int]
+  private let byName: NameIndex
   /// The place in `wire` of each number; -1 for one that isn't there. Numbers are low.
   private let places: [Int16]
 
@@ -121,13 +121,16 @@ package final class TypeInfo: Sendable {
     self.layout = layout
     self.ranks = ranks
     alwaysWritten = fields.map(\.isAlwaysWritten)
-    byName = Dictionary(fields.enumerated().map { ($1.name, $0) }) { _, last in last }
+    byName = NameIndex(fields.map(\.name))
     var places = [Int16](repeating: -1, count: (wire.last?.number ?? -1) + 1)
     for (place, field) in wire.enumerated() { places[field.number] = Int16(place) }
     self.places = places
   }
 
   package func field(_ name: String) -> FieldInfo? { byName[name].map { fields[$0] } }
+
+  /// The place in `fields` of a name.
+  package func fieldIndex(_ name: String) -> Int? { byName[name] }
 
   /// The place in `wire` of a number.
   package func wireIndex(_ number: Int) -> Int? {

@@ -19,6 +19,17 @@ struct SchemaTests {
     #expect(options[0] != nil && options[0] == options[1])
   }
 
+  @Test func `each field and each kind is found by its exact name`() throws {
+    let lost = (0..<schema.typeCount).map { TypeID(index: $0) }.filter { id in
+      let info = schema[id]
+      return info.fields.map { info.fieldIndex($0.name) } != Array(info.fields.indices)
+        || info.kinds.contains { schema.type(of: $0) != id }
+    }
+    #expect(lost.map { schema[$0].name } == [])
+    let term = try type("core.v1.PodAffinityTerm")
+    #expect(["", "topologykey", "topology\u{212A}ey", "tXpologyKey"].allSatisfy { term.field($0) == nil })
+  }
+
   @Test("fields stand in Go's order, with what JSON inlines among them")
   func order() throws {
     let names = try type("core.v1.EphemeralContainer").fields.map(\.name)

@@ -18,7 +18,15 @@ extension JSONValue {
     return text.array
   }
 
-  package var text: String { String(decoding: encoded(), as: UTF8.self) }
+  package var text: String { text(after: "") }
+
+  /// The prefix and the text, without a string in between.
+  package func text(after prefix: StaticString) -> String {
+    var text = TextBuffer()
+    text.append(utf8: prefix)
+    write(into: &text)
+    return String(decoding: text.array, as: UTF8.self)
+  }
 
   package func write(into bytes: inout [UInt8]) {
     var text = TextBuffer()
@@ -41,8 +49,10 @@ extension JSONValue {
         item.write(into: &bytes, isSorted: isSorted)
       }
       bytes.append(UInt8(ascii: "]"))
-    case .object(let object) where isSorted: Self.write(object.sorted(), into: &bytes, isSorted: true)
-    case .object(let object): Self.write(object, into: &bytes, isSorted: false)
+    case .object(let object):
+      if object.isEmpty { return bytes.append(utf8: "{}") }
+      if isSorted, !object.isSorted { return Self.write(object.sorted(), into: &bytes, isSorted: true) }
+      Self.write(object, into: &bytes, isSorted: isSorted)
     }
   }
 

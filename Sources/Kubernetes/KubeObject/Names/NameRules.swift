@@ -44,6 +44,7 @@ package enum NameRules {
 
   /// A name with or without a domain before it: keys of labels and annotations, resources, finalizers.
   package static func qualifiedName(_ text: String) -> [String] {
+    if isQualifiedName(text) { return [] }
     let parts = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
       String(decoding: $0, as: UTF8.self)
     }
@@ -120,7 +121,7 @@ package enum NameRules {
     if text.utf8.count > maxSubdomainBytes { messages.append(tooLong(maxSubdomainBytes)) }
     let isValid =
       !text.isEmpty
-      && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || "-._".utf8.contains($0) }
+      && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || isPunctuation($0) }
     if !isValid {
       messages.append(
         expected(
@@ -161,6 +162,7 @@ package enum NameRules {
   package static func pathSegment(_ text: String) -> [String] {
     if text == "." || text == ".." { return ["may not be '\(text)'"] }
     // By scalars: beside some others a slash is part of a character, and still parts keys.
+    guard text.utf8.contains(where: { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "%") }) else { return [] }
     return Array("/%".unicodeScalars).filter(text.unicodeScalars.contains).map { "may not contain '\($0)'" }
   }
 
@@ -204,7 +206,7 @@ package enum NameRules {
     return "\(what) (e.g. \(list)regex used for validation is '\(pattern)')"
   }
 
-  private static func isLabel(_ text: some Collection<UInt8>, firstIsLetter: Bool) -> Bool {
+  private static func isLabel(_ text: Text, firstIsLetter: Bool) -> Bool {
     guard let first = text.first, isLower(first) || (!firstIsLetter && isDigit(first)) else { return false }
     var last = first
     for byte in text {
@@ -215,19 +217,49 @@ package enum NameRules {
   }
 
   private static func isLabel(_ text: String, firstIsLetter: Bool) -> Bool {
-    isLabel(text.utf8, firstIsLetter: firstIsLetter)
+    withBytes(of: text) { isLabel($0, firstIsLetter: firstIsLetter) }
   }
 
-  private static func isSubdomain(_ text: String) -> Bool {
-    text.utf8.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy {
-      isLabel($0, firstIsLetter: false)
+  private static func isSubdomain(_ text: String) -> Bool { withBytes(of: text, isSubdomain) }
+
+  private static func isSubdomain(_ text: Text) -> Bool {
+    var rest = text
+    while let dot = rest.firstIndex(of: UInt8(ascii: ".")) {
+      guard isLabel(rest[..<dot], firstIsLetter: false) else { return false }
+      rest = rest[(dot + 1)...]
+    }
+    return isLabel(rest, firstIsLetter: false)
+  }
+
+  private static func isQualifiedName(_ text: String) -> Bool {
+    withBytes(of: text) { text in
+      var name = text
+      if let slash = text.firstIndex(of: UInt8(ascii: "/")) {
+        guard slash <= maxSubdomainBytes, isSubdomain(text[..<slash]) else { return false }
+        name = text[(slash + 1)...]
+      }
+      return name.count <= maxLabelBytes && isQualified(name)
     }
   }
 
-  private static func isQualified(_ text: String) -> Bool {
-    guard let first = text.utf8.first, let last = text.utf8.last else { return false }
+  private static func isQualified(_ text: String) -> Bool { withBytes(of: text, isQualified) }
+
+  private static func isQualified(_ text: Text) -> Bool {
+    guard let first = text.first, let last = text.last else { return false }
     return (isLetter(first) || isDigit(first)) && (isLetter(last) || isDigit(last))
-      && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || "-_.".utf8.contains($0) }
+      && text.allSatisfy { isLetter($0) || isDigit($0) || isPunctuation($0) }
+  }
+
+  private typealias Text = Slice<UnsafeBufferPointer<UInt8>>
+
+  @inline(__always)
+  private static func withBytes(of text: String, _ test: (Text) -> Bool) -> Bool {
+    var text = text
+    return text.withUTF8 { test($0[...]) }
+  }
+
+  private static func isPunctuation(_ byte: UInt8) -> Bool {
+    byte == UInt8(ascii: "-") || byte == UInt8(ascii: "_") || byte == UInt8(ascii: ".")
   }
 
   private static func isLower(_ byte: UInt8) -> Bool { byte &- 97 < 26 }

@@ -28,17 +28,43 @@ private struct ProtobufEncoder {
   func message(
     _ object: JSONObject, _ type: TypeID, _ bytes: inout TextBuffer, depth: Int
   ) throws(CodecError) {
-    guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     let info = schema[type]
+    // An object has few of its type's fields, so its keys are looked up in the type and not the reverse.
+    let failure: CodecError? = withUnsafeTemporaryAllocation(of: Int.self, capacity: info.fields.count) {
+      buffer in
+      let positions = buffer.extracting(..<info.fields.count)
+      positions.initialize(repeating: -1)
+      for at in object.positions where !object.isGapOrNull(at: at) {
+        if let index = info.fieldIndex(object.key(at: at)) { positions[index] = at }
+      }
+      do throws(CodecError) {
+        try fields(object, positions, info, &bytes, depth: depth)
+        return nil
+      } catch {
+        return error
+      }
+    }
+    if let failure { throw failure }
+  }
+
+  /// - positions: for each of `info.fields`, its position in the object, or -1 if it is missing or null.
+  private func fields(
+    _ object: JSONObject, _ positions: UnsafeMutableBufferPointer<Int>, _ info: TypeInfo,
+    _ bytes: inout TextBuffer, depth: Int
+  ) throws(CodecError) {
+    guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
+    precondition(positions.count >= info.fields.count)
     for wire in info.wire {
       switch wire.content {
-      case .inlined(let inner, _):
+      case .inlined(let inner, let first):
         try bytes.appendBlock(wire.number) { (bytes) throws(CodecError) in
-          try message(object, inner, &bytes, depth: depth + 1)
+          try fields(object, positions.extracting(first...), schema[inner], &bytes, depth: depth + 1)
         }
       case .field(let index):
+        let at = positions[index]
+        guard at >= 0 || info.alwaysWritten[index] else { continue }
         let field = info.fields[index]
-        guard let value = present(object[field.name], field) else { continue }
+        guard let value = at >= 0 ? object.value(at: at) : zero(of: field) else { continue }
         do {
           try self.value(value, field.type, wire.number, &bytes, depth: depth)
         } catch {
@@ -48,13 +74,12 @@ private struct ProtobufEncoder {
     }
   }
 
-  /// What is written of a field. One that JSON always has is read back as zero when it is left out, so it is written
-  /// as that: an object has the same bytes before and after it was read.
-  private func present(_ value: JSONValue?, _ field: FieldInfo) -> JSONValue? {
-    if let value, !value.isNull { return value }
-    guard field.isAlwaysWritten, !field.isPointer else { return nil }
+  /// What is written for a missing field that JSON always has. It is read back as zero when it is left out, so it is
+  /// written as that: an object has the same bytes before and after it was read.
+  private func zero(of field: FieldInfo) -> JSONValue? {
+    if field.isPointer { return nil }
     switch field.type {
-    case .object: return [:]
+    case .object: return .object(JSONObject())
     case .string, .boolean, .int32, .int64, .double: return ProtobufDecoder.zero(field.type)
     default: return nil
     }
@@ -69,7 +94,7 @@ private struct ProtobufEncoder {
       guard let flag = value.bool else { throw mismatch("a boolean") }
       bytes.appendNumber(number, flag ? 1 : 0)
     case .int32, .int64:
-      guard let integer = value.int64, type == .int64 || Int32(exactly: integer) != nil else {
+      guard let integer = value.int64, Int32(exactly: integer) != nil || type == .int64 else {
         throw mismatch("an integer")
       }
       bytes.appendNumber(number, integer)
@@ -84,11 +109,16 @@ private struct ProtobufEncoder {
       for item in items { try self.value(item, element, number, &bytes, depth: depth) }
     case .map(let element):
       guard case .object(let members) = value else { throw mismatch("an object") }
-      for (key, member) in members.sorted() {
+      func entry(_ key: String, _ member: JSONValue) throws(CodecError) {
         try bytes.appendBlock(number) { (bytes) throws(CodecError) in
           bytes.appendText(1, key)
           try self.value(member, element, 2, &bytes, depth: depth)
         }
+      }
+      if members.isSorted {
+        for (key, member) in members { try entry(key, member) }
+      } else {
+        for (key, member) in members.sorted() { try entry(key, member) }
       }
     case .object(let inner):
       var members = JSONObject()

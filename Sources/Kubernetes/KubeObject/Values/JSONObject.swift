@@ -6,13 +6,18 @@ package struct JSONObject: Sendable {
     let key: String
     /// nil: a gap.
     var value: JSONValue?
-    /// Of the key: it tells most of them apart, and lies where else there would be padding.
-    let length: UInt32
+    /// The key's length and its last byte. It tells most keys apart, and lies where else there would be padding.
+    let tag: UInt32
 
     var isGap: Bool { if case .none = value { true } else { false } }
 
     @inline(__always)
-    static func length(of key: String) -> UInt32 { UInt32(truncatingIfNeeded: key.utf8.count) }
+    static func tag(of key: String) -> UInt32 {
+      let bytes = key.utf8
+      // The view's own `last` is not inlined.
+      let last = bytes.withContiguousStorageIfAvailable { $0.last } ?? bytes.last
+      return UInt32(truncatingIfNeeded: bytes.count) &<< 8 | UInt32(last ?? 0)
+    }
   }
 
   /// Few fields are found by looking at each.
@@ -34,13 +39,39 @@ package struct JSONObject: Sendable {
   package var isEmpty: Bool { count == 0 }
   package var keys: [String] { map(\.key) }
 
+  /// The positions of the fields, with those of gaps among them. Removing a field invalidates them.
+  var positions: Range<Int> { fields.indices }
+
+  func key(at position: Int) -> String { fields[position].key }
+
+  func isGapOrNull(at position: Int) -> Bool {
+    switch fields[position].value {
+    case .none, .null: true
+    default: false
+    }
+  }
+
+  /// Returns nil for a gap.
+  func value(at position: Int) -> JSONValue? { fields[position].value }
+
+  /// Changes the value of a field in place.
   @inline(__always)
-  private func position(_ key: String) -> Int? {
+  mutating func update<Result>(at position: Int, _ body: (inout JSONValue) throws -> Result) rethrows
+    -> Result
+  {
+    var value = fields[position].value.take() ?? .null
+    defer { fields[position].value = value }
+    return try body(&value)
+  }
+
+  @inline(__always)
+  func position(_ key: String) -> Int? {
     if fields.count > Self.indexedAbove { return indexedPosition(key) }
-    let length = Field.length(of: key)
+    if fields.isEmpty { return nil }
+    let tag = Field.tag(of: key)
     var at = 0
     while at < fields.count {
-      if fields[at].length == length, isField(at, key) { return at }
+      if fields[at].tag == tag, isField(at, key) { return at }
       at &+= 1
     }
     return nil
@@ -126,8 +157,8 @@ package struct JSONObject: Sendable {
   /// Adds a field without looking for its name, which must not be present yet.
   package mutating func append(_ key: consuming String, _ value: consuming JSONValue) {
     index?[ExactText(copy key)] = fields.count
-    let length = Field.length(of: key)
-    fields.append(Field(key: key, value: value, length: length))
+    let tag = Field.tag(of: key)
+    fields.append(Field(key: key, value: value, tag: tag))
     if fields.count > Self.indexedAbove, index == nil { buildIndex() }
   }
 
@@ -155,6 +186,11 @@ package struct JSONObject: Sendable {
     built.reserveCapacity(fields.count * 2)
     for (at, field) in fields.enumerated() where !field.isGap { built[ExactText(field.key)] = at }
     index = built
+  }
+
+  /// Whether `sorted()` would keep the order. It may be false for a sorted object with gaps.
+  package var isSorted: Bool {
+    fields.indices.dropFirst().allSatisfy { ExactText(fields[$0 - 1].key) < ExactText(fields[$0].key) }
   }
 
   /// In the byte order of the keys, as Go writes its maps.
@@ -193,7 +229,11 @@ extension JSONObject: Equatable {
     if isShared { return true }
     return one.fields.indices.allSatisfy { at in
       if one.fields[at].isGap { return true }
-      guard let there = other.position(one.fields[at].key) else { return false }
+      // Two versions of an object mostly have their fields in the same order.
+      let isAligned =
+        at < other.fields.count && other.fields[at].tag == one.fields[at].tag
+        && other.isField(at, one.fields[at].key)
+      guard let there = isAligned ? at : other.position(one.fields[at].key) else { return false }
       return one.fields[at].value == other.fields[there].value
     }
   }

@@ -14,18 +14,19 @@ extension JSONValue {
 
   /// Changes each element of an array in place. Does nothing if the field is not an array.
   package mutating func updateEach(_ name: String, _ body: (inout JSONValue) -> Void) {
-    guard var elements = self[name]?.array else { return }
-    self[name] = .null
-    for index in elements.indices { body(&elements[index]) }
-    self[name] = .array(elements)
+    guard let at = position(of: name, where: { if case .array = $0 { true } else { false } }) else { return }
+    updateField(at: at) { field in
+      var elements = field.array ?? []
+      field = .null
+      for index in elements.indices { body(&elements[index]) }
+      field = .array(elements)
+    }
   }
 
   /// Changes the field in place, unless it is missing or null.
   package mutating func updateIfPresent(_ name: String, _ body: (inout JSONValue) -> Void) {
-    guard var field = self[name], !field.isNull else { return }
-    self[name] = .null
-    body(&field)
-    self[name] = field
+    guard let at = position(of: name, where: { if case .null = $0 { false } else { true } }) else { return }
+    updateField(at: at, body)
   }
 
   package static func integer(_ value: Int64) -> JSONValue { .number(JSONNumber(Int(value))) }

@@ -68,9 +68,31 @@ extension JSONValue {
 
   /// Takes the object out, so that it is changed in place instead of copied.
   private mutating func takeObject() -> JSONObject {
-    guard case .object(let object) = self else { return JSONObject() }
-    self = .null
-    return object
+    switch consume self {
+    case .object(let object):
+      self = .null
+      return object
+    default:
+      self = .null
+      return JSONObject()
+    }
+  }
+
+  /// The position of a field for `updateField(at:_:)`, if this is an object that has one of that name and
+  /// `condition` accepts it.
+  @inline(__always)
+  func position(of name: String, where condition: (JSONValue?) -> Bool = { _ in true }) -> Int? {
+    guard case .object(let object) = self, let at = object.position(name) else { return nil }
+    return condition(object.value(at: at)) ? at : nil
+  }
+
+  @inline(__always)
+  mutating func updateField<Result>(at position: Int, _ body: (inout JSONValue) throws -> Result) rethrows
+    -> Result
+  {
+    var object = takeObject()
+    defer { self = .object(object) }
+    return try object.update(at: position, body)
   }
 
   /// An element; nil where there is none. Setting replaces one that is there, and removes it when set to nil.
@@ -108,15 +130,10 @@ extension JSONValue {
       self = value
       return
     }
-    var object = takeObject()
+    if let at = position(of: first) { return updateField(at: at) { $0.put(path.dropFirst(), value) } }
     var inner = JSONValue.null
-    if path.count > 1, let there = object[first] {
-      object[first] = .null
-      inner = there
-    }
     inner.put(path.dropFirst(), value)
-    object[first] = inner
-    self = .object(object)
+    self[first] = inner
   }
 
   /// Removes the field at the end of a path, and nothing on the way to it.
@@ -126,16 +143,8 @@ extension JSONValue {
   }
 
   private mutating func take(_ path: ArraySlice<String>) {
-    guard let first = path.first, case .object(var object) = self else { return }
-    self = .null
-    defer { self = .object(object) }
-    if path.count == 1 {
-      object[first] = nil
-    } else if var inner = object[first] {
-      object[first] = .null
-      inner.take(path.dropFirst())
-      object[first] = inner
-    }
+    guard let first = path.first, let at = position(of: first) else { return }
+    if path.count == 1 { self[first] = nil } else { updateField(at: at) { $0.take(path.dropFirst()) } }
   }
 
   /// Changes what a path leads to, in place; nil where it leads nowhere.
@@ -150,14 +159,8 @@ extension JSONValue {
     _ path: ArraySlice<String>, _ body: (inout JSONValue) throws -> Result
   ) rethrows -> Result? {
     guard let first = path.first else { return try body(&self) }
-    guard case .object(var object) = self, var inner = object[first] else { return nil }
-    self = .null
-    object[first] = .null
-    defer {
-      object[first] = inner
-      self = .object(object)
-    }
-    return try inner.change(path.dropFirst(), body)
+    guard let at = position(of: first) else { return nil }
+    return try updateField(at: at) { try $0.change(path.dropFirst(), body) }
   }
 }
 

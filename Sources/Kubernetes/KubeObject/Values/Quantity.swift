@@ -43,12 +43,50 @@ package struct Quantity: Sendable {
 
   /// Returns nil if the text is not a quantity.
   package init?(_ text: String) {
-    guard let syntax = try? QuantitySyntax(text) else { return nil }
-    self.init(syntax, text)
+    if let plain = Self.plain(text) {
+      self = plain
+    } else {
+      guard let syntax = try? QuantitySyntax(text) else { return nil }
+      self.init(syntax, text)
+    }
+  }
+
+  /// Parses the form that nearly all quantities have, without allocating: up to nine digits, the first of which is
+  /// not zero, and a suffix from `m` to `G` or `Gi`. Returns nil for any other text.
+  private static func plain(_ text: String) -> Quantity? {
+    var copy = text
+    return copy.withUTF8 { bytes in
+      var (number, at) = (0, 0)
+      while at < min(bytes.count, 9), bytes[at] &- 48 < 10 {
+        number = number * 10 + Int(bytes[at] - 48)
+        at += 1
+      }
+      guard at > 0, bytes[0] != UInt8(ascii: "0") else { return nil }
+      let isBinary = bytes.count - at == 2 && bytes[at + 1] == UInt8(ascii: "i")
+      guard isBinary || bytes.count - at <= 1 else { return nil }
+      let base = isBinary ? 1024 : 1000
+      let unit: Int128
+      switch at < bytes.count ? Unicode.Scalar(bytes[at]) : nil {
+      case nil: unit = one
+      case "m" where !isBinary: unit = milli
+      case "k" where !isBinary, "K" where isBinary: unit = one * Int128(base)
+      case "M": unit = one * Int128(base * base)
+      case "G": unit = one * Int128(base * base * base)
+      default: return nil
+      }
+      var amount = Quantity(mantissa: Int128(number) * unit, format: isBinary ? .binarySI : .decimalSI)
+      // No larger suffix fits, so the text is canonical.
+      if number % base != 0 { amount.spelling = text }
+      return amount
+    }
   }
 
   /// Parses the text of a JSON string or number, which may have spaces around it.
   package init(decoding text: String) throws(QuantityError) {
+    if let plain = Self.plain(text) {
+      self = plain
+      return
+    }
     var scalars = text.unicodeScalars[...]
     // Kubernetes trims before it unescapes, so a tab or a line break stays and is an error.
     func isSpace(_ scalar: Unicode.Scalar?) -> Bool {
@@ -60,7 +98,7 @@ package struct Quantity: Sendable {
     self.init(try QuantitySyntax(trimmed), trimmed)
   }
 
-  private init(_ syntax: QuantitySyntax, _ text: String) {
+  init(_ syntax: QuantitySyntax, _ text: String) {
     let digits = syntax.scaledDigits
     let placesAboveNano = digits.count + syntax.decimalPower - syntax.fractionDigits + 9
     let kept = digits.prefix(max(0, min(placesAboveNano, Self.precision)))

@@ -26,6 +26,9 @@ struct NameRulesTests {
     holds(NameRules.dns1035Label, ["a", "a1"], ["1a", "A", ""])
     holds(NameRules.dnsSubdomain, ["a.b-c.d", long], ["a..b", ".a", "a.", "a_b", ""])
     holds(NameRules.qualifiedName, ["a", "x.y/B_c.d"], ["/a", "a/", "a/b/c", "X/b", long, "a b"])
+    let domain = String(repeating: "a", count: 253)
+    holds(
+      NameRules.qualifiedName, [domain + "/" + long.dropFirst()], [domain + "a/b", "a/" + long, "a./b", ""])
     holds(NameRules.labelValue, ["", "a", "A_b.c-9"], ["-", "a-", "a b", long])
     holds(NameRules.configMapKey, ["a", ".a", "..."].dropLast().map { $0 }, ["", ".", "..", "..a", "a/b"])
     holds(NameRules.envVarName, ["a b", "A.1"], ["", "a=b", "\u{7f}"])

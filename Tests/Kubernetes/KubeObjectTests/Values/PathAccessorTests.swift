@@ -40,6 +40,21 @@ struct PathAccessorTests {
     #expect(object.object(at: "name").isEmpty)
   }
 
+  @Test func `edits in place keep the order, and leave copies and other types alone`() {
+    var edited = object
+    edited.remove("spec", "paused")
+    edited.set("spec", "labels", "b", to: "3")
+    edited.set("name", "inner", to: 1)
+    edited.updateEach("unset") { $0 = 1 }
+    edited.updateIfPresent("unset") { $0 = 1 }
+    edited.updateIfPresent("spec") { $0.updateEach("args") { $0 = 0 } }
+    #expect(
+      edited.text
+        == #"{"name":{"inner":1},"unset":null,"spec":{"replicas":3,"args":[0,0,0],"#
+        + #""labels":{"b":"3","a":"2"},"ports":[]}}"#)
+    #expect(object.string(at: "spec", "labels", "b") == "1")
+  }
+
   @Test("missing, null and empty collections are equivalent; the empty string is not")
   func equivalence() {
     #expect(JSONValue.areEquivalent(nil, object["unset"]))

@@ -1,5 +1,6 @@
-import KubeObject
 import Testing
+
+@testable import KubeObject
 
 @Suite("Quantities")
 struct QuantityTests {
@@ -26,6 +27,18 @@ struct QuantityTests {
     "what is no quantity is refused",
     arguments: ["", "x", "1x", "1 Gi", "1.2.3", "--1", "1ki", "1e", "Ei", "1Mi ", "１", "1e9999999", "1K"])
   func refused(_ text: String) { #expect(Quantity(text) == nil) }
+
+  @Test func `the plain form is parsed as the general grammar parses it`() {
+    let numbers = [
+      "", "0", "01", "1", "7", "64", "999", "1000", "1024", "1500", "1048576", "999999999", "1000000001",
+    ]
+    let suffixes = ["", "m", "mi", "k", "ki", "K", "Ki", "M", "Mi", "G", "Gi", "Ti", "i", "Gii", "e3", ".5"]
+    let differing = numbers.flatMap { number in suffixes.map { number + $0 } }.filter { text in
+      let (parsed, general) = (Quantity(text), (try? QuantitySyntax(text)).map { Quantity($0, text) })
+      return parsed != general || parsed?.canonical != general?.canonical || parsed?.format != general?.format
+    }
+    #expect(differing.isEmpty)
+  }
 
   @Test func `amounts beyond 64 bits keep their order and their sums`() throws {
     let ascending = try [
