@@ -2,78 +2,108 @@ internal import KubeObject
 
 /// Which fields an object has, and in which two differ.
 struct FieldComparison {
-  var added = FieldSet()
-  var modified = FieldSet()
-  var removed = FieldSet()
+  let added: FieldSet
+  let modified: FieldSet
+  let removed: FieldSet
 
-  init(_ old: JSONValue, _ new: JSONValue, _ schema: any MergeSchema) {
-    var path: [PathElement] = []
-    path.reserveCapacity(8)
-    compare(old, new, schema, &path)
-  }
-
-  /// What is there on one side alone counts with all that is in it, and itself.
-  fileprivate mutating func compare(
-    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, _ path: inout [PathElement]
-  ) {
-    let form = FieldWalk.form(of: new ?? old, schema)
-    var oldForm = form
-    if let old, let new {
-      oldForm = FieldWalk.form(of: old, schema)
-      switch (oldForm, form) {
-      case (.leaf, .leaf):
-        if old != new { modified.insert(path[...]) }
-        return
-      // Where the schema allows both, a scalar can replace an object, or the reverse.
-      case (.leaf, _), (_, .leaf): modified.insert(path[...])
-      default: break
-      }
-    } else if !path.isEmpty {
-      if old == nil { added.insert(path[...]) } else { removed.insert(path[...]) }
-    }
-    if case .object = form, case .object(let before) = old, case .object(let after) = new {
-      return compareFields(before, after, schema, &path)
-    }
-    let before = FieldWalk.children(of: old, schema, oldForm)
-    let after = FieldWalk.children(of: new, schema, form)
-    for (step, child) in after.entries {
-      path.append(step)
-      compare(before[step], child, FieldWalk.schema(of: step, schema), &path)
-      path.removeLast()
-    }
-    for (step, child) in before.entries where after[step] == nil {
-      path.append(step)
-      compare(child, nil, FieldWalk.schema(of: step, schema), &path)
-      path.removeLast()
-    }
+  /// - ignoredMetadata: the fields of `metadata` that are not compared.
+  init(_ old: JSONValue, _ new: JSONValue, _ schema: any MergeSchema, ignoredMetadata: [String]? = nil) {
+    var level = Level()
+    _ = level.compare(old, new, schema, ignoring: nil, inMetadata: ignoredMetadata)
+    (added, modified, removed) = (FieldSet(level.added), FieldSet(level.modified), FieldSet(level.removed))
   }
 }
 
-extension FieldComparison {
-  /// Most of an object is as it was, and passed over.
-  private mutating func compareFields(
-    _ before: JSONObject, _ after: JSONObject, _ schema: any MergeSchema, _ path: inout [PathElement]
-  ) {
-    var common = 0
-    for (name, child) in after {
-      guard let old = before[name] else {
-        compare(nil, child, schema, field: name, &path)
-        continue
+/// The differences among the children of one value, unsorted.
+private struct Level {
+  var added: [FieldSet.Node] = []
+  var modified: [FieldSet.Node] = []
+  var removed: [FieldSet.Node] = []
+
+  /// Records how the children differ, and returns whether the value itself is modified.
+  mutating func compare(
+    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, ignoring ignored: [String]?,
+    inMetadata ignoredMetadata: [String]?
+  ) -> Bool {
+    let form = schema.form
+    let (hadParts, hasParts) = (form.describes(old), form.describes(new))
+    guard hadParts || hasParts else { return !old.isMissing && !new.isMissing && old != new }
+    if case .object = form {
+      let (before, after) = (old?.object ?? JSONObject(), new?.object ?? JSONObject())
+      compareFields(before, after, schema, ignoring: ignored, inMetadata: ignoredMetadata)
+    } else {
+      let before = FieldWalk.children(of: old, schema, form)
+      let after = FieldWalk.children(of: new, schema, form)
+      for (step, child) in after.entries { record(step, before[step], child, schema.element) }
+      for (step, child) in before.entries where after[step] == nil {
+        record(step, child, nil, schema.element)
       }
-      common += 1
-      if old != child { compare(old, child, schema, field: name, &path) }
     }
-    guard common < before.count else { return }
-    for (name, child) in before where after[name] == nil { compare(child, nil, schema, field: name, &path) }
+    // Where the schema allows both, a scalar can replace an object, or the reverse.
+    return !old.isMissing && !new.isMissing && hadParts != hasParts
   }
 
-  private mutating func compare(
-    _ old: JSONValue?, _ new: JSONValue?, _ schema: any MergeSchema, field name: String,
-    _ path: inout [PathElement]
+  /// Most of an object is as it was, and passed over.
+  private mutating func compareFields(
+    _ before: JSONObject, _ after: JSONObject, _ schema: any MergeSchema, ignoring ignored: [String]?,
+    inMetadata ignoredMetadata: [String]?
   ) {
-    path.append(.field(name))
-    compare(old, new, schema.field(name) ?? FreeSchema(), &path)
-    path.removeLast()
+    func visit(_ name: String, _ old: JSONValue?, _ new: JSONValue?) {
+      if ignored?.contains(where: { exactly($0, name) }) == true { return }
+      let inner = ignoredMetadata != nil && exactly(name, "metadata") ? ignoredMetadata : nil
+      if inner == nil, old == new { return }
+      record(.field(name), old, new, schema.field(name) ?? FreeSchema(), ignoring: inner)
+    }
+    var common = 0
+    for (name, child) in after {
+      let old = before[name]
+      if !old.isMissing { common += 1 }
+      visit(name, old, child)
+    }
+    guard common < before.count else { return }
+    for (name, child) in before where after[name].isMissing { visit(name, child, nil) }
+  }
+
+  /// What is there on one side alone counts with all that is in it, and itself.
+  private mutating func record(
+    _ step: PathElement, _ old: JSONValue?, _ new: JSONValue?, _ schema: @autoclosure () -> any MergeSchema,
+    ignoring ignored: [String]? = nil
+  ) {
+    var below = Level()
+    var isModified = false
+    switch (old, new) {
+    case (.object, _), (.array, _), (_, .object), (_, .array):
+      isModified = below.compare(old, new, schema(), ignoring: ignored, inMetadata: nil)
+    case (.some(let old), .some(let new)): isModified = old != new
+    default: break
+    }
+    func add(_ isMember: Bool, _ children: inout [FieldSet.Node], to nodes: inout [FieldSet.Node]) {
+      guard isMember || !children.isEmpty else { return }
+      // Moved out, so that they are sorted in place.
+      var moved: [FieldSet.Node] = []
+      swap(&moved, &children)
+      if nodes.capacity == 0 { nodes.reserveCapacity(8) }
+      nodes.append(FieldSet.Node(step: step, isMember: isMember, below: FieldSet(moved)))
+    }
+    add(old.isMissing, &below.added, to: &added)
+    add(isModified, &below.modified, to: &modified)
+    add(new.isMissing, &below.removed, to: &removed)
+  }
+}
+
+extension JSONValue? {
+  /// Unlike `== nil`, it copies nothing.
+  fileprivate var isMissing: Bool { if case .none = self { true } else { false } }
+}
+
+extension MergeForm {
+  /// Whether the value has this form, and so has parts that are owned separately.
+  fileprivate func describes(_ value: JSONValue?) -> Bool {
+    switch (self, value) {
+    case (.object, .object), (.set, .array), (.list, .array), (.object, .null), (.set, .null), (.list, .null):
+      true
+    default: false
+    }
   }
 }
 
@@ -81,29 +111,32 @@ extension FieldComparison {
 struct FieldChildren {
   private(set) var entries: [(step: PathElement, value: JSONValue)] = []
   private(set) var repeated: PathElement?
+  /// Empty while there are so few entries that looking at each is faster.
   private var index: [PathElement: Int] = [:]
 
   mutating func add(_ step: PathElement, _ value: JSONValue) {
     // A key that stands twice is one field for those who own it; the first counts.
-    guard index[step] == nil else {
+    guard position(of: step) == nil else {
       repeated = step
       return
     }
-    index[step] = entries.count
     entries.append((step, value))
+    guard entries.count > 16 else { return }
+    for at in index.count..<entries.count { index[entries[at].step] = at }
   }
 
-  subscript(_ step: PathElement) -> JSONValue? { index[step].map { entries[$0].value } }
+  private func position(of step: PathElement) -> Int? {
+    index.isEmpty ? entries.firstIndex { $0.step == step } : index[step]
+  }
+
+  subscript(_ step: PathElement) -> JSONValue? { position(of: step).map { entries[$0].value } }
 }
 
 enum FieldWalk {
   /// The form by the schema, where the value is of it; else a leaf.
   static func form(of value: JSONValue?, _ schema: any MergeSchema) -> MergeForm {
-    switch (schema.form, value) {
-    case (.object, .object), (.set, .array), (.list, .array), (.object, .null), (.set, .null), (.list, .null):
-      schema.form
-    default: .leaf
-    }
+    let form = schema.form
+    return form.describes(value) ? form : .leaf
   }
 
   static func children(of value: JSONValue?, _ schema: any MergeSchema, _ form: MergeForm) -> FieldChildren {
@@ -121,10 +154,9 @@ enum FieldWalk {
   }
 
   static func step(to item: JSONValue, _ keys: [MergeKey]) -> PathElement {
-    .keys(
-      keys.compactMap { key in
-        (item[key.name] ?? key.defaultValue).map { (key.name, $0) }
-      })
+    var values = JSONObject(minimumCapacity: keys.count)
+    for key in keys { values[key.name] = item[key.name] ?? key.defaultValue }
+    return .keys(values)
   }
 
   static func schema(of step: PathElement, _ schema: any MergeSchema) -> any MergeSchema {
@@ -134,26 +166,20 @@ enum FieldWalk {
 
   /// The fields of what someone applies: its leaves, and the elements and entries on the way to them.
   static func fields(of value: JSONValue, _ schema: any MergeSchema) -> FieldSet {
-    var set = FieldSet()
-    var path: [PathElement] = []
-    collect(value, schema, &path, &set)
-    return set
+    fields(of: value, schema, form(of: value, schema))
   }
 
-  private static func collect(
-    _ value: JSONValue, _ schema: any MergeSchema, _ path: inout [PathElement], _ set: inout FieldSet
-  ) {
-    let form = form(of: value, schema)
-    if case .leaf = form {
-      set.insert(path[...])
-      return
-    }
-    for (step, child) in children(of: value, schema, form).entries {
-      path.append(step)
-      collect(child, self.schema(of: step, schema), &path, &set)
-      let isNamed = step.fieldName.map(schema.names) ?? false
-      if !isNamed || child.isNull || child.object?.isEmpty == true { set.insert(path[...]) }
-      path.removeLast()
-    }
+  private static func fields(of value: JSONValue, _ schema: any MergeSchema, _ form: MergeForm) -> FieldSet {
+    FieldSet(
+      children(of: value, schema, form).entries.compactMap { step, child in
+        let inner = self.schema(of: step, schema)
+        let form = self.form(of: child, inner)
+        if case .leaf = form { return FieldSet.Node(step: step, isMember: true) }
+        let isNamed = step.fieldName.map(schema.names) ?? false
+        let node = FieldSet.Node(
+          step: step, isMember: !isNamed || child.isNull || child.object?.isEmpty == true,
+          below: fields(of: child, inner, form))
+        return node.isEmpty ? nil : node
+      })
   }
 }

@@ -94,7 +94,7 @@ package enum FieldMerge {
       for name in members.keys {
         let step = PathElement.field(name)
         guard gone.touches(step), let there = members[name] else { continue }
-        let goes = !kept.touches(step) && (schema.names(name) || gone.members.contains(step))
+        let goes = !kept.touches(step) && (schema.names(name) || gone.contains(step))
         let inner = schema.field(name) ?? FreeSchema()
         members[name] = goes ? nil : pruned(there, inner, gone: gone[step], kept: kept[step])
       }
@@ -103,7 +103,7 @@ package enum FieldMerge {
       return .array(
         items.compactMap { item in
           let step = step(item, form)
-          if gone.members.contains(step) { return nil }
+          if gone.contains(step) { return nil }
           return gone.touches(step) ? pruned(item, schema.element, gone: gone[step], kept: kept[step]) : item
         })
     default: return value

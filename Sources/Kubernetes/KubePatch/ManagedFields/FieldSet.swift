@@ -2,121 +2,129 @@ package import KubeObject
 
 /// A set of fields, as `fieldsV1` writes it down: a tree, each node of which may be in the set itself.
 package struct FieldSet: Sendable, Equatable {
-  /// Those in the set that end here.
-  private(set) var members: Set<PathElement> = []
-  private(set) var children: [PathElement: FieldSet] = [:]
+  struct Node: Sendable, Equatable {
+    let step: PathElement
+    /// Whether the path that ends here is in the set.
+    var isMember: Bool
+    var below = FieldSet()
+
+    var isEmpty: Bool { !isMember && below.isEmpty }
+  }
+
+  /// Invariant: in the order of `fieldsV1`, each step once, and none empty. So operations on two sets are merges,
+  /// and nothing is hashed.
+  private var nodes: [Node] = []
 
   package init() {}
 
-  package var isEmpty: Bool { members.isEmpty && children.values.allSatisfy(\.isEmpty) }
-
-  mutating func insert(_ path: ArraySlice<PathElement>) {
-    guard let first = path.first else { return }
-    if path.count == 1 {
-      members.insert(first)
-    } else {
-      children[first, default: FieldSet()].insert(path.dropFirst())
+  /// The nodes must have distinct steps, and none may be empty.
+  init(_ unsorted: consuming [Node]) {
+    nodes = unsorted
+    let isSorted = nodes.indices.dropFirst().allSatisfy {
+      PathElement.precedes(nodes[$0 - 1].step, nodes[$0].step)
     }
+    if !isSorted { nodes.sort { PathElement.precedes($0.step, $1.step) } }
   }
 
-  package func contains(_ path: ArraySlice<PathElement>) -> Bool {
-    guard let first = path.first else { return false }
-    return path.count == 1 ? members.contains(first) : children[first]?.contains(path.dropFirst()) ?? false
+  package var isEmpty: Bool { nodes.isEmpty }
+
+  private func position(of step: PathElement) -> Int? {
+    var (low, high) = (0, nodes.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if nodes[middle].step == step { return middle }
+      if PathElement.precedes(nodes[middle].step, step) { low = middle + 1 } else { high = middle }
+    }
+    return nil
   }
+
+  /// Whether the step itself is in the set.
+  func contains(_ step: PathElement) -> Bool { position(of: step).map { nodes[$0].isMember } ?? false }
 
   /// Whether the step, or anything behind it, is in the set.
-  func touches(_ step: PathElement) -> Bool {
-    members.contains(step) || !(children[step]?.isEmpty ?? true)
-  }
+  func touches(_ step: PathElement) -> Bool { position(of: step) != nil }
 
-  subscript(_ step: PathElement) -> FieldSet { children[step] ?? FieldSet() }
+  subscript(_ step: PathElement) -> FieldSet { position(of: step).map { nodes[$0].below } ?? FieldSet() }
 
   package func union(_ other: FieldSet) -> FieldSet {
     if isEmpty { return other }
-    var result = self
-    result.members.formUnion(other.members)
-    for (step, set) in other.children { result.children[step] = result[step].union(set) }
+    if other.isEmpty { return self }
+    var result = FieldSet()
+    result.nodes.reserveCapacity(nodes.count + other.nodes.count)
+    var next = 0
+    for var node in nodes {
+      while next < other.nodes.count, PathElement.precedes(other.nodes[next].step, node.step) {
+        result.nodes.append(other.nodes[next])
+        next += 1
+      }
+      if next < other.nodes.count, other.nodes[next].step == node.step {
+        node.isMember = node.isMember || other.nodes[next].isMember
+        node.below = node.below.union(other.nodes[next].below)
+        next += 1
+      }
+      result.nodes.append(node)
+    }
+    result.nodes += other.nodes[next...]
     return result
   }
 
   package func intersection(_ other: FieldSet) -> FieldSet {
     var result = FieldSet()
-    result.members = members.intersection(other.members)
-    for (step, set) in children {
-      guard let there = other.children[step] else { continue }
-      let both = set.intersection(there)
-      if !both.isEmpty { result.children[step] = both }
+    for var node in nodes {
+      guard let at = other.position(of: node.step) else { continue }
+      node.isMember = node.isMember && other.nodes[at].isMember
+      node.below = node.below.intersection(other.nodes[at].below)
+      if !node.isEmpty { result.nodes.append(node) }
     }
     return result
   }
 
   package func difference(_ other: FieldSet) -> FieldSet {
+    if other.isEmpty { return self }
     var result = self
-    for step in members where other.members.contains(step) { result.members.remove(step) }
-    for (step, set) in children {
-      guard let rest = other.children[step].map(set.difference) else { continue }
-      result.children[step] = rest.isEmpty ? nil : rest
+    for index in nodes.indices {
+      guard let at = other.position(of: nodes[index].step) else { continue }
+      if other.nodes[at].isMember { result.nodes[index].isMember = false }
+      result.nodes[index].below = nodes[index].below.difference(other.nodes[at].below)
     }
-    return result
-  }
-
-  /// Without the step and all behind it.
-  func without(_ step: PathElement) -> FieldSet {
-    var result = self
-    result.members.remove(step)
-    result.children[step] = nil
+    if result.nodes.contains(where: \.isEmpty) { result.nodes.removeAll(where: \.isEmpty) }
     return result
   }
 
   /// Without members of the object, and all in them.
   package func without(_ names: [String]) -> FieldSet {
-    names.reduce(self) { $0.without(.field($1)) }
-  }
-
-  package func without(_ name: String, in field: String) -> FieldSet {
+    if isEmpty { return self }
     var result = self
-    result.children[.field(field)] = children[.field(field)]?.without([name])
+    for name in names {
+      if let at = result.position(of: .field(name)) { result.nodes.remove(at: at) }
+    }
     return result
   }
 
-  /// Only what lies behind the steps named.
-  func only(_ steps: [PathElement]) -> FieldSet {
-    var result = FieldSet()
-    for step in steps {
-      if members.contains(step) { result.members.insert(step) }
-      result.children[step] = children[step]
-    }
+  package func without(_ name: String, in field: String) -> FieldSet {
+    guard let at = position(of: .field(field)) else { return self }
+    var result = self
+    result.nodes[at].below = nodes[at].below.without([name])
+    if result.nodes[at].isEmpty { result.nodes.remove(at: at) }
     return result
   }
 
   /// Each path, in order.
   package var paths: [[PathElement]] {
-    steps.flatMap { step -> [[PathElement]] in
-      (members.contains(step) ? [[step]] : []) + self[step].paths.map { [step] + $0 }
+    nodes.flatMap { node -> [[PathElement]] in
+      (node.isMember ? [[node.step]] : []) + node.below.paths.map { [node.step] + $0 }
     }
-  }
-
-  private var steps: [PathElement] {
-    members.union(children.keys).sorted(by: PathElement.precedes)
   }
 
   /// `fieldsV1`.
-  package var json: JSONValue { .object(tree) }
+  package var json: JSONValue { json(isMember: false) }
 
-  private var tree: JSONObject {
-    var object = JSONObject()
-    for step in steps {
-      let below = children[step].map(\.tree) ?? JSONObject()
-      guard members.contains(step) else {
-        if !below.isEmpty { object[step.text.text] = .object(below) }
-        continue
-      }
-      var node = JSONObject()
-      if !below.isEmpty { node["."] = [:] }
-      for (key, value) in below { node[key] = value }
-      object[step.text.text] = .object(node)
-    }
-    return object
+  private func json(isMember: Bool) -> JSONValue {
+    if isEmpty { return .object(JSONObject()) }
+    var object = JSONObject(minimumCapacity: nodes.count + 1)
+    if isMember { object.append(".", .object(JSONObject())) }
+    for node in nodes { object.append(node.step.text.text, node.below.json(isMember: node.isMember)) }
+    return .object(object)
   }
 
   /// Steps of no known form are left out.
@@ -124,16 +132,20 @@ package struct FieldSet: Sendable, Equatable {
 
   /// Whether a `fieldsV1` has any of these fields.
   func meets(_ tree: JSONObject) -> Bool {
-    members.contains { step in tree[step.text.text].map(Self.endsThere) ?? false }
-      || children.contains { step, set in tree[step.text.text]?.object.map(set.meets) ?? false }
+    nodes.contains { node in
+      guard let there = tree[node.step.text.text] else { return false }
+      return (node.isMember && Self.endsThere(there)) || there.object.map(node.below.meets) ?? false
+    }
   }
 
   /// Whether a `fieldsV1` has all of these fields.
   func isContained(in tree: JSONObject) -> Bool {
-    members.allSatisfy { step in tree[step.text.text].map(Self.endsThere) ?? false }
-      && children.allSatisfy { step, set in
-        set.isEmpty || tree[step.text.text]?.object.map(set.isContained) ?? false
+    nodes.allSatisfy { node in
+      guard let there = tree[node.step.text.text], !node.isMember || Self.endsThere(there) else {
+        return false
       }
+      return node.below.isEmpty || there.object.map(node.below.isContained) ?? false
+    }
   }
 
   /// Whether a node of a `fieldsV1` is in the set itself, and not only on the way to others.
@@ -143,14 +155,16 @@ package struct FieldSet: Sendable, Equatable {
   }
 
   private init(_ object: JSONObject, depth: Int) {
+    var nodes: [Node] = []
     // What is stored was read with a bound of depth; this one keeps the stack.
-    guard depth < 300 else { return }
-    for (key, value) in object {
+    for (key, value) in object where depth < 300 {
       guard let step = PathElement(key) else { continue }
-      let below = value.object ?? JSONObject()
-      if below.isEmpty || below["."] != nil { members.insert(step) }
-      let set = FieldSet(below, depth: depth + 1)
-      if !set.isEmpty { children[step] = set }
+      let below = FieldSet(value.object ?? JSONObject(), depth: depth + 1)
+      let node = Node(step: step, isMember: Self.endsThere(value), below: below)
+      if node.isEmpty { continue }
+      if nodes.isEmpty { nodes.reserveCapacity(object.count) }
+      nodes.append(node)
     }
+    self.init(nodes)
   }
 }

@@ -1,5 +1,6 @@
 package import KubeObject
 package import KubeSchema
+internal import Synchronization
 
 /// Who writes, and how.
 package struct FieldManager: Sendable {
@@ -97,7 +98,7 @@ package enum ManagedFields {
     let known = live?.at("metadata", "managedFields")?.array
     // What was forgotten stays so until someone applies: a part of the truth would hide conflicts.
     if live != nil, (sent ?? known ?? []).isEmpty { return new.remove("metadata", "managedFields") }
-    let comparison = FieldComparison(ownable(live ?? empty()), ownable(new), schema)
+    let comparison = FieldComparison(live ?? empty(), new, schema, ignoredMetadata: nobodysMetadata)
     let changed = isReset(comparison.modified.union(comparison.added))
     let removed = isReset(comparison.removed)
     let own = stripped(changed)
@@ -209,29 +210,17 @@ package enum ManagedFields {
   /// Fields that are the server's, or that name the object, are nobody's.
   private static func stripped(_ set: FieldSet) -> FieldSet { set.difference(nobodys) }
 
-  /// Without the metadata that is nobody's, which clients may send or leave out.
-  private static func ownable(_ object: JSONValue) -> JSONValue {
-    guard let metadata = object["metadata"]?.object else { return object }
-    var rest = JSONObject()
-    for (name, value) in metadata where !nobodysMetadata.contains(where: { exactly($0, name) }) {
-      rest.append(name, value)
-    }
-    var object = object
-    object["metadata"] = .object(rest)
-    return object
-  }
-
+  /// Clients may send these or leave them out.
   private static let nobodysMetadata = [
     "name", "namespace", "creationTimestamp", "selfLink", "uid", "clusterName", "generation", "managedFields",
     "resourceVersion",
   ]
 
   private static let nobodys: FieldSet = {
-    let metadata = PathElement.field("metadata")
-    var set = FieldSet()
-    for path in [[metadata], [.field("apiVersion")], [.field("kind")]] { set.insert(path[...]) }
-    for name in nobodysMetadata { set.insert([metadata, .field(name)][...]) }
-    return set
+    func member(_ name: String) -> FieldSet.Node { FieldSet.Node(step: .field(name), isMember: true) }
+    var metadata = member("metadata")
+    metadata.below = FieldSet(nobodysMetadata.map(member))
+    return FieldSet([metadata, member("apiVersion"), member("kind")])
   }()
 
   private static func read(_ entries: [JSONValue]) -> [Entry] {
@@ -262,12 +251,13 @@ package enum ManagedFields {
         guard own.isContained(in: fields) else { return nil }
         hasOwn = true
         time = now.text
-        entry["time"] = .string(time)
+        if entry["time"] != .string(time) { entry["time"] = .string(time) }
       }
       result.append((writer, time, entry))
     }
     guard hasOwn else { return nil }
-    return result.sorted { isBefore(($0.manager, $0.time), ($1.manager, $1.time)) }.map(\.json)
+    if result.count > 1 { result.sort { isBefore(($0.manager, $0.time), ($1.manager, $1.time)) } }
+    return result.map { $0.json }
   }
 
   /// The order in which entries are written.
@@ -283,6 +273,7 @@ package enum ManagedFields {
 
   /// The oldest of too many are put together, those of each version by themselves.
   private static func capped(_ entries: [Entry]) -> [Entry] {
+    guard entries.count > maxUpdaters else { return entries }
     let updaters = entries.indices.filter {
       entries[$0].manager.operation == .update && !entries[$0].fields.isEmpty
     }.sorted { one, other in
@@ -307,9 +298,8 @@ package enum ManagedFields {
   }
 
   private static func write(_ entries: [Entry], into object: inout JSONValue) {
-    let written = entries.filter { !$0.fields.isEmpty }.sorted {
-      isBefore(($0.manager, $0.time), ($1.manager, $1.time))
-    }
+    var written = entries.filter { !$0.fields.isEmpty }
+    if written.count > 1 { written.sort { isBefore(($0.manager, $0.time), ($1.manager, $1.time)) } }
     guard !written.isEmpty else {
       object.remove("metadata", "managedFields")
       return
@@ -318,15 +308,15 @@ package enum ManagedFields {
   }
 
   private static func json(_ entry: Entry) -> JSONValue {
-    var value: JSONValue = [
-      "manager": .string(entry.manager.name), "operation": .string(entry.manager.operation.rawValue),
-      "apiVersion": .string(entry.manager.apiVersion),
-    ]
-    if !entry.time.isEmpty { value["time"] = .string(entry.time) }
-    value["fieldsType"] = "FieldsV1"
-    value["fieldsV1"] = entry.fields.json
-    if !entry.manager.subresource.isEmpty { value["subresource"] = .string(entry.manager.subresource) }
-    return value
+    var object = JSONObject(minimumCapacity: 7)
+    object.append("manager", .string(entry.manager.name))
+    object.append("operation", .string(entry.manager.operation.rawValue))
+    object.append("apiVersion", .string(entry.manager.apiVersion))
+    if !entry.time.isEmpty { object.append("time", .string(entry.time)) }
+    object.append("fieldsType", "FieldsV1")
+    object.append("fieldsV1", entry.fields.json)
+    if !entry.manager.subresource.isEmpty { object.append("subresource", .string(entry.manager.subresource)) }
+    return .object(object)
   }
 }
 
@@ -352,10 +342,15 @@ extension JSONValue {
   /// An object of a type as Go has it before anyone sets a field: what isn't a pointer is there. It is what creation
   /// is compared with.
   package static func empty(_ type: TypeID) -> JSONValue {
+    if let known = emptyObjects.withLock({ $0[type] }) { return known }
     var object = (try? Protobuf.decode([][...], as: type)) ?? [:]
     fillLists(&object, type, depth: 0)
+    emptyObjects.withLock { [object] in $0[type] = object }
     return object
   }
+
+  /// At most one for each built-in type.
+  private static let emptyObjects = Mutex<[TypeID: JSONValue]>([:])
 
   /// Go writes an empty list of a field that must be there as null.
   private static func fillLists(_ object: inout JSONValue, _ type: TypeID, depth: Int) {

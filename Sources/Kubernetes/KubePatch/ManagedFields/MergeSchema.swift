@@ -71,12 +71,7 @@ package struct TypedSchema: MergeSchema {
   package var form: MergeForm {
     switch type {
     case .object, .map: return field?.isAtomicMap == true ? .leaf : .object
-    case .array(let element):
-      switch field?.list {
-      case .set: return .set
-      case .map(let keys): return .list(keys: keys.map { key($0, of: element) })
-      case .atomic, nil: return .leaf
-      }
+    case .array: return field.flatMap { Self.listForms[ObjectIdentifier($0)] } ?? .leaf
     default: return .leaf
     }
   }
@@ -93,7 +88,23 @@ package struct TypedSchema: MergeSchema {
     }
   }
 
-  private func key(_ name: String, of element: ValueType) -> MergeKey {
+  /// The form of each field that is a set or a list with keys. Finding the keys' defaults takes parsing.
+  private static let listForms: [ObjectIdentifier: MergeForm] = {
+    var forms: [ObjectIdentifier: MergeForm] = [:]
+    for index in 0..<Schema.shared.typeCount {
+      for field in Schema.shared[TypeID(index: index)].fields {
+        guard case .array(let element) = field.type else { continue }
+        switch field.list {
+        case .set: forms[ObjectIdentifier(field)] = .set
+        case .map(let keys): forms[ObjectIdentifier(field)] = .list(keys: keys.map { key($0, of: element) })
+        case .atomic, nil: break
+        }
+      }
+    }
+    return forms
+  }()
+
+  private static func key(_ name: String, of element: ValueType) -> MergeKey {
     guard case .object(let id) = element, let text = Schema.shared[id].field(name)?.defaultValue else {
       return MergeKey(name: name, defaultValue: nil)
     }

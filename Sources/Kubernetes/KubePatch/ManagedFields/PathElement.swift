@@ -18,17 +18,29 @@ package struct PathElement: Hashable, Sendable {
   /// In their order in a set.
   private static let kinds = "fkvi"
 
-  static func field(_ name: String) -> PathElement { PathElement(whole: "f:" + name) }
+  static func field(_ name: String) -> PathElement {
+    // Appending would copy a long name twice.
+    var name = name
+    return name.withUTF8 { bytes in
+      PathElement(
+        whole: String(unsafeUninitializedCapacity: bytes.count + 2) { text in
+          (text[0], text[1]) = (UInt8(ascii: "f"), UInt8(ascii: ":"))
+          return 2 + text.extracting(2...).initialize(fromContentsOf: bytes)
+        })
+    }
+  }
+
   static func index(_ index: Int) -> PathElement { PathElement(whole: "i:\(index)") }
-  static func value(_ value: JSONValue) -> PathElement { PathElement(whole: "v:" + value.text) }
+  static func value(_ value: JSONValue) -> PathElement { PathElement(whole: value.text(after: "v:")) }
 
   /// The keys sorted by their names.
-  static func keys(_ keys: [(name: String, value: JSONValue)]) -> PathElement {
-    var object = JSONObject()
-    for key in keys.sorted(by: { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }) {
-      object[key.name] = key.value
+  static func keys(_ keys: JSONObject) -> PathElement {
+    var sorted = keys
+    if !keys.isSorted {
+      sorted = JSONObject(minimumCapacity: keys.count)
+      for (name, value) in keys.sorted() { sorted.append(name, value) }
     }
-    return PathElement(whole: "k:" + JSONValue.object(object).text)
+    return PathElement(whole: JSONValue.object(sorted).text(after: "k:"))
   }
 
   /// The name of a field; nil for other steps.
@@ -54,16 +66,14 @@ package struct PathElement: Hashable, Sendable {
   }
 
   static func precedes(_ one: PathElement, _ other: PathElement) -> Bool {
-    let (left, right) = (rank(one), rank(other))
-    return left == right ? one.text < other.text : left < right
-  }
-
-  private static func rank(_ element: PathElement) -> Int {
-    switch element.text.text.utf8.first {
-    case UInt8(ascii: "f"): 0
-    case UInt8(ascii: "k"): 1
-    case UInt8(ascii: "v"): 2
-    default: 3
+    var (left, right) = (one.text.text, other.text.text)
+    return left.withUTF8 { left in
+      right.withUTF8 { right in
+        left[0] == right[0] ? left.lexicographicallyPrecedes(right) : rank(left[0]) < rank(right[0])
+      }
     }
   }
+
+  /// The kinds are in the order of their letters, but for indices, which come last.
+  private static func rank(_ kind: UInt8) -> UInt8 { kind == UInt8(ascii: "i") ? .max : kind }
 }
