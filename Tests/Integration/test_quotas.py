@@ -45,3 +45,26 @@ def test_two_api_servers_grant_exactly_the_quota():
         }
         plane.api.done("DELETE", f"{CORE}/pods")
         until(lambda: used() == {"requests.cpu": "0"}, "the quota is free again")
+
+
+def test_admission_follows_each_change_of_the_limit_ranges():
+    with ControlPlane(components=None, nodes=0) as plane:
+        client = Client(plane.kube.replicas[0])
+        client.send("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})
+
+        def default_cpu():
+            pod = client.send("POST", f"{CORE}/pods?dryRun=All", POD)["body"]
+            return pod["spec"]["containers"][0]["resources"].get("requests", {}).get("cpu")
+
+        def limit_range(cpu):
+            limits = [{"type": "Container", "defaultRequest": {"cpu": cpu}}]
+            return {"metadata": {"name": "defaults"}, "spec": {"limits": limits}}
+
+        assert [default_cpu(), default_cpu()] == [None, None]
+        for method, name, cpu in [
+            ("POST", "", "100m"),
+            ("PUT", "/defaults", "200m"),
+            ("DELETE", "/defaults", None),
+        ]:
+            client.send(method, f"{CORE}/limitranges{name}", cpu and limit_range(cpu))
+            until(lambda cpu=cpu: default_cpu() == cpu, f"pods get the default {cpu}")

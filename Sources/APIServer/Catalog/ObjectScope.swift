@@ -25,8 +25,13 @@ package struct ObjectScope: Sendable {
   package var key: String { key(of: name) }
 
   package func key(of name: String) -> String {
-    served.isNamespaced
-      ? "\(served.storagePrefix)/\(namespace)/\(name)" : "\(served.storagePrefix)/\(name)"
+    var key = ""
+    key.reserveCapacity(served.storagePrefix.utf8.count + namespace.utf8.count + name.utf8.count + 2)
+    key += served.storagePrefix
+    key += "/"
+    if served.isNamespaced { key += namespace + "/" }
+    key += name
+    return key
   }
 
   /// What all keys of the scope begin with.
@@ -45,7 +50,8 @@ package struct ObjectScope: Sendable {
 
 extension ObjectScope {
   /// Of the object that the store has at this key.
-  package init(_ served: ServedResource, key: some Collection<UInt8>) {
+  @_specialize(where Key == [UInt8])
+  package init<Key: Collection<UInt8>>(_ served: ServedResource, key: Key) {
     let parts = key.dropFirst(served.storagePrefix.utf8.count + 1).split(
       separator: UInt8(ascii: "/"), maxSplits: served.isNamespaced ? 1 : 0
     )

@@ -33,6 +33,9 @@ package final class ObjectCodec: Sendable {
     isText = custom != nil || Self.textGroups.contains(resource.group)
   }
 
+  /// Without one, writes call the synchronous methods, which spares them two executor checks each.
+  var hasWebhook: Bool { served.converter != nil }
+
   /// A client's version as the working version.
   package func stored(_ object: JSONValue, from kind: GroupVersionKind) throws(APIStatus) -> JSONValue {
     custom == nil ? try Conversion.convert(object, from: kind, to: storedAs) : object

@@ -65,7 +65,11 @@ extension Registry {
     _ claim: inout ServiceClaim?
   ) async throws(APIStatus) -> PreparedWrite {
     var old: (object: JSONValue, stored: StoredObject)?
-    if let stored { old = (try await codec.load(stored, key: key), stored) }
+    if let stored {
+      old = (
+        codec.hasWebhook ? try await codec.load(stored, key: key) : try codec.decode(stored, key: key), stored
+      )
+    }
     var new = try await change(old?.object)
     return try await prepareWrite(new: &new, old: old, call, &claim)
   }
@@ -111,22 +115,20 @@ extension Registry {
 
     if !call.isAdmitted { try await environment.admission.validate(new, request) }
 
-    return PreparedWrite(
-      action: isDryRun ? .dryRun(new) : try await encode(new, old: old), warnings: warnings)
-  }
-
-  private func encode(
-    _ new: JSONValue, old: (object: JSONValue, stored: StoredObject)?
-  ) async throws(APIStatus) -> PreparedWrite.Action {
-    guard let (object, stored) = old else { return .put(try await codec.encodeForStorage(new)) }
-    if DeletionPlan.isEmptied(new, kind: codec.storedAs) { return .delete(new, at: stored.modRevision) }
-    let bytes = try await codec.encodeForStorage(new)
+    if isDryRun { return PreparedWrite(action: .dryRun(new), warnings: warnings) }
+    if let old, DeletionPlan.isEmptied(new, kind: codec.storedAs) {
+      return PreparedWrite(action: .delete(new, at: old.stored.modRevision), warnings: warnings)
+    }
+    let bytes = codec.hasWebhook ? try await codec.encodeForStorage(new) : try codec.encode(new)
     // An unchanged object keeps its revision. kube-apiserver writes zeros that we leave out, so the same object
     // may have different bytes.
-    let isSame =
+    if let (object, stored) = old,
       bytes == stored.value
-      || (bytes.count != stored.value.count && new == object && codec.isAsGood(stored.value, as: bytes))
-    return isSame ? .unchanged(stored) : .put(bytes)
+        || (bytes.count != stored.value.count && new == object && codec.isAsGood(stored.value, as: bytes))
+    {
+      return PreparedWrite(action: .unchanged(stored), warnings: warnings)
+    }
+    return PreparedWrite(action: .put(bytes), warnings: warnings)
   }
 
   /// The revision that the client read must be the one that is there; a client that names none takes what is

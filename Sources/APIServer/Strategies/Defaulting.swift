@@ -12,7 +12,7 @@ package enum Defaulting {
 
   /// Applies the tables' defaults alone.
   static func fill(_ object: inout JSONValue, as type: TypeID) {
-    guard let plan = plans[type] else { return }
+    guard let plan = plans[type.index] else { return }
     for (name, value) in plan.values { object.setDefault(name, value) }
     for (name, shape) in plan.nested { object.updateIfPresent(name) { fill(&$0, shape) } }
   }
@@ -62,7 +62,7 @@ package enum Defaulting {
     }
   }
 
-  private static let plans: [TypeID: Plan] = {
+  private static let plans: [Plan?] = {
     var plans: [TypeID: Plan] = [:]
     var open = Schema.shared.resources.map(\.type)
     while let id = open.popLast() {
@@ -76,7 +76,8 @@ package enum Defaulting {
       }
       plans[id] = plan
     }
-    return trimmed(plans)
+    plans = trimmed(plans)
+    return (0..<Schema.shared.typeCount).map { plans[TypeID(index: $0)] }
   }()
 
   /// Only what a Go struct's zero value wouldn't be by itself.

@@ -17,13 +17,9 @@ package enum SecureRandom {
     var bytes = bytes(16)
     bytes[6] = bytes[6] & 0x0f | 0x40
     bytes[8] = bytes[8] & 0x3f | 0x80
-    let hex = Hex.encode(bytes)
-    var text = ""
-    for (index, digit) in hex.enumerated() {
-      if index == 8 || index == 12 || index == 16 || index == 20 { text.append("-") }
-      text.append(digit)
-    }
-    return text
+    var text = Array(Hex.encode(bytes).utf8)
+    for index in [8, 13, 18, 23] { text.insert(UInt8(ascii: "-"), at: index) }
+    return String(decoding: text, as: UTF8.self)
   }
 }
 
@@ -45,6 +41,7 @@ package enum Hex {
   package static func encode(_ bytes: some Sequence<UInt8>) -> String {
     let digits = Array("0123456789abcdef".utf8)
     var text: [UInt8] = []
+    text.reserveCapacity(bytes.underestimatedCount * 2)
     for byte in bytes {
       text.append(digits[Int(byte >> 4)])
       text.append(digits[Int(byte & 15)])

@@ -57,7 +57,7 @@ final class AdmissionComponents: ServerExtension {
     tolerationSeconds.unreachable = context.options.unreachableTolerationSeconds
     steps = AdmissionChain(
       reader: context.reader, quotas: StoredQuotas(handlers: context.handlers), authorizer: access.authorizer,
-      random: { Int.random(in: 0..<$0) }, tolerationSeconds: tolerationSeconds, extensions: extensions)
+      random: BufferedRandom.number, tolerationSeconds: tolerationSeconds, extensions: extensions)
   }
 
   func run() async {

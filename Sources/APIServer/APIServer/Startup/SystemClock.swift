@@ -16,7 +16,7 @@ enum SystemClock {
 extension RegistryEnvironment {
   static func system(_ admission: any AdmissionSteps) -> RegistryEnvironment {
     RegistryEnvironment(
-      now: SystemClock.now, makeUID: SecureRandom.uuid, random: { Int.random(in: 0..<$0) },
+      now: SystemClock.now, makeUID: SecureRandom.uuid, random: BufferedRandom.number,
       admission: admission)
   }
 }

@@ -12,18 +12,21 @@ struct CachedObjectReader: ObjectReader {
   /// Admission reads these for every pod. Each has one version, and they rarely change.
   private static let keptDecoded: Set<GroupResource> = [
     GroupResource(group: "", resource: "namespaces"), GroupResource(group: "", resource: "serviceaccounts"),
-    GroupResource(group: "", resource: "limitranges"),
+    GroupResource(group: "", resource: "limitranges"), GroupResource(group: "", resource: "resourcequotas"),
     GroupResource(group: "scheduling.k8s.io", resource: "priorityclasses"),
   ]
 
   private let handlers: HandlerTable
   private let decoded = DecodedObjects()
+  private let recent = RecentReads()
 
   init(_ handlers: HandlerTable) { self.handlers = handlers }
 
   func object(
     _ resource: GroupResource, namespace: String, name: String, isNewest: Bool
   ) async throws(APIStatus) -> JSONValue? {
+    let query = RecentReads.Query(resource: resource, namespace: namespace, name: name)
+    if !isNewest, let known = recent[query] { return known.first }
     guard let handler = handlers.current.handler(resource) else { return nil }
     let key = ObjectScope(handler.served, namespace: namespace, name: name).key
     let codec = handler.registry.codec
@@ -32,19 +35,33 @@ struct CachedObjectReader: ObjectReader {
         try codec.decode(stored, key: key)
       }
     }
+    let version = Self.version(of: handler, resource)
     do throws(CacheFailure) {
       guard let found = try await handler.cache.get(Array(key.utf8), version: .any).object else {
         return nil
       }
-      if Self.keptDecoded.contains(resource) { return try? await decoded.tree(of: found, handler) }
-      return try? codec.decode(StoredObject(found), key: key)
+      guard Self.keptDecoded.contains(resource) else {
+        return try? codec.decode(StoredObject(found), key: key)
+      }
+      guard let tree = try? await decoded.tree(of: found, handler) else { return nil }
+      if let version { recent.keep([tree], storedBytes: found.value.count, for: query, at: version) }
+      return tree
     } catch {
       throw error.status
     }
   }
 
   func objects(_ resource: GroupResource, namespace: String) async throws(APIStatus) -> [JSONValue] {
-    try await objects(resource, namespace: namespace, isNewest: false)
+    if let known = recent[RecentReads.Query(resource: resource, namespace: namespace, name: nil)] {
+      return known
+    }
+    return try await objects(resource, namespace: namespace, isNewest: false)
+  }
+
+  /// Returns nil unless the results of reads are worth keeping.
+  private static func version(of handler: ResourceHandler, _ resource: GroupResource) -> RecentReads.Version?
+  {
+    keptDecoded.contains(resource) ? (handler.cache as? StoreCache).flatMap(RecentReads.Version.init) : nil
   }
 
   /// Returns those whose names begin with `namePrefix`.
@@ -54,17 +71,22 @@ struct CachedObjectReader: ObjectReader {
     guard let handler = handlers.current.handler(resource) else { return [] }
     let scope = ObjectScope(handler.served, namespace: namespace)
     let codec = handler.registry.codec
+    let version = isNewest || !namePrefix.isEmpty ? nil : Self.version(of: handler, resource)
     do throws(CacheFailure) {
       let request = ListRequest(
         scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
       let prefix = Array((scope.keyPrefix + namePrefix).utf8)
       let found = try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
-      guard !found.isEmpty, Self.keptDecoded.contains(resource) else {
+      guard Self.keptDecoded.contains(resource) else {
         return found.compactMap { try? codec.decode(StoredObject($0)) }
       }
       var trees: [JSONValue] = []
       for object in found {
         if let tree = try? await decoded.tree(of: object, handler) { trees.append(tree) }
+      }
+      if let version {
+        let query = RecentReads.Query(resource: resource, namespace: namespace, name: nil)
+        recent.keep(trees, storedBytes: found.reduce(0) { $0 + $1.value.count }, for: query, at: version)
       }
       return trees
     } catch {

@@ -44,10 +44,13 @@ package enum PodResources {
   }
 
   /// Warns about the named resources of a list that are no whole number of bytes, as `100m` for `100M` is.
-  package static func fractionalBytes(_ list: JSONValue, _ names: [String], _ path: FieldPath) -> [String] {
+  package static func fractionalBytes(
+    _ list: JSONValue, _ names: [String], _ path: @autoclosure () -> FieldPath
+  ) -> [String] {
     names.compactMap { name in
       guard let amount = quantity(list.value(at: name)), Quantity(amount.value) != amount else { return nil }
-      return "\(path.key(name)): fractional byte value \"\(amount.canonical)\" is invalid, must be an integer"
+      return
+        "\(path().key(name)): fractional byte value \"\(amount.canonical)\" is invalid, must be an integer"
     }
   }
 
@@ -62,16 +65,11 @@ package enum PodResources {
     var asksForAny = false
     var isGuaranteed = true
     for resource in resources {
-      let requests = computeAmounts(resource.value(at: "requests"))
-      let limits = computeAmounts(resource.value(at: "limits"))
-      if !requests.isEmpty || !limits.isEmpty { asksForAny = true }
-      guard limits.count == 2 else {
-        isGuaranteed = false
-        continue
-      }
-      for (name, limit) in limits {
-        if let request = requests[name], !(request == limit) { isGuaranteed = false }
-        if requests[name] == nil { isGuaranteed = false }
+      for name in ["cpu", "memory"] {
+        let request = positive(resource.value(at: "requests", name))
+        let limit = positive(resource.value(at: "limits", name))
+        if request != nil || limit != nil { asksForAny = true }
+        if limit == nil || request != limit { isGuaranteed = false }
       }
     }
     if !asksForAny { return "BestEffort" }
@@ -81,6 +79,7 @@ package enum PodResources {
   package static func amounts(_ list: JSONValue) -> [(String, Quantity)] {
     guard let object = list.object else { return [] }
     var result: [(String, Quantity)] = []
+    result.reserveCapacity(object.count)
     for (name, value) in object {
       if let amount = quantity(value) { result.append((name, amount)) }
     }
@@ -94,12 +93,8 @@ package enum PodResources {
     return nil
   }
 
-  private static func computeAmounts(_ list: JSONValue) -> [String: Quantity] {
-    var result: [String: Quantity] = [:]
-    for (name, amount) in amounts(list) where (name == "cpu" || name == "memory") && amount.sign > 0 {
-      result[name] = amount
-    }
-    return result
+  private static func positive(_ value: JSONValue) -> Quantity? {
+    quantity(value).flatMap { $0.sign > 0 ? $0 : nil }
   }
 
   private static func sum(_ left: Quantity?, _ right: Quantity) -> Quantity {
