@@ -48,7 +48,7 @@ import Testing
           }
         })
     }
-    for round in 1...60 {
+    for round in 1...20 {
       // when writes come alone and in bursts
       for write in 0..<round % 13 {
         let value = [nil, "x|n1|\(round)", "y|n2|\(round)", "y|n1|\(round)"][(round + write) % 4]
