@@ -281,7 +281,7 @@ let modules: [Target] = [
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("ValidationRules", in: .apiServer, ["CEL", "CELCost", "KubeCEL", "KubeObject", "StringFormats"]),
-  library("WatchCache", in: .apiServer, ["KubeStorage", deque]),
+  library("WatchCache", in: .apiServer, ["KubeStorage", deque, nio]),
   library(
     "WebhookClient", in: .apiServer,
     ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", nio]),
@@ -397,7 +397,7 @@ let modules: [Target] = [
 
   library(
     "APILoadGenerator", in: .tools,
-    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", histogram, nio, nioPosix]),
+    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", deque, histogram, nio, nioPosix]),
   library(
     "Backup", in: .tools,
     [
@@ -536,8 +536,8 @@ let moduleTests: [Target] = [
   tests(
     "Member", in: .store,
     [
-      "Auth", "Configuration", "Keyspace", "MemberTable", "Metrics", "Raft", "Sockets", "WriteAheadLog",
-      logging, nio, nioEmbedded, nioPosix,
+      "Auth", "Bytes", "Configuration", "Keyspace", "MemberTable", "Metrics", "Raft", "Sockets",
+      "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
     ]),
   tests("Monitoring", in: .store),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
@@ -612,7 +612,7 @@ let moduleTests: [Target] = [
     "Strategies", in: .apiServer,
     ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
   tests("ValidationRules", in: .apiServer, ["CEL", "KubeObject"]),
-  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nioPosix]),
+  tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nio, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
     "BatchControllers", in: .controllers,
