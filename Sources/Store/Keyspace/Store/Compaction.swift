@@ -14,7 +14,7 @@ extension VersionStore {
   /// A backlog is taken in larger steps, up to 32 times `maxRevisions`: more versions then share a page that is
   /// written, and what is compacted doesn't fall behind what is put.
   package func compactStep(maxRevisions: Int) throws(StoreError) -> Bool {
-    try maintain { () throws(StoreError) in
+    try maintain(hasWork: isCompactionPending) { () throws(StoreError) in
       let target = meta.position.compactRevision
       guard meta.compactedBefore.main < target else { return false }
       let start = meta

@@ -79,6 +79,16 @@ enum StoreFiles {
     open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
   }
 
+  /// Replaces the lock file by a new one, and returns whether it did. Its blocks are allocated here because LMDB
+  /// writes it through a map, which raises SIGBUS if there is no room, as under a quota that `isFull` cannot see.
+  static func replaceLock(in directory: String) -> Bool {
+    unlink(lock(directory))
+    let descriptor = create(lock(directory))
+    guard descriptor >= 0 else { return false }
+    defer { close(descriptor) }
+    return posix_fallocate(descriptor, 0, 64 << 10) == 0
+  }
+
   /// Makes the names in `directory` durable.
   static func sync(directory: String) throws(LMDBError) {
     try sync(path: directory, flags: O_RDONLY | O_DIRECTORY)

@@ -1,11 +1,5 @@
 internal import LMDB
 
-#if canImport(Glibc)
-  internal import Glibc
-#else
-  internal import Musl
-#endif
-
 extension VersionStore {
   /// Replaces LMDB's environment by a new one on the same file, and returns whether it did. Only closing makes
   /// LMDB free the page buffers of its largest transaction. It also unmaps the pages that were read, which stay in
@@ -19,18 +13,16 @@ extension VersionStore {
     defer { withExtendedLifetime(replaced) {} }
     maintenance.lockAlone()
     defer { maintenance.unlock() }
-    // The file is mapped twice for a moment. The new lock file is written through a map, which raises SIGBUS on
-    // a full disk.
+    // The file is mapped twice for a moment. A full disk would have no room for the new lock file, here or at
+    // the next start.
     guard poison == nil, AddressSpace.remaining() == nil,
       StoreFiles.size(of: StoreFiles.data(directory)) != nil,
       !StoreFiles.isFull(directory, below: options.fullBelow)
     else { return false }
-    // Two environments of one process must not share a table of readers.
-    unlink(StoreFiles.lock(directory))
-    guard let (opened, found) = try? Self.openFile(directory: directory, options: options), found == meta
-    else {
-      return false
-    }
+    // A second environment of this process on the same lock file would reset the first one's table of readers.
+    guard StoreFiles.replaceLock(in: directory),
+      let (opened, found) = try? Self.openFile(directory: directory, options: options), found == meta
+    else { return false }
     lock.lockAlone()
     defer { lock.unlock() }
     dropSessions()

@@ -249,11 +249,12 @@ package final class VersionStore: @unchecked Sendable {
 
   /// Runs `body` alone among those that write LMDB. An error of LMDB's stops the store for good: after a
   /// failed write or sync nobody knows what the disk holds, and trying again would hide it.
-  func maintain<R>(_ body: () throws(StoreError) -> R) throws(StoreError) -> R {
+  /// `maintenanceCount` stays as it is unless `hasWork`.
+  func maintain<R>(hasWork: Bool = true, _ body: () throws(StoreError) -> R) throws(StoreError) -> R {
     maintenance.lockAlone()
     defer { maintenance.unlock() }
     if let poison { throw .poisoned(poison) }
-    maintenanceSteps.wrappingAdd(1, ordering: .relaxed)
+    if hasWork { maintenanceSteps.wrappingAdd(1, ordering: .relaxed) }
     do throws(StoreError) {
       return try body()
     } catch {

@@ -7,7 +7,7 @@ internal import NIOCore
 /// `@unchecked Sendable`: `state` is touched under `lock` only.
 final class CheckpointThread: Checkpointer, @unchecked Sendable {
   private struct State {
-    /// The applied index at the last request for a checkpoint that has not been looked at yet.
+    /// The highest applied index for which a checkpoint was requested since the thread last looked.
     var wanted: UInt64?
     /// Nobody waits for room any more.
     var isClosing = false
@@ -16,6 +16,9 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     var isWorking = false
     /// The last checkpoint that was tried found no space.
     var lacksSpace = false
+
+    /// Threads read their index before they take the lock, so a lower one can arrive later.
+    mutating func want(_ index: UInt64) { wanted = max(wanted ?? 0, index) }
   }
 
   private static let interval = TimeAmount.seconds(Int64(Checkpointing.intervalSeconds))
@@ -32,7 +35,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
 
   func want() {
     let index = checkpointing.keyspace.position.appliedIndex
-    update { $0.wanted = index }
+    update { $0.want(index) }
   }
 
   func stop() {
@@ -50,7 +53,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     while checkpointing.isDeltaFull {
       let index = checkpointing.keyspace.position.appliedIndex
       let now = lock.withLock {
-        state.wanted = index
+        state.want(index)
         lock.broadcast()
         if !state.isClosing { lock.wait(milliseconds: 20) }
         return state

@@ -33,13 +33,30 @@ import Testing
   }
 
   @Test func `the file stays open while a snapshot reads it`() throws {
-    let (store, model) = try filled(options)
+    let (store, start) = try filled(options)
+    var model = start
     let stream = try store.snapshotStream(chunkBytes: 4096)
 
     #expect(!store.reopenFile())
 
-    #expect(try store.checkpoint() == model.position)
-    while try stream.next() != nil {}
+    // These would reuse the pages that the snapshot has yet to read if it had lost its place among the readers.
+    for byte in UInt8(0)..<4 {
+      try model.apply([.put([1], [UInt8](repeating: byte, count: 4096), lease: 0)], to: [store])
+      #expect(try store.checkpoint() == model.position)
+    }
+    var bytes: [UInt8] = []
+    while let chunk = try stream.next() { bytes += chunk.bytes }
+    directory.write("snapshot", bytes)
+    #expect(try VersionStore.inspectSnapshot(directory.path + "/snapshot") == stream.position)
+  }
+
+  @Test func `a compaction step without work is no reason to release memory`() throws {
+    let (store, _) = try filled(options)
+    let count = store.maintenanceCount
+
+    #expect(try !store.compactStep(maxRevisions: 512))
+
+    #expect(store.maintenanceCount == count)
   }
 
   @Test(arguments: ["full disk", "missing file", "other file"])
