@@ -1,6 +1,8 @@
 """`tern up` when its cluster, or another one, is running already."""
 
 import os
+import pathlib
+import re
 import signal
 import socket
 import subprocess
@@ -99,3 +101,13 @@ def test_down_reports_a_state_file_that_it_cannot_use(running):
     file.write_text(state)
 
     assert done.returncode == 1 and "tern.up is corrupt" in done.stderr
+
+
+def test_masters_export_every_metric_that_the_live_view_reads(running):
+    source = pathlib.Path(__file__).parents[2] / "Sources/Tools/LocalCluster/Probes/MemberSample.swift"
+    read = set(re.findall(r'metrics\.count\("(\w+)"\)', source.read_text()))
+
+    page = running.members[0].get("/metrics")
+
+    assert "etcd_mvcc_put_total" in read
+    assert read <= set(re.findall(r"^\w+", page, re.MULTILINE))

@@ -25,7 +25,7 @@ struct MemberSample: Hashable, Sendable {
     appliedIndex = metrics.count("etcd_server_proposals_applied_total") ?? 0
     lastIndex = metrics.count("tern_raft_last_index") ?? 0
     proposalsPending = metrics.count("etcd_server_proposals_pending") ?? 0
-    puts = metrics.count("etcd_debugging_mvcc_put_total") ?? 0
+    puts = metrics.count("etcd_mvcc_put_total") ?? 0
     residentBytes = metrics.count("process_resident_memory_bytes") ?? 0
   }
 }
