@@ -40,15 +40,11 @@ package final class WriteAheadLog: @unchecked Sendable {
   package var needsSpare: Bool { supply.needsSpare }
 
   /// Bytes of all segments, spares too. Any thread.
-  package var sizeOnDisk: Int {
-    shared.withLock { $0.segments.values.reduce(0) { $0 + $1.header.segmentBytes } }
-      + supply.readyCount * options.segmentBytes
-  }
+  package var sizeOnDisk: Int { sizeInUse + supply.readyCount * options.segmentBytes }
 
-  /// `sizeOnDisk` without the recycled segments beyond `LogOptions.spareSegments`, which come and go with each cut
-  /// and should not shorten what the log retains. Any thread.
+  /// Bytes of the segments that hold entries. Spares must not shorten what the log retains. Any thread.
   package var sizeInUse: Int {
-    sizeOnDisk - max(0, supply.readyCount - options.spareSegments) * options.segmentBytes
+    shared.withLock { $0.segments.values.reduce(0) { $0 + $1.header.segmentBytes } }
   }
 
   /// Any thread.

@@ -68,7 +68,7 @@ import WriteAheadLog
     try log.cut(through: LogPosition(index: 40, term: 1))
 
     #expect(log.metrics.spares == 4)
-    #expect(log.sizeOnDisk - log.sizeInUse == 2 * 8192)
+    #expect(log.sizeOnDisk - log.sizeInUse == 4 * 8192)
   }
 
   @Test func `refuses options that make no sense`() {

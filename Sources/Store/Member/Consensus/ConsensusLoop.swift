@@ -53,7 +53,7 @@ final class ConsensusLoop: @unchecked Sendable {
     var snapshots: any SnapshotSender
     var snapshotFolder: String
     var inspectSnapshot: SnapshotInspection
-    /// Bytes of the log on disk, and the index of the last durable checkpoint.
+    /// Bytes of the log's segments in use, and the index of the last durable checkpoint.
     var logSize: @Sendable () -> Int
     var checkpointIndex: @Sendable () -> LogIndex
     var onLeaving: @Sendable () -> Void
