@@ -11,6 +11,24 @@
 
 /// Contexts
 
+/// AES-128 is the fastest, and Go's first choice too. This only reorders the suites of TLS 1.3, so that those
+/// which the system's openssl.cnf excludes stay excluded.
+static void prefer_aes128(SSL_CTX *context) {
+  char suites[256] = "TLS_AES_128_GCM_SHA256";
+  int is_enabled = 0;
+  STACK_OF(SSL_CIPHER) *enabled = SSL_CTX_get_ciphers(context);
+  for (int i = 0; i < sk_SSL_CIPHER_num(enabled); i++) {
+    const SSL_CIPHER *cipher = sk_SSL_CIPHER_value(enabled, i);
+    if (SSL_CIPHER_get_id(cipher) == TLS1_3_CK_AES_128_GCM_SHA256) {
+      is_enabled = 1;
+    } else if (SSL_CIPHER_get_kx_nid(cipher) == NID_kx_any) {
+      size_t length = strlen(suites);
+      snprintf(suites + length, sizeof suites - length, ":%s", SSL_CIPHER_standard_name(cipher));
+    }
+  }
+  if (is_enabled) SSL_CTX_set_ciphersuites(context, suites);
+}
+
 SSL_CTX *tern_tls_context(int is_server) {
   SSL_CTX *context = SSL_CTX_new(is_server ? TLS_server_method() : TLS_client_method());
   if (context == NULL) return NULL;
@@ -20,9 +38,7 @@ SSL_CTX *tern_tls_context(int is_server) {
     SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
   SSL_CTX_set_options(
     context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
-  // AES-128 is the fastest, and Go's first choice too.
-  SSL_CTX_set_ciphersuites(
-    context, "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256");
+  prefer_aes128(context);
   /// Tickets name a session, not a client: one that resumes must not keep an identity that a reload revoked.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   if (is_server) {
