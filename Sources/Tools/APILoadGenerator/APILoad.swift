@@ -256,7 +256,10 @@ package struct APILoad: Sendable {
       let watch = try await pool[index % pool.count].stream(
         path, query: [("watch", "true"), ("resourceVersion", start)], accept: "application/json")
       tasks.append(
-        Task(executorPreference: executor) { try? await watch.forEach { events.add($0, of: index) } })
+        Task(executorPreference: executor) {
+          try? await watch.forEach { events.add($0, of: index) }
+          if !Task.isCancelled { measurements.failed("a watch ended before the load did") }
+        })
     }
     return tasks
   }
@@ -273,9 +276,12 @@ package struct APILoad: Sendable {
     func add(_ bytes: ByteBuffer, of watcher: Int) {
       let now = APILoad.microseconds
       log.withLock { log in
-        log.add(bytes, of: watcher) { sent in
-          guard let sent else { return measurements.failed("a watcher received an unexpected event") }
-          measurements.record(UInt64(max(now - sent, 1)) * 1000)
+        log.add(bytes, of: watcher) { line in
+          switch line {
+          case .write(let sent): measurements.record(UInt64(max(now - sent, 1)) * 1000)
+          case .foreign: break
+          case .different: measurements.failed("two watchers received different events")
+          }
         }
       }
     }

@@ -13,6 +13,15 @@ import NIOCore
 /// The first watcher to receive a line has it parsed. For the others a comparison is enough, which keeps the load
 /// generator from being the bottleneck.
 struct EventLog {
+  enum Line {
+    /// The event of one of the load's writes, with the time of that write.
+    case write(sent: Int64)
+    /// Somebody else's event, as when a controller adds `kube-root-ca.crt` to the new namespace.
+    case foreign
+    /// Another watcher received something else at this position.
+    case different
+  }
+
   private struct Event {
     let line: [UInt8]
     /// The time that the writer put into the object.
@@ -35,9 +44,8 @@ struct EventLog {
 
   init(watchers: Int) { self.watchers = Array(repeating: Watcher(), count: watchers) }
 
-  /// Calls `receive` for each line that `bytes` complete: with the time of its write, or with nil if it has none or
-  /// differs from what another watcher received.
-  mutating func add(_ bytes: ByteBuffer, of watcher: Int, _ receive: (Int64?) -> Void) {
+  /// Calls `receive` for each line that `bytes` complete.
+  mutating func add(_ bytes: ByteBuffer, of watcher: Int, _ receive: (Line) -> Void) {
     bytes.withUnsafeReadableBytes { bytes in
       var rest = bytes
       while let start = rest.baseAddress, let newline = memchr(start, 0x0A, rest.count) {
@@ -54,7 +62,7 @@ struct EventLog {
     }
   }
 
-  private mutating func check(_ line: UnsafeRawBufferPointer, of watcher: Int) -> Int64? {
+  private mutating func check(_ line: UnsafeRawBufferPointer, of watcher: Int) -> Line {
     let index = watchers[watcher].position - dropped
     watchers[watcher].position += 1
     if index == events.count {
@@ -71,7 +79,7 @@ struct EventLog {
     }
     guard event.line.count == line.count, let start = line.baseAddress,
       memcmp(event.line, start, line.count) == 0
-    else { return nil }
-    return event.sent
+    else { return .different }
+    return event.sent.map(Line.write) ?? .foreign
   }
 }
