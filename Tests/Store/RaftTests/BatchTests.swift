@@ -58,6 +58,27 @@ import Testing
     #expect(writes == [8, 256])
   }
 
+  @Test mutating func `leave before it hands over`() {
+    propose(1)
+    play("1999 ms pass")
+    for count in [8, 1] { propose(count) }
+
+    play("1 ms pass", "then b is leader of term 2", "then b committed 12")
+  }
+
+  @Test mutating func `leave out replaced entries that a late read of the disk returns`() {
+    play("disks run a", "disks stall c")
+    for _ in 1...6 {
+      propose(1)
+      play("settle")
+    }
+    let read = [(6, 1), (7, 0)].map { Entry(index: $0, term: $1, kind: .command, payload: []) }
+
+    scenario.step(.entriesLoaded(for: scenario.id("c"), from: 6, entries: read), on: "a")
+
+    #expect(scenario.nodes["a"]!.raft.progress.map(\.next) == [8, 7])
+  }
+
   @Test(arguments: [false, true])
   mutating func `stay in memory only for a follower that lags`(lags: Bool) {
     play("disks run a")

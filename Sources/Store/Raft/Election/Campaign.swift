@@ -188,7 +188,12 @@ extension Raft {
   /// Gives up leadership within the term.
   mutating func stepDown(handingOver: Bool) {
     guard case .leader(let leader) = state else { return }
-    if handingOver, let heir = bestHeir(of: leader) { send(.timeoutNow, to: heir) }
+    if handingOver {
+      // This member would not vote for an heir that lacks the entries that still wait here.
+      releaseBatch(isLast: true)
+      replicate()
+      if let heir = bestHeir(of: leader) { send(.timeoutNow, to: heir) }
+    }
     becomeFollower(of: nil, until: electionDeadline())
   }
 }

@@ -106,7 +106,6 @@ extension Raft {
     if log.membership.isJoint {
       appendMembership(log.membership.settled)
     } else if !isVoter {
-      replicate()
       stepDown(handingOver: true)
     }
   }

@@ -35,14 +35,13 @@ extension Raft {
     state.leader?.batch.deadline = min(batch.deadline, now.advanced(by: linger))
   }
 
-  /// Makes the waiting entries the next batch, if it is their turn.
-  mutating func releaseBatch() {
+  /// Makes the waiting entries the next batch, if it is their turn or there will be no other.
+  mutating func releaseBatch(isLast: Bool = false) {
     guard let batch = state.leader?.batch, batch.lastIndex < log.lastIndex else { return }
     let count = log.lastIndex - batch.lastIndex
     let isFull = count >= Batch.full.entries || batch.waitingBytes >= Batch.full.bytes
-    guard isFull || now >= batch.deadline || (committed >= batch.lastIndex && !batch.isCrowded) else {
-      return
-    }
+    let isDue = now >= batch.deadline || (committed >= batch.lastIndex && !batch.isCrowded)
+    guard isFull || isDue || isLast else { return }
     state.leader?.batch = Batch(
       lastIndex: log.lastIndex, isCrowded: count >= Batch.crowded, releasedAt: now,
       deadline: now.advanced(by: configuration.maxBatchDelay))

@@ -91,10 +91,10 @@ extension Raft {
       case .replicate(var replicate) = leader.peers[at].mode
     else { return }
     replicate.isLoading = false
-    if let entries, let last = entries.last, from == replicate.next, log.term(at: from - 1) != nil {
-      precondition(
-        entries.first?.index == from && log.agrees(with: last.position),
-        "the entries read from disk do not match the log")
+    if let read = entries, !read.isEmpty, from == replicate.next, log.term(at: from - 1) != nil {
+      // A read from an earlier term starts with a committed entry, but may end with some that were replaced since.
+      let entries = Array(read.prefix { log.agrees(with: $0.position) })
+      precondition(entries.first?.index == from, "the entries read from disk do not match the log")
       sendAppend(entries, bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
     }
     // Cut meanwhile, or moved on: the next round of sending finds what is right now.
