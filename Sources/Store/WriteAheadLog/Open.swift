@@ -159,6 +159,8 @@ extension WriteAheadLog {
   ) throws(LogError) -> Segment {
     let name = Segment.name(sequence)
     let file = try storage.open(name)
+    // The page cache outlives the process, and a stale page would pass for the end of the log.
+    file.dropCache()
     let header = try SegmentHeader.decode(file.bytes(at: 0, SegmentHeader.encodedBytes), name: name)
     guard header.sequence == sequence else {
       throw .corrupted(segment: name, offset: 0, detail: "the file contains segment \(header.sequence)")

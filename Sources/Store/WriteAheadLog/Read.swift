@@ -14,6 +14,7 @@ extension WriteAheadLog {
     var entries: [Entry] = []
     var bytes = 0
     var next = from
+    var retried: LogIndex?
     while next <= through {
       let found = shared.withLock { shared -> Found in
         if next <= shared.state.cut.index { return .cut }
@@ -35,7 +36,9 @@ extension WriteAheadLog {
         } catch {
           if shared.withLock({ $0.state.cut.index >= next }) { return nil }
           try checkUsable()
-          throw error
+          guard case .corrupted = error, retried != next else { throw error }
+          retried = next
+          segment.file.dropCache()
         }
       }
     }

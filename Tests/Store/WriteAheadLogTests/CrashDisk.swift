@@ -11,6 +11,8 @@ final class CrashDisk: LogStorage {
     var durable: [UInt8] = []
     var current: [UInt8] = []
     var dirty: Set<Int> = []
+    /// What reads return until the cache is dropped.
+    var stale: [UInt8]?
   }
 
   enum NameChange {
@@ -187,7 +189,7 @@ final class CrashFile: LogFile {
 
   func read(into bytes: UnsafeMutableRawBufferPointer, at offset: Int) throws(LogError) -> Int {
     disk.state.withLock { state in
-      let current = state.inodes[inode]!.current
+      let current = state.inodes[inode]!.stale ?? state.inodes[inode]!.current
       guard offset < current.count else { return 0 }
       let length = min(bytes.count, current.count - offset)
       current.withUnsafeBytes {
@@ -195,6 +197,10 @@ final class CrashFile: LogFile {
       }
       return length
     }
+  }
+
+  func dropCache() {
+    disk.state.withLock { $0.inodes[inode]!.stale = nil }
   }
 
   func sync() throws(LogError) {

@@ -71,6 +71,21 @@ import WriteAheadLog
     #expect(log.sizeOnDisk - log.sizeInUse == 4 * 8192)
   }
 
+  @Test func `is not misled by a page cache that missed a write`() throws {
+    let disk = CrashDisk()
+    let (log, _) = try WriteAheadLog.open(storage: disk, options: .tiny())
+    disk.state.withLock { state in
+      for (number, inode) in state.inodes { state.inodes[number]!.stale = inode.current }
+    }
+    try log.append(hardState: nil, entries: [entry(1)], commit: 0)
+    try log.sync()
+
+    let (_, recovered) = try WriteAheadLog.open(storage: disk.afterKill(), options: .tiny())
+
+    #expect(recovered.tail == [entry(1)])
+    #expect(try log.read(from: 1, through: 1, maxBytes: .max) == [entry(1)])
+  }
+
   @Test func `refuses options that make no sense`() {
     for (segment, block) in [(0, 512), (8192, 500), (8192, 256), (1024, 512), (8000, 512), (-1, -1)] {
       #expect(throws: LogError.self) {

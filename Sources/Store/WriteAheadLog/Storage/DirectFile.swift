@@ -5,8 +5,11 @@
 /// A file whose aligned writes go straight to the device. The log is rarely read, and the page cache would cost a
 /// page and a copy for each block.
 ///
-/// Everything else goes through the page cache: reads, for its read-ahead, and writes that are not aligned. The
-/// kernel keeps the two coherent, given one writer. Neither kind of write is durable before `sync`, which covers both.
+/// Everything else goes through the page cache: reads, for its read-ahead, and writes that are not aligned.
+/// Neither kind of write is durable before `sync`, which covers both.
+///
+/// Read-ahead can overlap a direct write, and not every file system then evicts the old bytes. So recovery drops the
+/// cache before it reads, and a reader does before it calls a batch corrupt.
 final class DirectFile: LogFile {
   /// What direct I/O requires of addresses, offsets and lengths on common devices.
   static let alignment = 4096

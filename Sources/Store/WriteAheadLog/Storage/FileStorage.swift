@@ -142,6 +142,10 @@ final class PosixFile: LogFile {
     return true
   }
 
+  func dropCache() {
+    posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
+  }
+
   /// Not repeated on an error, EINTR included: the kernel may have dropped what it could not write.
   func sync() throws(LogError) {
     guard fdatasync(descriptor) == 0 else { throw .io(operation: "fdatasync", path: path, code: errno) }

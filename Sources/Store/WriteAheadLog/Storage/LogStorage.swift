@@ -28,10 +28,13 @@ package protocol LogFile: SegmentBytes, AnyObject {
   func sync() throws(LogError)
   /// Extends the file with zeros whose space is reserved but not written; false if this kind of file cannot.
   func allocate(upTo count: Int) throws(LogError) -> Bool
+  /// Makes later reads come from the device, but for what has not been written to it yet. See `DirectFile`.
+  func dropCache()
 }
 
 extension LogFile {
   package func allocate(upTo count: Int) throws(LogError) -> Bool { false }
+  package func dropCache() {}
 }
 
 /// What recovery reads: one segment's bytes.
