@@ -12,9 +12,12 @@ struct CachedObjectReader: ObjectReader {
   /// Admission reads these for every pod. Each has one version, and they rarely change.
   private static let keptDecoded: Set<GroupResource> = [
     GroupResource(group: "", resource: "namespaces"), GroupResource(group: "", resource: "serviceaccounts"),
-    GroupResource(group: "", resource: "limitranges"), GroupResource(group: "", resource: "resourcequotas"),
+    GroupResource(group: "", resource: "limitranges"),
     GroupResource(group: "scheduling.k8s.io", resource: "priorityclasses"),
   ]
+  /// A quota changes with each object that is charged to it, so its old trees would fill `DecodedObjects`.
+  /// `RecentReads` holds only the latest result of a query.
+  private static let keptRecent = keptDecoded.union([GroupResource(group: "", resource: "resourcequotas")])
 
   private let handlers: HandlerTable
   private let decoded = DecodedObjects()
@@ -61,7 +64,7 @@ struct CachedObjectReader: ObjectReader {
   /// Returns nil unless the results of reads are worth keeping.
   private static func version(of handler: ResourceHandler, _ resource: GroupResource) -> RecentReads.Version?
   {
-    keptDecoded.contains(resource) ? (handler.cache as? StoreCache).flatMap(RecentReads.Version.init) : nil
+    keptRecent.contains(resource) ? (handler.cache as? StoreCache).flatMap(RecentReads.Version.init) : nil
   }
 
   /// Returns those whose names begin with `namePrefix`.
@@ -77,12 +80,13 @@ struct CachedObjectReader: ObjectReader {
         scope: CacheScope(prefix: Array(scope.keyPrefix.utf8)), version: isNewest ? .consistent : .any)
       let prefix = Array((scope.keyPrefix + namePrefix).utf8)
       let found = try await handler.cache.list(request).items.filter { $0.key.starts(with: prefix) }
-      guard Self.keptDecoded.contains(resource) else {
-        return found.compactMap { try? codec.decode(StoredObject($0)) }
-      }
       var trees: [JSONValue] = []
-      for object in found {
-        if let tree = try? await decoded.tree(of: object, handler) { trees.append(tree) }
+      if Self.keptDecoded.contains(resource) {
+        for object in found {
+          if let tree = try? await decoded.tree(of: object, handler) { trees.append(tree) }
+        }
+      } else {
+        trees = found.compactMap { try? codec.decode(StoredObject($0)) }
       }
       if let version {
         let query = RecentReads.Query(resource: resource, namespace: namespace, name: nil)
