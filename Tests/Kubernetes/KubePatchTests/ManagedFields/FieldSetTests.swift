@@ -47,6 +47,26 @@ struct FieldSetTests {
     #expect(FieldSet(json: tree(0b110000)).without("a", in: "b") == FieldSet(json: tree(0b100000)))
   }
 
+  @Test(arguments: [
+    (#"{"a":1}"#, #"{"a":{"b":1}}"#, "+.a.b ~.a"),
+    (#"{"a":{"b":1}}"#, #"{"a":[1]}"#, "~.a -.a.b"),
+    (#"{"a":{"b":1}}"#, #"{"a":null}"#, "-.a.b"),
+    (#"{"a":null,"b":null}"#, #"{"a":1,"b":{}}"#, "~.a"),
+    (#"{"a":{"b":{}}}"#, #"{"c":null}"#, "+.c -.a -.a.b"),
+    (#"{"metadata":{"uid":1}}"#, #"{"metadata":{"a":{"uid":1}}}"#, "+.metadata.a +.metadata.a.uid"),
+    (#"{"a":{"metadata":{"uid":1}}}"#, #"{"a":{"metadata":{}},"uid":1}"#, "+.uid -.a.metadata.uid"),
+  ])
+  func `a comparison follows changes of type, and ignores only the object's own metadata`(
+    old: String, new: String, expected: String
+  ) throws {
+    let comparison = FieldComparison(
+      try JSONValue.parse(Array(old.utf8)), try JSONValue.parse(Array(new.utf8)), FreeSchema(),
+      ignoredMetadata: ["uid"])
+    let sets = [("+", comparison.added), ("~", comparison.modified), ("-", comparison.removed)]
+    let changes = sets.flatMap { sign, set in set.paths.map { sign + $0.map(\.shown).joined() } }
+    #expect(changes.joined(separator: " ") == expected)
+  }
+
   @Test(arguments: [3, 16, 17, 40])
   func `the first of a repeated element counts, in short lists and in indexed ones`(count: Int) {
     var children = FieldChildren()
