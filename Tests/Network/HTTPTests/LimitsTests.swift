@@ -126,12 +126,12 @@ import Testing
       try await client.send(WebClientRequest(host: "127.0.0.1", port: server.port, path: path))
     }
 
-    let unread = try await get("/big")
+    let unread = try await get("/beyond-window")
 
     let refused = try await get("/big")
     #expect(refused.status == 429 && refused.headers["retry-after"] == "1")
     #expect(try await get("/small").status == 200)
-    #expect(try await unread.body.collect(upTo: .max).count == 1 << 20)
+    #expect(try await unread.body.collect(upTo: .max).count == 2 << 20)
     #expect(try await get("/big").status == 200)
     client.close()
     await server.drain(deadline: .now())

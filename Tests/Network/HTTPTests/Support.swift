@@ -60,6 +60,9 @@ func handler(_ seen: Seen) -> WebServer.Handler {
     switch request.path {
     case "/big":
       return .full(status: 200, headers: [:], body: [UInt8](repeating: 65, count: 1 << 20))
+    case "/beyond-window":
+      // More than the client takes in without a reader.
+      return .full(status: 200, headers: [:], body: [UInt8](repeating: 65, count: 2 << 20))
     case "/echo":
       do {
         return .full(status: 200, headers: [:], body: try await request.body.collect(upTo: 8 << 20))
