@@ -118,7 +118,7 @@ def recreate_latest_revision(plane, workload):
 
 @pytest.mark.parametrize(
     "first, second, api_server",
-    [("upstream", "tern", "upstream"), ("tern", "upstream", "tern")],
+    [pytest.param("upstream", "tern", "upstream", marks=pytest.mark.slow), ("tern", "upstream", "tern")],
 )
 def test_a_takeover_restarts_no_pod(first, second, api_server):
     with ControlPlane(components=None, api_server=api_server, nodes=2) as plane:
