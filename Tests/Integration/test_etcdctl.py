@@ -121,6 +121,24 @@ def test_from_key(ctl, five):
     assert got == sorted(got)
 
 
+def test_each_page_of_a_list_counts_the_rest_at_its_revision(ctl):
+    # More keys than the server counts in its first step.
+    names = [f"/pages/{number:04}" for number in range(700)]
+    for first in range(0, 700, 100):
+        ctl("txn", stdin="\n" + "".join(f"put {name} v\n" for name in names[first : first + 100]) + "\n\n")
+    revision = ctl.json("get", names[0])["header"]["revision"]
+
+    def count(start, *options):
+        return ctl.json("get", start, "/pages0", "--limit=10", *options)["count"]
+
+    assert count(names[0]) == 700
+    ctl("del", names[5], names[400])
+
+    at_revision = [count(names[first], f"--rev={revision}") for first in (10, 10, 30, 20, 685, 695)]
+    assert at_revision == [690, 690, 670, 680, 15, 5]
+    assert [count(names[0]), count(names[10])] == [305, 300]
+
+
 def test_limit_gives_more_and_the_whole_count(ctl, five):
     answer = ctl.json("get", five, "--prefix", "--limit=2")
     assert [text(kv["key"]) for kv in answer["kvs"]] == [five + "a", five + "b"]

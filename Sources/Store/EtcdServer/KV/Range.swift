@@ -6,6 +6,7 @@ import Keyspace
 import Metrics
 import NIOCore
 import PlantedBugs
+import Synchronization
 
 extension KVService {
   /// `KV/Range`: linearizable, unless the client asks for this member's own view.
@@ -55,6 +56,7 @@ extension KVService {
     do throws(KeyspaceError) {
       do throws(KeyspaceError) {
         var (scan, isDone, revision) = first
+        if query.limit > 0 { scan.knownCount = try count(query.range, at: scan.revision, context) }
         var page = RangeResult(keyValues: [], more: false, count: 0)
         var parts = [KVEncoding.range(context.header(revision: revision), page)]
         while !isDone {
@@ -63,7 +65,12 @@ extension KVService {
           isDone = try keyspace.store.read { (reader) throws(KeyspaceError) in try scan.step(reader, .page) }
           Failpoints.reach(.rangeContinued)
         }
-        return .success(parts + [KVEncoding.range(nil, scan.result)])
+        let result = scan.result
+        if result.more {
+          let entry = RangeCounts.Entry(range: query.range, revision: scan.revision, count: result.count)
+          context.rangeCounts.withLock { $0.record(entry) }
+        }
+        return .success(parts + [KVEncoding.range(nil, result)])
       } catch .compacted where query.revision <= 0 {
         // A compaction overtook the scan; a newer moment is as good an answer.
         let (result, revision) = try keyspace.range(query)
@@ -73,5 +80,15 @@ extension KVService {
     } catch {
       return .failure(GRPCStatus(error))
     }
+  }
+
+  /// Returns the number of keys in `range`, if it follows from an earlier page of the same list.
+  private static func count(
+    _ range: KeyRange, at revision: Int64, _ context: ServiceContext
+  ) throws(KeyspaceError) -> Int64? {
+    guard let known = context.rangeCounts.withLock({ $0.enclosing(range, at: revision) }) else { return nil }
+    let between = KeyRange(start: known.range.start, end: .before(range.start))
+    if between.isEmpty { return known.count }
+    return try known.count - PagedReader(context.keyspace.store).count(between, at: revision)
   }
 }

@@ -57,6 +57,9 @@ package struct RangeScan: Sendable {
   private var candidates: [Candidate] = []
   private var matched = 0
   private var count: Int64 = 0
+  /// The number of keys in the whole range at `revision`, if the caller knows it. Those beyond the limit are then
+  /// not visited.
+  package var knownCount: Int64?
 
   /// Throws `futureRevision` or `compacted` when `query.revision` lies outside of what `position` has.
   package init(
@@ -225,6 +228,10 @@ package struct RangeScan: Sendable {
   private mutating func count(
     _ range: KeyRange, _ reader: some VersionReading, _ budget: PageBudget
   ) throws(KeyspaceError) {
+    if let knownCount {
+      count = knownCount
+      return try sortAndFetch()
+    }
     guard budget.keys < .max else {
       count += try reader.count(range, at: revision)
       return try sortAndFetch()
