@@ -57,11 +57,14 @@ def targets(processes: Sequence[int]) -> dict[tuple[int, int], int]:
     return result
 
 
-def perf(*arguments: str) -> str:
+def perf(*arguments: str, attempts: int = 5) -> str:
     try:
         done = subprocess.run(["perf", *arguments], capture_output=True, text=True)
     except FileNotFoundError:
         raise Failure("perf is not in PATH. On Debian: apt-get install linux-perf") from None
+    # perf lists a process's threads and then attaches to each, and an idle one may end in between.
+    if done.returncode and "No such process" in done.stderr and attempts > 1:
+        return perf(*arguments, attempts=attempts - 1)
     if done.returncode:
         raise Failure(f"`perf {arguments[0]}` failed; tracepoints need root:\n{done.stderr.strip()[-400:]}")
     return done.stdout
