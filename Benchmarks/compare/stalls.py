@@ -25,13 +25,24 @@ def _watch(core, told):
         before = time.monotonic()
 
 
+def _has_realtime_priority() -> bool:
+    """Root lacks it too in a cgroup without real-time bandwidth, as in most containers."""
+    policy = os.sched_getscheduler(0)
+    try:
+        os.sched_setscheduler(0, os.SCHED_FIFO, os.sched_param(50))
+    except PermissionError:
+        return False
+    os.sched_setscheduler(0, policy, os.sched_param(0))
+    return True
+
+
 class Stalls:
     """Needs root, as all that goes before others does; without it `watching` is false and nothing is told."""
 
     def __init__(self):
         self._told = multiprocessing.Queue()
         self._watchers = []
-        self.watching = os.geteuid() == 0
+        self.watching = _has_realtime_priority()
         if not self.watching:
             return
         for core in sorted(os.sched_getaffinity(0)):

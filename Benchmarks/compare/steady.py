@@ -76,7 +76,7 @@ def run(given, cluster, tern, client):
     elections = []
     machine = stalls.Stalls()
     if not machine.watching:
-        say("not as root: when a core of the machine stands still, nobody tells")
+        say("without real-time priority (root), stalls of the machine's cores are not reported")
     running = load.start(
         tern, "mixed", cluster.endpoints(), clients=given.clients, connections=100, keys=100_000, read_ratio=0.5,
         duration=given.minutes * 60, timeout=30)
