@@ -122,7 +122,6 @@ def test_from_key(ctl, five):
 
 
 def test_each_page_of_a_list_counts_the_rest_at_its_revision(ctl):
-    # More keys than the server counts in its first step.
     names = [f"/pages/{number:04}" for number in range(700)]
     for first in range(0, 700, 100):
         ctl("txn", stdin="\n" + "".join(f"put {name} v\n" for name in names[first : first + 100]) + "\n\n")

@@ -31,6 +31,24 @@ struct ApplyAgainstNaiveTests {
     }
   }
 
+  @Test("a scan that is given its count does not visit the keys beyond its limit")
+  func knownCount() throws {
+    var store = ModelStore()
+    var commands = RandomCommands(seed: 1)
+    for _ in 0..<200 { _ = try Apply.apply(commands.next(), to: &store, collectsPrevious: false) }
+    var query = RangeQuery(range: KeyRange(start: [0], end: .unbounded))
+    query.limit = 1
+    var expected = try RangeScan.evaluate(query, in: store)
+    try #require(expected.count > 2)
+
+    var scan = try RangeScan(query, at: store.position)
+    scan.knownCount = 1000
+    while try !scan.step(store, .page) {}
+
+    expected.count = 1000
+    #expect(scan.result == expected)
+  }
+
   private func outcome(
     _ body: () throws(KeyspaceError) -> RangeResult
   ) -> Result<RangeResult, KeyspaceError> {
