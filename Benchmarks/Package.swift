@@ -23,6 +23,7 @@ func library(_ path: String, _ dependencies: [Target.Dependency] = [], testable:
 let nio: Target.Dependency = .product(name: "NIOCore", package: "swift-nio")
 let nioPosix: Target.Dependency = .product(name: "NIOPosix", package: "swift-nio")
 let nioHTTP1: Target.Dependency = .product(name: "NIOHTTP1", package: "swift-nio")
+let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let collections: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 
@@ -31,6 +32,7 @@ let package = Package(
   dependencies: [
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+    .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
     .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     // Its default traits want packages that count allocations and reference counts; time is what we ask for.
     .package(url: "https://github.com/ordo-one/benchmark", from: "1.38.0", traits: []),
@@ -45,11 +47,23 @@ let package = Package(
     library("Base/Failpoints"),
     library("Store/Raft", ["PlantedBugs", collections]),
     library("Store/WriteAheadLog", ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
-    library("Store/Keyspace", ["Bytes", "Failpoints", "LMDB", "PlantedBugs", collections, heap]),
+    library("Store/Auth", ["Bytes"]),
+    library("Store/MemberTable", ["Bytes"]),
+    library(
+      "Store/Keyspace",
+      ["Auth", "Bytes", "Failpoints", "LMDB", "MemberTable", "PlantedBugs", collections, heap]),
+    .target(name: "CCrash", path: "Sources/Base/CCrash"),
+    library("Base/Host", ["CCrash", logging]),
+    .target(
+      name: "COpenSSL", path: "Sources/Network/COpenSSL",
+      linkerSettings: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
+    library("Network/PKI", ["Bytes", "COpenSSL"]),
+    library("Network/TLS", ["COpenSSL", "Host", "PKI", logging, nio, nioPosix]),
     .target(name: "CZlib", path: "Sources/Network/CZlib", linkerSettings: [.linkedLibrary("z")]),
     library("Network/Sockets", [nio, nioPosix]),
     library(
-      "Network/HTTP2", ["Bytes", "CZlib", "Sockets", nio, nioHTTP1, nioPosix, collections], testable: true),
+      "Network/HTTP2", ["Bytes", "CZlib", "Sockets", "TLS", nio, nioHTTP1, nioPosix, collections],
+      testable: true),
     library("Kubernetes/KubeSchema"),
     library("Kubernetes/KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),
     .executableTarget(

@@ -41,7 +41,7 @@ final class Link {
     limits.streamWindowBytes = 1 << 20
     limits.connectionWindowBytes = 4 << 20
     server = HTTP2Connection(limits, now: now)
-    head = RequestTemplates(authority: "127.0.0.1:2379", userAgent: "benchmark")
+    head = RequestTemplates(scheme: "http", authority: "127.0.0.1:2379", userAgent: "benchmark")
       .template(for: "/etcdserverpb.KV/Put")
     // Both say what they allow before the first call.
     takeAnswers()
