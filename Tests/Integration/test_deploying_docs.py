@@ -46,9 +46,10 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
             export KUBECONFIG=/var/lib/tern/kubernetes/admin.conf
             until kubectl scale deployment/web --replicas=4; do sleep 1; done
             kubectl wait deployment/web --for=jsonpath='{.status.readyReplicas}'=4 --timeout=2m
-            kubectl get endpoints kubernetes
             kubectl get pods -o jsonpath='restarts {.items[*].status.containerStatuses[*].restartCount}'
         """
         output = hosts.run(["master-2"], script)
-        assert "10.0.0.12:6443,10.0.0.13:6443" in output and "10.0.0.11" not in output
+        # The stopped server leaves when its lease expires, which can be after the pods are ready.
+        endpoints = "kubectl --kubeconfig /var/lib/tern/kubernetes/admin.conf get endpoints kubernetes"
+        hosts.run(["master-2"], eventually(f"{endpoints} | grep -F ' 10.0.0.12:6443,10.0.0.13:6443 '"))
         assert output.endswith("restarts 0 0 0 0")

@@ -7,6 +7,7 @@ import pathlib
 import re
 import resource
 import subprocess
+import sys
 import threading
 
 import grpc
@@ -263,10 +264,13 @@ def test_a_scheduled_snapshot_that_fails_is_reported_and_the_member_serves():
 
 def peak_memory(cluster, *arguments):
     """Returns the largest resident size, in bytes, of a `tern snapshot` command or its children."""
-    process = subprocess.Popen([cluster.binary, "snapshot", *arguments], cwd=cluster.directory)
-    _, code, usage = os.wait4(process.pid, 0)
-    assert code == 0
-    return usage.ru_maxrss * 1024
+    # A child's peak begins at the size of its parent, so a small process must start the command.
+    script = (
+        "import resource, subprocess, sys; subprocess.run(sys.argv[1:], check=True, stdout=sys.stderr);"
+        " print(resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss)"
+    )
+    command = [sys.executable, "-c", script, cluster.binary, "snapshot", *arguments]
+    return int(subprocess.check_output(command, cwd=cluster.directory)) * 1024
 
 
 def heap_size(member):
