@@ -27,6 +27,8 @@ import Testing
     Regression(seed: 1862),
     // An LMDB file that ended before its last, unused pages was taken to be corrupt.
     Regression(seed: 11_103_208_400_192),
+    // The simulated administrator left a member in the table whose late addition no machine could take up.
+    Regression(seed: 21_877_722_700_040),
     // A WAL write that had failed for lack of disk space was not retried.
     Regression(seed: 19_217_181_700_379),
     // A member whose WAL had lost acknowledged entries at its end never caught up.

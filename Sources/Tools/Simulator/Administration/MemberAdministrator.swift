@@ -77,7 +77,7 @@ final class MemberAdministrator {
   /// Returns whether it has made a call, after which it goes on by itself.
   private func act() -> Bool {
     if let broken, isStopped || random.chance(0.25) { return remove(broken) }
-    guard !isStopped else { return false }
+    guard !isStopped else { return removeMemberWithoutMachine() }
     let anyone = world.members[random.below(world.members.count)]
     if broken != nil, world.now > breakdownKnownAt, random.chance(0.5) { return remove(anyone) }
     switch random.below(12) {
@@ -88,6 +88,17 @@ final class MemberAdministrator {
     case 9: return remove(world.leader ?? anyone)
     default: return breakDown(anyone)
     }
+  }
+
+  /// A request to add a member can time out and still commit, after its machine has joined and moved to another port.
+  private func removeMemberWithoutMachine() -> Bool {
+    let record = table.members.first { record in
+      record.name.isEmpty && !world.hosts.contains { $0.holds(MemberID(record.id)) }
+    }
+    guard let record else { return false }
+    let request = Etcdserverpb_MemberRemoveRequest.with { $0.id = record.id }
+    console.call(RPC.Cluster.memberRemove, request) { [self] _, _ in pause() }
+    return true
   }
 
   private func add() -> Bool {
