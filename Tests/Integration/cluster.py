@@ -137,7 +137,11 @@ class Member:
             return False
 
     def log_tail(self, lines=30):
-        return "\n".join(self.log.read_text(errors="replace").splitlines()[-lines:])
+        log = self.log.read_text(errors="replace").splitlines()
+        # A crash report ends with registers and images; its cause and the stack come before them.
+        crashes = [number for number, line in enumerate(log) if "Fatal error" in line or "*** Program crashed" in line]
+        cause = log[max(0, crashes[-1] - 5):-lines][:40] if crashes else []
+        return "\n".join(cause + log[-lines:])
 
 
 # The tests that failed, as conftest.py tells.

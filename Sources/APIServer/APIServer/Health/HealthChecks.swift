@@ -28,7 +28,13 @@ final class HealthChecks: Sendable {
     }
 
     init(_ name: String, summarizing checks: [Check]) {
-      self.init(name, .readiness) { checks.lazy.compactMap { $0.failure() }.first }
+      self.init(name, .readiness) {
+        // Not `lazy.compactMap`, which asks a check twice, and traps if it has recovered in between.
+        for check in checks {
+          if let reason = check.failure() { return reason }
+        }
+        return nil
+      }
       sources = checks.map(\.name)
     }
   }
