@@ -1,8 +1,8 @@
 internal import Keyspace
 internal import NIOCore
 
-/// The thread that makes checkpoints: when it is asked to, when a burst of writes has ended, and by its
-/// `CheckpointSchedule` otherwise. It also returns unused memory to the system.
+/// The thread that makes checkpoints: when it is asked to, when a burst of writes has ended, and
+/// `Checkpointing.intervalSeconds` after the last one otherwise. It also returns unused memory to the system.
 ///
 /// `@unchecked Sendable`: `state` is touched under `lock` only.
 final class CheckpointThread: Checkpointer, @unchecked Sendable {
@@ -20,6 +20,8 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     /// Threads read their index before they take the lock, so a lower one can arrive later.
     mutating func want(_ index: UInt64) { wanted = max(wanted ?? 0, index) }
   }
+
+  private static let interval = TimeAmount.seconds(Int64(Checkpointing.intervalSeconds))
 
   private let checkpointing: Checkpointing
   private let lock = ConditionLock()
@@ -85,7 +87,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     var compacts = true
     var waitsForSpace = false
     let store = checkpointing.keyspace.store
-    var schedule = nextSchedule()
+    var due = NIODeadline.now() + Self.interval
     var release = MemoryRelease(at: .now())
     while true {
       if waitsForSpace, !restWithoutSpace() { return }
@@ -102,11 +104,10 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
       do {
         // A request that was made just before the last checkpoint froze the Delta is met already.
         let isWanted = wanted ?? 0 > store.checkpointPosition.appliedIndex
-        let isScheduled = schedule.isDue(at: .now(), deltaBytes: store.deltaBytes)
-        let isDue = isWanted || isStopping || waitsForSpace || isScheduled
+        let isDue = isWanted || isStopping || waitsForSpace || NIODeadline.now() >= due
         if isDue {
           try checkpointing.checkpoint()
-          schedule = nextSchedule()
+          due = .now() + Self.interval
         }
         if !isStopping {
           compacts = try (isDue || store.isCompactionPending) && checkpointing.compactStep()
@@ -128,12 +129,6 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
       update { $0.isWorking = false }
       if isStopping { return }
     }
-  }
-
-  private func nextSchedule() -> CheckpointSchedule {
-    CheckpointSchedule(
-      lastCheckpoint: .now(), deltaLimit: checkpointing.keyspace.store.options.deltaLimit,
-      jitter: .random(in: 0...1))
   }
 
   private func carryOut(_ release: inout MemoryRelease) throws {
