@@ -45,6 +45,7 @@ extension VersionStore {
     }
     Failpoints.reach(.checkpointCommitted)
     storedSystem = system
+    lastCheckpointVersions = checkpoint.frozen.log.count
     thaw(next)
     scan = tally.scan
     begun = nil

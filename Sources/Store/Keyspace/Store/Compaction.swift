@@ -12,9 +12,13 @@ extension VersionStore {
   /// ask for.
   ///
   /// A backlog is taken in larger steps, up to 32 times `maxRevisions`: more versions then share a page that is
-  /// written, and what is compacted doesn't fall behind what is put.
-  package func compactStep(maxRevisions: Int) throws(StoreError) -> Bool {
+  /// written.
+  ///
+  /// Under full load there is time for only one step between two checkpoints. With `keepsPace`, the first step
+  /// after a checkpoint takes at least twice as many versions as that wrote, so that a backlog shrinks.
+  package func compactStep(maxRevisions: Int, keepsPace: Bool = false) throws(StoreError) -> Bool {
     try maintain(hasWork: isCompactionPending) { () throws(StoreError) in
+      let pace = keepsPace ? 2 * exchange(&lastCheckpointVersions, with: 0) : 0
       let target = meta.position.compactRevision
       guard meta.compactedBefore.main < target else { return false }
       let start = meta
@@ -23,7 +27,7 @@ extension VersionStore {
         let least = max(maxRevisions, 1)
         let share = Int(clamping: (target - start.compactedBefore.main) / 8)
         let result = try CompactionStep.run(
-          start, maxRevisions: min(max(share, least), least * 32), transaction, databases, tally)
+          start, maxRevisions: max(least, min(share, least * 32), pace), transaction, databases, tally)
         return (result, tally)
       }
       Failpoints.reach(.compactionCommitted)

@@ -18,7 +18,8 @@ internal import Synchronization
 ///   wait for each other.
 ///
 /// `@unchecked Sendable`: `lock` guards `core` (changed while it is held alone), `maintenance` guards `meta`,
-/// `storedSystem`, `begun`, `scan`, `defragmentation`, `isFullForTrial` and `poison`; the rest is constant or guards itself.
+/// `storedSystem`, `begun`, `lastCheckpointVersions`, `scan`, `defragmentation`, `isFullForTrial` and `poison`; the rest is
+/// constant or guards itself.
 package final class VersionStore: @unchecked Sendable {
   struct Core {
     var environment: Environment
@@ -53,6 +54,8 @@ package final class VersionStore: @unchecked Sendable {
   var storedSystem: SystemState
   /// A checkpoint under way; between two calls only one that found no space.
   var begun: BegunCheckpoint?
+  /// How many versions the last checkpoint held, until a step of compaction has kept pace with them.
+  var lastCheckpointVersions = 0
   /// The one under way.
   var scan: ContentScan?
   /// The one under way.

@@ -20,7 +20,7 @@ package struct Checkpointing: Sendable {
   package static let intervalSeconds = 30
   /// Between two steps of a compaction.
   package static let compactionPauseMilliseconds = 5
-  /// Keeps one step's transaction to a few milliseconds.
+  /// Keeps one step's transaction to a few milliseconds, while there is no backlog.
   private static let revisionsPerStep = 512
 
   let keyspace: Keyspace
@@ -32,7 +32,7 @@ package struct Checkpointing: Sendable {
 
   /// False when there is no more to do for now.
   package func compactStep() throws -> Bool {
-    try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep)
+    try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: true)
   }
 
   /// Not to be tried again before so long.

@@ -171,6 +171,27 @@ import Testing
     #expect(try store.sizes().file < sizes[0] * 5)
   }
 
+  @Test func `one step after each checkpoint keeps pace with the writes`() throws {
+    // Given far more versions in each checkpoint than the largest ordinary step takes.
+    let directory = StoreDirectory()
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    for round in 0..<6 {
+      for number in 0..<100 { try model.apply([.put(key(number), [UInt8(round)], lease: 0)], to: [store]) }
+      if round % 2 == 1 {
+        model.position.compactRevision = model.position.revision
+        try model.change([store]) { _ throws(KeyspaceError) in }
+      }
+
+      // When there is time for only one step between two checkpoints.
+      _ = try store.checkpoint()
+      _ = try store.compactStep(maxRevisions: 1, keepsPace: true)
+    }
+
+    // Then no more than the newest revision is left to compact.
+    #expect(store.hasFinishedCompaction(at: model.position.revision - 1))
+  }
+
   @Test func `readers see whole revisions while checkpoints and compactions run`() async throws {
     let directory = StoreDirectory()
     let store = try VersionStore.open(directory: directory.path, options: options)
