@@ -16,6 +16,7 @@ import shutil
 import socket
 import subprocess
 import sys
+import time
 
 from relay import turn_off_offloads
 
@@ -134,6 +135,18 @@ class Network:
         """How many packets the rules have dropped."""
         table = run("nft", "list", "table", "bridge", "nemesis")
         return sum(map(int, re.findall(r"counter packets (\d+)", table)))
+
+    @staticmethod
+    def wait_until_delivered(timeout: float = 60) -> None:
+        """Waits until no closed connection of the clients has unsent data.
+
+        The kernel goes on retransmitting after a close. A write that a fault held up would otherwise arrive
+        seconds later, in the history of the next test.
+        """
+        deadline = time.monotonic() + timeout
+        while closing := run("ss", "-Htn", "state", "fin-wait-1", "state", "closing", "state", "last-ack"):
+            assert time.monotonic() < deadline, f"closed connections still hold data:\n{closing}"
+            time.sleep(0.02)
 
     @contextlib.contextmanager
     def filtered(self, rules):

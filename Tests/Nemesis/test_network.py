@@ -176,6 +176,7 @@ def test_fault(filters, world, tell, name):
     with CheckedLoad(world, watchers=2, padding=1000) as load:
         told = [endure(filters, world, load, name) for _ in range(ROUNDS)]
         load.stop()
+        filters.wait_until_delivered()
         load.check()
     tell(f"{told[-1]}; {load.writes} acknowledged writes in all")
 
@@ -190,6 +191,7 @@ def test_one_fault_after_the_other(filters, world, tell):
             done.append(rng.choice(list(FAULTS)))
             endure(filters, world, load, done[-1])
         load.stop()
+        filters.wait_until_delivered()
         load.check()
     tell(f"{len(done)} faults, {load.writes} acknowledged writes, "
          f"{sum(w.reconnections for w in load.watchers)} reconnections of watchers")
