@@ -10,7 +10,7 @@ sys.path.append(str(ROOT / "scripts/testing"))
 
 import changes
 import runner
-from results import Counts, count_swift
+from results import Counts, count_junit, count_swift
 from runner import Runner, Stage
 from swift_tests import PURE_MODULES
 
@@ -79,3 +79,14 @@ def test_a_skip_fails_only_in_ci(run, is_ci):
 
 def test_a_stage_without_tests_fails(run):
     assert run(Stage("tests", [["true"]], count=count_swift)) == (False, {"tests": "no test ran"})
+
+
+def test_the_summary_says_why_a_test_failed(run, tmp_path, capsys):
+    report = tmp_path / "report.xml"
+    report.write_text(
+        '<testsuite><testcase name="test_a"><failure message="no\nleader"/></testcase></testsuite>'
+    )
+
+    run(Stage("tests", [["false"]], count=lambda _: count_junit(report)))
+
+    assert "failed in tests: test_a: no leader" in capsys.readouterr().out

@@ -5,6 +5,8 @@ import re
 from pathlib import Path
 from xml.etree import ElementTree
 
+CAUSE_LENGTH = 800
+
 
 @dataclasses.dataclass(frozen=True)
 class Counts:
@@ -12,9 +14,12 @@ class Counts:
     failed: int = 0
     # The reason for each skipped test.
     skips: tuple[str, ...] = ()
+    # The name and the start of the message of each failed test, where the report has them.
+    causes: tuple[str, ...] = dataclasses.field(default=(), compare=False)
 
     def __add__(self, other: "Counts") -> "Counts":
-        return Counts(self.passed + other.passed, self.failed + other.failed, self.skips + other.skips)
+        passed, failed = self.passed + other.passed, self.failed + other.failed
+        return Counts(passed, failed, self.skips + other.skips, self.causes + other.causes)
 
     def __str__(self) -> str:
         skipped = f", {len(self.skips)} skipped" if self.skips else ""
@@ -31,8 +36,9 @@ def count_junit(report: Path) -> Counts:
         return Counts()
     counts = Counts()
     for case in ElementTree.parse(report).iter("testcase"):
-        if case.find("failure") is not None or case.find("error") is not None:
-            counts += Counts(failed=1)
+        if problems := case.findall("failure") + case.findall("error"):
+            message = " ".join(problems[0].get("message", "").split())[:CAUSE_LENGTH]
+            counts += Counts(failed=1, causes=(f"{case.get('name')}: {message}",))
         elif (skipped := case.find("skipped")) is not None:
             counts += Counts(skips=(skipped.get("message", "no reason given"),))
         else:

@@ -21,6 +21,8 @@ LOGS = ROOT / ".build/test-logs"
 IS_CI = bool(os.environ.get("CI"))
 # Of a background stage that passed.
 SHOWN_LINES = 45
+# Of a stage's failed tests, in the summary.
+SHOWN_CAUSES = 5
 
 
 @dataclasses.dataclass(frozen=True)
@@ -220,6 +222,8 @@ class Runner:
         for name, result in self.results.items():
             for reason in dict.fromkeys(result.counts.skips):
                 print(f"skipped in {name} ({result.counts.skips.count(reason)}): {reason}")
+            for cause in result.counts.causes[:SHOWN_CAUSES]:
+                print(f"failed in {name}: {cause}")
         if total.failed:
             print(f"The logs are in {LOGS.relative_to(ROOT)}. STAGES=NAME runs a stage again.")
         print(total)
