@@ -2,6 +2,9 @@ internal import Failpoints
 internal import LMDB
 
 extension VersionStore {
+  /// Bounds the pages that one transaction of `compactStep` holds in memory when it keeps pace.
+  private static let largestPacedStep = 1 << 16
+
   /// Takes up to `maxRevisions` versions' worth of what the last durable compaction made unreadable off the
   /// disk, in one transaction; what has been done is kept in that transaction. Returns whether more is left.
   ///
@@ -15,10 +18,21 @@ extension VersionStore {
   /// written.
   ///
   /// Under full load there is time for only one step between two checkpoints. With `keepsPace`, the first step
-  /// after a checkpoint takes at least twice as many versions as that wrote, so that a backlog shrinks.
+  /// after a checkpoint takes at least twice as many versions as that wrote, so that a backlog shrinks. It may
+  /// need several transactions for that.
   package func compactStep(maxRevisions: Int, keepsPace: Bool = false) throws(StoreError) -> Bool {
+    let written = try maintain(hasWork: false) { exchange(&lastCheckpointVersions, with: 0) }
+    var owed = keepsPace ? 2 * written : 0
+    repeat {
+      let pace = min(owed, Self.largestPacedStep)
+      guard try compactOnce(maxRevisions: maxRevisions, pace: pace) else { return false }
+      owed -= pace
+    } while owed > 0
+    return true
+  }
+
+  private func compactOnce(maxRevisions: Int, pace: Int) throws(StoreError) -> Bool {
     try maintain(hasWork: isCompactionPending) { () throws(StoreError) in
-      let pace = keepsPace ? 2 * exchange(&lastCheckpointVersions, with: 0) : 0
       let target = meta.position.compactRevision
       guard meta.compactedBefore.main < target else { return false }
       let start = meta

@@ -54,7 +54,7 @@ package final class VersionStore: @unchecked Sendable {
   var storedSystem: SystemState
   /// A checkpoint under way; between two calls only one that found no space.
   var begun: BegunCheckpoint?
-  /// How many versions the last checkpoint held, until a step of compaction has kept pace with them.
+  /// How many versions the last checkpoint held, until the next step of compaction.
   var lastCheckpointVersions = 0
   /// The one under way.
   var scan: ContentScan?

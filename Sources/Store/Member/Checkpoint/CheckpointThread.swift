@@ -110,7 +110,9 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
           due = .now() + Self.interval
         }
         if !isStopping {
-          compacts = try (isDue || store.isCompactionPending) && checkpointing.compactStep()
+          // On a nearly full disk a small step may fit where a large one does not.
+          compacts =
+            try (isDue || store.isCompactionPending) && checkpointing.compactStep(keepsPace: !waitsForSpace)
           if !compacts { try carryOut(&release) }
         }
         if waitsForSpace { checkpointing.waitsForSpace(nil) }

@@ -31,8 +31,8 @@ package struct Checkpointing: Sendable {
   package var isDeltaFull: Bool { keyspace.store.isDeltaFull }
 
   /// False when there is no more to do for now.
-  package func compactStep() throws -> Bool {
-    try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: true)
+  package func compactStep(keepsPace: Bool = true) throws -> Bool {
+    try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: keepsPace)
   }
 
   /// Not to be tried again before so long.
