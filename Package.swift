@@ -45,8 +45,8 @@ func library(_ name: String, in group: Group, _ dependencies: [Target.Dependency
     name: name, dependencies: dependencies, path: "Sources/\(group.rawValue)/\(name)", swiftSettings: strict)
 }
 
-func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = []) -> Target {
-  .target(name: name, path: "Sources/\(group.rawValue)/\(name)", linkerSettings: links)
+func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = [], exclude: [String] = []) -> Target {
+  .target(name: name, path: "Sources/\(group.rawValue)/\(name)", exclude: exclude, linkerSettings: links)
 }
 
 func executable(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
@@ -92,6 +92,7 @@ let cModules: [Target] = [
   cLibrary("COpenSSL", in: .network, links: [.linkedLibrary("ssl"), .linkedLibrary("crypto")]),
   cLibrary("CRE2", in: .kubernetes, links: [.linkedLibrary("re2")]),
   cLibrary("CCiphers", in: .apiServer, links: [.linkedLibrary("crypto"), .linkedLibrary("sodium")]),
+  cLibrary("CDashboardPage", in: .tools, exclude: ["page"]),
   cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
   .systemLibrary(
     name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
@@ -422,6 +423,13 @@ let modules: [Target] = [
       "PolicyControllers", "StorageControllers", "WorkloadControllers",
     ]),
   library(
+    "Dashboard", in: .tools,
+    [
+      "Bytes", "CDashboardPage", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "Host",
+      "KubeClient", "KubeMonitor", "KubeObject", "LoadGenerator", "PKI", "Reporting", "StoreMonitor", "TLS",
+      logging, nio, nioPosix, protobuf,
+    ]),
+  library(
     "FailoverTest", in: .tools,
     [
       "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
@@ -438,6 +446,12 @@ let modules: [Target] = [
   library(
     "JoinTokens", in: .tools,
     ["BootstrapTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+  library(
+    "KubeMonitor", in: .tools,
+    [
+      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeHelpers", "KubeObject",
+      "KubeSchema", "KubeTypes", "Reporting", "TLS", deque, logging, nio, nioPosix,
+    ]),
   library(
     "LoadGenerator", in: .tools,
     ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", histogram, nio, nioPosix, protobuf]),
@@ -464,6 +478,18 @@ let modules: [Target] = [
       "HTTP2", "Keyspace", "Member", "MemberTable", "Metrics", "PlantedBugs", "Raft", "WriteAheadLog", heap,
       logging, nio, nioPosix, protobuf,
     ]),
+  library(
+    "StoreMonitor", in: .tools,
+    [
+      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "HTTP2", "Host", "KubeObject",
+      "Monitoring", "Reporting", "TLS", deque, nio, nioPosix, protobuf,
+    ]),
+  library(
+    "Top", in: .tools,
+    [
+      "ClusterControl", "EtcdClient", "Host", "KubeMonitor", "KubeObject", "Reporting", "StoreMonitor", nio,
+      nioPosix,
+    ]),
 
   library(
     "CommandSupport", in: .commands,
@@ -478,6 +504,7 @@ let modules: [Target] = [
       "KubeSchema", "KubeTypes", "KubeletHost", "LoadBalancer", "LocalCluster", "LocalNodes",
       "MachineIdentity", "NetworkControllers", "NodeControllers", "NodeCredentials", "NodeNetwork",
       "NodeSupervisor", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes", "StorageControllers",
+      "Dashboard", "KubeMonitor", "StoreMonitor", "Top", "Reporting",
       "Strategies", "TLS", "ValidationCore", "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
@@ -686,9 +713,11 @@ let moduleTests: [Target] = [
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
   tests("ClusterSimulator", in: .tools),
   tests("ControllerSet", in: .tools),
+  tests("Dashboard", in: .tools, ["ClusterControl", "HTTP", "KubeObject", nio, nioPosix]),
   tests("FailoverTest", in: .tools),
   tests("Images", in: .tools, ["KubeObject", "PKI"]),
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
+  tests("KubeMonitor", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes"]),
   tests("LoadGenerator", in: .tools, ["EtcdClient", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
@@ -696,6 +725,8 @@ let moduleTests: [Target] = [
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
+  tests("StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "KubeObject", "Monitoring", "Reporting"]),
+  tests("Top", in: .tools, ["KubeMonitor", "KubeObject", "Monitoring", "Reporting", "StoreMonitor"]),
   tests("CommandSupport", in: .commands),
 ]
 
