@@ -1,0 +1,55 @@
+// The buttons for processes and the write load. The server offers them only under `tern up`.
+
+import { badge, button, h, render } from "./dom.js";
+import { count, integer } from "./format.js";
+
+const VERBS = { kill: "Kill", pause: "Pause", resume: "Resume", restart: "Restart" };
+
+/** What the server offers in one state. `perform(path, description)` carries out an action. */
+export class Controls {
+  constructor(control, perform) {
+    this.processes = control?.processes ?? [];
+    this.load = control?.load;
+    this.perform = perform;
+  }
+
+  process(name, kind) {
+    return this.processes.find((process) => process.name === name && process.kind === kind);
+  }
+
+  /** The same three buttons in every state, so that none moves under the pointer or loses the focus. */
+  buttons(process) {
+    if (!process) return null;
+    const actions = ["kill", process.actions.includes("resume") ? "resume" : "pause", "restart"];
+    return h("div", { key: "buttons", class: "buttons" }, actions.map((action) => {
+      const description = `${VERBS[action]} ${process.name}`;
+      return button(VERBS[action], {
+        "aria-label": description,
+        isEnabled: process.actions.includes(action),
+        onclick: () => this.perform(`processes/${encodeURIComponent(process.name)}/${action}`, description),
+      });
+    }));
+  }
+
+  showLoad() {
+    const { load } = this;
+    if (!load) return render("load");
+    const [action, text] = load.isRunning ? ["stop", "Stop load"] : ["start", "Start load"];
+    const progress = `${count(load.writes, "write")}, ${integer(load.errors)} failed`;
+    render("load",
+      load.problem ? badge("warning", load.problem) : load.isRunning && h("span", { class: "muted" }, progress),
+      button(text, { key: "load", class: "primary", onclick: () => this.perform(`load/${action}`, text) }));
+  }
+}
+
+/** The state of a process that is not running normally. */
+export function processBadge(process) {
+  if (!process || process.state === "running") return null;
+  return badge(process.state === "stopped" ? "bad" : "warning", process.state);
+}
+
+/** Why something does not work. The process knows better than those who cannot reach it. */
+export function problem(process, fallback) {
+  const text = process?.problem ?? fallback;
+  return text ? h("p", { class: "problem" }, text) : null;
+}

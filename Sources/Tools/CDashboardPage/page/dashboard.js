@@ -1,0 +1,136 @@
+// The entry point. It asks the server for the state once a second while the page is visible, and shows it.
+
+import { Controls } from "./actions.js";
+import { badge, h, render } from "./dom.js";
+import { clock } from "./format.js";
+import { kubernetesSummary, showKubernetes } from "./kubernetes.js";
+import { showStore, storeSummary } from "./store.js";
+
+// In milliseconds.
+const POLL_INTERVAL = 1000;
+const POLL_TIMEOUT = 5000;
+const ACTION_TIMEOUT = 60_000;
+const TYPING_DELAY = 150;
+const OUTCOME_DURATION = 4000;
+
+const query = { filter: "", offset: 0, limit: 24 };
+const pendingActions = new Set();
+let token = takeToken();
+let lastUpdate;
+let pollTimer;
+let outcomeTimer;
+// Grows with each scheduled poll, so that the response to an earlier one can be dropped.
+let generation = 0;
+
+/** Moves the token from the address to the tab's storage, where it survives a reload but is not on the screen. */
+function takeToken() {
+  const given = new URLSearchParams(location.hash.slice(1)).get("token")?.match(/^\w+/)?.[0];
+  try {
+    if (!given) return sessionStorage.getItem("token");
+    sessionStorage.setItem("token", given);
+    history.replaceState(null, "", location.pathname);
+  } catch {
+    // The browser forbids storage, so the token stays in the address.
+  }
+  return given;
+}
+
+/** Returns the response's JSON, or throws an error with the HTTP `status`, if there was a response. */
+async function request(method, path, timeout) {
+  const response = await fetch(`api/${path}`, {
+    method,
+    headers: { Authorization: `Bearer ${token}` },
+    cache: "no-store",
+    signal: AbortSignal.timeout(timeout),
+  });
+  if (response.ok) return response.json();
+  const body = await response.json().catch(() => ({}));
+  throw Object.assign(new Error(body.error ?? `HTTP status ${response.status}`), { status: response.status });
+}
+
+function schedulePoll(delay = 0) {
+  clearTimeout(pollTimer);
+  generation += 1;
+  if (!document.hidden) pollTimer = setTimeout(poll, delay);
+}
+
+async function poll() {
+  if (!token) return showTokenProblem();
+  const started = generation;
+  const parameters = `filter=${encodeURIComponent(query.filter)}&offset=${query.offset}&limit=${query.limit}`;
+  const { state, error } = await request("GET", `state?${parameters}`, POLL_TIMEOUT)
+    .then((state) => ({ state }), (error) => ({ error }));
+  if (started !== generation) return;
+  if (error?.status === 401) return showTokenProblem();
+  schedulePoll(POLL_INTERVAL);
+  if (state) return show(state);
+  showDisconnected(error.status
+    ? `The dashboard's server refused the request: ${error.message}.`
+    : "Cannot reach the dashboard's server. Check that it still runs; this page keeps trying.");
+}
+
+function show({ now, store, kubernetes, control }) {
+  lastUpdate = now;
+  document.body.classList.toggle("disconnected", false);
+  render("connection");
+  for (const element of document.querySelectorAll("[data-part]")) {
+    element.toggleAttribute("hidden", !{ store, kubernetes }[element.dataset.part]);
+  }
+  const controls = new Controls(control, perform);
+  controls.showLoad();
+  render("summary", store && storeSummary(store), kubernetes && kubernetesSummary(kubernetes));
+  if (store) showStore(store, controls);
+  if (kubernetes) showKubernetes(kubernetes, controls, turnPage);
+  // The nodes of this page may have been deleted.
+  if (kubernetes?.nodes.length === 0 && query.offset > 0) turnPage(0);
+}
+
+function showDisconnected(reason) {
+  document.body.classList.toggle("disconnected", true);
+  render("summary", badge("bad", "Not connected"));
+  render("connection", h("p", { class: "notice" },
+    h("strong", {}, reason), lastUpdate !== undefined && ` What follows is the state at ${clock(lastUpdate)}.`));
+}
+
+function showTokenProblem() {
+  const cause = token ? "The token is not valid; it changes when the dashboard starts." : "The address has no token.";
+  showDisconnected(`${cause} Open the whole address that tern up, tern status or tern dashboard prints.`);
+}
+
+function turnPage(offset) {
+  query.offset = offset;
+  schedulePoll();
+}
+
+async function perform(path, description) {
+  if (pendingActions.has(path)) return;
+  pendingActions.add(path);
+  showOutcome("idle", `${description}…`);
+  try {
+    await request("POST", path, ACTION_TIMEOUT);
+    showOutcome("good", `${description}: done`, OUTCOME_DURATION);
+  } catch (error) {
+    const reason = error.status ? error.message : "the dashboard's server did not respond";
+    showOutcome("bad", `${description} failed: ${reason}`, 4 * OUTCOME_DURATION);
+  }
+  pendingActions.delete(path);
+  schedulePoll();
+}
+
+function showOutcome(tone, text, duration) {
+  render("outcome", badge(tone, text));
+  clearTimeout(outcomeTimer);
+  if (duration) outcomeTimer = setTimeout(() => render("outcome"), duration);
+}
+
+document.getElementById("filter").addEventListener("input", ({ target }) => {
+  Object.assign(query, { filter: target.value.trim(), offset: 0 });
+  schedulePoll(TYPING_DELAY);
+});
+document.addEventListener("visibilitychange", () => schedulePoll());
+// Opening an address that differs only in its token does not load the page again.
+window.addEventListener("hashchange", () => {
+  token = takeToken();
+  schedulePoll();
+});
+schedulePoll();

@@ -1,0 +1,142 @@
+// The store: its masters and their links, failovers, key prefixes and watchers.
+
+import { problem, processBadge } from "./actions.js";
+import { showCharts } from "./charts.js";
+import { badge, bar, h, placeholder, render } from "./dom.js";
+import { bytes, clock, decimal, duration, integer } from "./format.js";
+
+const ROLE_TONES = { leader: "active", follower: "good", learner: "idle", candidate: "warning", unreachable: "bad" };
+const STEPS = { leaderLost: "Leader lost", suspected: "Suspected", elected: "Elected", firstWrite: "First write" };
+
+export function showStore(store, controls) {
+  render("links", store.masters.length > 0 && diagram(store.masters));
+  render("master-list", store.masters.map((master) => masterCard(master, controls)));
+  render("store-notes", store.notes.map((note) => h("p", { class: "notice" }, note)));
+  showCharts(store);
+  render("failover-list", store.failovers.map(timeline).reverse(), store.failovers.length === 0 &&
+    placeholder(controls.load ? "None yet. Start the load and kill the leader to see one." : "None yet."));
+  render("prefix-list", prefixTable(store.prefixes));
+  render("watcher-count", store.watcherCount > 0 && `${integer(store.watcherCount)} in all`);
+  render("watcher-list", watcherTable(store.watchers));
+}
+
+/** The store's health in a few words, for the top of the page. */
+export function storeSummary(store) {
+  if (store.time === 0) return badge("idle", "Connecting to the masters");
+  const unreachable = store.masters.filter((master) => master.role === "unreachable");
+  if (unreachable.length === store.masters.length) return badge("bad", "Cannot reach any master");
+  const leader = store.masters.find((master) => master.name === store.leader);
+  const alarms = new Set(store.masters.flatMap((master) => master.alarms));
+  return [
+    leader ? badge("good", `${leader.name} leads in term ${integer(leader.term)}`) : badge("bad", "No leader"),
+    unreachable.length > 0 && badge("warning", `Cannot reach ${unreachable.map(({ name }) => name).join(", ")}`),
+    alarms.size > 0 && badge("bad", `Alarm: ${[...alarms].join(", ")}`),
+  ];
+}
+
+function masterCard(master, controls) {
+  const process = controls.process(master.name, "master");
+  const fact = (name, value, style) => h("div", { class: style }, h("dt", {}, name), h("dd", {}, value));
+  const lag = fact("Lag", integer(master.lag));
+  const alarms = master.alarms.length > 0 ? master.alarms.map((alarm) => badge("bad", alarm)) : "none";
+  const links = master.links.map(({ peer, isConnected }) =>
+    isConnected ? badge("good", `${peer} up`) : badge("bad", `${peer} down`));
+  return h("li", { key: master.name, class: `card ${master.role}`, "aria-label": `Master ${master.name}` },
+    h("div", { class: "heading" },
+      h("h3", {}, master.name),
+      badge(ROLE_TONES[master.role], master.role),
+      processBadge(process),
+      h("span", { class: "muted endpoint" }, master.endpoint)),
+    h("dl", {}, master.role === "unreachable" ? lag : [
+      fact("Term", integer(master.term)),
+      fact("Commit index", integer(master.commitIndex)),
+      fact("Applied index", integer(master.appliedIndex)),
+      lag,
+      fact("Database", bytes(master.databaseBytes)),
+      fact("Alarms", alarms),
+      links.length > 0 && fact("Links", links, "links"),
+    ]),
+    problem(process, master.problem),
+    controls.buttons(process));
+}
+
+/** The masters on a circle, with a line for each pair. The cards say the same in words. */
+function diagram(masters) {
+  const radius = masters.length > 5 ? 15 : 21;
+  const points = masters.map((master, index) => {
+    const angle = 2 * Math.PI * (index / masters.length) + (masters.length === 2 ? Math.PI / 2 : 0);
+    const distance = masters.length > 1 ? 64 : 0;
+    const centre = masters.length === 3 ? 104 : 90;
+    return { master, x: Math.round(100 + distance * Math.sin(angle)), y: Math.round(centre - distance * Math.cos(angle)) };
+  });
+  const pairs = points.flatMap((from, index) => points.slice(index + 1).map((to) => [from, to]));
+  return h("svg", { viewBox: "0 0 200 180", role: "img", "aria-label": "The links between the masters" },
+    pairs.map(([from, to]) => {
+      const state = linkState(from.master, to.master);
+      return h("g", { class: `link ${state}` },
+        h("path", { d: `M${from.x} ${from.y}L${to.x} ${to.y}` }),
+        state !== "up" && h("text", { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 }, state === "down" ? "✕" : "?"));
+    }),
+    points.map(({ master, x, y }) =>
+      h("g", { class: `member ${master.role}` },
+        h("title", {}, `${master.name}: ${master.role}`),
+        master.role === "leader" && h("circle", { class: "ring", cx: x, cy: y, r: radius + 4 }),
+        h("circle", { cx: x, cy: y, r: radius }),
+        // Names such as master-1 differ at their end.
+        h("text", { x, y }, master.name.length > 4 ? `…${master.name.slice(-3)}` : master.name))));
+}
+
+function linkState(one, other) {
+  const reports = [[one, other], [other, one]].flatMap(([from, to]) =>
+    from.links.filter((link) => link.peer === to.name));
+  if (reports.length === 0) return "unknown";
+  return reports.every((link) => link.isConnected) ? "up" : "down";
+}
+
+/** Each step with its time since the first, and a bar from the step before. */
+function timeline(failover) {
+  const times = Object.keys(STEPS).map((step) => failover[step]).filter((time) => time !== undefined);
+  const start = Math.min(...times);
+  const total = Math.max(...times) - start;
+  const fraction = (time) => (time - start) / Math.max(total, 1);
+  let previous = start;
+  const steps = Object.entries(STEPS).map(([step, name]) => {
+    const time = failover[step];
+    if (time === undefined) return h("li", { class: "muted" }, h("span", {}, name), h("span"), h("span", {}, "–"));
+    const elapsed = bar(fraction(previous), fraction(time));
+    previous = time;
+    return h("li", {}, h("span", {}, name), elapsed, h("span", {}, `+${duration(time - start)}`));
+  });
+  const term = failover.term !== undefined && `term ${integer(failover.term)}`;
+  return h("article", { class: "failover" },
+    h("div", { class: "heading" },
+      h("h3", {}, `${failover.oldLeader ?? "?"} → ${failover.newLeader ?? "no leader yet"}`),
+      h("span", { class: "muted" }, [term, times.length > 0 && clock(start)].filter(Boolean).join(" · ")),
+      failover.firstWrite !== undefined && h("strong", { class: "total" }, duration(total))),
+    h("ol", {}, steps));
+}
+
+function table(columns, rows) {
+  const head = h("tr", {}, columns.map((name) => h("th", { scope: "col" }, name)));
+  return h("table", {},
+    h("thead", {}, head),
+    h("tbody", {}, rows.map((cells) => h("tr", {}, cells.map((cell) => h("td", {}, cell))))));
+}
+
+function prefixTable(prefixes) {
+  if (prefixes.length === 0) return placeholder("No recent writes are known.");
+  return table(["Prefix", "Share", "Writes/s"], prefixes.map(({ prefix, share, writesPerSecond }) => [
+    h("code", {}, prefix),
+    h("span", { class: "share" }, bar(0, share), `${Math.round(100 * share)}%`),
+    decimal(writesPerSecond),
+  ]));
+}
+
+function watcherTable(watchers) {
+  if (watchers.length === 0) return placeholder("No watchers are known.");
+  return table(["Keys", "Client", "Revisions behind"], watchers.map((watcher) => [
+    h("code", {}, watcher.range),
+    h("span", { class: "muted" }, `${watcher.client ?? "unknown"} on ${watcher.member}`),
+    integer(watcher.revisionsBehind),
+  ]));
+}
