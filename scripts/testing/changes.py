@@ -35,6 +35,7 @@ SUBJECTS = {
     "test_conversion_webhooks.py": "APIServer/ConversionWebhooks APIServer/Registry",
     "test_core_controllers.py": f"{RUNTIME} Controllers/CoreControllers Controllers/NetworkControllers",
     "test_custom_resources.py": "APIServer/CustomResources APIServer/Catalog Kubernetes/Regex",
+    "test_dashboard_page.py": "",
     "test_definitions.py": "APIServer/APIServer APIServer/CustomResources Controllers/*",
     "test_deploying_docs.py": "",
     "test_divergence.py": STORE,

@@ -1,7 +1,7 @@
 // The buttons for processes and the write load. The server offers them only under `tern up`.
 
 import { badge, button, h, render } from "./dom.js";
-import { count, integer } from "./format.js";
+import { count } from "./format.js";
 
 const VERBS = { kill: "Kill", pause: "Pause", resume: "Resume", restart: "Restart" };
 
@@ -35,9 +35,9 @@ export class Controls {
     const { load } = this;
     if (!load) return render("load");
     const [action, text] = load.isRunning ? ["stop", "Stop load"] : ["start", "Start load"];
-    const progress = `${count(load.writes, "write")}, ${integer(load.errors)} failed`;
+    const progress = h("span", { class: "muted" }, `${count(load.writes, "write")}, ${load.errors} failed`);
     render("load",
-      load.problem ? badge("warning", load.problem) : load.isRunning && h("span", { class: "muted" }, progress),
+      load.problem ? badge("warning", load.problem) : load.isRunning && progress,
       button(text, { key: "load", class: "primary", onclick: () => this.perform(`load/${action}`, text) }));
   }
 }

@@ -99,11 +99,15 @@ function markLabels(marks, x) {
   return [...marks].sort((a, b) => b.time - a.time).map((mark) => {
     const text = `${mark.member} ${mark.kind === "election" ? "elected" : "restarted"}`;
     const length = text.length * CHARACTER_WIDTH;
-    const end = Math.max(x(mark.time) + 3, length);
+    const end = Math.max(x(mark.time) - 4, length);
     const row = freeUntil.findIndex((free) => end <= free);
     if (row < 0) return null;
-    freeUntil[row] = end - length - 6;
-    const position = { x: Math.round(end), y: (2 - row) * LINE_HEIGHT - 5, "text-anchor": "end" };
-    return h("text", { class: `mark-label ${mark.kind}`, ...position }, text);
+    freeUntil[row] = end - length - 8;
+    const baseline = (row + 1) * LINE_HEIGHT - 4;
+    const stem = `M${x(mark.time) + 0.5} ${baseline - 9}V${2 * LINE_HEIGHT}`;
+    return [
+      h("path", { class: `mark ${mark.kind}`, d: stem }),
+      h("text", { class: `mark-label ${mark.kind}`, x: Math.round(end), y: baseline }, text),
+    ];
   });
 }

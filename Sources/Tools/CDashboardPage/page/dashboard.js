@@ -22,7 +22,7 @@ let outcomeTimer;
 // Grows with each scheduled poll, so that the response to an earlier one can be dropped.
 let generation = 0;
 
-/** Moves the token from the address to the tab's storage, where it survives a reload but is not on the screen. */
+/** Moves the token from the address, where onlookers see it, to the tab's storage, which outlasts a reload. */
 function takeToken() {
   const given = new URLSearchParams(location.hash.slice(1)).get("token")?.match(/^\w+/)?.[0];
   try {
@@ -45,7 +45,8 @@ async function request(method, path, timeout) {
   });
   if (response.ok) return response.json();
   const body = await response.json().catch(() => ({}));
-  throw Object.assign(new Error(body.error ?? `HTTP status ${response.status}`), { status: response.status });
+  const { status } = response;
+  throw Object.assign(new Error(body.error ?? `HTTP status ${status}`), { status });
 }
 
 function schedulePoll(delay = 0) {
@@ -93,7 +94,9 @@ function showDisconnected(reason) {
 }
 
 function showTokenProblem() {
-  const cause = token ? "The token is not valid; it changes when the dashboard starts." : "The address has no token.";
+  const cause = token
+    ? "The token is not valid; it changes when the dashboard starts."
+    : "The address has no token.";
   showDisconnected(`${cause} Open the whole address that tern up, tern status or tern dashboard prints.`);
 }
 

@@ -26,9 +26,14 @@ const MOVES_ANIMATED = 12;
 const byName = new Intl.Collator("en", { numeric: true });
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 let lastMove;
+let lastShown;
 
 /** `turnPage(offset)` asks the server for other nodes. */
 export function showKubernetes(view, controls, turnPage) {
+  // Most seconds bring no news, and comparing the data is cheaper than comparing the elements.
+  const shown = JSON.stringify([view, controls.processes]);
+  if (shown === lastShown) return;
+  lastShown = shown;
   render("kubernetes-problems", problems(view));
   render("component-list", controlPlane(view, controls));
   render("totals", view.state !== "connecting" && totals(view.totals));
@@ -103,13 +108,15 @@ function processRow({ name, state, message, detail }, process, controls) {
 }
 
 function totals({ nodes, readyNodes, pods, readyPods }) {
-  return `${integer(readyNodes)} of ${integer(nodes)} ready · ${integer(readyPods)} of ${count(pods, "pod")} ready`;
+  return `${integer(readyNodes)} of ${integer(nodes)} ready · ` +
+    `${integer(readyPods)} of ${count(pods, "pod")} ready`;
 }
 
-/** The processes that have no node's card: those that simulate many nodes, or all while no node is known. */
+/** The processes without a node's card: those that simulate many nodes, or all while no node is known. */
 function nodeProcesses(view, controls) {
   const rows = controls.processes
-    .filter(({ kind, firstNode, lastNode }) => kind === "node" && (firstNode !== lastNode || view.totals.nodes === 0))
+    .filter(({ kind }) => kind === "node")
+    .filter(({ firstNode, lastNode }) => firstNode !== lastNode || view.totals.nodes === 0)
     .map((process) => {
       const { name, firstNode, lastNode } = process;
       const detail = firstNode !== lastNode && `node-${firstNode} to node-${lastNode}`;
@@ -156,7 +163,8 @@ function podList(pods, total) {
 function podItem(pod) {
   const name = `${pod.namespace}/${pod.name}`;
   const state = podState(pod);
-  return h("li", { key: name, class: pod.movedFrom ? "pod moved" : "pod", "data-pod": name, title: `${name}: ${state}` },
+  const style = pod.movedFrom ? "pod moved" : "pod";
+  return h("li", { key: name, class: style, "data-pod": name, title: `${name}: ${state}` },
     badge(state === "ready" ? "good" : "warning", pod.name),
     state !== "ready" && h("span", { class: "muted" }, state),
     pod.movedFrom && h("span", { class: "origin" }, `from ${pod.movedFrom}`));
@@ -171,8 +179,9 @@ function podState({ terminating, ready, phase }) {
 function pager({ offset, limit, matching }, turnPage) {
   if (matching <= limit) return null;
   const end = Math.min(offset + limit, matching);
+  const range = `${integer(offset + 1)} to ${integer(end)} of ${integer(matching)}`;
   return h("nav", { class: "pager", "aria-label": "Pages of nodes" },
-    h("span", { class: "muted" }, `${integer(offset + 1)} to ${integer(end)} of ${integer(matching)}, those with problems first`),
+    h("span", { class: "muted" }, `${range}, those with problems first`),
     button("Previous", { isEnabled: offset > 0, onclick: () => turnPage(Math.max(offset - limit, 0)) }),
     button("Next", { isEnabled: end < matching, onclick: () => turnPage(end) }));
 }

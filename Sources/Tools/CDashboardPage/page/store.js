@@ -5,8 +5,19 @@ import { showCharts } from "./charts.js";
 import { badge, bar, h, placeholder, render } from "./dom.js";
 import { bytes, clock, decimal, duration, integer } from "./format.js";
 
-const ROLE_TONES = { leader: "active", follower: "good", learner: "idle", candidate: "warning", unreachable: "bad" };
-const STEPS = { leaderLost: "Leader lost", suspected: "Suspected", elected: "Elected", firstWrite: "First write" };
+const ROLE_TONES = {
+  leader: "active",
+  follower: "good",
+  learner: "idle",
+  candidate: "warning",
+  unreachable: "bad",
+};
+const STEPS = {
+  leaderLost: "Leader lost",
+  suspected: "Suspected",
+  elected: "Elected",
+  firstWrite: "First write",
+};
 
 export function showStore(store, controls) {
   render("links", store.masters.length > 0 && diagram(store.masters));
@@ -23,13 +34,13 @@ export function showStore(store, controls) {
 /** The store's health in a few words, for the top of the page. */
 export function storeSummary(store) {
   if (store.time === 0) return badge("idle", "Connecting to the masters");
-  const unreachable = store.masters.filter((master) => master.role === "unreachable");
+  const unreachable = store.masters.filter(({ role }) => role === "unreachable").map(({ name }) => name);
   if (unreachable.length === store.masters.length) return badge("bad", "Cannot reach any master");
   const leader = store.masters.find((master) => master.name === store.leader);
   const alarms = new Set(store.masters.flatMap((master) => master.alarms));
   return [
     leader ? badge("good", `${leader.name} leads in term ${integer(leader.term)}`) : badge("bad", "No leader"),
-    unreachable.length > 0 && badge("warning", `Cannot reach ${unreachable.map(({ name }) => name).join(", ")}`),
+    unreachable.length > 0 && badge("warning", `Cannot reach ${unreachable.join(", ")}`),
     alarms.size > 0 && badge("bad", `Alarm: ${[...alarms].join(", ")}`),
   ];
 }
@@ -67,15 +78,17 @@ function diagram(masters) {
     const angle = 2 * Math.PI * (index / masters.length) + (masters.length === 2 ? Math.PI / 2 : 0);
     const distance = masters.length > 1 ? 64 : 0;
     const centre = masters.length === 3 ? 104 : 90;
-    return { master, x: Math.round(100 + distance * Math.sin(angle)), y: Math.round(centre - distance * Math.cos(angle)) };
+    const [x, y] = [100 + distance * Math.sin(angle), centre - distance * Math.cos(angle)].map(Math.round);
+    return { master, x, y };
   });
   const pairs = points.flatMap((from, index) => points.slice(index + 1).map((to) => [from, to]));
   return h("svg", { viewBox: "0 0 200 180", role: "img", "aria-label": "The links between the masters" },
     pairs.map(([from, to]) => {
       const state = linkState(from.master, to.master);
+      const middle = { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 };
       return h("g", { class: `link ${state}` },
         h("path", { d: `M${from.x} ${from.y}L${to.x} ${to.y}` }),
-        state !== "up" && h("text", { x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 }, state === "down" ? "✕" : "?"));
+        state !== "up" && h("text", middle, state === "down" ? "✕" : "?"));
     }),
     points.map(({ master, x, y }) =>
       h("g", { class: `member ${master.role}` },
@@ -102,7 +115,9 @@ function timeline(failover) {
   let previous = start;
   const steps = Object.entries(STEPS).map(([step, name]) => {
     const time = failover[step];
-    if (time === undefined) return h("li", { class: "muted" }, h("span", {}, name), h("span"), h("span", {}, "–"));
+    if (time === undefined) {
+      return h("li", { class: "muted" }, h("span", {}, name), h("span"), h("span", {}, "–"));
+    }
     const elapsed = bar(fraction(previous), fraction(time));
     previous = time;
     return h("li", {}, h("span", {}, name), elapsed, h("span", {}, `+${duration(time - start)}`));

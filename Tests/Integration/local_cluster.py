@@ -1,0 +1,52 @@
+"""A cluster of `tern up` with Kubernetes and simulated nodes, for the dashboard's page to show."""
+
+import contextlib
+import re
+import subprocess
+
+from cluster import Cluster, free_ports
+from kube import KUBECTL
+
+
+class LocalCluster:
+    def __init__(self, masters):
+        self.masters = masters
+        self.data = masters.directory / "data"
+        self.kubeconfig = self.data / "kubernetes/admin.conf"
+        # The address with its token, unless the dashboard is off.
+        self.dashboard = None
+
+    def output(self, *command, stdin=""):
+        done = subprocess.run(
+            command, cwd=self.masters.directory, input=stdin, capture_output=True, text=True, timeout=600
+        )
+        assert done.returncode == 0, done.stdout + done.stderr
+        return done.stdout
+
+    def tern(self, *arguments):
+        return self.output(self.masters.binary, *arguments)
+
+    def kubectl(self, *arguments, stdin=""):
+        return self.output(KUBECTL, "--kubeconfig", self.kubeconfig, *arguments, stdin=stdin)
+
+
+def dashboard_address(output):
+    found = re.search(r"http://\S+#token=\w+", output)
+    return found and found.group()
+
+
+@contextlib.contextmanager
+def up(*arguments, masters=3, nodes=3):
+    """`arguments` go to `tern up`."""
+    balancer, server = free_ports(2)
+    config = f"""
+        kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
+        nodes = {{ count = {nodes}, eviction-delay = "1s" }}
+        """
+    cluster = LocalCluster(Cluster(size=masters, config=config))
+    try:
+        cluster.dashboard = dashboard_address(cluster.tern("up", "--detach", *arguments))
+        yield cluster
+    finally:
+        subprocess.run([cluster.masters.binary, "down"], cwd=cluster.masters.directory, capture_output=True)
+        cluster.masters.close()
