@@ -30,7 +30,7 @@ package final class Services: CallRouter {
     self.context = context
     self.watches = watches
     monitorLoop = loops.next()
-    let all = Self.routes(watches).map {
+    let all = Self.routes(context, watches).map {
       (
         path: $0.rpc.path, route: $0,
         counters: metrics.counters(service: $0.rpc.service, method: $0.rpc.method)
@@ -93,12 +93,13 @@ package final class Services: CallRouter {
   }
 
   /// A method without a route is not served.
-  private static func routes(_ watches: WatchHub) -> [Route] {
+  private static func routes(_ context: ServiceContext, _ watches: WatchHub) -> [Route] {
     let watch = Route.stream(RPC.Watch.watch, .keys) { WatchCall($0, watches) }
     return [
       KVService.routes, RangeStream.routes, [watch], LeaseService.routes, AuthService.routes,
       ClusterService.routes,
       MaintenanceService.routes, ConcurrencyService.routes, HealthService.routes, ReflectionService.routes,
+      [DiagnosticsService(context, watches: watches).route],
     ].flatMap { $0 }
   }
 }

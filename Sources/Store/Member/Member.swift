@@ -1,9 +1,11 @@
 package import Auth
 package import Configuration
 internal import Failpoints
+internal import Host
 package import Keyspace
 package import Logging
 package import MemberTable
+package import Monitoring
 package import NIOCore
 package import Raft
 internal import Synchronization
@@ -71,6 +73,7 @@ package final class Member: ServingMember {
   private let feeds: WatchFeeds
   private let monitor: ClusterMonitor
   private let logger: Logger
+  private let startTime = Clocks.realtimeNanoseconds()
   private let waitsForSpace = Flag()
   private let loopReference = Reference<ConsensusLoop>()
   private let applierReference = Reference<Applier>()
@@ -337,6 +340,19 @@ package final class Member: ServingMember {
   }
 
   package var peerTraffic: PeerTraffic? { loop.parts.traffic }
+
+  package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
+    let promise = eventLoop.makePromise(of: MemberDiagnostics.self)
+    let inspect: @Sendable (ConsensusLoop?) -> Void = { [startTime] loop in
+      guard var report = loop?.diagnostics(wallClock: Clocks.realtimeNanoseconds()) else {
+        return promise.fail(RequestError.stopping)
+      }
+      report.startTime = startTime
+      promise.succeed(report)
+    }
+    if !loop.post(.inspect(inspect)) { inspect(nil) }
+    return promise.futureResult
+  }
 
   package func confirmRead(
     timeout: TimeAmount, on eventLoop: any EventLoop,

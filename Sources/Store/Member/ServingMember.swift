@@ -1,6 +1,7 @@
 package import Auth
 package import Keyspace
 package import MemberTable
+package import Monitoring
 package import NIOCore
 package import Raft
 
@@ -68,6 +69,9 @@ package protocol ServingMember: AnyObject, Sendable {
     completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void)
 
   var peerTraffic: PeerTraffic? { get }
+
+  /// Returns the part of the diagnostics that concerns consensus. It fails only when the member is stopping.
+  func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics>
 }
 
 /// The defaults are those of a member that has no peers and never gets any.
@@ -77,6 +81,10 @@ extension ServingMember {
     completion: @escaping @Sendable (Result<MemberChangeOutcome, RequestError>) -> Void
   ) {
     eventLoop.execute { completion(.failure(.keyspace(.levelTooLow))) }
+  }
+
+  package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
+    eventLoop.makeSucceededFuture(MemberDiagnostics())
   }
 
   package var peerTraffic: PeerTraffic? { nil }

@@ -262,6 +262,11 @@ package struct Raft: Sendable {
   /// nil below the cut and behind the end of the log.
   package func term(at index: LogIndex) -> Term? { log.term(at: index) }
 
+  /// When this member last heard from the leader that it follows; nil if it follows none.
+  package var leaderLastHeard: MonotonicTime? {
+    if case .heard(_, let time, _)? = state.follower?.contact { time } else { nil }
+  }
+
   /// Empty unless this member leads.
   package var progress: [PeerProgress] {
     (state.leader?.peers ?? []).map(PeerProgress.init)

@@ -6,7 +6,7 @@ import NIOCore
 /// How often a method was called, how its calls ended, and how long they took.
 package final class MethodCounters: Sendable {
   /// Prometheus's default buckets, which etcd has, and three shorter ones.
-  private static let durationBounds: [UInt64] = [
+  static let durationBounds: [UInt64] = [
     500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000,
     5_000_000,
     10_000_000,
@@ -34,10 +34,19 @@ package final class MethodCounters: Sendable {
     durations.record(nanoseconds: UInt64(clamping: duration.nanoseconds))
   }
 
+  /// The cumulative count of each bucket of `durations`, read from the lines that a scrape gets.
+  var cumulativeDurations: [UInt64] {
+    var text = MetricText()
+    durations.write("", into: &text)
+    return text.bytes.split(separator: UInt8(ascii: "\n")).prefix(Self.durationBounds.count + 1).map { line in
+      UInt64(String(decoding: line.split(separator: UInt8(ascii: " ")).last ?? [], as: UTF8.self)) ?? 0
+    }
+  }
+
   var kind: RPC.Kind {
     let path = "/\(service)/\(method)"
-    // Only reflection is not in the table.
-    return RPC.all.first { $0.path == path }?.kind ?? .bidirectional
+    // Only reflection is not among these.
+    return (RPC.all + [DiagnosticsService.rpc]).first { $0.path == path }?.kind ?? .bidirectional
   }
 
   var labels: String {

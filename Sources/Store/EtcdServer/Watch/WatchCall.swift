@@ -83,6 +83,14 @@ final class WatchCall: EndableStream {
     watches?.close(stream)
   }
 
+  /// The client's address and port, or nothing if they are unknown.
+  var client: String {
+    guard let address = call?.remoteAddress, let host = address.ipAddress, let port = address.port else {
+      return ""
+    }
+    return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+  }
+
   func send(_ message: ByteBuffer) {
     call?.send(message)
   }

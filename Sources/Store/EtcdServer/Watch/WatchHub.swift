@@ -1,5 +1,6 @@
 import Keyspace
 import Member
+import Monitoring
 import NIOCore
 
 /// The watch shards: one for each event loop, fed by the member for its whole life.
@@ -22,6 +23,15 @@ final class WatchHub: Sendable {
   /// To be called on `loop`; nil before the feed has started, or for a loop that isn't served.
   func watches(on loop: any EventLoop) -> WatchLoop? {
     boxes[ObjectIdentifier(loop)]?.value
+  }
+
+  /// Asks each loop for its slowest watchers, and returns the slowest of all on `caller`.
+  func slowestWatchers(on caller: any EventLoop) -> EventLoopFuture<[MemberDiagnostics.Watcher]> {
+    let parts = loops.map { loop in loop.submit { self.watches(on: loop)?.slowestWatchers ?? [] } }
+    return EventLoopFuture.whenAllSucceed(parts, on: caller).map { parts in
+      let watchers = parts.joined().sorted { $0.revisionsBehind > $1.revisionsBehind }
+      return Array(watchers.prefix(MemberDiagnostics.maxRows))
+    }
   }
 
   func start() -> EventLoopFuture<Void> {

@@ -5,6 +5,7 @@ import Keyspace
 import Logging
 import Member
 import Metrics
+import Monitoring
 import NIOCore
 import NIOPosix
 import PlantedBugs
@@ -89,6 +90,21 @@ final class WatchLoop {
 
   func endStreams(_ status: GRPCStatus) {
     for stream in calls.keys.sorted() { calls[stream]?.end(status) }
+  }
+
+  var slowestWatchers: [MemberDiagnostics.Watcher] {
+    shard.slowestWatches(limit: MemberDiagnostics.maxRows).map { lag in
+      let end: [UInt8] =
+        switch lag.range.end {
+        case .single: []
+        case .before(let key): key
+        case .unbounded: [0]
+        }
+      return MemberDiagnostics.Watcher(
+        key: Array(lag.range.start.prefix(MemberDiagnostics.maxKeyBytes)),
+        rangeEnd: Array(end.prefix(MemberDiagnostics.maxKeyBytes)), client: calls[lag.stream]?.client ?? "",
+        revisionsBehind: UInt64(lag.revisions))
+    }
   }
 
   private func changeWatches(_ change: (inout WatchShard) -> Void) {

@@ -2,6 +2,7 @@ internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
+internal import Monitoring
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
@@ -21,6 +22,7 @@ extension ConsensusLoop {
     followApplied(system: news.system)
     if isNewTerm { reconcile() }
     monitor?.applied(position)
+    leadership.applied(revision: position.revision, term: position.appliedTerm, at: now.nanoseconds)
     promoteLeasesIfReady()
     completeAppliedReads()
   }

@@ -153,7 +153,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   func linkClosed(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerClosed)
     logger.info("lost connection to peer", metadata: ["peer": "\(name(of: peer))"])
-    step(.connectionClosed(peer))
+    stepNotingSuspicion(.connectionClosed(peer))
     publishMembers()
     endTurn()
   }
@@ -208,7 +208,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func consensusConnectionClosed(from peer: MemberID) {
     peers.announcements[peer] = nil
-    step(.connectionClosed(peer))
+    stepNotingSuspicion(.connectionClosed(peer))
     endTurn()
   }
 

@@ -2,6 +2,7 @@ internal import Configuration
 internal import Failpoints
 internal import Keyspace
 internal import Logging
+internal import Monitoring
 internal import NIOCore
 internal import PlantedBugs
 internal import Raft
@@ -30,6 +31,8 @@ final class ConsensusLoop: @unchecked Sendable {
     case snapshotReceived(ReceivedSnapshot, from: MemberID)
     case snapshotInstalled(SnapshotDescriptor)
     case leasesRead([StoredLease], term: Term)
+    /// Runs on the loop, or is given nil if the loop stops first.
+    case inspect(@Sendable (ConsensusLoop?) -> Void)
   }
 
   struct Parts {
@@ -85,6 +88,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var monitor: (any MemberMonitor)?
   var status: Status
   var leaderChanges: UInt64 = 0
+  var leadership: LeadershipHistory
   var handedToApply: LogIndex
   var appliedIndex: LogIndex
   var appliedTerm: Term
@@ -130,6 +134,7 @@ final class ConsensusLoop: @unchecked Sendable {
     handedToApply = parts.restored.applied
     appliedIndex = parts.restored.applied
     appliedTerm = 0
+    leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = TableCopy.read(in: parts.dataDirectory)
     reconciler = Reconciler(cached: cached)
     view = MemberView(
@@ -201,6 +206,7 @@ final class ConsensusLoop: @unchecked Sendable {
       snapshotInstalled(descriptor)
     case .leasesRead(let stored, let term):
       leases.promote(stored, term: term, status: status, now: now)
+    case .inspect(let body): body(self)
     }
   }
 
@@ -220,6 +226,7 @@ final class ConsensusLoop: @unchecked Sendable {
       case .transfer(let transfer): transfers.append(transfer)
       case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
       case .changeMembers(let request): request.complete(.failure(.stopping))
+      case .inspect(let body): body(nil)
       default: break
       }
     }
@@ -318,7 +325,7 @@ final class ConsensusLoop: @unchecked Sendable {
     timerDue = .max
     timer = nil
     takeInbox()
-    step(.tick)
+    stepNotingSuspicion(.tick)
     proposeLeaseWork()
     endTurn()
   }
@@ -410,6 +417,7 @@ final class ConsensusLoop: @unchecked Sendable {
     let old = status
     status = new
     if old.leader != new.leader, new.leader != nil { leaderChanges += 1 }
+    noteLeader()
     if old != new {
       logger.info(
         "Raft state changed",
