@@ -1,0 +1,120 @@
+import Bytes
+import EtcdAPI
+import EtcdClient
+import HTTP2
+import Host
+import Monitoring
+import NIOCore
+
+/// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
+actor MemberProbe {
+  /// A paused member accepts connections and never responds.
+  private static let timeoutSeconds: Int64 = 1
+
+  private let access: StoreAccess
+  private var client: EtcdClient?
+
+  init(_ access: StoreAccess) {
+    self.access = access
+  }
+
+  /// Also returns the listed members' endpoints, whose scheme a `ListedMember` lacks.
+  func sample(listsMembers: Bool) async throws(CallFailure) -> (MemberSample, advertised: [Endpoint]) {
+    let client = try await connectedClient()
+    let status: Etcdserverpb_StatusResponse
+    do throws(CallFailure) {
+      status = try await client.status()
+    } catch {
+      // A client backs off from a dead endpoint, which would hide the reason and delay the news of a restart.
+      if error.status.code == .unavailable { await close() }
+      throw error
+    }
+    let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
+    var sample = MemberSample(status, diagnostics: await Self.diagnostics(client), at: time)
+    var advertised: [Endpoint] = []
+    if listsMembers, let list = try? await client.memberList() {
+      sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
+        let endpoint = member.clientUrls.compactMap { try? Endpoint(parsing: $0) }.first
+        if let endpoint { advertised.append(endpoint) }
+        return ListedMember(
+          id: member.id, name: String(member.name.prefix(128)), endpoint: endpoint?.description)
+      }
+    }
+    return (sample, advertised)
+  }
+
+  func close() async {
+    await exchange(&client, with: nil)?.shutdown()
+  }
+
+  private func connectedClient() async throws(CallFailure) -> EtcdClient {
+    if let client { return client }
+    var options = access.options
+    options.strategy = .pinned
+    options.retries.maxTries = 1
+    options.timeout = .seconds(Self.timeoutSeconds)
+    do {
+      let made = try await EtcdClient.make(endpoints: access.endpoints, options: options)
+      client = made
+      return made
+    } catch {
+      throw CallFailure(GRPCStatus(.cancelled, "\(error)"), isSurelyUndone: true)
+    }
+  }
+
+  private static func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
+    do {
+      let response = try await client.onLoop { loop in
+        let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
+        loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
+          promise.completeWith($0.mapError { $0 as any Error })
+        }
+        return promise.futureResult
+      }.get()
+      return .success(try MemberDiagnostics(decoding: Array(response.readableBytesView)))
+    } catch let failure as CallFailure {
+      switch failure.status.code {
+      case .unimplemented: return .failure(Problem(text: "etcd, or an older Tern"))
+      case .permissionDenied: return .failure(Problem(text: "they need a user with the root role"))
+      default: return .failure(problem(failure))
+      }
+    } catch {
+      return .failure(Problem(text: "cannot read the response: \(error)"))
+    }
+  }
+
+  static func problem(_ failure: CallFailure) -> Problem {
+    let status = failure.status
+    if status.code == .deadlineExceeded {
+      return Problem(text: "no response within \(timeoutSeconds) s")
+    }
+    if status.message == "etcdserver: user name is empty" {
+      return Problem(text: "authentication is enabled; pass --user or a client certificate")
+    }
+    return Problem(text: status.message.isEmpty ? "\(status.code)" : String(status.message.prefix(300)))
+  }
+}
+
+extension MemberSample {
+  /// Takes the Raft state from the diagnostics if there are any, so that it fits their match indexes.
+  fileprivate init(
+    _ status: Etcdserverpb_StatusResponse, diagnostics: Result<MemberDiagnostics, Problem>, at time: Int64
+  ) {
+    let id = status.header.memberID
+    self.init(
+      time: time, id: id, role: status.isLearner ? .learner : status.leader == id ? .leader : .follower,
+      term: status.raftTerm, commitIndex: status.raftIndex, appliedIndex: status.raftAppliedIndex,
+      revision: UInt64(clamping: status.header.revision), databaseBytes: UInt64(clamping: status.dbSize),
+      version: String(status.version.prefix(64)),
+      alarms: status.errors.prefix(64).compactMap(Alarm.init(statusError:)), diagnostics: diagnostics)
+    guard let report else { return }
+    (term, commitIndex, appliedIndex) = (report.term, report.commitIndex, report.appliedIndex)
+    role =
+      switch report.role {
+      case .follower: .follower
+      case .candidate: .candidate
+      case .leader: .leader
+      case .learner: .learner
+      }
+  }
+}

@@ -1,0 +1,77 @@
+import Monitoring
+
+/// The rate and the latency of writes over time, from the members' cumulative counts.
+struct WriteSeries: Sendable {
+  static let capacity = 240
+
+  private(set) var points: [StoreView.Point] = []
+  /// Every member counts the same revisions, so the rate goes on through a failover.
+  private var previous: (time: Int64, revision: UInt64)?
+  private var histograms: [UInt64: (startTime: UInt64, buckets: [MemberDiagnostics.Bucket])] = [:]
+
+  /// Adds a point for the samples that have come since the last call, if they are not the first.
+  mutating func add(_ samples: [MemberSample], at now: Int64) {
+    let latencies = takeLatencies(samples)
+    guard let newest = samples.max(by: { ($0.revision, $0.time) < ($1.revision, $1.time) }) else { return }
+    guard let start = previous, newest.time > start.time else {
+      previous = (newest.time, newest.revision)
+      return
+    }
+    // A follower may lag, but a leader with a lower revision means a restored cluster.
+    let hasLeader = samples.contains { $0.role == .leader }
+    previous = (newest.time, hasLeader ? newest.revision : max(newest.revision, start.revision))
+    let writes = Double(newest.revision - min(newest.revision, start.revision))
+    append(
+      StoreView.Point(
+        time: now, writesPerSecond: writes * 1000 / Double(newest.time - start.time),
+        p50Milliseconds: Self.quantile(0.5, of: latencies),
+        p99Milliseconds: Self.quantile(0.99, of: latencies)))
+  }
+
+  /// Adds a point for a time at which no member responds.
+  mutating func addGap(at now: Int64) {
+    previous = nil
+    append(StoreView.Point(time: now))
+  }
+
+  mutating func forgetMembers(except ids: Set<UInt64>) {
+    histograms = histograms.filter { ids.contains($0.key) }
+  }
+
+  private mutating func append(_ point: StoreView.Point) {
+    points.append(point)
+    if points.count > Self.capacity { points.removeFirst() }
+  }
+
+  /// Returns the cumulative counts of the calls that are new in these samples, by bound.
+  private mutating func takeLatencies(_ samples: [MemberSample]) -> [UInt64: Double] {
+    var counts: [UInt64: Double] = [:]
+    for sample in samples.sorted(by: { $0.time < $1.time }) {
+      guard let report = sample.report,
+        let before = histograms.updateValue((report.startTime, report.writeLatency), forKey: sample.id)
+      else { continue }
+      // A member counts from zero after a restart.
+      let known = before.startTime == report.startTime ? before.buckets : []
+      for (index, bucket) in report.writeLatency.enumerated() {
+        let old = index < known.count ? known[index].count : 0
+        counts[bucket.bound, default: 0] += Double(bucket.count - min(bucket.count, old))
+      }
+    }
+    return counts
+  }
+
+  /// Interpolates within a bucket, as Prometheus's `histogram_quantile` does. The result is in milliseconds.
+  private static func quantile(_ quantile: Double, of counts: [UInt64: Double]) -> Double? {
+    guard let total = counts[.max], total > 0 else { return nil }
+    let rank = quantile * total
+    var below = (bound: 0.0, count: 0.0)
+    for (bound, count) in counts.sorted(by: { $0.key < $1.key }) where bound != .max {
+      let milliseconds = Double(bound) / 1e6
+      if count >= rank {
+        return below.bound + (milliseconds - below.bound) * (rank - below.count) / (count - below.count)
+      }
+      below = (milliseconds, count)
+    }
+    return below.bound
+  }
+}

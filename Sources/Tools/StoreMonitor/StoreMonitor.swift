@@ -1,0 +1,106 @@
+package import EtcdClient
+import HTTP2
+import Host
+import Synchronization
+
+/// Polls all members of a store, and keeps a view of them. Each endpoint is asked in a task of its own, so one that
+/// does not respond delays nothing else.
+package final class StoreMonitor: Sendable {
+  /// The member list is read in every so many rounds.
+  private static let roundsPerList = 4
+  /// Each attempt with a wrong password costs a member a bcrypt hash.
+  private static let pauseAfterRefusal = Duration.seconds(5)
+
+  private struct State {
+    var model: StoreModel
+    var view = StoreView()
+    /// By the text that the model knows them by. The scheme of a given endpoint wins over an advertised one.
+    var endpoints: [String: Endpoint]
+    /// The endpoints whose poll is under way.
+    var busy: Set<String> = []
+  }
+
+  private let access: StoreAccess
+  private let interval: Duration
+  /// The polls and the readers of the view share it. It is never held during I/O.
+  private let state: Mutex<State>
+
+  package init(_ access: StoreAccess, interval: Duration = .milliseconds(500)) {
+    self.access = access
+    self.interval = interval
+    let endpoints = Dictionary(access.endpoints.map { ($0.description, $0) }) { first, _ in first }
+    state = Mutex(State(model: StoreModel(seeds: endpoints.keys.sorted()), endpoints: endpoints))
+  }
+
+  /// The newest view. Its `time` is 0 until the first round has ended.
+  package var view: StoreView { state.withLock { $0.view } }
+
+  /// Polls until the task is cancelled.
+  package func run() async {
+    var probes: [String: MemberProbe] = [:]
+    await withDiscardingTaskGroup { polls in
+      var round = 0
+      while !Task.isCancelled {
+        let (idle, wanted, hasList) = startRound()
+        for (name, endpoint) in idle {
+          let probe = probes[name] ?? MemberProbe(access.to([endpoint]))
+          probes[name] = probe
+          let listsMembers = !hasList || round.isMultiple(of: Self.roundsPerList)
+          polls.addTask { await self.poll(name, probe, listsMembers: listsMembers) }
+        }
+        for name in probes.keys where !wanted.contains(name) {
+          await probes.removeValue(forKey: name)?.close()
+        }
+        // A response that takes longer counts in the next round.
+        try? await Task.sleep(for: interval / 2)
+        endRound()
+        try? await Task.sleep(for: interval / 2)
+        round += 1
+      }
+    }
+    for probe in probes.values { await probe.close() }
+  }
+
+  /// Returns the endpoints to ask now, those whose connections are to stay, and whether the members are known.
+  private func startRound() -> (idle: [String: Endpoint], wanted: Set<String>, hasList: Bool) {
+    state.withLock { state in
+      let wanted = Set(state.model.endpoints)
+      let busy = state.busy
+      state.endpoints = state.endpoints.filter { wanted.contains($0.key) }
+      let idle = state.endpoints.filter { !busy.contains($0.key) }
+      state.busy.formUnion(idle.keys)
+      return (idle, wanted.union(busy), !state.model.members.isEmpty)
+    }
+  }
+
+  private func endRound() {
+    let now = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
+    state.withLock { state in
+      // Otherwise the first view would call members unreachable that are only slower than half a round.
+      guard state.view.time != 0 || state.model.endpoints.allSatisfy({ state.model.outcomes[$0] != nil })
+      else {
+        return
+      }
+      state.model.endRound(at: now)
+      state.view = state.model.view(at: now)
+    }
+  }
+
+  private func poll(_ name: String, _ probe: MemberProbe, listsMembers: Bool) async {
+    do throws(CallFailure) {
+      let (sample, advertised) = try await probe.sample(listsMembers: listsMembers)
+      state.withLock { state in
+        state.model.record(.success(sample), from: name)
+        for endpoint in advertised where !access.endpoints.contains(endpoint) {
+          state.endpoints[endpoint.description] = endpoint
+        }
+      }
+    } catch {
+      state.withLock { $0.model.record(.failure(MemberProbe.problem(error)), from: name) }
+      if error.status.code == .invalidArgument, access.credentials != nil {
+        try? await Task.sleep(for: Self.pauseAfterRefusal)
+      }
+    }
+    state.withLock { _ = $0.busy.remove(name) }
+  }
+}
