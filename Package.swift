@@ -45,7 +45,8 @@ func library(_ name: String, in group: Group, _ dependencies: [Target.Dependency
     name: name, dependencies: dependencies, path: "Sources/\(group.rawValue)/\(name)", swiftSettings: strict)
 }
 
-func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = [], exclude: [String] = []) -> Target {
+func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = [], exclude: [String] = []) -> Target
+{
   .target(name: name, path: "Sources/\(group.rawValue)/\(name)", exclude: exclude, linkerSettings: links)
 }
 
@@ -129,8 +130,8 @@ let modules: [Target] = [
     "EtcdServer", in: .store,
     [
       "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
-      "Keyspace", "Member", "MemberTable", "Metrics", "PlantedBugs", "Raft", "SnapshotFile", "Sockets", "TLS",
-      logging, nio, nioPosix, protobuf,
+      "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
+      "Sockets", "TLS", logging, nio, nioPosix, protobuf,
     ]),
   library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),
   library(
@@ -416,6 +417,7 @@ let modules: [Target] = [
       "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
       "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes",
     ]),
+  library("Console", in: .tools, ["Host"]),
   library(
     "ControllerSet", in: .tools,
     [
@@ -425,9 +427,9 @@ let modules: [Target] = [
   library(
     "Dashboard", in: .tools,
     [
-      "Bytes", "CDashboardPage", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "Host",
-      "KubeClient", "KubeMonitor", "KubeObject", "LoadGenerator", "PKI", "Reporting", "StoreMonitor", "TLS",
-      logging, nio, nioPosix, protobuf,
+      "CDashboardPage", "COpenSSL", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host",
+      "KubeClient", "KubeMonitor", "LoadGenerator", "PKI", "Reporting", "StoreMonitor",
+      logging, nio, nioPosix,
     ]),
   library(
     "FailoverTest", in: .tools,
@@ -449,7 +451,8 @@ let modules: [Target] = [
   library(
     "KubeMonitor", in: .tools,
     [
-      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeHelpers", "KubeObject",
+      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeHelpers",
+      "KubeObject",
       "KubeSchema", "KubeTypes", "Reporting", "TLS", deque, logging, nio, nioPosix,
     ]),
   library(
@@ -458,7 +461,8 @@ let modules: [Target] = [
   library(
     "LocalCluster", in: .tools,
     [
-      "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host",
+      "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient", "HTTP",
+      "Host",
       "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
     ]),
   library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
@@ -481,15 +485,11 @@ let modules: [Target] = [
   library(
     "StoreMonitor", in: .tools,
     [
-      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "HTTP2", "Host", "KubeObject",
+      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "HTTP2", "Host",
+      "KubeObject",
       "Monitoring", "Reporting", "TLS", deque, nio, nioPosix, protobuf,
     ]),
-  library(
-    "Top", in: .tools,
-    [
-      "ClusterControl", "EtcdClient", "Host", "KubeMonitor", "KubeObject", "Reporting", "StoreMonitor", nio,
-      nioPosix,
-    ]),
+  library("Top", in: .tools, ["Console", "EtcdClient", "Host", "Reporting", "StoreMonitor"]),
 
   library(
     "CommandSupport", in: .commands,
@@ -712,12 +712,18 @@ let moduleTests: [Target] = [
   tests("Checkers", in: .tools),
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
   tests("ClusterSimulator", in: .tools),
+  tests("Console", in: .tools),
   tests("ControllerSet", in: .tools),
-  tests("Dashboard", in: .tools, ["ClusterControl", "HTTP", "KubeObject", nio, nioPosix]),
+  tests("Dashboard", in: .tools, ["HTTP", "KubeMonitor"]),
   tests("FailoverTest", in: .tools),
   tests("Images", in: .tools, ["KubeObject", "PKI"]),
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
-  tests("KubeMonitor", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes"]),
+  tests(
+    "KubeMonitor", in: .tools,
+    [
+      "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Reporting", nio,
+      nioPosix,
+    ]),
   tests("LoadGenerator", in: .tools, ["EtcdClient", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
@@ -725,8 +731,9 @@ let moduleTests: [Target] = [
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
-  tests("StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "KubeObject", "Monitoring", "Reporting"]),
-  tests("Top", in: .tools, ["KubeMonitor", "KubeObject", "Monitoring", "Reporting", "StoreMonitor"]),
+  tests(
+    "StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "KubeObject", "Monitoring", "Reporting"]),
+  tests("Top", in: .tools, ["StoreMonitor"]),
   tests("CommandSupport", in: .commands),
 ]
 

@@ -20,6 +20,7 @@ import Testing
     "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Decisions",
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
+    "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
   ]
 
   @Test("Code that decides uses no clock, randomness, file, socket or thread", arguments: pure)

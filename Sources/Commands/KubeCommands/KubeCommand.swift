@@ -7,6 +7,8 @@ package enum KubeCommand {
   package static let image: any ParsableCommand.Type = ImageCommand.self
   package static let nodeMachine: any ParsableCommand.Type = NodeMachineCommand.self
   package static let status: any ParsableCommand.Type = StatusCommand.self
+  package static let dashboard: any ParsableCommand.Type = DashboardCommand.self
+  package static let top: any ParsableCommand.Type = TopCommand.self
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
   package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self

@@ -12,7 +12,8 @@ struct StatusCommand: AsyncParsableCommand {
     discussion: """
       The member list comes from the first endpoint that responds. API servers are shown if their \
       credentials are in the data directory and --endpoints is not set. With a [nodes] section, so are the \
-      schedulers, the controller managers, the cloud controller managers and the nodes.
+      schedulers, the controller managers, the cloud controller managers and the nodes. The last line is \
+      the address of the dashboard, if `tern up` has started one.
 
       Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
       quorum.

@@ -1,5 +1,7 @@
 import ArgumentParser
+import ClusterControl
 import CommandSupport
+import Host
 import LocalCluster
 
 struct UpCommand: ParsableCommand {
@@ -20,6 +22,9 @@ struct UpCommand: ParsableCommand {
       restart each server. Otherwise it prints a line for each event. Ctrl-C or q stops all servers \
       gracefully. Each server logs to tern.log in its directory.
 
+      It also starts a dashboard, a web page with the same controls and a write load, and prints its address. \
+      `tern status` shows the address again.
+
       If some servers of the cluster are running already, it starts only the others. If all are running, it \
       exits with 75, unless --restart is given.
       """)
@@ -36,7 +41,18 @@ struct UpCommand: ParsableCommand {
       """)
   var restart = false
 
+  @Option(
+    help: ArgumentHelp(
+      "Address of the dashboard, or off. If the port is 0 or in use, any free port is taken.",
+      valueName: "host:port|off"))
+  var dashboard = DashboardAddress.standard
+
   func run() throws {
-    try ClusterStartup.run(cluster.selection, detach: detach, restart: restart)
+    let address = DashboardAddress.parse(dashboard)
+    guard address != nil || dashboard == "off" else {
+      throw ValidationError("--dashboard: expected host:port or off, not '\(dashboard)'")
+    }
+    if let warning = address.flatMap(DashboardAddress.warning) { StandardError.print(warning) }
+    try ClusterStartup.run(cluster.selection, detach: detach, restart: restart, dashboard: address)
   }
 }

@@ -19,7 +19,7 @@ struct Tern: RootCommand {
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
     subcommands: [
       StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
-      KubeCommand.image,
+      KubeCommand.dashboard, KubeCommand.top, KubeCommand.image,
       KubeCommand.nodeMachine, StoreCommand.failover,
       KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
       KubeCommand.kubelet,

@@ -46,6 +46,7 @@ package struct BenchPlan: Sendable {
   var threads: Int
   var seed: UInt64
   var preloads: Bool
+  var keyPrefix = KeyChooser.prefix
 
   package init(
     workload: Workload, store: StoreAccess, connections: Int, clients: Int, watchers: Int, rate: Double?,

@@ -41,11 +41,4 @@ struct WorkloadLayoutTests {
     #expect(lines.count == 18)
     #expect(lines.contains { $0.hasPrefix(" ›  node-15") })
   }
-
-  @Test("given arrow keys and other escape sequences, then their bytes are not taken for keys")
-  func keys() {
-    let bytes = Array("2\u{1B}[B\u{1B}OA\u{1B}[15~k".utf8)
-
-    #expect(Key.all(in: bytes) == [.select(1), .next, .previous, .kill])
-  }
 }

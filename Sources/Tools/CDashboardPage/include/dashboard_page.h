@@ -1,6 +1,4 @@
 #pragma once
 
-// The files of the dashboard's page, each as UTF-8 with a terminating zero.
-const char *_Nonnull tern_dashboard_html(void);
-const char *_Nonnull tern_dashboard_css(void);
-const char *_Nonnull tern_dashboard_js(void);
+/// Returns a file of the dashboard's page as UTF-8 with a terminating zero, or NULL if none has this name.
+const char *_Nullable tern_dashboard_file(const char *_Nonnull name);

@@ -19,6 +19,9 @@ package enum ClusterShutdown {
       // An `up --detach` that is interrupted stops only the servers that it has started.
       guard state.directories.contains(where: { DirectoryLock.holder(of: $0) != nil }) else { return }
     }
+    let dashboard = DashboardDirectory(dataDirectory: Directories.absolute(directory))
+    // A member may be named "dashboard".
+    if !state.directories.contains(dashboard.path) { dashboard.stopDashboard() }
     try stopMembers(in: state.directories)
     unlink(UpState.file(in: directory))
   }

@@ -18,7 +18,7 @@ package struct ServerProcess: Sendable {
   package let name: String
   package let directory: String
   /// The command line, for a server that is not a member.
-  private let arguments: [String]?
+  let arguments: [String]?
   package private(set) var state = State.notStarted
   /// The process was running already, and is not a child of this one.
   package private(set) var isAdopted = false
@@ -56,6 +56,33 @@ package struct ServerProcess: Sendable {
     return true
   }
 
+  /// What another process has done to the server.
+  package enum Change: String, Sendable {
+    case started, paused, resumed
+  }
+
+  /// Notices that another process has started, paused or resumed the server. Unlike `adopt`, it can be polled.
+  package mutating func observe() -> Change? {
+    switch state {
+    case .notStarted, .ended:
+      guard let holder = ProcessProbe.holder(of: directory) else { return nil }
+      state = ProcessProbe.isPaused(holder) == true ? .paused(holder) : .running(holder)
+      isAdopted = true
+      return .started
+    case .running(let process):
+      guard ProcessProbe.isPaused(process) == true else { return nil }
+      state = .paused(process)
+      return .paused
+    case .paused(let process):
+      // A paused process that is killed is no longer stopped either.
+      guard ProcessProbe.isPaused(process) == false, ProcessProbe.holder(of: directory) == process else {
+        return nil
+      }
+      state = .running(process)
+      return .resumed
+    }
+  }
+
   package mutating func kill() { send(SIGKILL) }
 
   /// A paused process gets the signal only once it goes on.
@@ -68,6 +95,11 @@ package struct ServerProcess: Sendable {
   package mutating func pause() {
     guard case .running(let process) = state, Glibc.kill(process, SIGSTOP) == 0 else { return }
     state = .paused(process)
+    // Until the signal has arrived, `observe` would take the process for resumed.
+    for _ in 0..<100 {
+      guard ProcessProbe.isPaused(process) == false else { return }
+      usleep(2000)
+    }
   }
 
   package mutating func resume() {

@@ -56,6 +56,8 @@ package struct StatusReport: Codable, Sendable {
   package var components: [Component]?
   /// Absent without a `[nodes]` section, and while no API server responds.
   package var nodes: [Node]?
+  /// The URL of the dashboard of `tern up`, with its token. Absent if none runs, and for other users.
+  package var dashboard: String?
 
   package init(_ survey: ClusterSurvey) {
     clusterID = survey.clusterID.map(Self.hexadecimal)
@@ -108,6 +110,7 @@ package struct StatusReport: Codable, Sendable {
           + "Check the logs of the members that are down, and restart them."
       }
     return table.text() + "\n\n" + verdict + apiServersText() + componentsText() + nodesText()
+      + (dashboard.map { "\n\ndashboard: \($0)" } ?? "")
   }
 
   private func apiServersText() -> String {

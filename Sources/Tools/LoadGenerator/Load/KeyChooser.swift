@@ -22,6 +22,7 @@ struct KeyChooser: Sendable {
   private let stride: Int
   private var random: SplitMix64
   private var bytes: [UInt8]
+  private let prefixCount: Int
 
   /// `offset` and `stride` share a sequence out among loops.
   init(plan: BenchPlan, offset: Int, stride: Int) {
@@ -31,7 +32,8 @@ struct KeyChooser: Sendable {
     cursor = offset
     self.stride = stride
     random = SplitMix64(seed: plan.seed &+ UInt64(offset))
-    bytes = Self.prefix + [UInt8](repeating: UInt8(ascii: "0"), count: plan.keySize - Self.prefix.count)
+    prefixCount = plan.keyPrefix.count
+    bytes = plan.keyPrefix + [UInt8](repeating: UInt8(ascii: "0"), count: plan.keySize - prefixCount)
   }
 
   mutating func next() -> Data {
@@ -56,7 +58,7 @@ struct KeyChooser: Sendable {
   mutating func key(_ index: Int) -> Data {
     var rest = index
     var position = bytes.count
-    while position > Self.prefix.count {
+    while position > prefixCount {
       position -= 1
       bytes[position] = UInt8(ascii: "0") + UInt8(rest % 10)
       rest /= 10

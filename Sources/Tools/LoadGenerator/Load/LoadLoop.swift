@@ -8,6 +8,8 @@ final class LoadCounters: Sendable {
   let operations = Atomic<Int>(0)
   let errors = Atomic<Int>(0)
   let connected = Atomic<Int>(0)
+  /// The latest failure, and the number of operations that had succeeded before it.
+  let lastFailure = Mutex<(message: String, operations: Int)?>(nil)
 }
 
 /// Produces one event loop's share of the load, from callbacks alone: a task for each request would cost more
@@ -148,6 +150,11 @@ final class LoadLoop {
     return promise.futureResult
   }
 
+  /// Begins no more requests, so that the run ends with the responses that are under way.
+  func stop() {
+    budget = 0
+  }
+
   func shutdown() {
     for client in clients { client.shutdown() }
   }
@@ -239,6 +246,8 @@ final class LoadLoop {
     guard let start = measuredFrom(at: now, begin) else { return }
     recorder.failed(failure, at: now, measuredFrom: start)
     counters.errors.add(1, ordering: .relaxed)
+    let operations = counters.operations.load(ordering: .relaxed)
+    counters.lastFailure.withLock { $0 = (String(failure.status.message.prefix(200)), operations) }
   }
 
   /// Where the measurement began, if what began at `begin` and ended now belongs to it.

@@ -6,12 +6,13 @@ struct Screen {
   /// Whether colours and other ANSI sequences may be used.
   var hasColor = true
   var width = 100
+  var dashboardURL: String?
 
   func lines(
     _ overview: Overview, servers: [ServerRow] = [], selected: Int,
     events: some BidirectionalCollection<String>, height: Int
   ) -> [String] {
-    var lines = [title(overview), "", header()]
+    var lines = [title(overview)] + (dashboardURL.map { ["  dashboard: \($0)"] } ?? []) + ["", header()]
     for (index, row) in overview.rows.enumerated() {
       lines.append(line(row, number: index + 1, isSelected: index == selected))
     }

@@ -17,6 +17,7 @@ package enum ClusterStatus {
     let configuration = try cluster.load()
     var report = StatusReport(await ClusterSurvey.take(store, timeout: timeout))
     let directory = cluster.dataDirectory(of: configuration)
+    report.dashboard = DashboardDirectory(dataDirectory: directory).url
     guard let api = configuration.kubernetes,
       let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"))
     else { return report }
@@ -53,7 +54,7 @@ package enum ClusterStatus {
       role.instances.map { name in
         var state = StatusReport.Component.State.unknown
         if let sample { state = sample.leaders[role] == name ? .active : .standby }
-        if DirectoryLock.holder(of: "\(directory)/\(name)") == nil { state = .stopped }
+        if ProcessProbe.holder(of: "\(directory)/\(name)") == nil { state = .stopped }
         return StatusReport.Component(name: name, role: role.rawValue, state: state)
       }
     }

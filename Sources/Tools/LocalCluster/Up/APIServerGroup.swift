@@ -70,7 +70,7 @@ final class APIServerGroup: Sendable {
           layout.listening.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
         ]))
     servers = zip(processes, layout.listening + [configuration.address]).map {
-      LocalServer($0, addresses: [$1])
+      LocalServer($0, kind: $0.name == "balancer" ? .balancer : .apiserver, addresses: [$1])
     }
     outcomes = Mutex(Array(repeating: APIServerProbe.Outcome(), count: configuration.replicas.count))
   }

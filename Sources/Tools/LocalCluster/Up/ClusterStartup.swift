@@ -1,5 +1,5 @@
 package import ClusterControl
-import Configuration
+package import Configuration
 import Glibc
 import Host
 import KubeObject
@@ -8,7 +8,10 @@ import LocalNodes
 /// `tern up`: starts those servers of a cluster that are not running, as child processes.
 package enum ClusterStartup {
   /// Returns when the cluster has been stopped or, with `detach`, as soon as it is ready.
-  package static func run(_ cluster: ClusterSelection, detach: Bool, restart: Bool) throws {
+  /// - Parameter dashboard: Where the dashboard listens, or nil for none.
+  package static func run(_ cluster: ClusterSelection, detach: Bool, restart: Bool, dashboard: Address?)
+    throws
+  {
     FileLimit.raise()
     Signals.ignoreBrokenPipes()
     let configuration = try cluster.load()
@@ -19,19 +22,22 @@ package enum ClusterStartup {
     let wasActive = host.isActive
     let session: UpSession
     do {
-      session = try prepare(cluster, configuration, on: host, file: file, detach: detach, restart: restart)
+      session = try prepare(
+        cluster, configuration, on: host, file: file, detach: detach, restart: restart, dashboard: dashboard)
     } catch {
       if !wasActive, host.isActive { try? host.removeAll() }
       throw error
     }
     guard session.run() else { throw CommandFailure() }
-    if detach, restart { try startSupervisor(cluster, file, log: parent + "/up.log") }
+    guard detach, restart else { return }
+    let arguments = cluster.arguments + ["--dashboard", dashboard?.description ?? "off"]
+    try startSupervisor(arguments, file, log: parent + "/up.log")
   }
 
   /// Creates the directories, credentials and network that the servers need, and starts none of them.
   private static func prepare(
     _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost, file: UpStateFile,
-    detach: Bool, restart: Bool
+    detach: Bool, restart: Bool, dashboard: Address?
   ) throws -> UpSession {
     let parent = cluster.dataDirectory(of: configuration)
     try configuration.createMissingCertificates()
@@ -40,7 +46,7 @@ package enum ClusterStartup {
       try Directories.create(directory)
       return LocalServer(
         ServerProcess(name: member.name, directory: Directories.absolute(directory)),
-        addresses: [member.client, member.peer, member.metrics])
+        kind: .master, addresses: [member.client, member.peer, member.metrics])
     }
     let runtime = try NodeRuntime.prepare(configuration, on: host)
     let apiServers = try configuration.kubernetes.map { kubernetes in
@@ -66,6 +72,9 @@ package enum ClusterStartup {
       configuration: configuration, servers: servers,
       pollers: try configuration.members.map { try MemberPoller($0, tls: configuration.tls.tools) },
       apiServers: apiServers, workloads: workloads,
+      dashboard: LocalDashboard(
+        address: dashboard, servers: servers, clusterArguments: cluster.arguments,
+        dataDirectory: host.directory),
       startArguments: cluster.arguments,
       host: host, file: file, isDetached: detach, restarts: restart && !detach)
   }
@@ -83,10 +92,10 @@ package enum ClusterStartup {
   }
 
   /// Leaves the cluster to a `tern up --restart` in the background. Returns once `tern down` would find it.
-  private static func startSupervisor(_ cluster: ClusterSelection, _ file: UpStateFile, log: String) throws {
+  private static func startSupervisor(_ arguments: [String], _ file: UpStateFile, log: String) throws {
     file.unlock()
     let supervisor = try ChildProcess.start(
-      ["up", "--restart"] + cluster.arguments, output: .appended(to: log))
+      ["up", "--restart"] + arguments, output: .appended(to: log))
     for _ in 0..<3000 {
       if file.writer == supervisor {
         return StandardOutput.print("process \(supervisor) restarts servers that exit, and logs to \(log)")

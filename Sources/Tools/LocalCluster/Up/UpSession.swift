@@ -1,5 +1,6 @@
 import ClusterControl
 import Configuration
+import Console
 import Glibc
 import Host
 import LocalNodes
@@ -23,6 +24,7 @@ final class UpSession {
   /// Whether servers that exit are started again.
   private let restarts: Bool
 
+  private var dashboard: LocalDashboard
   private var overview: Overview
   private var events: [String] = []
   private var selected = 0
@@ -39,11 +41,14 @@ final class UpSession {
   /// How long members get to come up, and to stop.
   private static let timeout: UInt64 = 60_000_000_000
   private static let eventsKept = 200
+  /// How long `--restart` leaves a server down that the dashboard has killed, so that the failover can be seen.
+  private static let downtimeAfterDashboardKill = Duration.seconds(30)
 
   init(
     configuration: ClusterConfiguration, servers: [LocalServer], pollers: [MemberPoller],
     apiServers: APIServerGroup?,
-    workloads: WorkloadGroup?, startArguments: [String], host: NodeHost, file: UpStateFile, isDetached: Bool,
+    workloads: WorkloadGroup?, dashboard: LocalDashboard, startArguments: [String], host: NodeHost,
+    file: UpStateFile, isDetached: Bool,
     restarts: Bool
   ) {
     self.configuration = configuration
@@ -51,6 +56,7 @@ final class UpSession {
     memberCount = configuration.members.count
     self.apiServers = apiServers
     self.workloads = workloads
+    self.dashboard = dashboard
     firstClient = servers.count - (workloads?.servers.count ?? 0)
     self.startArguments = startArguments
     self.host = host
@@ -113,7 +119,8 @@ final class UpSession {
 
   private func refresh() {
     for index in servers.indices {
-      if servers[index].process.reap() { handleExit(index) }
+      if let id = servers[index].process.process, servers[index].process.reap() { handleExit(index, of: id) }
+      observe(index)
       if servers[index].backoff.isDue(at: now), start(index) { note("\(servers[index].name) restarted") }
       servers[index].checkListening()
     }
@@ -129,10 +136,19 @@ final class UpSession {
       }
       deferred = []
     }
-    if !wasReady, unready.isEmpty {
+    guard wasReady || unready.isEmpty else { return }
+    if let problem = dashboard.refresh(at: now, restarts: restarts) { note(problem) }
+    if !wasReady, dashboard.isSettled {
       wasReady = true
       for line in welcome() { note(line) }
     }
+  }
+
+  /// `tern failover` and the dashboard start and pause servers too.
+  private func observe(_ index: Int) {
+    guard let change = servers[index].process.observe() else { return }
+    if change == .started { servers[index].backoff.started(at: now) }
+    note("\(servers[index].name) was \(change.rawValue) by another process")
   }
 
   /// The servers that keep the cluster from being ready.
@@ -145,7 +161,7 @@ final class UpSession {
     return clients.isEmpty ? workloads?.unready ?? [] : clients
   }
 
-  private func handleExit(_ index: Int) {
+  private func handleExit(_ index: Int, of id: Int32) {
     let process = servers[index].process
     let isExpected = process.termination == .code(0) || process.termination == .signal(SIGKILL)
     note(
@@ -155,17 +171,18 @@ final class UpSession {
     if restarting.remove(index) != nil || (process.isAdopted && !wasReady) {
       if start(index) { note("\(process.name) restarted") }
     } else {
-      scheduleRestart(index)
+      let isHeld = dashboard.directory.wasKilled(id, name: process.name)
+      scheduleRestart(index, notBefore: isHeld ? Self.downtimeAfterDashboardKill : .zero)
     }
   }
 
-  private func scheduleRestart(_ index: Int) {
+  private func scheduleRestart(_ index: Int, notBefore downtime: Duration = .zero) {
     guard restarts else { return }
     // How an adopted process has ended is unknown.
     let wasKilled =
       servers[index].hasExited && [nil, .signal(SIGKILL)].contains(servers[index].process.termination)
     let delay = servers[index].backoff.exited(
-      at: now, downtime: wasKilled ? servers[index].downtimeAfterKill : .zero)
+      at: now, downtime: max(downtime, wasKilled ? servers[index].downtimeAfterKill : .zero))
     note("\(servers[index].name) will be restarted in \(delay / .seconds(1)) s")
   }
 
@@ -180,7 +197,7 @@ final class UpSession {
     if isDetached {
       if wasReady { return .leaveRunning }
       if let name = ended.first?.name ?? failedClient { return .giveUp("\(name) failed to start") }
-      if elapsed > Self.timeout {
+      if elapsed > Self.timeout, !unready.isEmpty {
         let names = unready.joined(separator: ", ")
         return .giveUp("the cluster did not become ready within 60 seconds; not ready: \(names)")
       }
@@ -255,6 +272,11 @@ final class UpSession {
   private func stop(_ signals: Int32, afterFailure: Bool) -> Bool {
     leaveTerminal()
     let sparesAdopted = afterFailure || isDetached
+    dashboard.stop(sparingAdopted: sparesAdopted)
+    for index in servers.indices {
+      _ = servers[index].process.reap()
+      _ = servers[index].process.observe()
+    }
     let stopping = servers.indices.filter {
       servers[$0].isRunning && !(sparesAdopted && servers[$0].process.isAdopted)
     }
@@ -325,6 +347,8 @@ final class UpSession {
     lines.append("try: ETCDCTL_API=3 etcdctl \(flags.joined(separator: " ")) put hello world")
     if let apiServers { lines += apiServers.welcome }
     if let workloads { lines += workloads.welcome }
+    // The live view has a line for it.
+    if terminal == nil, let line = dashboard.announcement(isDetached: isDetached) { lines.append(line) }
     if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
     return lines
   }
@@ -332,7 +356,7 @@ final class UpSession {
   private func show() {
     if let terminal {
       let size = terminal.size
-      let screen = Screen(width: size.width)
+      let screen = Screen(width: size.width, dashboardURL: dashboard.url)
       let rows =
         (apiServers?.rows(servers[memberCount..<firstClient]) ?? [])
         + (workloads?.rows(servers[firstClient...]) ?? [])

@@ -1,3 +1,4 @@
+import ClusterControl
 import Configuration
 
 /// The processes that a `[nodes]` section adds to `tern up`: schedulers, controller managers and nodes.
@@ -15,6 +16,14 @@ struct WorkloadLayout: Sendable {
     /// The name of its Lease in kube-system.
     var lease: String { self == .cloudControllerManager ? rawValue : "kube-" + rawValue }
     var user: String { "system:" + lease }
+
+    var kind: ProcessList.Kind {
+      switch self {
+      case .scheduler: .scheduler
+      case .controllerManager: .controllerManager
+      case .cloudControllerManager: .cloudControllerManager
+      }
+    }
 
     var instances: [String] {
       switch self {

@@ -24,7 +24,7 @@ struct WorkloadServers {
       arguments += plan.map { ["--load-balancer-pool", $0.loadBalancers.text] } ?? []
     }
     return role.instances.map {
-      server($0, arguments + ["--instance-name", $0, "--claim", "\(directory)/\($0)"])
+      server($0, kind: role.kind, arguments + ["--instance-name", $0, "--claim", "\(directory)/\($0)"])
     }
   }
 
@@ -34,7 +34,7 @@ struct WorkloadServers {
       ClusterCredentials.simulatedNodesName, user: "tern:simulated-nodes", groups: ["system:masters"])
     return processes.map { process in
       nodeServer(
-        process.name,
+        process.name, numbers: process.numbers,
         [
           "node", "--simulated", "\(process.numbers.count)", "--name-prefix", WorkloadLayout.nodePrefix,
           "--first-index", "\(process.numbers.lowerBound)", "--lease-duration",
@@ -56,7 +56,7 @@ struct WorkloadServers {
         throw CommandFailure("cannot set up the credentials of \(node.name): \(error)")
       }
       var server = nodeServer(
-        node.name,
+        node.name, numbers: node.number...node.number,
         [
           "node-machine", "--data-dir", host.directory, "--number", "\(node.number)", "--api-servers",
           apiServers.map { "\($0)" }.joined(separator: ","), "--",
@@ -98,13 +98,15 @@ struct WorkloadServers {
     }
   }
 
-  private func server(_ name: String, _ arguments: [String]) -> LocalServer {
+  private func server(_ name: String, kind: ProcessList.Kind, _ arguments: [String]) -> LocalServer {
     LocalServer(
-      ServerProcess(name: name, directory: "\(directory)/\(name)", arguments: arguments), addresses: [])
+      ServerProcess(name: name, directory: "\(directory)/\(name)", arguments: arguments), kind: kind,
+      addresses: [])
   }
 
-  private func nodeServer(_ name: String, _ arguments: [String]) -> LocalServer {
-    var node = server(name, arguments)
+  private func nodeServer(_ name: String, numbers: ClosedRange<Int>, _ arguments: [String]) -> LocalServer {
+    var node = server(name, kind: .node, arguments)
+    node.nodes = numbers
     // A node that came back at once would never be seen to fail.
     node.downtimeAfterKill = nodes.leaseDuration + nodes.evictionDelay + .seconds(10)
     return node

@@ -1,0 +1,64 @@
+import ClusterControl
+import Host
+import KubeMonitor
+import StoreMonitor
+
+/// What a dashboard shows and controls. Any part may be absent.
+///
+/// Requests read the monitors' latest views, so the number of open pages does not change the cluster's load.
+struct ObservedCluster: Sendable {
+  /// The response to `GET /api/state`.
+  struct State: Encodable {
+    /// In Unix milliseconds.
+    var now: Int64
+    var store: StoreView?
+    var kubernetes: KubeView?
+    var control: ControlView?
+  }
+
+  private let store: StoreMonitor?
+  private let kubernetes: KubeMonitor?
+  let controls: ClusterControls?
+  /// This stream has no elements, and ends with the first request for the state.
+  private let firstRequest = AsyncStream.makeStream(of: Void.self)
+
+  init(store: StoreMonitor? = nil, kubernetes: KubeMonitor? = nil, controls: ClusterControls? = nil) {
+    self.store = store
+    self.kubernetes = kubernetes
+    self.controls = controls
+  }
+
+  func state(_ query: NodeQuery) -> State {
+    firstRequest.continuation.finish()
+    let control = controls?.view()
+    if let control { kubernetes?.setKnownInstances(control.processes.compactMap(Self.instance)) }
+    return State(
+      now: Clocks.unixMilliseconds, store: store?.view, kubernetes: kubernetes?.view(query), control: control)
+  }
+
+  /// Returns when the task is cancelled, or when the cluster of `tern up` is gone.
+  func run() async {
+    await withTaskGroup(of: Void.self) { group in
+      if let store { group.addTask { await store.run() } }
+      if let controls { group.addTask { await controls.run() } }
+      if let kubernetes {
+        group.addTask {
+          // A watch of all pods costs the API servers too much to keep for a page that nobody opens.
+          for await _ in firstRequest.stream {}
+          if !Task.isCancelled { await kubernetes.run() }
+        }
+      }
+      await group.next()
+      group.cancelAll()
+    }
+  }
+
+  private static func instance(_ process: ControlView.Process) -> KnownInstance? {
+    switch process.kind {
+    case .scheduler, .controllerManager, .cloudControllerManager:
+      KnownInstance(name: process.name, role: process.kind.rawValue, isRunning: process.state == .running)
+    case .master, .apiserver, .balancer, .node:
+      nil
+    }
+  }
+}

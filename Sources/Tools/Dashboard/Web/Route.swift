@@ -1,0 +1,50 @@
+import HTTP
+import KubeMonitor
+
+/// What a request asks for.
+enum Route: Equatable {
+  case file(name: String)
+  case state(NodeQuery)
+  case process(name: String, ProcessAction)
+  case load(LoadAction)
+
+  init(method: String, path: String, query: String?) throws(Refusal) {
+    let parts = path.split(separator: "/").map(String.init)
+    if parts.count <= 1 {
+      self = .file(name: parts.first ?? "index.html")
+    } else if parts == ["api", "state"] {
+      self = .state(try Self.nodeQuery(QueryItems(query, limit: 16)))
+    } else if parts.count == 4, parts.starts(with: ["api", "processes"]),
+      let action = ProcessAction(rawValue: parts[3])
+    {
+      self = .process(name: QueryItems.decoded(parts[2].utf8, plusIsSpace: false), action)
+    } else if parts.count == 3, parts.starts(with: ["api", "load"]),
+      let action = LoadAction(rawValue: parts[2])
+    {
+      self = .load(action)
+    } else {
+      throw Refusal(404, "There is no such path.")
+    }
+    guard method == self.method else { throw Refusal(405, "This path needs the method \(self.method).") }
+  }
+
+  private var method: String {
+    switch self {
+    case .file, .state: "GET"
+    case .process, .load: "POST"
+    }
+  }
+
+  private static func nodeQuery(_ items: QueryItems) throws(Refusal) -> NodeQuery {
+    func number(_ name: String, default standard: Int) throws(Refusal) -> Int {
+      guard let text = items[name] else { return standard }
+      guard let value = Int32(text), value >= 0 else {
+        throw Refusal(400, "The parameter \(name) must be a number from 0 to \(Int32.max).")
+      }
+      return Int(value)
+    }
+    return NodeQuery(
+      filter: items["filter"] ?? "", offset: try number("offset", default: 0),
+      limit: try number("limit", default: 24))
+  }
+}

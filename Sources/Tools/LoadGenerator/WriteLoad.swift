@@ -1,0 +1,74 @@
+package import EtcdClient
+import NIOCore
+import NIOPosix
+import Synchronization
+
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+/// One run of a light, steady load of puts, which makes a failover visible.
+///
+/// It overwrites a fixed set of keys. Each put still adds a revision, and a compaction would remove the history
+/// of other keys too, so the run is limited in time instead.
+package final class WriteLoad: Sendable {
+  package static let prefix = "dashboard-load/"
+  /// Puts a second.
+  package static let rate = 500
+  package static let longestRun = Duration.seconds(600)
+
+  private let plan: BenchPlan
+  private let counters = LoadCounters()
+
+  package init(store: StoreAccess) {
+    var plan = BenchPlan(
+      workload: .put, store: store, connections: store.endpoints.count, clients: 32 * store.endpoints.count,
+      watchers: 0, rate: Double(Self.rate), keySize: Self.prefix.utf8.count + 4, valueSize: 64, keys: 1000,
+      distribution: .sequential, consistency: .linearizable, readRatio: 0,
+      extent: .duration(TimeAmount(Self.longestRun)), warmup: .zero, timeout: .seconds(1), threads: 1,
+      seed: 1,
+      preloads: false)
+    plan.keyPrefix = Array(Self.prefix.utf8)
+    self.plan = plan
+  }
+
+  package var writes: Int { counters.operations.load(ordering: .relaxed) }
+  package var errors: Int { counters.errors.load(ordering: .relaxed) }
+
+  /// Why the latest put failed, unless one has succeeded since.
+  package var problem: String? {
+    counters.lastFailure.withLock { $0 }.flatMap { $0.operations == writes ? $0.message : nil }
+  }
+
+  /// Writes until the task is cancelled or the time is up, and then deletes its keys.
+  package func run() async {
+    let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
+    let made = eventLoop.submit { [plan, counters] in
+      let load = LoadLoop(
+        plan: plan, index: 0, loops: 1, connections: 0..<plan.connections, counters: counters, on: eventLoop)
+      return NIOLoopBound(load, eventLoop: eventLoop)
+    }
+    let finished = made.flatMap { load in load.value.run(from: .now()).map { load.value.shutdown() } }
+    await withTaskCancellationHandler {
+      try? await finished.get()
+    } onCancel: {
+      made.whenSuccess { $0.value.stop() }
+    }
+    // A task of its own is not cancelled.
+    await Task { await self.deleteKeys() }.value
+  }
+
+  /// Without a quorum the keys stay, until the next run ends.
+  private func deleteKeys() async {
+    var options = plan.store.options
+    options.timeout = plan.timeout
+    guard let client = try? await EtcdClient.make(endpoints: plan.store.endpoints, options: options) else {
+      return
+    }
+    let prefix = Data(plan.keyPrefix)
+    _ = try? await client.delete(prefix, rangeEnd: KeySpan.end(ofPrefix: prefix))
+    await client.shutdown()
+  }
+}

@@ -1,0 +1,111 @@
+import ClusterControl
+import Configuration
+import Glibc
+import Host
+
+/// The dashboard process of one `tern up`. The cluster does not depend on it, so its failures are only reported.
+struct LocalDashboard {
+  private enum State {
+    case notStarted
+    case starting(deadline: Duration)
+    case serving(url: String)
+    case absent
+  }
+
+  private static let startTimeout = Duration.seconds(15)
+
+  let directory: DashboardDirectory
+  private let processes: ProcessList
+  private var process: ServerProcess
+  private var state: State
+  private var backoff = RestartBackoff()
+
+  /// Without `address` no dashboard is started.
+  init(address: Address?, servers: [LocalServer], clusterArguments: [String], dataDirectory: String) {
+    let directory = DashboardDirectory(dataDirectory: dataDirectory)
+    self.directory = directory
+    processes = ProcessList(
+      entries: servers.map(\.entry), clusterArguments: clusterArguments,
+      workingDirectory: Directories.absolute("."))
+    process = ServerProcess(
+      name: "dashboard", directory: directory.path,
+      arguments: ["dashboard", "--up-directory", dataDirectory] + clusterArguments
+        + (address.map { ["--listen", "\($0)"] } ?? []))
+    state = address == nil ? .absent : .notStarted
+  }
+
+  var url: String? { if case .serving(let url) = state { url } else { nil } }
+
+  /// Whether it serves, or there is no point in waiting for that.
+  var isSettled: Bool {
+    switch state {
+    case .notStarted, .starting: false
+    case .serving, .absent: true
+    }
+  }
+
+  /// A member that is named "dashboard" has the directory for itself.
+  private var isDirectoryTaken: Bool { processes.entries.contains { $0.process.directory == directory.path } }
+
+  /// Starts the process if that is due, and returns what has gone wrong since the last call.
+  mutating func refresh(at now: Duration, restarts: Bool) -> String? {
+    if process.reap() {
+      state = .absent
+      if restarts { _ = backoff.exited(at: now) }
+      return "the dashboard \(process.termination?.description ?? "exited"); see \(process.logFile)"
+    }
+    switch state {
+    case .notStarted:
+      return start(at: now)
+    case .absent where backoff.isDue(at: now):
+      return start(at: now)
+    case .starting(let deadline):
+      if let url = directory.url {
+        state = .serving(url: url)
+      } else if now > deadline {
+        state = .absent
+        return "the dashboard has not started yet; see \(process.logFile), and `tern status` for its address"
+      }
+    case .serving, .absent:
+      break
+    }
+    return nil
+  }
+
+  private mutating func start(at now: Duration) -> String? {
+    backoff.started(at: now)
+    state = .absent
+    guard !isDirectoryTaken else { return "no dashboard: a member has its directory, \(directory.path)" }
+    // One that an earlier `tern up` started keeps its address, unless it would start the wrong servers.
+    if (try? directory.processes()) != processes { directory.stopDashboard() }
+    do {
+      if !process.adopt() {
+        try Directories.create(directory.path)
+        directory.removeURL()
+        try directory.write(processes)
+        try process.start([])
+      }
+    } catch {
+      return "the dashboard failed to start: \(error)"
+    }
+    state = directory.url.map { .serving(url: $0) } ?? .starting(deadline: now + Self.startTimeout)
+    return nil
+  }
+
+  mutating func stop(sparingAdopted: Bool) {
+    let isChild = process.process != nil && !process.isAdopted
+    guard !isDirectoryTaken, isChild || !sparingAdopted else { return }
+    directory.stopDashboard()
+    // A child that does not hold the directory yet has done nothing.
+    if isChild { process.kill() }
+  }
+
+  /// The line that tells the user where it is. The token stays out of log files and the system's journal.
+  func announcement(isDetached: Bool) -> String? {
+    guard let url else { return nil }
+    var output = stat()
+    let isPipe = fstat(STDOUT_FILENO, &output) == 0 && output.st_mode & S_IFMT == S_IFIFO
+    let isLogged = !isDetached && !isPipe && isatty(STDOUT_FILENO) != 1
+    return isLogged ? "the dashboard is ready; `tern status` shows its address" : "dashboard: \(url)"
+  }
+}

@@ -1,0 +1,250 @@
+"""The dashboard's HTTP server, as `tern up` and `tern dashboard` start it."""
+
+import base64
+import contextlib
+import http.client
+import json
+import os
+import pathlib
+import re
+import signal
+import socket
+import subprocess
+
+import pytest
+
+from cluster import Cluster, eventually, free_ports
+from kube import KUBECTL
+
+pytestmark = pytest.mark.tern
+
+SMALL_LOG = 'limits.log-segment-bytes = "4MiB"\n'
+
+
+class Dashboard:
+    def __init__(self, output):
+        found = re.search(r"dashboard: (http://127\.0\.0\.1:(\d+)/#token=(\w+))", output)
+        assert found, output
+        self.url, self.port, self.token = found[1], int(found[2]), found[3]
+
+    def request(self, method, path, **headers):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", self.port, timeout=20)) as connection:
+            connection.request(method, path, headers={"Authorization": f"Bearer {self.token}", **headers})
+            response = connection.getresponse()
+            return response.status, response.read().decode()
+
+    def json(self, method, path):
+        def admitted():
+            response = self.request(method, path)
+            return response[0] != 429 and response
+
+        status, body = eventually(admitted)
+        assert status == 200, body
+        return json.loads(body)
+
+    def state(self):
+        return self.json("GET", "/api/state")
+
+    def act(self, name, action):
+        self.json("POST", f"/api/processes/{name}/{action}")
+
+    def processes(self):
+        return {each["name"]: each["state"] for each in self.state()["control"]["processes"]}
+
+    def roles(self):
+        return {each["name"]: each["role"] for each in self.state()["store"]["masters"]}
+
+    def wait_healthy(self):
+        eventually(lambda: sorted(self.roles().values()) == ["follower", "follower", "leader"])
+
+
+def tern(cluster, *arguments):
+    command = [cluster.binary, *arguments]
+    done = subprocess.run(command, cwd=cluster.directory, capture_output=True, text=True, timeout=90)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+def process_of(cluster, name):
+    text = (cluster.directory / "data" / name / "tern.pid").read_text().strip()
+    return int(text) if text else None
+
+
+@contextlib.contextmanager
+def described(**settings):
+    cluster = Cluster(**settings)
+    try:
+        yield cluster
+    finally:
+        tern(cluster, "down")
+        cluster.close()
+
+
+@contextlib.contextmanager
+def started(cluster, *arguments):
+    """Runs a command in the foreground until it has printed the dashboard's address."""
+    command = [cluster.binary, *arguments]
+    with subprocess.Popen(command, cwd=cluster.directory, stdout=subprocess.PIPE, text=True) as process:
+        try:
+            yield Dashboard(next((line for line in process.stdout if "dashboard: " in line), "")), process
+        finally:
+            process.terminate()
+            process.communicate(timeout=30)
+    assert process.returncode == 0
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    """It has TLS, and a supervisor that restarts servers."""
+    balancer, server = free_ports(2)
+    config = f"""{SMALL_LOG}
+        tls.directory = "certs"
+        auth.bcrypt-cost = 4
+        kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
+        nodes = {{ count = 1, runtime = "simulated" }}
+        """
+    with described(config=config) as cluster:
+        cluster.tls = True
+        cluster.dashboard = Dashboard(tern(cluster, "up", "--detach", "--restart"))
+        cluster.kubeconfig = cluster.directory / "data/kubernetes/admin.conf"
+        yield cluster
+
+
+@pytest.fixture
+def dashboard(cluster):
+    cluster.dashboard.wait_healthy()
+    return cluster.dashboard
+
+
+def test_status_shows_the_address_and_no_log_or_command_line_has_the_token(cluster, dashboard):
+    data = cluster.directory / "data"
+    eventually(lambda: "the dashboard is ready" in (data / "up.log").read_text())
+
+    assert f"dashboard: {dashboard.url}" in tern(cluster, "status")
+    assert json.loads(tern(cluster, "status", "--output", "json"))["dashboard"] == dashboard.url
+    assert (data / "dashboard/address").stat().st_mode & 0o777 == 0o600
+    command_line = pathlib.Path(f"/proc/{process_of(cluster, 'dashboard')}/cmdline")
+    for file in [command_line, data / "up.log", *data.glob("*/tern.log")]:
+        assert dashboard.token not in file.read_text(), file
+
+
+@pytest.mark.parametrize(
+    ("headers", "status"),
+    [
+        ({"Authorization": ""}, 401),
+        ({"Authorization": "Bearer " + "0" * 32}, 401),
+        ({"Host": "other.example"}, 403),
+        ({"Origin": "http://other.example"}, 403),
+    ],
+)
+def test_a_wrong_token_host_or_origin_neither_reads_nor_acts(dashboard, headers, status):
+    assert dashboard.request("GET", "/api/state", **headers)[0] == status
+    assert dashboard.request("POST", "/api/processes/a/pause", **headers)[0] == status
+    assert dashboard.processes()["a"] == "running"
+
+
+def test_no_value_of_a_key_or_secret_is_shown(cluster, dashboard):
+    value = "never-to-be-shown"
+    kubectl = [KUBECTL, "--kubeconfig", cluster.kubeconfig]
+    subprocess.run([*kubectl, "create", "secret", "generic", "s", f"--from-literal=a={value}"], check=True)
+    subprocess.run([*kubectl, "run", "web", "--image=nginx", f"--env=PASSWORD={value}"], check=True)
+
+    def shows_pod_and_key():
+        cluster.etcdctl()("put", "private/key", value)
+        body = dashboard.request("GET", "/api/state")[1]
+        assert value not in body and base64.b64encode(value.encode()).decode()[:20] not in body
+        return '"web"' in body and "private/" in body
+
+    eventually(shows_pod_and_key)
+
+
+def test_a_killed_leader_is_replaced_under_load_and_stays_down_until_it_is_restarted(cluster, dashboard):
+    def writes():
+        return dashboard.state()["control"]["load"]["writes"]
+
+    dashboard.json("POST", "/api/load/start")
+    eventually(lambda: writes() > 0)
+    leader = dashboard.state()["store"]["leader"]
+
+    dashboard.act(leader, "kill")
+
+    def has_timeline():
+        failovers = dashboard.state()["store"]["failovers"]
+        return any(each.get("oldLeader") == leader and "firstWrite" in each for each in failovers)
+
+    eventually(has_timeline)
+    before = writes()
+    eventually(lambda: writes() > before + 100)
+    log = cluster.directory / "data/up.log"
+    eventually(lambda: f"{leader} will be restarted in 30.0 s" in log.read_text())
+    assert (dashboard.roles()[leader], dashboard.processes()[leader]) == ("unreachable", "stopped")
+    assert dashboard.request("POST", f"/api/processes/{leader}/pause")[0] == 409
+
+    dashboard.act(leader, "restart")
+    dashboard.wait_healthy()
+    assert not dashboard.json("POST", "/api/load/stop")["load"]["isRunning"]
+    eventually(lambda: not any(cluster.etcdctl()("get", "--prefix", "--keys-only", "dashboard-load/")))
+
+
+def test_it_responds_without_a_quorum(dashboard):
+    for name in "ab":
+        dashboard.act(name, "pause")
+    try:
+        eventually(lambda: [dashboard.roles()[name] for name in "ab"] == ["unreachable"] * 2)
+        assert [dashboard.processes()[name] for name in "abc"] == ["paused", "paused", "running"]
+    finally:
+        for name in "ab":
+            dashboard.act(name, "resume")
+    dashboard.wait_healthy()
+
+
+def test_on_its_own_it_shows_either_half_and_has_no_actions(cluster):
+    with started(cluster, "dashboard", "--kubeconfig", cluster.kubeconfig) as (dashboard, _):
+        eventually(lambda: dashboard.state()["kubernetes"]["totals"]["nodes"] == 1)
+        assert set(dashboard.state()) == {"now", "kubernetes"}
+
+    with started(cluster, "dashboard") as (dashboard, _):
+        assert set(dashboard.state()) == {"now", "store", "kubernetes"}
+        assert dashboard.request("POST", "/api/processes/a/kill")[0] == 404
+        assert dashboard.request("POST", "/api/load/start")[0] == 404
+
+
+def test_it_reads_a_store_with_tls_and_authentication(cluster):
+    for step in ("user add root:secret", "user grant-role root root", "auth enable"):
+        cluster.etcdctl()(*step.split())
+    endpoints = ",".join(f"https://{member.endpoint}" for member in cluster.members)
+    flags = ["--endpoints", endpoints, *cluster.tls_flags(None), "--user", "root:secret"]
+
+    with started(cluster, "dashboard", *flags) as (shown, _):
+        shown.wait_healthy()
+        eventually(lambda: all(each["links"] for each in shown.state()["store"]["masters"]))
+        assert set(shown.state()) == {"now", "store"}
+
+
+def test_a_foreground_up_avoids_a_taken_port_and_stops_a_member_that_another_process_restarted():
+    with described(config=SMALL_LOG) as cluster, socket.create_server(("127.0.0.1", 0)) as taken:
+        address = f"127.0.0.1:{taken.getsockname()[1]}"
+        with started(cluster, "up", "--dashboard", address) as (dashboard, up):
+            assert address not in dashboard.url
+            os.kill(process_of(cluster, "b"), signal.SIGKILL)
+            eventually(lambda: dashboard.processes()["b"] == "stopped")
+
+            dashboard.act("b", "restart")
+
+            assert any("b was started by another process" in line for line in up.stdout)
+            dashboard.wait_healthy()
+        assert [process_of(cluster, name) for name in ("a", "b", "c", "dashboard")] == [None] * 4
+
+
+def test_down_stops_the_dashboard_and_off_starts_none():
+    with described(size=1, config=SMALL_LOG) as cluster:
+        dashboard = Dashboard(tern(cluster, "up", "--detach"))
+        before = process_of(cluster, "a")
+        dashboard.act("a", "restart")
+        eventually(lambda: process_of(cluster, "a") not in (before, None))
+
+        tern(cluster, "down")
+
+        assert [process_of(cluster, name) for name in ("a", "dashboard")] == [None, None]
+        assert "dashboard: " not in tern(cluster, "up", "--detach", "--dashboard", "off")
+        assert process_of(cluster, "dashboard") is None
