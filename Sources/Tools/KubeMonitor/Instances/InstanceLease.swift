@@ -1,0 +1,79 @@
+package import KubeClient
+package import KubeObject
+internal import KubeTypes
+internal import NIOCore
+internal import NIOPosix
+
+/// A Lease that one instance of a component renews while it runs, so that it can be seen while it stands by.
+///
+/// The Lease of an election names only the leader. A LeaseCandidate would name a standby, but its API is off by
+/// default, and where it is on, creating one makes kube-apiserver choose the leader (KEP-4355). This follows the
+/// identity Leases of API servers instead (KEP-1965). The roles of the scheduler and the controller manager let
+/// them write Leases in kube-system but not delete them, so the name stays the same across restarts.
+package struct InstanceLease: Sendable {
+  private static let durationSeconds = 10
+  private static let renewPeriod = Duration.seconds(3)
+
+  let key: ObjectKey
+  private let identity: String
+
+  /// `identity` is the one that the instance has in `election`. Returns nil if its start, up to the first
+  /// underscore, cannot be part of an object's name.
+  package init?(election: ObjectKey, identity: String) {
+    let name = Self.prefix(for: election.name) + identity.prefix { $0 != "_" }.lowercased()
+    guard NameRules.dnsSubdomain(name).isEmpty else { return nil }
+    key = ObjectKey(namespace: election.namespace, name: name)
+    self.identity = identity
+  }
+
+  static func prefix(for election: String) -> String { election + "." }
+
+  /// Renews the Lease until the task is cancelled. `onFailure` is called for the first of the failures in a row.
+  package func run(config: KubeConfig, userAgent: String, onFailure: (String) -> Void) async {
+    var client: KubeClient
+    do throws(KubeConfigError) {
+      client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
+    } catch {
+      return onFailure("cannot renew the Lease \(key): \(error.message)")
+    }
+    defer { client.close() }
+    client.userAgent = userAgent
+    client.timeout = Self.renewPeriod
+    var isFailing = false
+    while !Task.isCancelled {
+      do throws(APIStatus) {
+        try await renew(with: client)
+        isFailing = false
+      } catch {
+        if !isFailing, !Task.isCancelled { onFailure("cannot renew the Lease \(key): \(error.message)") }
+        isFailing = true
+      }
+      try? await Task.sleep(for: Self.renewPeriod)
+    }
+  }
+
+  /// Returns the Lease to write, given the stored one. It is taken over at once from an earlier process.
+  func renewed(_ stored: Lease?, at now: Timestamp) -> Lease {
+    var lease = stored ?? Lease()
+    lease.metadata.namespace = key.namespace
+    lease.metadata.name = key.name
+    if lease.spec.holderIdentity != identity { lease.spec.acquireTime = now }
+    lease.spec.holderIdentity = identity
+    lease.spec.leaseDurationSeconds = Self.durationSeconds
+    lease.spec.renewTime = now
+    return lease
+  }
+
+  private func renew(with client: KubeClient) async throws(APIStatus) {
+    let collection = RequestText.path(Lease.resource, namespace: key.namespace)
+    let path = collection + "/" + key.name
+    var stored: Lease?
+    do throws(APIStatus) {
+      stored = Lease(try await client.raw("GET", path).json())
+    } catch {
+      guard error.isNotFound else { throw error }
+    }
+    let body = renewed(stored, at: Timestamp.now()).json.encoded()
+    _ = try await client.raw(stored == nil ? "POST" : "PUT", stored == nil ? collection : path, body: body)
+  }
+}
