@@ -5,6 +5,7 @@ import Configuration
 import ControllerRuntime
 import Host
 import KubeClient
+import KubeMonitor
 import Logging
 
 /// The process of a subcommand that runs one component until SIGTERM or SIGINT.
@@ -16,13 +17,15 @@ struct ComponentProcess {
   let logger: Logger
   private let daemon = Daemon()
   private let claim: String?
+  private let instanceLease: InstanceLease?
 
   /// `name` is the user agent and the default name of the Lease. A `defaultPort` of 0 serves nothing.
   init(
     name: String, connection: ConnectionOptions, election: ElectionOptions?, serving: ServingOptions,
     defaultPort: Int
   ) throws {
-    let (rateLimit, election) = (try connection.rateLimit(), try election?.settings(defaultName: name))
+    let (rateLimit, settings) = (try connection.rateLimit(), try election?.settings(defaultName: name))
+    instanceLease = try election?.ownLease(in: settings)
     let endpoints = try serving.serving(defaultPort: defaultPort)
     do {
       options = ComponentHost.Options(name: name, config: try connection.config())
@@ -30,7 +33,7 @@ struct ComponentProcess {
       throw CommandFailure("--kubeconfig: \(error)")
     }
     options.rateLimit = rateLimit
-    options.election = election
+    options.election = settings
     options.serving = endpoints
     claim = serving.claim
     let shortName = name.hasPrefix("kube-") ? String(name.dropFirst(5)) : name
@@ -55,6 +58,12 @@ struct ComponentProcess {
     defer { withExtendedLifetime(lock) {} }
     let host = ComponentHost(options, logger: logger)
     logger.info("connecting to \(options.config.servers.map(\.description).joined(separator: ", "))")
+    let renewals = instanceLease.map { lease in
+      Task { [options, logger] in
+        await lease.run(config: options.config, userAgent: options.name) { logger.warning("\($0)") }
+      }
+    }
+    defer { renewals?.cancel() }
     try await daemon.run(logger: logger) { try await hosting(host) }
   }
 }

@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import ComponentHost
 import Glibc
+import KubeMonitor
 import KubeObject
 import MachineIdentity
 import PKI
@@ -56,6 +57,13 @@ struct ElectionOptions: ParsableArguments {
       "Start of this process's identity in the Lease. Defaults to the host name.", valueName: "name"))
   var instanceName: String?
 
+  @Flag(
+    help: """
+      Also renew a Lease for this instance, so that `tern dashboard` shows it while it stands by. The user must \
+      be allowed to get, create and update Leases in the election's namespace.
+      """)
+  var instanceLease = false
+
   var isEnabled: Bool {
     get { leaderElect?.isTrue ?? true }
     set { leaderElect = BooleanArgument(booleanLiteral: newValue) }
@@ -89,6 +97,17 @@ struct ElectionOptions: ParsableArguments {
         "--leader-elect-retry-period must be at least 10ms, and less than --leader-elect-renew-deadline")
     }
     return settings
+  }
+
+  /// Returns nil without `--instance-lease`, or if there is no election.
+  func ownLease(in election: LeaderElection.Settings?) throws -> InstanceLease? {
+    guard instanceLease, let election else { return nil }
+    guard let lease = InstanceLease(election: election.lease, identity: election.identity) else {
+      throw ValidationError(
+        "--instance-lease: '\(instanceName ?? MachineIdentity.hostName)' cannot be part of a Lease's name; "
+          + "give an --instance-name of letters, digits, '-' and '.'")
+    }
+    return lease
   }
 
   /// Upstream's form, a host name and a UUID, with the process ID between them.
