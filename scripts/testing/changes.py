@@ -81,6 +81,7 @@ SUBJECTS = {
     "test_takeover.py": "Controllers/WorkloadControllers Kubernetes/KubeHelpers Kubernetes/KubeTypes",
     "test_test_scripts.py": "",
     "test_tls.py": f"{STORE} Network/*",
+    "test_top.py": f"{STORE} Commands/* Tools/Top Tools/Console Tools/StoreMonitor Tools/Reporting",
     "test_unreadable.py": f"{SERVER} APIServer/KubeStorage",
     "test_up_nodes.py": f"{COMMANDS} Node/*",
     "test_up_tls.py": f"{COMMANDS} Store/EtcdClient Network/TLS APIServer/KubeStorage Tools/Backup",

@@ -1,0 +1,41 @@
+import ArgumentParser
+import CommandSupport
+import Host
+import Top
+
+struct TopCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "top",
+    abstract: "Show the masters, the write rate, the busiest key prefixes and the slowest watchers.",
+    discussion: """
+      On a terminal it shows a live view until you press q. Otherwise, and with --once or --output json, it \
+      observes the masters for a few seconds and prints one report. It then exits with 1 if no master that it \
+      reaches is the leader.
+
+      With authentication, the latency, failovers, prefixes and watchers need a user with the root role. It \
+      never reads the value of a key.
+      """)
+
+  @OptionGroup var cluster: ClusterOptions
+  @OptionGroup var store: StoreOptions
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated list of host:port endpoints to use instead of the configuration file.",
+      valueName: "list"))
+  var endpoints: String?
+
+  @Flag(help: "Print one report and exit, also on a terminal.")
+  var once = false
+
+  @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))
+  var output = OutputFormat.text
+
+  func run() async throws {
+    let access = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+    if !once, output == .text, TopSession.hasTerminal { return try await TopSession.show(access) }
+    let report = try await TopSession.report(access)
+    StandardOutput.print(output == .json ? try report.json() : report.text())
+    guard report.hasLeader else { throw ExitCode.failure }
+  }
+}
