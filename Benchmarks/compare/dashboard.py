@@ -128,7 +128,8 @@ def measure_nodes(given: argparse.Namespace) -> dict[str, Figures]:
         yield
         figures.setdefault(row, []).append(1000 * (time.monotonic() - started))
 
-    with local_cluster.up(nodes=given.nodes) as cluster, new_viewer() as viewer:
+    with local_cluster.up(nodes=3) as cluster, new_viewer() as viewer:
+        cluster.add_nodes(4, given.nodes, lease="40s")
         page, total = viewer.page, f"{given.nodes:,}"
         cluster.kubectl("create", "deployment", "web", "--image=nginx", f"--replicas={given.nodes}")
         cluster.kubectl("rollout", "status", "deployment/web")
@@ -181,8 +182,8 @@ def main() -> None:
     add(
         "--rest",
         type=float,
-        default=5,
-        help="seconds for start-up work to end before it (default %(default)s)",
+        default=12,
+        help="seconds before it, for start-up to end and the page to become idle (default %(default)s)",
     )
     add("--nodes", type=int, default=5000, help="simulated nodes, at least 48 (default %(default)s)")
     add("--quick", action="store_true", help="one short round at a small size, to see that it works")

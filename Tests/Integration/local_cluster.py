@@ -15,6 +15,7 @@ class LocalCluster:
         self.kubeconfig = self.data / "kubernetes/admin.conf"
         # The address with its token, unless the dashboard is off.
         self.dashboard = None
+        self.processes = []
 
     def output(self, *command, stdin=""):
         done = subprocess.run(
@@ -28,6 +29,14 @@ class LocalCluster:
 
     def kubectl(self, *arguments, stdin=""):
         return self.output(KUBECTL, "--kubeconfig", self.kubeconfig, *arguments, stdin=stdin)
+
+    def add_nodes(self, first, last, lease):
+        """Returns once the last has registered. `tern up` itself would wait only a minute for so many."""
+        options = [f"--simulated={last - first + 1}", f"--first-index={first}", f"--lease-duration={lease}"]
+        command = [self.masters.binary, "node", f"--kubeconfig={self.kubeconfig}", *options]
+        with open(self.data / "added-nodes.log", "ab") as log:
+            self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
+        self.kubectl("wait", "--for=create", f"node/node-{last}", "--timeout=500s")
 
 
 def dashboard_address(output):
@@ -48,5 +57,8 @@ def up(*arguments, masters=3, nodes=3):
         cluster.dashboard = dashboard_address(cluster.tern("up", "--detach", *arguments))
         yield cluster
     finally:
+        for process in cluster.processes:
+            process.kill()
+            process.wait()
         subprocess.run([cluster.masters.binary, "down"], cwd=cluster.masters.directory, capture_output=True)
         cluster.masters.close()

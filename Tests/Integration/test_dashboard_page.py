@@ -222,7 +222,7 @@ class TestSmallCluster:
         page.evaluate(set_hidden, True)
         page.on("request", lambda request: polls.append(request.url))
 
-        page.wait_for_timeout(3000)
+        page.wait_for_timeout(5000)
 
         # One may have been on its way.
         assert len(polls) <= 1
@@ -279,9 +279,11 @@ class TestSmallCluster:
 
 @pytest.mark.timeout(900)
 def test_5000_nodes_are_paged_and_filtered_on_a_small_page(chromium):
-    with local_cluster.up(masters=1, nodes=5000) as up, opened(chromium, up.dashboard) as page:
+    with local_cluster.up(masters=1, nodes=12) as up, opened(chromium, up.dashboard) as page:
+        expect(page.locator("#node-processes")).to_contain_text("node-1 to node-3")
+        up.add_nodes(13, 5000, lease="10m")
         nodes = page.locator("[data-node]")
-        expect(page.locator("#totals")).to_contain_text("of 5,000 ready")
+        expect(page.locator("#totals")).to_contain_text("of 5,000 ready", timeout=300_000)
         expect(nodes).to_have_count(24)
 
         press(page, "Next")

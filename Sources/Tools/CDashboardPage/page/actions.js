@@ -36,8 +36,9 @@ export class Controls {
     if (!load) return render("load");
     const [action, text] = load.isRunning ? ["stop", "Stop load"] : ["start", "Start load"];
     const progress = h("span", { class: "muted" }, `${count(load.writes, "write")}, ${load.errors} failed`);
+    const failure = h("span", { class: "badge warning", title: load.problem }, `Writes fail: ${load.problem}`);
     render("load",
-      load.problem ? badge("warning", load.problem) : load.isRunning && progress,
+      load.problem ? failure : load.isRunning && progress,
       button(text, { key: "load", class: "primary", onclick: () => this.perform(`load/${action}`, text) }));
   }
 }
@@ -48,8 +49,8 @@ export function processBadge(process) {
   return badge(process.state === "stopped" ? "bad" : "warning", process.state);
 }
 
-/** Why something does not work. The process knows better than those who cannot reach it. */
+/** Why something does not work. How others fail to reach a process that does not run is no news. */
 export function problem(process, fallback) {
-  const text = process?.problem ?? fallback;
+  const text = process?.problem ?? (processBadge(process) ? null : fallback);
   return text ? h("p", { class: "problem" }, text) : null;
 }

@@ -1,4 +1,4 @@
-// The entry point. It asks the server for the state once a second while the page is visible, and shows it.
+// The entry point. It asks the server for the state while the page is visible, and shows it.
 
 import { Controls } from "./actions.js";
 import { badge, h, render } from "./dom.js";
@@ -8,6 +8,10 @@ import { showStore, storeSummary } from "./store.js";
 
 // In milliseconds.
 const POLL_INTERVAL = 1000;
+// A browser spends about as much on an update that changes little as on any other, so a page that is left open
+// on a steady cluster polls half as often. The charts lose nothing, since the server keeps their samples.
+const IDLE_POLL_INTERVAL = 2000;
+const IDLE_AFTER = 10_000;
 const POLL_TIMEOUT = 5000;
 const ACTION_TIMEOUT = 60_000;
 const TYPING_DELAY = 150;
@@ -17,6 +21,8 @@ const query = { filter: "", offset: 0, limit: 24 };
 const pendingActions = new Set();
 let token = takeToken();
 let lastUpdate;
+let lastHealth;
+let lastActivity = 0;
 let pollTimer;
 let outcomeTimer;
 // Grows with each scheduled poll, so that the response to an earlier one can be dropped.
@@ -63,11 +69,23 @@ async function poll() {
     .then((state) => ({ state }), (error) => ({ error }));
   if (started !== generation) return;
   if (error?.status === 401) return showTokenProblem();
-  schedulePoll(POLL_INTERVAL);
+  if (state) noteHealth(state);
+  schedulePoll(performance.now() - lastActivity < IDLE_AFTER ? POLL_INTERVAL : IDLE_POLL_INTERVAL);
   if (state) return show(state);
   showDisconnected(error.status
     ? `The dashboard's server refused the request: ${error.message}.`
     : "Cannot reach the dashboard's server. Check that it still runs; this page keeps trying.");
+}
+
+function noteActivity() {
+  lastActivity = performance.now();
+}
+
+/** A change of roles or readiness counts as activity, because more usually follows. */
+function noteHealth({ store, kubernetes }) {
+  const health = JSON.stringify([store?.masters.map(({ role }) => role), kubernetes?.totals]);
+  if (health !== lastHealth) noteActivity();
+  lastHealth = health;
 }
 
 function show({ now, store, kubernetes, control }) {
@@ -130,6 +148,7 @@ document.getElementById("filter").addEventListener("input", ({ target }) => {
   Object.assign(query, { filter: target.value.trim(), offset: 0 });
   schedulePoll(TYPING_DELAY);
 });
+for (const type of ["pointerdown", "pointermove", "keydown"]) document.addEventListener(type, noteActivity);
 document.addEventListener("visibilitychange", () => schedulePoll());
 // Opening an address that differs only in its token does not load the page again.
 window.addEventListener("hashchange", () => {

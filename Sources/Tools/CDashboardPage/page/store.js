@@ -48,7 +48,7 @@ export function storeSummary(store) {
 function masterCard(master, controls) {
   const process = controls.process(master.name, "master");
   const fact = (name, value, style) => h("div", { class: style }, h("dt", {}, name), h("dd", {}, value));
-  const lag = fact("Lag", integer(master.lag));
+  const lag = master.lag !== undefined && fact("Lag", integer(master.lag));
   const alarms = master.alarms.length > 0 ? master.alarms.map((alarm) => badge("bad", alarm)) : "none";
   const links = master.links.map(({ peer, isConnected }) =>
     isConnected ? badge("good", `${peer} up`) : badge("bad", `${peer} down`));
@@ -123,9 +123,10 @@ function timeline(failover) {
     return h("li", {}, h("span", {}, name), elapsed, h("span", {}, `+${duration(time - start)}`));
   });
   const term = failover.term !== undefined && `term ${integer(failover.term)}`;
+  const { oldLeader = "?", newLeader = "no leader yet" } = failover;
   return h("article", { class: "failover" },
     h("div", { class: "heading" },
-      h("h3", {}, `${failover.oldLeader ?? "?"} → ${failover.newLeader ?? "no leader yet"}`),
+      h("h3", {}, oldLeader === newLeader ? `${newLeader} again` : `${oldLeader} → ${newLeader}`),
       h("span", { class: "muted" }, [term, times.length > 0 && clock(start)].filter(Boolean).join(" · ")),
       failover.firstWrite !== undefined && h("strong", { class: "total" }, duration(total))),
     h("ol", {}, steps));
