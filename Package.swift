@@ -451,9 +451,8 @@ let modules: [Target] = [
   library(
     "KubeMonitor", in: .tools,
     [
-      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeHelpers",
-      "KubeObject",
-      "KubeSchema", "KubeTypes", "Reporting", "TLS", deque, logging, nio, nioPosix,
+      "ComponentHost", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", nio,
+      nioPosix,
     ]),
   library(
     "LoadGenerator", in: .tools,
@@ -483,12 +482,7 @@ let modules: [Target] = [
       logging, nio, nioPosix, protobuf,
     ]),
   library(
-    "StoreMonitor", in: .tools,
-    [
-      "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "HTTP2", "Host",
-      "KubeObject",
-      "Monitoring", "Reporting", "TLS", deque, nio, nioPosix, protobuf,
-    ]),
+    "StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Monitoring", nio]),
   library("Top", in: .tools, ["Console", "EtcdClient", "Host", "Reporting", "StoreMonitor"]),
 
   library(
@@ -499,13 +493,13 @@ let modules: [Target] = [
     [
       "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers", "BootstrapTokens",
       "CloudController", "ClusterControl", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
-      "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "EtcdClient",
-      "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeProxy",
-      "KubeSchema", "KubeTypes", "KubeletHost", "LoadBalancer", "LocalCluster", "LocalNodes",
-      "MachineIdentity", "NetworkControllers", "NodeControllers", "NodeCredentials", "NodeNetwork",
-      "NodeSupervisor", "PKI", "PolicyControllers", "Scheduler", "SimulatedNodes", "StorageControllers",
-      "Dashboard", "KubeMonitor", "StoreMonitor", "Top", "Reporting",
-      "Strategies", "TLS", "ValidationCore", "WorkloadControllers", arguments, logging, nio, nioPosix,
+      "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "Dashboard",
+      "EtcdClient", "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient",
+      "KubeMonitor", "KubeObject", "KubeProxy", "KubeSchema", "KubeTypes", "KubeletHost", "LoadBalancer",
+      "LocalCluster", "LocalNodes", "MachineIdentity", "NetworkControllers", "NodeControllers",
+      "NodeCredentials", "NodeNetwork", "NodeSupervisor", "PKI", "PolicyControllers", "Scheduler",
+      "SimulatedNodes", "StorageControllers", "Strategies", "TLS", "Top", "ValidationCore",
+      "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
     "SimulateCommands", in: .commands,
@@ -720,10 +714,7 @@ let moduleTests: [Target] = [
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
   tests(
     "KubeMonitor", in: .tools,
-    [
-      "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Reporting", nio,
-      nioPosix,
-    ]),
+    ["ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Reporting", nio, nioPosix]),
   tests("LoadGenerator", in: .tools, ["EtcdClient", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
@@ -731,8 +722,7 @@ let moduleTests: [Target] = [
   tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
-  tests(
-    "StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "KubeObject", "Monitoring", "Reporting"]),
+  tests("StoreMonitor", in: .tools, ["Monitoring"]),
   tests("Top", in: .tools, ["StoreMonitor"]),
   tests("CommandSupport", in: .commands),
 ]

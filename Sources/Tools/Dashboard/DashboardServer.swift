@@ -64,8 +64,10 @@ package struct DashboardServer: Sendable {
         }
       }
     }
+    // Decoding a long list keeps a thread busy, and must not delay the page or the polls of the store.
     let kubernetes = try kubeconfig.map {
-      try KubeMonitor(config: $0, apiServers: apiServers, group: MultiThreadedEventLoopGroup.singleton)
+      try KubeMonitor(
+        config: $0, apiServers: apiServers, group: MultiThreadedEventLoopGroup(numberOfThreads: 1))
     }
     return ObservedCluster(store: store.map { StoreMonitor($0) }, kubernetes: kubernetes, controls: controls)
   }
@@ -76,8 +78,7 @@ package struct DashboardServer: Sendable {
     limits.maxConcurrentStreams = 16
     limits.maxConnections = 64
     limits.headerTimeout = .seconds(10)
-    // With a thread of its own the page stays responsive while a long list is read.
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let group = MultiThreadedEventLoopGroup.singleton
     func start(port: Int) async throws -> WebServer {
       try await WebServer.start(host: address.host, port: port, group: group, tls: nil, limits: limits) {
         handler.respond(to: $0, at: .now)
