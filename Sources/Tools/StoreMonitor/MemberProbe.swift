@@ -5,17 +5,22 @@ import HTTP2
 import Host
 import Monitoring
 import NIOCore
+import SwiftProtobuf
 
 /// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
 actor MemberProbe {
   /// A paused member accepts connections and never responds.
   private static let timeoutSeconds: Int64 = 1
+  /// The first call waits for the login, whose bcrypt hash takes long on a busy member.
+  private static let loginSeconds: Int64 = 5
 
   private let access: StoreAccess
   private var client: EtcdClient?
+  private var awaitsLogin: Bool
 
   init(_ access: StoreAccess) {
     self.access = access
+    awaitsLogin = access.credentials != nil
   }
 
   /// Also returns the listed members' endpoints, whose scheme a `ListedMember` lacks.
@@ -23,7 +28,9 @@ actor MemberProbe {
     let client = try await connectedClient()
     let status: Etcdserverpb_StatusResponse
     do throws(CallFailure) {
-      status = try await client.status()
+      let seconds = exchange(&awaitsLogin, with: false) ? Self.loginSeconds : Self.timeoutSeconds
+      let response = try await Self.call(RPC.Maintenance.status, client, seconds: seconds)
+      status = try ProtobufBytes.decode(Etcdserverpb_StatusResponse.self, response)
     } catch {
       // A client backs off from a dead endpoint, which would hide the reason and delay the news of a restart.
       if error.status.code == .unavailable { await close() }
@@ -32,7 +39,9 @@ actor MemberProbe {
     let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
     var sample = MemberSample(status, diagnostics: await Self.diagnostics(client), at: time)
     var advertised: [Endpoint] = []
-    if listsMembers, let list = try? await client.memberList() {
+    if listsMembers, let response = try? await Self.call(RPC.Cluster.memberList, client),
+      let list = try? ProtobufBytes.decode(Etcdserverpb_MemberListResponse.self, response)
+    {
       sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
         let endpoint = member.clientUrls.compactMap { try? Endpoint(parsing: $0) }.first
         if let endpoint { advertised.append(endpoint) }
@@ -52,7 +61,6 @@ actor MemberProbe {
     var options = access.options
     options.strategy = .pinned
     options.retries.maxTries = 1
-    options.timeout = .seconds(Self.timeoutSeconds)
     do {
       let made = try await EtcdClient.make(endpoints: access.endpoints, options: options)
       client = made
@@ -62,15 +70,31 @@ actor MemberProbe {
     }
   }
 
-  private static func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
+  /// Sends an empty request. The client's own timeout is longer, so that a slow login goes on after this one.
+  private static func call(_ rpc: RPC, _ client: EtcdClient, seconds: Int64 = timeoutSeconds)
+    async throws(CallFailure) -> ByteBuffer
+  {
     do {
-      let response = try await client.onLoop { loop in
+      return try await client.onLoop { loop in
         let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
-        loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
-          promise.completeWith($0.mapError { $0 as any Error })
+        let timer = loop.eventLoop.scheduleTask(in: .seconds(seconds)) {
+          let status = GRPCStatus(.deadlineExceeded, "no response within \(seconds) s")
+          promise.fail(CallFailure(status, isSurelyUndone: false))
+        }
+        loop.call(rpc, ByteBuffer(), kind: .read) { result in
+          timer.cancel()
+          promise.completeWith(result.mapError { $0 as any Error })
         }
         return promise.futureResult
       }.get()
+    } catch {
+      throw error as? CallFailure ?? CallFailure(GRPCStatus(.cancelled, "\(error)"), isSurelyUndone: true)
+    }
+  }
+
+  private static func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
+    do {
+      let response = try await call(RPC(path: MemberDiagnostics.path, kind: .unary), client)
       return .success(try MemberDiagnostics(decoding: Array(response.readableBytesView)))
     } catch let failure as CallFailure {
       switch failure.status.code {
@@ -85,9 +109,8 @@ actor MemberProbe {
 
   static func problem(_ failure: CallFailure) -> Problem {
     let status = failure.status
-    if status.code == .deadlineExceeded {
-      return Problem(text: "no response within \(timeoutSeconds) s")
-    }
+    // The socket layer's text is long, and this is the usual case of a dead member.
+    if status.message.contains("Connection refused") { return Problem(text: "connection refused") }
     if status.message == "etcdserver: user name is empty" {
       return Problem(text: "authentication is enabled; pass --user or a client certificate")
     }
