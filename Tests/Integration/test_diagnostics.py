@@ -1,0 +1,196 @@
+"""`/tern.Diagnostics/Report` on real members."""
+
+import collections
+import functools
+import itertools
+import signal
+import time
+
+import pytest
+
+from cluster import Cluster, eventually
+from etcd_rpc import Client, Failure, grpc, reflect
+
+pytestmark = pytest.mark.tern
+
+# The field numbers of MemberDiagnostics+Wire.swift.
+REPORT = "role term commit applied start revision peers changes latency window writes prefixes watchers count"
+REPEATED = {
+    "peers": "id connected match",
+    "changes": "old old_term new term lost suspected elected first_write",
+    "latency": "bound count",
+    "prefixes": "key writes",
+    "watchers": "key range_end client behind",
+}
+LEADER = 2
+VALUE = b"private value"
+
+
+def decode(message, names):
+    """Returns a protobuf message's fields by name, with None for those that it lacks."""
+    rest = iter(message)
+
+    def varint():
+        value = 0
+        for index, byte in enumerate(rest):
+            value |= (byte & 0x7F) << 7 * index
+            if byte < 0x80:
+                return value
+
+    fields = collections.defaultdict(lambda: None, {name: [] for name in names.split() if name in REPEATED})
+    while tag := varint():
+        name, value = names.split()[(tag >> 3) - 1], varint()
+        if tag & 7 == 2:
+            value = bytes(itertools.islice(rest, value))
+        if name in REPEATED:
+            fields[name].append(decode(value, REPEATED[name]))
+        else:
+            fields[name] = value
+    return fields
+
+
+def connect(member, *options):
+    # A shared connection would go on backing off after a member has restarted.
+    return member.channel([("grpc.use_local_subchannel_pool", 1), *options])
+
+
+@functools.cache
+def methods(cluster):
+    with connect(cluster.leader()) as channel:
+        return reflect(channel)
+
+
+def report(member, token=None):
+    with connect(member) as channel:
+        call = channel.unary_unary("/tern.Diagnostics/Report")
+        try:
+            message = call(b"", metadata=[("token", token)] if token else [], timeout=30)
+        except grpc.RpcError as error:
+            return Failure(error.code().name, error.details())
+    assert VALUE not in message
+    return decode(message, REPORT)
+
+
+def call(member, method, token=None, **request):
+    with connect(member) as channel:
+        response = Client(channel, methods(member.cluster)).call(method, request, token)
+    assert not isinstance(response, Failure), response
+    return response
+
+
+def member_id(member):
+    return call(member, "Status")["header"]["member_id"]
+
+
+@pytest.fixture(scope="module")
+def cluster():
+    with Cluster(config="[auth]\nbcrypt-cost = 4") as cluster:
+        yield cluster
+
+
+def test_the_leader_reports_its_peers_and_its_writes(cluster):
+    leader = cluster.leader()
+    before = report(leader)
+
+    revision = call(leader, "Put", key=b"key", value=VALUE)["header"]["revision"]
+
+    def replicated():
+        found = report(leader)
+        return (
+            found["revision"] == revision
+            and {p["match"] for p in found["peers"]} == {found["commit"]}
+            and found
+        )
+
+    after = eventually(replicated)
+    assert after["role"] == LEADER
+    assert {p["id"]: p["connected"] for p in after["peers"]} == {
+        member_id(member): 1 for member in cluster.members if member is not leader
+    }
+    assert after["latency"][-1]["count"] == before["latency"][-1]["count"] + 1
+    assert 0 < time.time_ns() - after["start"] < 600e9
+
+
+def test_the_busiest_prefix_comes_first(cluster):
+    leader = cluster.leader()
+    keys = [b"/registry/pods/default/%d" % n for n in range(4)] + [b"/registry/leases/node"]
+
+    def prefixes():
+        for key in keys:
+            client.call("Put", {"key": key, "value": VALUE})
+        found = [prefix["key"] for prefix in report(leader)["prefixes"] if b"registry" in prefix["key"]]
+        return len(found) == 2 and found
+
+    with connect(leader) as channel:
+        client = Client(channel, methods(cluster))
+        assert eventually(prefixes) == [b"/registry/pods/", b"/registry/leases/"]
+
+
+def test_a_watcher_that_does_not_read_is_the_slowest(cluster):
+    member = cluster.members[0]
+
+    def stuck():
+        client.call("Put", {"key": b"/large/key", "value": VALUE * 30_000})
+        found = report(member)
+        return found["watchers"] and found["watchers"][0]["behind"] >= 3 and found
+
+    with connect(member) as channel, connect(member, ("grpc.http2.bdp_probe", 0)) as narrow:
+        client = Client(channel, methods(cluster))
+        with client.stream("Watch") as idle, Client(narrow, client.methods).stream("Watch") as unread:
+            idle.send({"create_request": {"key": b"/quiet"}})
+            unread.send({"create_request": {"key": b"/large/", "range_end": b"/large0"}})
+            assert idle.receive()["created"] and unread.receive()["created"]
+            found = eventually(stuck)
+
+    slow, synced = found["watchers"]
+    assert (slow["key"], slow["range_end"]) == (b"/large/", b"/large0")
+    assert slow["client"].startswith(b"127.0.0.1:") and slow["client"] != synced["client"]
+    assert (synced["key"], synced["behind"], found["count"]) == (b"/quiet", 0, 2)
+
+
+@pytest.mark.parametrize("fault", [signal.SIGKILL, signal.SIGSTOP], ids=["killed", "paused"])
+def test_a_failover_has_a_timeline(cluster, fault):
+    old = cluster.leader()
+    old_id = member_id(old)
+    survivors = [member for member in cluster.members if member is not old]
+    eventually(lambda: all(call(member, "Status").get("leader") == old_id for member in survivors))
+
+    before = time.time_ns()
+    old.signal(fault)
+    try:
+        new = eventually(lambda: next((member for member in survivors if member.is_leader()), None))
+        elected = time.time_ns()
+        call(new, "Put", key=b"key", value=VALUE)
+        found = eventually(lambda: (r := report(new))["changes"] and r["changes"][-1]["first_write"] and r)
+    finally:
+        old.kill()
+        old.start()
+        cluster.wait_healthy()
+
+    change = found["changes"][-1]
+    assert (change["old"], change["new"], change["term"]) == (old_id, member_id(new), found["term"])
+    assert change["lost"] < change["suspected"] < change["elected"] < elected < change["first_write"]
+    assert before < change["suspected"]
+    if fault == signal.SIGKILL:
+        assert [peer["connected"] for peer in found["peers"] if peer["id"] == old_id] == [0]
+    else:
+        assert change["suspected"] - change["lost"] >= 1e9, "the election timeout"
+
+
+def test_only_the_root_role_gets_the_report(cluster):
+    member = cluster.leader()
+    for name in ("root", "other"):
+        call(member, "UserAdd", name=name, password="password")
+    call(member, "UserGrantRole", user="root", role="root")
+    call(member, "AuthEnable")
+    root, other = (
+        call(member, "Authenticate", name=n, password="password")["token"] for n in ("root", "other")
+    )
+
+    # The first call leaves a cached response, which the others must not get.
+    allowed, anonymous, denied = report(member, root), report(member), report(member, other)
+    call(member, "AuthDisable", root)
+
+    assert allowed["role"] == LEADER
+    assert anonymous == Failure("INVALID_ARGUMENT", "etcdserver: user name is empty")
+    assert denied == Failure("PERMISSION_DENIED", "etcdserver: permission denied")
