@@ -29,9 +29,7 @@ package final class KubeMonitor: Sendable {
     for target in targets {
       var single = config
       single.servers = [target.address]
-      var probe = try Self.makeClient(single, on: group.next())
-      probe.timeout = Self.probeTimeout
-      probes.append(probe)
+      probes.append(try Self.makeClient(single, on: group.next()))
     }
     self.client = try Self.makeClient(config, on: loop)
     self.probes = probes
@@ -79,8 +77,6 @@ package final class KubeMonitor: Sendable {
     options.pingAfter = .seconds(2)
     var client = try KubeClient(config, group: loop, options: options)
     client.userAgent = "tern-dashboard"
-    // A failure is to be shown at once, and everything here is repeated anyway.
-    client.waitsToRetry = false
     return client
   }
 
@@ -122,6 +118,10 @@ package final class KubeMonitor: Sendable {
   private static func failure(
     getting path: String, query: [(name: String, value: String)] = [], from client: KubeClient
   ) async -> APIStatus? {
+    // A failure is to be shown at once, and the request is repeated anyway.
+    var client = client
+    client.timeout = probeTimeout
+    client.waitsToRetry = false
     do throws(APIStatus) {
       let status = try await client.raw("GET", path, query: query).status
       guard status != 200 else { return nil }

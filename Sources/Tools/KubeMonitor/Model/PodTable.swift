@@ -10,10 +10,10 @@ struct PodRecord: Sendable {
   }
 
   /// A pod that is created again under the same name has another.
-  let uid: String
-  let key: ObjectKey
+  var uid: String
+  var key: ObjectKey
   /// It is empty until the pod is bound.
-  let node: String
+  var node: String
   let phase: String
   let isReady: Bool
   let isTerminating: Bool

@@ -1,6 +1,7 @@
 import ControllerRuntime
 import KubeClient
 import KubeObject
+import KubeTypes
 import Reporting
 import Testing
 
@@ -76,8 +77,17 @@ import Testing
   }
 
   @Test func `the view of 5,000 nodes and 30,000 pods is small, and leads to the node that failed`() throws {
-    let pods = (0..<30_000).map { pod("pod-\($0)", on: "node-\($0 % 5000)") }
-    var cluster = Cluster(nodes: (0..<5000).map { node("node-\($0)") }, pods: pods)
+    // Building 30,000 whole objects would take a debug build many seconds.
+    var record = PodRecord(Pod(pod("pod", on: "")))
+    let pods = (0..<30_000).map { index in
+      record.uid = "pod-\(index)"
+      record.key = ObjectKey(namespace: "default", name: record.uid)
+      record.node = "node-\(index % 5000)"
+      return record
+    }
+    var cluster = Cluster(nodes: (0..<5000).map { node("node-\($0)") })
+    let now = cluster.now
+    cluster.model.apply(.pods(.replace(pods)), at: now)
 
     cluster.put(.nodes, node("node-4321", ready: false))
 
