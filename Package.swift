@@ -482,7 +482,8 @@ let modules: [Target] = [
       logging, nio, nioPosix, protobuf,
     ]),
   library(
-    "StoreMonitor", in: .tools, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Monitoring", nio]),
+    "StoreMonitor", in: .tools,
+    ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Monitoring", nio, protobuf]),
   library("Top", in: .tools, ["Console", "EtcdClient", "Host", "Reporting", "StoreMonitor"]),
 
   library(

@@ -39,7 +39,12 @@ package final class WriteLoad: Sendable {
 
   /// Why the latest put failed, unless one has succeeded since.
   package var problem: String? {
-    counters.lastFailure.withLock { $0 }.flatMap { $0.operations == writes ? $0.message : nil }
+    guard let failure = counters.lastFailure.withLock({ $0 }), failure.operations == writes else {
+      return nil
+    }
+    // NIO describes a socket's error at length.
+    let cause = ["Connection refused", "Connection reset"].first { failure.message.contains($0) }
+    return cause?.lowercased() ?? String(failure.message.prefix(200))
   }
 
   /// Writes until the task is cancelled or the time is up, and then deletes its keys.

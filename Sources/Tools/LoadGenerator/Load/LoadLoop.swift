@@ -247,7 +247,7 @@ final class LoadLoop {
     recorder.failed(failure, at: now, measuredFrom: start)
     counters.errors.add(1, ordering: .relaxed)
     let operations = counters.operations.load(ordering: .relaxed)
-    counters.lastFailure.withLock { $0 = (String(failure.status.message.prefix(200)), operations) }
+    counters.lastFailure.withLock { $0 = (failure.status.message, operations) }
   }
 
   /// Where the measurement began, if what began at `begin` and ended now belongs to it.
