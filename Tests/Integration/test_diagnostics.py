@@ -1,14 +1,16 @@
-"""`/tern.Diagnostics/Report` on real members."""
+"""`/tern.Diagnostics/Report` on real members, and the store monitor on members without it."""
 
 import collections
 import functools
 import itertools
+import json
 import signal
+import subprocess
 import time
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster, eventually, tern_binary
 from etcd_rpc import Client, Failure, grpc, reflect
 
 pytestmark = pytest.mark.tern
@@ -80,6 +82,13 @@ def call(member, method, token=None, **request):
 
 def member_id(member):
     return call(member, "Status")["header"]["member_id"]
+
+
+def top(member, *flags):
+    command = [tern_binary(), "top", "--once", "--output", "json", "--endpoints", member.url, *flags]
+    done = subprocess.run(command, capture_output=True, text=True, timeout=60, stdin=subprocess.DEVNULL)
+    assert done.returncode == 0, done.stdout + done.stderr
+    return json.loads(done.stdout)
 
 
 @pytest.fixture(scope="module")
@@ -189,8 +198,45 @@ def test_only_the_root_role_gets_the_report(cluster):
 
     # The first call leaves a cached response, which the others must not get.
     allowed, anonymous, denied = report(member, root), report(member), report(member, other)
+    view = top(member, "--user", "root:password")
     call(member, "AuthDisable", root)
 
     assert allowed["role"] == LEADER
     assert anonymous == Failure("INVALID_ARGUMENT", "etcdserver: user name is empty")
     assert denied == Failure("PERMISSION_DENIED", "etcdserver: permission denied")
+    assert [len(master["links"]) for master in view["masters"]] == [2, 2, 2]
+
+
+def test_top_finds_the_members_of_etcd_and_says_what_is_missing():
+    with Cluster(system="etcd") as etcd:
+        view = top(etcd.members[0])
+        leader = etcd.leader()
+
+    assert view["leader"] == leader.name
+    assert {master["name"]: master["role"] for master in view["masters"]} == {
+        member.name: "leader" if member is leader else "follower" for member in etcd.members
+    }
+    assert view["notes"][0].startswith("a, b, c: no diagnostics (etcd, or an older Tern)")
+
+
+def test_another_cluster_at_an_advertised_url_is_not_shown_and_gets_no_password(cluster):
+    other = Cluster(size=1, system="etcd")
+    gone = next(member for member in cluster.members if member is not cluster.leader())
+    other.members[0].client = gone.client
+
+    gone.kill()
+    try:
+        with other:
+            view = top(cluster.leader(), "--user", "root:password")
+            metrics = other.members[0].get("/metrics").splitlines()
+    finally:
+        gone.start()
+        cluster.wait_healthy()
+
+    def calls(method):
+        started = (line for line in metrics if line.startswith("grpc_server_started_total"))
+        return sum(float(line.split()[-1]) for line in started if f'grpc_method="{method}"' in line)
+
+    (master,) = (master for master in view["masters"] if master["role"] == "unreachable")
+    assert master["name"] == gone.name and master["problem"].startswith("another cluster responds there")
+    assert calls("Status") > 0 and calls("Authenticate") == 0

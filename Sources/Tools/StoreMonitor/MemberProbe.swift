@@ -13,6 +13,7 @@ actor MemberProbe {
   private static let timeoutSeconds: Int64 = 1
   /// The first call waits for the login, whose bcrypt hash takes long on a busy member.
   private static let loginSeconds: Int64 = 5
+  private static let maxClientURLs = 16
 
   private let access: StoreAccess
   private var client: EtcdClient?
@@ -23,37 +24,56 @@ actor MemberProbe {
     awaitsLogin = access.credentials != nil
   }
 
-  /// Also returns the listed members' endpoints, whose scheme a `ListedMember` lacks.
-  func sample(listsMembers: Bool) async throws(CallFailure) -> (MemberSample, advertised: [Endpoint]) {
-    let client = try await connectedClient()
-    let status: Etcdserverpb_StatusResponse
+  /// Asks without the password, if the next sample would log in, so that another cluster need not get it. Returns
+  /// nil if no login is due, or if the member tells its cluster only to users.
+  func clusterIDBeforeLogin() async throws(CallFailure) -> UInt64? {
+    guard client == nil, access.credentials != nil else { return nil }
+    var anonymous = access
+    anonymous.credentials = nil
+    let probe = MemberProbe(anonymous)
     do throws(CallFailure) {
-      let seconds = exchange(&awaitsLogin, with: false) ? Self.loginSeconds : Self.timeoutSeconds
+      let status = try await probe.status(seconds: Self.loginSeconds)
+      await probe.close()
+      return status.header.clusterID
+    } catch {
+      await probe.close()
+      if error.status.code == .unavailable || error.status.code == .deadlineExceeded { throw error }
+      return nil
+    }
+  }
+
+  func sample(listsMembers: Bool) async throws(CallFailure) -> MemberSample {
+    let seconds = exchange(&awaitsLogin, with: false) ? Self.loginSeconds : Self.timeoutSeconds
+    let status = try await self.status(seconds: seconds)
+    let client = try await connectedClient()
+    let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
+    var sample = MemberSample(status, diagnostics: await Self.diagnostics(client), at: time)
+    if listsMembers, let response = try? await Self.call(RPC.Cluster.memberList, client),
+      let list = try? ProtobufBytes.decode(Etcdserverpb_MemberListResponse.self, response)
+    {
+      sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
+        ListedMember(
+          id: member.id, name: String(member.name.prefix(128)),
+          clientURLs: Array(member.clientUrls.prefix(Self.maxClientURLs)))
+      }
+    }
+    return sample
+  }
+
+  func close() async {
+    await exchange(&client, with: nil)?.shutdown()
+  }
+
+  private func status(seconds: Int64) async throws(CallFailure) -> Etcdserverpb_StatusResponse {
+    let client = try await connectedClient()
+    do throws(CallFailure) {
       let response = try await Self.call(RPC.Maintenance.status, client, seconds: seconds)
-      status = try ProtobufBytes.decode(Etcdserverpb_StatusResponse.self, response)
+      return try ProtobufBytes.decode(Etcdserverpb_StatusResponse.self, response)
     } catch {
       // A client backs off from a dead endpoint, which would hide the reason and delay the news of a restart.
       if error.status.code == .unavailable { await close() }
       throw error
     }
-    let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
-    var sample = MemberSample(status, diagnostics: await Self.diagnostics(client), at: time)
-    var advertised: [Endpoint] = []
-    if listsMembers, let response = try? await Self.call(RPC.Cluster.memberList, client),
-      let list = try? ProtobufBytes.decode(Etcdserverpb_MemberListResponse.self, response)
-    {
-      sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
-        let endpoint = member.clientUrls.compactMap { try? Endpoint(parsing: $0) }.first
-        if let endpoint { advertised.append(endpoint) }
-        return ListedMember(
-          id: member.id, name: String(member.name.prefix(128)), endpoint: endpoint?.description)
-      }
-    }
-    return (sample, advertised)
-  }
-
-  func close() async {
-    await exchange(&client, with: nil)?.shutdown()
   }
 
   private func connectedClient() async throws(CallFailure) -> EtcdClient {
@@ -125,7 +145,8 @@ extension MemberSample {
   ) {
     let id = status.header.memberID
     self.init(
-      time: time, id: id, role: status.isLearner ? .learner : status.leader == id ? .leader : .follower,
+      time: time, clusterID: status.header.clusterID, id: id,
+      role: status.isLearner ? .learner : status.leader == id ? .leader : .follower,
       term: status.raftTerm, commitIndex: status.raftIndex, appliedIndex: status.raftAppliedIndex,
       revision: UInt64(clamping: status.header.revision), databaseBytes: UInt64(clamping: status.dbSize),
       version: String(status.version.prefix(64)),

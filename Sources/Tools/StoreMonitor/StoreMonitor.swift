@@ -14,8 +14,6 @@ package final class StoreMonitor: Sendable {
   private struct State {
     var model: StoreModel
     var view = StoreView()
-    /// By the text that the model knows them by. The scheme of a given endpoint wins over an advertised one.
-    var endpoints: [String: Endpoint]
     /// The endpoints whose poll is under way.
     var busy: Set<String> = []
   }
@@ -28,8 +26,9 @@ package final class StoreMonitor: Sendable {
   package init(_ access: StoreAccess, interval: Duration = .milliseconds(500)) {
     self.access = access
     self.interval = interval
-    let endpoints = Dictionary(access.endpoints.map { ($0.description, $0) }) { first, _ in first }
-    state = Mutex(State(model: StoreModel(seeds: endpoints.keys.sorted()), endpoints: endpoints))
+    let seeds = Set(access.endpoints.map(\.description)).sorted()
+    let usesTLS = access.endpoints.contains { $0.usesTLS ?? (access.tls != nil) }
+    state = Mutex(State(model: StoreModel(seeds: seeds, requiresTLS: usesTLS)))
   }
 
   /// The newest view. Its `time` is 0 until the first round has ended.
@@ -66,8 +65,10 @@ package final class StoreMonitor: Sendable {
     state.withLock { state in
       let wanted = Set(state.model.endpoints)
       let busy = state.busy
-      state.endpoints = state.endpoints.filter { wanted.contains($0.key) }
-      let idle = state.endpoints.filter { !busy.contains($0.key) }
+      // The scheme of a given endpoint wins over an advertised one.
+      let named = (access.endpoints + state.model.advertised).map { ($0.description, $0) }
+      let endpoints = Dictionary(named) { first, _ in first }
+      let idle = endpoints.filter { !busy.contains($0.key) }
       state.busy.formUnion(idle.keys)
       return (idle, wanted.union(busy), !state.model.members.isEmpty)
     }
@@ -88,13 +89,8 @@ package final class StoreMonitor: Sendable {
 
   private func poll(_ name: String, _ probe: MemberProbe, listsMembers: Bool) async {
     do throws(CallFailure) {
-      let (sample, advertised) = try await probe.sample(listsMembers: listsMembers)
-      state.withLock { state in
-        state.model.record(.success(sample), from: name)
-        for endpoint in advertised where !access.endpoints.contains(endpoint) {
-          state.endpoints[endpoint.description] = endpoint
-        }
-      }
+      let outcome = try await ask(name, probe, listsMembers: listsMembers)
+      state.withLock { $0.model.record(outcome, from: name) }
     } catch {
       state.withLock { $0.model.record(.failure(MemberProbe.problem(error)), from: name) }
       if error.status.code == .invalidArgument, access.credentials != nil {
@@ -102,5 +98,17 @@ package final class StoreMonitor: Sendable {
       }
     }
     state.withLock { _ = $0.busy.remove(name) }
+  }
+
+  private func ask(_ name: String, _ probe: MemberProbe, listsMembers: Bool)
+    async throws(CallFailure) -> Result<MemberSample, Problem>
+  {
+    let isSeed = state.withLock { $0.model.seeds.contains(name) }
+    if !isSeed, let id = try await probe.clusterIDBeforeLogin(),
+      let problem = state.withLock({ $0.model.problem(withCluster: id) })
+    {
+      return .failure(problem)
+    }
+    return .success(try await probe.sample(listsMembers: listsMembers))
   }
 }

@@ -9,6 +9,7 @@ struct MemberSample: Hashable, Sendable {
 
   /// Milliseconds since 1970, by the monitor's clock.
   var time: Int64
+  var clusterID: UInt64 = 0
   var id: UInt64
   var role: StoreView.Role
   var term: UInt64 = 0
@@ -29,8 +30,8 @@ struct MemberSample: Hashable, Sendable {
 struct ListedMember: Hashable, Sendable {
   var id: UInt64
   var name: String
-  /// This is nil for a member that has not started yet.
-  var endpoint: String?
+  /// This is empty for a member that has not started yet.
+  var clientURLs: [String]
 }
 
 /// Why something is missing from the view, in words for the user.

@@ -20,30 +20,35 @@ extension StoreModel {
 
   /// Until a member gives the list, the endpoints stand for the members.
   private var masters: [StoreView.Master] {
-    let listed =
-      members.isEmpty ? seeds.map { ListedMember(id: ids[$0] ?? 0, name: $0, endpoint: $0) } : members
-    return listed.map(master).sorted { ($0.name, $0.id) < ($1.name, $1.id) }
+    let masters =
+      members.isEmpty
+      ? seeds.map { master(id: ids[$0] ?? 0, name: $0, at: .success($0)) }
+      : members.map { member in
+        master(id: member.id, name: member.name, at: member.address.map { "\($0)" })
+      }
+    return masters.sorted { ($0.name, $0.id) < ($1.name, $1.id) }
   }
 
-  private func master(_ member: ListedMember) -> StoreView.Master {
+  private func master(id: UInt64, name listedName: String, at address: Result<String, Problem>)
+    -> StoreView.Master
+  {
+    let endpoint = try? address.get()
     var master = StoreView.Master(
-      name: member.name.isEmpty ? name(of: member.id) : member.name,
-      id: member.id == 0 ? "" : String(member.id, radix: 16), endpoint: member.endpoint ?? "",
-      role: .unreachable,
-      alarms: alarms(of: member.id))
+      name: listedName.isEmpty ? name(of: id) : listedName, id: id == 0 ? "" : String(id, radix: 16),
+      endpoint: endpoint ?? seeds.first { ids[$0] == id } ?? "", role: .unreachable, alarms: alarms(of: id))
     // A member with a new data directory has a new ID, which the list may not have yet.
-    let outcome = member.endpoint.flatMap { outcomes[$0] }
+    let outcome = endpoint.flatMap { outcomes[$0] }
     let atEndpoint = (try? outcome?.get()).flatMap { sample in
       members.contains { $0.id == sample.id } ? nil : sample
     }
-    let sample = samples.first { $0.id == member.id } ?? atEndpoint
-    master.lag = lag(of: member.id, sample)
+    let sample = samples.first { $0.id == id } ?? atEndpoint
+    master.lag = lag(of: id, sample)
     guard let sample else {
       master.problem =
-        switch outcome {
-        case .failure(let problem)?: problem.text
-        case .success(let other)?: "its client URL leads to \(name(of: other.id))"
-        case nil: member.endpoint == nil ? "it has not started, or has no client URL" : "no response yet"
+        switch (address, outcome) {
+        case (.failure(let problem), _), (_, .failure(let problem)?): problem.text
+        case (_, .success(let other)?): "its client URL leads to \(name(of: other.id))"
+        case (_, nil): "no response yet"
         }
       return master
     }

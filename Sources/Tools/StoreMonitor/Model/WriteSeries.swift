@@ -34,6 +34,12 @@ struct WriteSeries: Sendable {
     append(StoreView.Point(time: now))
   }
 
+  /// Keeps the points, but does not compare the next counts with earlier ones.
+  mutating func forgetCounts() {
+    previous = nil
+    histograms = [:]
+  }
+
   mutating func forgetMembers(except ids: Set<UInt64>) {
     histograms = histograms.filter { ids.contains($0.key) }
   }

@@ -5,8 +5,9 @@ import Testing
 
 struct StoreModelTests {
   private static let members = [
-    ListedMember(id: 1, name: "a", endpoint: "a:1"), ListedMember(id: 2, name: "b", endpoint: "b:1"),
-    ListedMember(id: 3, name: "c", endpoint: "c:1"),
+    ListedMember(id: 1, name: "a", clientURLs: ["http://a:1"]),
+    ListedMember(id: 2, name: "b", clientURLs: ["http://b:1"]),
+    ListedMember(id: 3, name: "c", clientURLs: ["http://c:1"]),
   ]
   private let refused = Problem(text: "connection refused")
   private let first = LeaderChange.Leader(id: 1, term: 1)
@@ -151,6 +152,73 @@ struct StoreModelTests {
     #expect(view.prefixes == [.init(prefix: #"/\x1b"#, writesPerSecond: 40, share: 0.8)])
     #expect(view.watchers.map { "\($0.member) \($0.range) \($0.revisionsBehind)" } == ["c a/* 9", "a a 0"])
     #expect(view.watcherCount == 3)
+  }
+
+  @Test func `another cluster at an advertised URL is a failure, and adds nothing to the view`() {
+    var model = healthy
+    var other = sample(9, .leader, term: 7) { $0.watcherCount = 5 }
+    other.clusterID = 0xbad
+    other.members = [ListedMember(id: 9, name: "x", clientURLs: ["http://x:1"])]
+
+    model.record(.failure(refused), from: "a:1")
+    model.record(.success(other), from: "c:1")
+
+    let view = model.view(at: 1)
+    #expect(model.endpoints == ["a:1", "b:1", "c:1"])
+    #expect(view.leader == nil)
+    #expect(view.watcherCount == 0)
+    #expect(view.masters.map(\.role) == [.unreachable, .follower, .unreachable])
+    #expect(view.masters[2].problem?.hasPrefix("another cluster responds there (ID bad, not 0)") == true)
+  }
+
+  @Test func `a seed of another cluster is a note while a seed responds for the first`() {
+    var model = StoreModel(seeds: ["a:1", "x:1"])
+    var other = sample(9, .leader, term: 7)
+    other.clusterID = 0xbad
+
+    model.record(.success(sample(1, .leader)), from: "a:1")
+    model.record(.success(other), from: "x:1")
+
+    let view = model.view(at: 1)
+    #expect(view.leader == "a")
+    #expect(view.notes.map { $0.hasPrefix("x:1: another cluster responds there") } == [true])
+  }
+
+  @Test func `a cluster that is restored at the seeds replaces the old one`() {
+    var model = healthy
+    let election = LeaderChange(old: first, new: second, elected: 1_000_000_000)
+    let old = sample(2, .leader, term: 2) { $0.leaderChanges = [election] }
+    model.record(.success(old), from: "b:1")
+    var restored = sample(7, .leader, at: 1500)
+    restored.clusterID = 0xa
+    restored.revision = 1_000_000
+    restored.members = [
+      ListedMember(id: 7, name: "new-a", clientURLs: ["http://a:1"]),
+      ListedMember(id: 8, name: "new-b", clientURLs: ["http://b:1"]),
+    ]
+
+    model.record(.success(restored), from: "a:1")
+    model.record(.success(old), from: "b:1")
+    model.endRound(at: 1500)
+
+    let view = model.view(at: 1500)
+    #expect(model.endpoints == ["a:1", "b:1"])
+    #expect(view.leader == "new-a")
+    #expect(view.masters[1].problem?.hasPrefix("another cluster responds there (ID 0, not a)") == true)
+    #expect(view.failovers == [])
+    #expect(view.series.map(\.writesPerSecond) == [0])
+  }
+
+  @Test func `a member without TLS is not asked, and says why unless it responds at a seed`() {
+    var model = StoreModel(seeds: ["proxy:1"], requiresTLS: true)
+
+    model.record(.success(sample(1, .leader)), from: "proxy:1")
+
+    let masters = model.view(at: 1).masters
+    #expect(model.endpoints == ["proxy:1"])
+    #expect(masters.map(\.role) == [.leader, .unreachable, .unreachable])
+    #expect(masters[0].endpoint == "proxy:1")
+    #expect(masters[1].problem?.hasPrefix("not asked: its client URL b:1 has no TLS") == true)
   }
 
   @Test func `the largest numbers from a member do not trap`() {
