@@ -22,7 +22,7 @@ from workloads import ROOT
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
 import browser  # type: ignore[import-not-found]
-import local_cluster  # type: ignore[import-not-found]
+import up_cluster  # type: ignore[import-not-found]
 
 PARTS = ("puts", "nodes")
 SIDES = ("no dashboard", "page closed", "page open")
@@ -88,7 +88,7 @@ def cpu_use(figures: Figures, cluster: Any, viewer: Viewer | None) -> Iterator[N
 def put_round(figures: Figures, side: str, given: argparse.Namespace) -> None:
     """Each load has a new cluster, so that none pays for the history of another."""
     with contextlib.ExitStack() as stack:
-        cluster = stack.enter_context(local_cluster.up(*(["--dashboard=off"] if side == SIDES[0] else [])))
+        cluster = stack.enter_context(up_cluster.up(*(["--dashboard=off"] if side == SIDES[0] else [])))
         viewer = stack.enter_context(new_viewer()) if side == SIDES[2] else None
         if viewer:
             viewer.page.goto(cluster.dashboard)
@@ -128,7 +128,7 @@ def measure_nodes(given: argparse.Namespace) -> dict[str, Figures]:
         yield
         figures.setdefault(row, []).append(1000 * (time.monotonic() - started))
 
-    with local_cluster.up(nodes=3) as cluster, new_viewer() as viewer:
+    with up_cluster.up(nodes=3) as cluster, new_viewer() as viewer:
         cluster.add_nodes(4, given.nodes, lease="40s")
         page, total = viewer.page, f"{given.nodes:,}"
         cluster.kubectl("create", "deployment", "web", "--image=nginx", f"--replicas={given.nodes}")

@@ -8,7 +8,7 @@ import subprocess
 import pytest
 
 import browser
-import local_cluster
+import up_cluster
 from cluster import eventually
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow]
@@ -58,7 +58,7 @@ def chromium():
 
 @pytest.fixture(scope="class")
 def up():
-    with local_cluster.up() as up:
+    with up_cluster.up() as up:
         up.kubectl("create", "deployment", "web", "--image=nginx", "--replicas=3")
         up.kubectl("rollout", "status", "deployment/web")
         yield up
@@ -247,7 +247,7 @@ class TestSmallCluster:
         command = [up.masters.binary, "dashboard", "--endpoints", up.masters.endpoints]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
             try:
-                address = next(filter(None, map(local_cluster.dashboard_address, server.stdout)))
+                address = next(filter(None, map(up_cluster.dashboard_address, server.stdout)))
                 with opened(chromium, address) as page:
                     expect(leader(page)).to_be_visible()
                     expect(page.get_by_role("button")).to_have_count(0)
@@ -279,9 +279,9 @@ class TestSmallCluster:
 
 @pytest.mark.timeout(900)
 def test_5000_nodes_are_paged_and_filtered_on_a_small_page(chromium):
-    with local_cluster.up(masters=1, nodes=12) as up, opened(chromium, up.dashboard) as page:
+    with up_cluster.up(masters=1, nodes=12) as up, opened(chromium, up.dashboard) as page:
         expect(page.locator("#node-processes")).to_contain_text("node-1 to node-3")
-        up.add_nodes(13, 5000, lease="10m")
+        up.add_nodes(13, 5000, lease="1h")
         nodes = page.locator("[data-node]")
         expect(page.locator("#totals")).to_contain_text("of 5,000 ready", timeout=300_000)
         expect(nodes).to_have_count(24)

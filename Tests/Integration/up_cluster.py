@@ -3,12 +3,15 @@
 import contextlib
 import re
 import subprocess
+import sys
 
 from cluster import Cluster, free_ports
 from kube import KUBECTL
 
+BATCH = 500
 
-class LocalCluster:
+
+class UpCluster:
     def __init__(self, masters):
         self.masters = masters
         self.data = masters.directory / "data"
@@ -31,12 +34,16 @@ class LocalCluster:
         return self.output(KUBECTL, "--kubeconfig", self.kubeconfig, *arguments, stdin=stdin)
 
     def add_nodes(self, first, last, lease):
-        """Returns once the last has registered. `tern up` itself would wait only a minute for so many."""
-        options = [f"--simulated={last - first + 1}", f"--first-index={first}", f"--lease-duration={lease}"]
-        command = [self.masters.binary, "node", f"--kubeconfig={self.kubeconfig}", *options]
-        with open(self.data / "added-nodes.log", "ab") as log:
-            self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
-        self.kubectl("wait", "--for=create", f"node/node-{last}", "--timeout=500s")
+        """Registers them a batch at a time: `tern up` starts all at once, and waits only a minute."""
+        options = [f"--lease-duration={lease}", "--no-normal-events", "--no-volume-provisioner"]
+        for start in range(first, last + 1, BATCH):
+            end = min(start + BATCH - 1, last)
+            command = [self.masters.binary, "node", f"--kubeconfig={self.kubeconfig}", *options]
+            command += [f"--simulated={end - start + 1}", f"--first-index={start}"]
+            with open(self.data / "added-nodes.log", "ab") as log:
+                self.processes.append(subprocess.Popen(command, stdout=log, stderr=log))
+            self.kubectl("wait", "--for=create", f"node/node-{end}", "--timeout=300s")
+            print(f"{end:,} nodes have registered", file=sys.stderr, flush=True)
 
 
 def dashboard_address(output):
@@ -52,7 +59,7 @@ def up(*arguments, masters=3, nodes=3):
         kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
         nodes = {{ count = {nodes}, eviction-delay = "1s" }}
         """
-    cluster = LocalCluster(Cluster(size=masters, config=config))
+    cluster = UpCluster(Cluster(size=masters, config=config))
     try:
         cluster.dashboard = dashboard_address(cluster.tern("up", "--detach", *arguments))
         yield cluster
