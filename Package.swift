@@ -451,8 +451,8 @@ let modules: [Target] = [
   library(
     "KubeMonitor", in: .tools,
     [
-      "ComponentHost", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", nio,
-      nioPosix,
+      "ComponentHost", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeTypes", "PKI",
+      nio, nioPosix,
     ]),
   library(
     "LoadGenerator", in: .tools,

@@ -25,7 +25,7 @@ struct ComponentProcess {
     defaultPort: Int
   ) throws {
     let (rateLimit, settings) = (try connection.rateLimit(), try election?.settings(defaultName: name))
-    instanceLease = try election?.ownLease(in: settings)
+    instanceLease = election?.ownLease(in: settings)
     let endpoints = try serving.serving(defaultPort: defaultPort)
     do {
       options = ComponentHost.Options(name: name, config: try connection.config())

@@ -100,14 +100,9 @@ struct ElectionOptions: ParsableArguments {
   }
 
   /// Returns nil without `--instance-lease`, or if there is no election.
-  func ownLease(in election: LeaderElection.Settings?) throws -> InstanceLease? {
+  func ownLease(in election: LeaderElection.Settings?) -> InstanceLease? {
     guard instanceLease, let election else { return nil }
-    guard let lease = InstanceLease(election: election.lease, identity: election.identity) else {
-      throw ValidationError(
-        "--instance-lease: '\(instanceName ?? MachineIdentity.hostName)' cannot be part of a Lease's name; "
-          + "give an --instance-name of letters, digits, '-' and '.'")
-    }
-    return lease
+    return InstanceLease(election: election.lease, identity: election.identity)
   }
 
   /// Upstream's form, a host name and a UUID, with the process ID between them.

@@ -3,6 +3,7 @@ package import KubeObject
 internal import KubeTypes
 internal import NIOCore
 internal import NIOPosix
+internal import PKI
 
 /// A Lease that one instance of a component renews while it runs, so that it can be seen while it stands by.
 ///
@@ -17,13 +18,27 @@ package struct InstanceLease: Sendable {
   let key: ObjectKey
   private let identity: String
 
-  /// `identity` is the one that the instance has in `election`. Returns nil if its start, up to the first
-  /// underscore, cannot be part of an object's name.
-  package init?(election: ObjectKey, identity: String) {
-    let name = Self.prefix(for: election.name) + identity.prefix { $0 != "_" }.lowercased()
-    guard NameRules.dnsSubdomain(name).isEmpty else { return nil }
+  /// `identity` is the one that the instance has in `election`.
+  package init(election: ObjectKey, identity: String) {
+    let prefix = Self.prefix(for: election.name)
+    let instance = Self.instanceName(in: identity).lowercased()
+    var name = prefix + instance
+    if !NameRules.dnsSubdomain(name).isEmpty {
+      // A host name need not be a DNS name. The hash keeps those apart that differ only in what is dropped.
+      let kept = instance.filter { $0.isASCII && ($0.isLetter || $0.isNumber) }.prefix(40)
+      let hash = Hex.encode(SHA256.hash(Array(instance.utf8)).prefix(4))
+      name = prefix + (kept.isEmpty ? hash : "\(kept)-\(hash)")
+    }
     key = ObjectKey(namespace: election.namespace, name: name)
     self.identity = identity
+  }
+
+  /// Returns the name in Tern's `NAME_PID_UUID` or upstream's `NAME_UUID`. It may contain underscores itself.
+  static func instanceName(in identity: String) -> String {
+    var parts = identity.split(separator: "_", omittingEmptySubsequences: false)
+    if parts.count > 1 { parts.removeLast() }
+    if parts.count > 1, parts.last.flatMap({ UInt32($0) }) != nil { parts.removeLast() }
+    return parts.joined(separator: "_")
   }
 
   static func prefix(for election: String) -> String { election + "." }

@@ -3,7 +3,7 @@ internal import KubeTypes
 
 /// An instance that the caller knows of, as `tern up` knows its processes.
 package struct KnownInstance: Equatable, Sendable {
-  /// The start of its identity in the Lease, up to the first underscore.
+  /// The name with which its identity in the Lease starts.
   package var name: String
   /// `scheduler`, `controller-manager` or `cloud-controller-manager`.
   package var role: String
@@ -31,7 +31,10 @@ struct LeaseRecord: Sendable {
   init(_ lease: Lease) {
     let spec = lease.spec
     name = lease.name.cut(to: TextLimit.name)
-    holder = spec.holderIdentity?.cut(to: TextLimit.name).split(separator: "_").first.map { String($0) }
+    holder = spec.holderIdentity.flatMap {
+      $0.isEmpty
+        ? nil : InstanceLease.instanceName(in: $0.cut(to: 2 * TextLimit.name)).cut(to: TextLimit.name)
+    }
     acquireTime = spec.acquireTime?.milliseconds
     renewTime = spec.renewTime?.milliseconds ?? 0
     duration = Int64(min(max(spec.leaseDurationSeconds ?? 0, 0), 86_400)) * 1000

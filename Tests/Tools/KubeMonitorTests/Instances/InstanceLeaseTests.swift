@@ -7,9 +7,9 @@ import Testing
 @Suite struct InstanceLeaseTests {
   private let election = ObjectKey(namespace: "kube-system", name: "kube-scheduler")
 
-  @Test func `a restarted process takes over the Lease of its instance`() throws {
-    let first = try #require(InstanceLease(election: election, identity: "Host-1_10_x"))
-    let second = try #require(InstanceLease(election: election, identity: "Host-1_11_y"))
+  @Test func `a restarted process takes over the Lease of its instance`() {
+    let first = InstanceLease(election: election, identity: "Host-1_10_x")
+    let second = InstanceLease(election: election, identity: "Host-1_11_y")
 
     let created = first.renewed(nil, at: Timestamp(seconds: 100))
     let taken = second.renewed(created, at: Timestamp(seconds: 101))
@@ -20,8 +20,17 @@ import Testing
     #expect(renewed.spec.acquireTime?.seconds == 101 && renewed.spec.renewTime?.seconds == 102)
   }
 
-  @Test(arguments: ["_1_x", "a/b_1_x", "a b_1_x"])
-  func `a name that no object can have is refused`(identity: String) {
-    #expect(InstanceLease(election: election, identity: identity) == nil)
+  @Test func `every host name gets a valid Lease name of its own`() {
+    let hosts = ["", "a/b", "a b", "master_1", "master_2", "é", String(repeating: "x", count: 300)]
+
+    let names = hosts.map { InstanceLease(election: election, identity: $0 + "_1_x").key.name }
+
+    #expect(Set(names).count == hosts.count)
+    #expect(names.allSatisfy { NameRules.dnsSubdomain($0).isEmpty })
+  }
+
+  @Test(arguments: [("master_1_10_x", "master_1"), ("host_x", "host"), ("host", "host")])
+  func `an identity starts with the name of its instance`(identity: String, name: String) {
+    #expect(InstanceLease.instanceName(in: identity) == name)
   }
 }
