@@ -10,6 +10,7 @@ import re
 import signal
 import socket
 import subprocess
+import sys
 
 import pytest
 
@@ -107,6 +108,8 @@ def cluster():
         cluster.tls = True
         cluster.dashboard = Dashboard(tern(cluster, "up", "--detach", "--restart"))
         cluster.kubeconfig = cluster.directory / "data/kubernetes/admin.conf"
+        # From here on the supervisor treats an exit as one of a running cluster.
+        eventually(lambda: "the cluster is ready" in (cluster.directory / "data/up.log").read_text())
         yield cluster
 
 
@@ -118,7 +121,6 @@ def dashboard(cluster):
 
 def test_status_shows_the_address_and_no_log_or_command_line_has_the_token(cluster, dashboard):
     data = cluster.directory / "data"
-    eventually(lambda: "the dashboard is ready" in (data / "up.log").read_text())
 
     assert f"dashboard: {dashboard.url}" in tern(cluster, "status")
     assert json.loads(tern(cluster, "status", "--output", "json"))["dashboard"] == dashboard.url
@@ -147,7 +149,9 @@ def test_no_value_of_a_key_or_secret_is_shown(cluster, dashboard):
     value = "never-to-be-shown"
     kubectl = [KUBECTL, "--kubeconfig", cluster.kubeconfig]
     subprocess.run([*kubectl, "create", "secret", "generic", "s", f"--from-literal=a={value}"], check=True)
-    subprocess.run([*kubectl, "run", "web", "--image=nginx", f"--env=PASSWORD={value}"], check=True)
+    # A pod is refused until the default ServiceAccount exists.
+    run = [*kubectl, "run", "web", "--image=nginx", f"--env=PASSWORD={value}"]
+    eventually(lambda: subprocess.run(run).returncode == 0)
 
     def shows_pod_and_key():
         cluster.etcdctl()("put", "private/key", value)
@@ -226,6 +230,7 @@ def test_a_foreground_up_avoids_a_taken_port_and_stops_a_member_that_another_pro
         address = f"127.0.0.1:{taken.getsockname()[1]}"
         with started(cluster, "up", "--dashboard", address) as (dashboard, up):
             assert address not in dashboard.url
+            dashboard.wait_healthy()
             os.kill(process_of(cluster, "b"), signal.SIGKILL)
             eventually(lambda: dashboard.processes()["b"] == "stopped")
 
@@ -236,7 +241,50 @@ def test_a_foreground_up_avoids_a_taken_port_and_stops_a_member_that_another_pro
         assert [process_of(cluster, name) for name in ("a", "b", "c", "dashboard")] == [None] * 4
 
 
-def test_down_stops_the_dashboard_and_off_starts_none():
+@pytest.mark.slow
+def test_a_foreground_up_has_a_dashboard_before_it_is_ready():
+    with described(size=2, config=SMALL_LOG) as cluster:
+        # The member b seems to be running, so a never gets a quorum.
+        (cluster.directory / "data/b").mkdir(parents=True)
+        hold = "import fcntl, os, sys; f = open('data/b/tern.pid', 'w'); fcntl.flock(f, fcntl.LOCK_EX); "
+        hold += "print(os.getpid(), file=f, flush=True); print(flush=True); sys.stdin.read()"
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
+        with subprocess.Popen([sys.executable, "-c", hold], cwd=cluster.directory, **pipes) as stand_in:
+            stand_in.stdout.readline()
+            with started(cluster, "up") as (dashboard, up):
+                dashboard.act("a", "kill")
+                assert any("a was killed" in line for line in up.stdout)
+                assert list(cluster.directory.glob("data/dashboard/*.stop")) == []
+
+
+def test_a_foreground_up_outlives_a_kill_of_its_only_member_by_the_button():
+    with described(size=1, config=SMALL_LOG) as cluster, started(cluster, "up") as (dashboard, up):
+        eventually(lambda: dashboard.roles() == {"a": "leader"})
+
+        dashboard.act("a", "kill")
+
+        assert any("a was killed" in line for line in up.stdout)
+        eventually(lambda: dashboard.processes() == {"a": "stopped"})
+        dashboard.act("a", "restart")
+        assert any("a was started by another process" in line for line in up.stdout)
+
+
+def test_a_later_up_follows_its_own_option_and_keeps_the_token_out_of_a_file():
+    with described(size=1, config=SMALL_LOG) as cluster:
+        log = cluster.directory / "output"
+        with log.open("w") as file:
+            subprocess.run([cluster.binary, "up", "--detach"], cwd=cluster.directory, stdout=file, check=True)
+        assert "`tern status` shows its address" in log.read_text() and "token" not in log.read_text()
+
+        os.kill(process_of(cluster, "a"), signal.SIGKILL)
+        tern(cluster, "up", "--detach", "--dashboard", "off")
+
+        assert process_of(cluster, "dashboard") is None
+        again = subprocess.run([cluster.binary, "up", "--detach"], cwd=cluster.directory, capture_output=True)
+        assert again.returncode == 75 and b"add --restart" in again.stderr
+
+
+def test_down_stops_the_dashboard_and_a_member_that_it_restarted():
     with described(size=1, config=SMALL_LOG) as cluster:
         dashboard = Dashboard(tern(cluster, "up", "--detach"))
         before = process_of(cluster, "a")
@@ -246,5 +294,3 @@ def test_down_stops_the_dashboard_and_off_starts_none():
         tern(cluster, "down")
 
         assert [process_of(cluster, name) for name in ("a", "dashboard")] == [None, None]
-        assert "dashboard: " not in tern(cluster, "up", "--detach", "--dashboard", "off")
-        assert process_of(cluster, "dashboard") is None

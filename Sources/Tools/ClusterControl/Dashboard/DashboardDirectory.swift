@@ -39,14 +39,25 @@ package struct DashboardDirectory: Sendable {
     try SmallFile.replace(processesFile, with: JSONText.compact(processes), mode: 0o600)
   }
 
-  /// Tells a `tern up --restart` that the process is about to be killed on purpose.
-  package func recordKill(of process: Int32, name: String) throws {
-    try SmallFile.replace("\(path)/\(name).killed", with: Array("\(process)".utf8))
+  /// Why the dashboard ends a server's process.
+  package enum Stop: String, CaseIterable, Sendable {
+    case kill, restart
   }
 
-  package func wasKilled(_ process: Int32, name: String) -> Bool {
-    (try? SmallFile.readText("\(path)/\(name).killed", limit: 32)) == "\(process)"
+  /// Tells a `tern up` that keeps running that the process is about to end on purpose.
+  package func record(_ stop: Stop, of process: Int32, name: String) throws {
+    try SmallFile.replace(stopFile(name), with: Array("\(stop.rawValue) \(process)".utf8))
   }
+
+  /// Returns the record of a process that has ended, if there is one, and removes it.
+  package func takeStop(of process: Int32, name: String) -> Stop? {
+    let text = try? SmallFile.readText(stopFile(name), limit: 32)
+    guard let stop = Stop.allCases.first(where: { text == "\($0.rawValue) \(process)" }) else { return nil }
+    unlink(stopFile(name))
+    return stop
+  }
+
+  private func stopFile(_ name: String) -> String { "\(path)/\(name).stop" }
 
   /// Stops the dashboard, if it runs. This comes before the servers are stopped, since it can start them.
   package func stopDashboard() {

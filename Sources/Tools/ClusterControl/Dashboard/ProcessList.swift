@@ -42,10 +42,15 @@ package struct ProcessList: Codable, Equatable, Sendable {
   package var clusterArguments: [String]
   /// Where relative paths in the arguments begin.
   package var workingDirectory: String
+  /// Where the dashboard was asked to listen, or nil if there is to be none.
+  package var dashboardAddress: String?
 
-  package init(entries: [Entry], clusterArguments: [String], workingDirectory: String) {
+  package init(
+    entries: [Entry], clusterArguments: [String], workingDirectory: String, dashboardAddress: Address?
+  ) {
     self.entries = entries
     self.clusterArguments = clusterArguments
     self.workingDirectory = workingDirectory
+    self.dashboardAddress = dashboardAddress?.description
   }
 }

@@ -55,11 +55,13 @@ struct ControlledProcess {
           ? "\(entry.name) is a real node, which can be killed or restarted, but not paused."
           : "Cannot \(action.rawValue) \(entry.name), which is \(view.state.rawValue).")
     }
+    if action == .kill || action == .restart, let id = process.process {
+      // Without the record, `tern up` only takes the exit for a failure.
+      try? directory.record(action == .kill ? .kill : .restart, of: id, name: entry.name)
+    }
     switch action {
     case .kill:
       stopDeadline = nil
-      // Without the record, `tern up --restart` only starts the server again sooner.
-      if let id = process.process { try? directory.recordKill(of: id, name: entry.name) }
       process.kill()
     case .pause:
       process.pause()

@@ -12,7 +12,7 @@ struct Screen {
     _ overview: Overview, servers: [ServerRow] = [], selected: Int,
     events: some BidirectionalCollection<String>, height: Int
   ) -> [String] {
-    var lines = [title(overview)] + (dashboardURL.map { ["  dashboard: \($0)"] } ?? []) + ["", header()]
+    var lines = [title(overview)] + dashboardLines + ["", header()]
     for (index, row) in overview.rows.enumerated() {
       lines.append(line(row, number: index + 1, isSelected: index == selected))
     }
@@ -33,6 +33,13 @@ struct Screen {
       "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): k kill -9 · p pause/resume · r restart · q quit"
     lines += ["", style(keys, .dim)]
     return lines.map { clip($0) }
+  }
+
+  /// A URL with a part of its token would look right and not work.
+  private var dashboardLines: [String] {
+    guard let dashboardURL else { return [] }
+    let line = "  dashboard: \(dashboardURL)"
+    return [line.count <= width ? line : "  dashboard: see `tern status`"]
   }
 
   /// One line for where there is no terminal.

@@ -63,9 +63,12 @@ package enum ClusterStartup {
     servers += workloads?.servers ?? []
     try adoptRunning(&servers)
     if !restart, servers.allSatisfy(\.isRunning) {
+      let lacksDashboard = dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
       throw CommandFailure(
         "the cluster is already running: all \(servers.count) servers in \(parent) are up. "
-          + "Stop it with `tern down`, or choose another directory with --data-dir.", status: .busy)
+          + "Stop it with `tern down`, or choose another directory with --data-dir."
+          + (lacksDashboard ? " Its dashboard is not running; add --restart to start it." : ""), status: .busy
+      )
     }
     for server in servers where !server.isRunning { try server.checkAddressesAreFree() }
     return UpSession(

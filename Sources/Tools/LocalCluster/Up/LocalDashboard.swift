@@ -17,21 +17,20 @@ struct LocalDashboard {
   let directory: DashboardDirectory
   private let processes: ProcessList
   private var process: ServerProcess
-  private var state: State
+  private var state = State.notStarted
   private var backoff = RestartBackoff()
 
-  /// Without `address` no dashboard is started.
+  /// Without `address` no dashboard is started, and a running one is stopped.
   init(address: Address?, servers: [LocalServer], clusterArguments: [String], dataDirectory: String) {
     let directory = DashboardDirectory(dataDirectory: dataDirectory)
     self.directory = directory
     processes = ProcessList(
       entries: servers.map(\.entry), clusterArguments: clusterArguments,
-      workingDirectory: Directories.absolute("."))
+      workingDirectory: Directories.absolute("."), dashboardAddress: address)
     process = ServerProcess(
       name: "dashboard", directory: directory.path,
       arguments: ["dashboard", "--up-directory", dataDirectory] + clusterArguments
         + (address.map { ["--listen", "\($0)"] } ?? []))
-    state = address == nil ? .absent : .notStarted
   }
 
   var url: String? { if case .serving(let url) = state { url } else { nil } }
@@ -75,9 +74,13 @@ struct LocalDashboard {
   private mutating func start(at now: Duration) -> String? {
     backoff.started(at: now)
     state = .absent
-    guard !isDirectoryTaken else { return "no dashboard: a member has its directory, \(directory.path)" }
-    // One that an earlier `tern up` started keeps its address, unless it would start the wrong servers.
+    let isWanted = processes.dashboardAddress != nil
+    guard !isDirectoryTaken else {
+      return isWanted ? "no dashboard: a member has its directory, \(directory.path)" : nil
+    }
+    // One that an earlier `tern up` started keeps its URL, unless its servers or --dashboard have changed.
     if (try? directory.processes()) != processes { directory.stopDashboard() }
+    guard isWanted else { return nil }
     do {
       if !process.adopt() {
         try Directories.create(directory.path)
@@ -101,11 +104,11 @@ struct LocalDashboard {
   }
 
   /// The line that tells the user where it is. The token stays out of log files and the system's journal.
-  func announcement(isDetached: Bool) -> String? {
+  var announcement: String? {
     guard let url else { return nil }
     var output = stat()
     let isPipe = fstat(STDOUT_FILENO, &output) == 0 && output.st_mode & S_IFMT == S_IFIFO
-    let isLogged = !isDetached && !isPipe && isatty(STDOUT_FILENO) != 1
+    let isLogged = !isPipe && isatty(STDOUT_FILENO) != 1
     return isLogged ? "the dashboard is ready; `tern status` shows its address" : "dashboard: \(url)"
   }
 }

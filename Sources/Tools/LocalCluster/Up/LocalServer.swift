@@ -14,6 +14,8 @@ struct LocalServer: Sendable {
   var downtimeAfterKill = Duration.zero
   /// The process of a real node is not what runs in the node, so SIGSTOP to it would pause nothing.
   var canPause = true
+  /// Whether the dashboard caused its latest exit.
+  var wasStoppedByDashboard = false
   /// The process that was seen to listen on all of the addresses or, without any, to hold its directory.
   private var listener: Int32?
 

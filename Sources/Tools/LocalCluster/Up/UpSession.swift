@@ -37,10 +37,13 @@ final class UpSession {
   private var wasReady = false
   private var terminal: Terminal?
   private var lastSummary: UInt64 = 0
+  private let startTime = Duration.nanoseconds(Clocks.monotonicNanoseconds())
 
   /// How long members get to come up, and to stop.
   private static let timeout: UInt64 = 60_000_000_000
   private static let eventsKept = 200
+  /// How long the dashboard waits for the cluster to become ready, so that it does not begin with errors.
+  private static let dashboardDelay = Duration.seconds(5)
   /// How long `--restart` leaves a server down that the dashboard has killed, so that the failover can be seen.
   private static let downtimeAfterDashboardKill = Duration.seconds(30)
 
@@ -136,11 +139,16 @@ final class UpSession {
       }
       deferred = []
     }
-    guard wasReady || unready.isEmpty else { return }
+    let isReady = wasReady || unready.isEmpty
+    // A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
+    guard isReady || (!isDetached && now - startTime > Self.dashboardDelay) else { return }
+    let knownURL = dashboard.url
     if let problem = dashboard.refresh(at: now, restarts: restarts) { note(problem) }
-    if !wasReady, dashboard.isSettled {
+    if !wasReady, isReady, dashboard.isSettled {
       wasReady = true
       for line in welcome() { note(line) }
+    } else if dashboard.url != knownURL, terminal == nil, let line = dashboard.announcement {
+      note(line)
     }
   }
 
@@ -167,12 +175,13 @@ final class UpSession {
     note(
       "\(process.name) \(process.termination?.description ?? "exited")"
         + (isExpected ? "" : "; see \(process.logFile)"))
+    let stop = dashboard.directory.takeStop(of: id, name: process.name)
+    servers[index].wasStoppedByDashboard = stop != nil
     // An adopted process may have been on its way out when this command began.
     if restarting.remove(index) != nil || (process.isAdopted && !wasReady) {
       if start(index) { note("\(process.name) restarted") }
     } else {
-      let isHeld = dashboard.directory.wasKilled(id, name: process.name)
-      scheduleRestart(index, notBefore: isHeld ? Self.downtimeAfterDashboardKill : .zero)
+      scheduleRestart(index, notBefore: stop == .kill ? Self.downtimeAfterDashboardKill : .zero)
     }
   }
 
@@ -202,6 +211,8 @@ final class UpSession {
         return .giveUp("the cluster did not become ready within 60 seconds; not ready: \(names)")
       }
     }
+    // What a button has stopped, a button can start again.
+    if dashboard.url != nil, ended.contains(where: \.wasStoppedByDashboard) { return .keepWaiting }
     if ended.count + deferred.count >= servers.count, restarting.isEmpty,
       !wasReady || (terminal == nil && !restarts)
     {
@@ -348,7 +359,7 @@ final class UpSession {
     if let apiServers { lines += apiServers.welcome }
     if let workloads { lines += workloads.welcome }
     // The live view has a line for it.
-    if terminal == nil, let line = dashboard.announcement(isDetached: isDetached) { lines.append(line) }
+    if terminal == nil, let line = dashboard.announcement { lines.append(line) }
     if isDetached { lines.append("stop it with: \((["tern down"] + startArguments).joined(separator: " "))") }
     return lines
   }
