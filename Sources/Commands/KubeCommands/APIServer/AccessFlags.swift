@@ -12,7 +12,7 @@ struct AccessFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Allow unauthenticated requests as system:anonymous. On by default, and always off with AlwaysAllow.",
+      "Allow unauthenticated requests as system:anonymous. On by default; AlwaysAllow turns this flag off.",
       valueName: "true|false"))
   var anonymousAuth: Bool?
 

@@ -12,7 +12,8 @@ import TLS
 struct ServingOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Port for /healthz, /livez, /readyz and /metrics over HTTPS, or 0 for none. Defaults to upstream's.",
+      "Port for /healthz, /livez, /readyz and /metrics over HTTPS, or 0 for none. Defaults to the port of "
+        + "upstream's component, if there is one.",
       valueName: "port"))
   var securePort: Int?
 
