@@ -80,18 +80,19 @@ fuzz:
 	scripts/fuzz $(ARGS)
 
 bench: build
-	scripts/setup test browser
+	scripts/setup test
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	for part in floor scaling watchers lists maintenance capacity distance; do \
 	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" python3 Benchmarks/compare/apiserver.py $(filter --quick --keep,$(ARGS))
 	PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/workloads.py $(filter --quick,$(ARGS))
-	.build-venv/bin/python Benchmarks/compare/dashboard.py $(filter --quick,$(ARGS))
 	for part in extensions fairness nodes services; do \
 	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" python3 Benchmarks/compare/hops.py $(filter --quick --keep,$(ARGS))
+	scripts/setup browser
+	.build-venv/bin/python Benchmarks/compare/dashboard.py $(filter --quick,$(ARGS))
 
 clean:
 	rm -rf .build .build-venv .build-lint .build-tools Benchmarks/.build dist
