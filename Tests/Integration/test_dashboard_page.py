@@ -150,7 +150,7 @@ class TestSmallCluster:
         pod = {
             "kind": "Pod",
             "metadata": {"name": "marked", "annotations": {"note": MARKUP}},
-            # The scheduler quotes nothing of the pod but this name in its event.
+            # A pod's name cannot hold markup, but the scheduler's event quotes the missing claim's.
             "spec": {
                 "containers": [container],
                 "volumes": [{"name": "data", "persistentVolumeClaim": {"claimName": MARKUP}}],
@@ -211,6 +211,17 @@ class TestSmallCluster:
         assert brightness("backgroundColor") > brightness("color")
         page.emulate_media(color_scheme="dark")
         assert brightness("backgroundColor") < brightness("color")
+
+    def test_an_idle_page_polls_half_as_often_until_a_key_is_pressed(self, page):
+        page.evaluate("""() => {
+            const schedule = setTimeout;
+            window.setTimeout = (action, delay) => schedule(action, (window.lastDelay = delay));
+        }""")
+        eventually(lambda: page.evaluate("window.lastDelay") == 2000)
+
+        page.keyboard.press("Shift")
+
+        eventually(lambda: page.evaluate("window.lastDelay") == 1000, timeout=10)
 
     def test_a_hidden_page_does_not_poll(self, page):
         # A headless browser never hides a page by itself.
