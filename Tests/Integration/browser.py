@@ -15,6 +15,10 @@ ARGUMENTS = [
 HINT = "run `scripts/setup browser`"
 
 
+class MissingBrowser(Exception):
+    pass
+
+
 @contextlib.contextmanager
 def chromium():
     """The browser that CHROMIUM names, or the one on the PATH."""
@@ -22,10 +26,10 @@ def chromium():
     try:
         from playwright.sync_api import sync_playwright
     except ImportError:
-        raise RuntimeError(f"Playwright is not installed: {HINT}") from None
+        raise MissingBrowser(f"Playwright is not installed: {HINT}") from None
     executable = os.environ.get("CHROMIUM") or shutil.which("chromium")
     if not executable:
-        raise RuntimeError(f"no chromium is on the PATH: {HINT}, or name one with CHROMIUM=FILE")
+        raise MissingBrowser(f"no chromium is on the PATH: {HINT}, or name one with CHROMIUM=FILE")
     with sync_playwright() as playwright:
         with contextlib.closing(
             playwright.chromium.launch(executable_path=executable, args=ARGUMENTS)

@@ -52,8 +52,11 @@ def opened(chromium, address, **options):
 
 @pytest.fixture(scope="module")
 def chromium():
-    with browser.chromium() as chromium:
-        yield chromium
+    try:
+        with browser.chromium() as chromium:
+            yield chromium
+    except browser.MissingBrowser as missing:
+        pytest.skip(str(missing))
 
 
 @pytest.fixture(scope="class")

@@ -1,7 +1,7 @@
 // The entry point. It asks the server for the state while the page is visible, and shows it.
 
 import { Controls } from "./actions.js";
-import { badge, h, render } from "./dom.js";
+import { badge, h, isEqual, render } from "./dom.js";
 import { clock } from "./format.js";
 import { kubernetesSummary, showKubernetes } from "./kubernetes.js";
 import { showStore, storeSummary } from "./store.js";
@@ -83,8 +83,8 @@ function noteActivity() {
 
 /** A change of roles or readiness counts as activity, because more usually follows. */
 function noteHealth({ store, kubernetes }) {
-  const health = JSON.stringify([store?.masters.map(({ role }) => role), kubernetes?.totals]);
-  if (health !== lastHealth) noteActivity();
+  const health = [store?.masters.map(({ role }) => role), kubernetes?.totals];
+  if (!isEqual(health, lastHealth)) noteActivity();
   lastHealth = health;
 }
 

@@ -48,6 +48,13 @@ export function bar(from, to) {
     h("rect", { x: percent(Math.min(from, 1 - width)), width: percent(width), height: "100%", rx: 2 }));
 }
 
+/** Compares two JSON values. Their texts would not do, because the server writes fields in any order. */
+export function isEqual(one, other) {
+  if (!(one instanceof Object && other instanceof Object)) return one === other;
+  const keys = Object.keys(one);
+  return keys.length === Object.keys(other).length && keys.every((key) => isEqual(one[key], other[key]));
+}
+
 function isPresent(value) {
   return value !== undefined && value !== null && value !== false;
 }

@@ -1,7 +1,7 @@
 // Kubernetes: the control plane, nodes with their pods, moves of pods, and events.
 
 import { problem, processBadge } from "./actions.js";
-import { badge, button, h, placeholder, render } from "./dom.js";
+import { badge, button, h, isEqual, placeholder, render } from "./dom.js";
 import { clock, count, integer } from "./format.js";
 
 const ROLES = {
@@ -31,8 +31,8 @@ let lastShown;
 /** `turnPage(offset)` asks the server for other nodes. */
 export function showKubernetes(view, controls, turnPage) {
   // Most seconds bring no news, and comparing the data is cheaper than comparing the elements.
-  const shown = JSON.stringify([view, controls.processes]);
-  if (shown === lastShown) return;
+  const shown = [view, controls.processes];
+  if (isEqual(shown, lastShown)) return;
   lastShown = shown;
   render("kubernetes-problems", problems(view));
   render("component-list", controlPlane(view, controls));
