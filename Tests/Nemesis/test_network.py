@@ -150,6 +150,16 @@ FAULTS = {
     "follower frozen": (frozen("f"), True),
     "leader frozen for moments": (frozen("l", 0.15), True),
 }
+# Each has a near relative that is not slow.
+SLOW = {
+    "the leader does not hear one follower",
+    "large packets to one follower lost",
+    "large packets lost everywhere",
+    "leader 20 ms away",
+    "leader and follower killed",
+    "clients cut off from the leader",
+    "peers' connections of the leader refused",
+}
 
 
 def endure(net, world, load, name):
@@ -171,7 +181,7 @@ def endure(net, world, load, name):
 
 
 @pytest.mark.timeout(120 + 60 * ROUNDS)
-@pytest.mark.parametrize("name", FAULTS)
+@pytest.mark.parametrize("name", [pytest.param(n, marks=[pytest.mark.slow] if n in SLOW else []) for n in FAULTS])
 def test_fault(filters, world, tell, name):
     with CheckedLoad(world, watchers=2, padding=1000) as load:
         told = [endure(filters, world, load, name) for _ in range(ROUNDS)]

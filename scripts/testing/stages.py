@@ -111,7 +111,6 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     crash_images = ".build/faults/release/crash-images"
     faults = "build-faults"
     background = [
-        Stage("planted", [["scripts/planted"]], {"TERN_BUILT": "1"}),
         Stage("simulate", [[FAULTS_TERN, "simulate", "--first", "1", "--seeds", "1200", "--complete"]]),
         Stage("crash-images", [[crash_images, "--images", "20000"], [crash_images, "--faults"]]),
     ]
@@ -159,7 +158,7 @@ def test_deep() -> list[Stage]:
     ]
     tsan = ["scripts/build-apart", ".build/tsan", "--sanitize=thread", "--product", "tern-store"]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
-    builds = ["build-tsan", "benchmarks", "build-fuzz"]
+    builds = ["build-tsan", "benchmarks", "build-fuzz", "build-faults"]
     return [
         RESOLVE,
         Stage("release", release, STRICT),
@@ -172,6 +171,12 @@ def test_deep() -> list[Stage]:
             {"TERN_BUILD_IN_PLACE": "1"},
             is_background=True,
             after=["resolve", "release"],
+        ),
+        Stage(
+            "build-faults", [["scripts/build-faults", "tern-store"]], is_background=True, needs=["resolve"]
+        ),
+        Stage(
+            "planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_background=True, needs=["build-faults"]
         ),
         Stage("simulate", [announce, simulate], is_background=True, needs=["release"]),
         Stage("simulate-cluster", [announce, clusters], is_background=True, needs=["release"]),
@@ -229,7 +234,7 @@ def check() -> list[Stage]:
     print(f"check: {len(changed)} files differ from {base}")
     print("check: Swift tests:", *sorted(selection.swift_modules) or ["none"])
     print("check: integration tests:", *map(os.path.basename, selection.integration_files or ["none"]))
-    print("check: failpoints, nemesis, planted bugs and crash images are left to `make test`")
+    print("check: failpoints, nemesis, the simulators and crash images are left to `make test`")
 
     stages = []
     if {".swift-format", "ruff.toml", "mypy.ini", "scripts/lint", "scripts/lint-requirements.txt"} & {
