@@ -1,5 +1,6 @@
 """`tern up` with a [nodes] section: schedulers, controller managers and simulated nodes."""
 
+import datetime
 import json
 import os
 import signal
@@ -45,6 +46,10 @@ class Up:
 
     def kill(self, name):
         os.kill(int((self.data / name / "tern.pid").read_text()), signal.SIGKILL)
+
+    def logged_at(self, name, text):
+        line = next(line for line in (self.data / name / "tern.log").read_text().splitlines() if text in line)
+        return datetime.datetime.strptime(line.split()[0], "%Y-%m-%dT%H:%M:%S.%f%z").timestamp()
 
     def nodes_of_ready_pods(self):
         pods = json.loads(self.kubectl("get", "pods", "-o", "json"))["items"]
@@ -97,3 +102,10 @@ def test_pods_run_and_outlive_a_scheduler_a_controller_manager_and_a_node(up):
     assert "servers are already running; starting" in up.tern("up", "--detach")
     assert "stopped 10 servers" in up.tern("down")
     assert [(up.data / name / "tern.pid").read_text().strip() for name in PROCESSES] == [""] * len(PROCESSES)
+
+    # The master was left running for the API server, until that had stopped or for 5 s.
+    waited_until = min(
+        up.logged_at("apiserver-1", "apiserver: stopped"),
+        up.logged_at("apiserver-1", "apiserver: stopping") + 4,
+    )
+    assert up.logged_at("a", "a: stopping") >= waited_until

@@ -3,6 +3,10 @@ package import Host
 
 /// `tern down`: stops the processes that `tern up` started.
 package enum ClusterShutdown {
+  /// The masters wait at most this long for the other servers to stop. They stop last, because an API server
+  /// finishes its requests before it exits, and those need the store.
+  package static let mastersDelaySeconds = 5
+
   package static func run(dataDirectory directory: String) throws(CommandFailure) {
     guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
       StandardOutput.print("nothing to stop: found no cluster started by `tern up` in \(directory)")
@@ -38,12 +42,12 @@ package enum ClusterShutdown {
 
   private static func stopMembers(in directories: [String]) throws(CommandFailure) {
     for directory in directories { try DirectoryLock.checkReadable(directory) }
-    var stopped = 0
-    for directory in directories {
-      guard let holder = DirectoryLock.holder(of: directory) else { continue }
-      try terminate(holder)
-      stopped += 1
-    }
+    // Only a master has a keyspace.
+    let masters = directories.filter { access($0 + "/keyspace", F_OK) == 0 }
+    let others = directories.filter { !masters.contains($0) }
+    var stopped = try terminateHolders(of: others)
+    _ = waitUntil(seconds: mastersDelaySeconds) { others.allSatisfy { DirectoryLock.holder(of: $0) == nil } }
+    stopped += try terminateHolders(of: masters)
     let isClean = waitUntil { directories.allSatisfy { DirectoryLock.holder(of: $0) == nil } }
     if !isClean {
       for directory in directories {
@@ -55,9 +59,16 @@ package enum ClusterShutdown {
     StandardOutput.print(stopped == 0 ? "no servers were running" : "stopped \(stopped) servers")
   }
 
-  /// Looks for 20 seconds at most, a little longer than `tern up` itself waits for its members.
-  private static func waitUntil(_ isTrue: () -> Bool) -> Bool {
-    for _ in 0..<1000 {
+  /// Returns how many there were.
+  private static func terminateHolders(of directories: [String]) throws(CommandFailure) -> Int {
+    let holders = directories.compactMap { DirectoryLock.holder(of: $0) }
+    for holder in holders { try terminate(holder) }
+    return holders.count
+  }
+
+  /// The default is a little longer than `tern up` itself waits for its members.
+  private static func waitUntil(seconds: Int = 20, _ isTrue: () -> Bool) -> Bool {
+    for _ in 0..<seconds * 50 {
       if isTrue() { return true }
       usleep(20_000)
     }

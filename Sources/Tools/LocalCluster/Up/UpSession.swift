@@ -41,6 +41,7 @@ final class UpSession {
 
   /// How long members get to come up, and to stop.
   private static let timeout: UInt64 = 60_000_000_000
+  private static let mastersDelay = UInt64(ClusterShutdown.mastersDelaySeconds) * 1_000_000_000
   private static let eventsKept = 200
   /// How long the dashboard waits for the cluster to become ready, so that it does not begin with errors.
   private static let dashboardDelay = Duration.seconds(5)
@@ -292,10 +293,17 @@ final class UpSession {
       servers[$0].isRunning && !(sparesAdopted && servers[$0].process.isAdopted)
     }
     StandardOutput.print("stopping \(stopping.count) servers …")
-    for index in stopping { servers[index].process.terminate() }
+    var masters = stopping.filter { servers[$0].kind == .master }
+    let others = stopping.filter { servers[$0].kind != .master }
+    for index in others { servers[index].process.terminate() }
     let began = Clocks.monotonicNanoseconds()
     var isClean = true
     while stopping.contains(where: { servers[$0].isRunning }) {
+      if !others.contains(where: { servers[$0].isRunning })
+        || Clocks.monotonicNanoseconds() - began > Self.mastersDelay
+      {
+        for index in exchange(&masters, with: []) { servers[index].process.terminate() }
+      }
       var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
       _ = poll(&waiting, 1, 20)
       let shouldKill = !Signals.drain(signals).isEmpty
