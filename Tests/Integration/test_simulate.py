@@ -74,3 +74,8 @@ def test_an_unknown_fault_is_refused():
     run = simulate("--faults", "plague")
     assert run.returncode == 64
     assert "plague" in run.stderr
+
+
+def test_a_corrupt_member_does_not_wait_for_a_voter_that_never_started():
+    run = simulate("--seed", "70654074200206")
+    assert run.returncode == 0, run.stdout + run.stderr

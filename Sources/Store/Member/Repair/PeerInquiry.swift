@@ -56,8 +56,10 @@ package final class PeerInquiry: @unchecked Sendable {
     self.platform = platform
     let stored = options.storedVoters
     (directory, needed) = (stored.directory, stored.quorum)
-    // A learner may have taken a voter's place since the list was stored. It counts only if it says so itself.
-    peers = stored.peers + stored.directory.records.filter { $0.isLearner && $0.name != options.member.name }
+    // A learner or an unstarted member may have taken a voter's place since the list was stored. It counts only
+    // if it says so itself.
+    let candidates = stored.directory.records.filter { $0.isLearner || $0.name.isEmpty }
+    peers = stored.peers + candidates.filter { $0.name != options.member.name && !stored.peers.contains($0) }
     clusterID = options.storedClusterID
   }
 
