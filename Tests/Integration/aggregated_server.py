@@ -4,6 +4,7 @@ import http.server
 import json
 import multiprocessing
 import pathlib
+import threading
 import time
 import uuid
 from typing import Any
@@ -67,6 +68,8 @@ class AggregatedServer(WebhookServer):
 
 class _Server(http.server.ThreadingHTTPServer):
     directory: pathlib.Path
+    # A watch would end if a file went while it reads them, and the next one would miss that deletion.
+    files = threading.Lock()
 
     def handle_error(self, *_: Any) -> None:
         """Clients go away in the middle of watches and handshakes."""
@@ -120,8 +123,9 @@ class _Handler(http.server.BaseHTTPRequestHandler):
         self.wfile.write(body)
 
     def objects(self, namespace: str, name: str = "") -> dict[pathlib.Path, Any]:
-        files = self.server.directory.glob(f"{namespace}_{name or '*'}.flunder")
-        return {file: json.loads(file.read_text()) for file in files}
+        with self.server.files:
+            files = self.server.directory.glob(f"{namespace}_{name or '*'}.flunder")
+            return {file: json.loads(file.read_text()) for file in files}
 
     def store(self, namespace: str, name: str, body: bytes) -> None:
         if self.command == "POST":
@@ -141,7 +145,8 @@ class _Handler(http.server.BaseHTTPRequestHandler):
             return self.respond(404, {**status, "code": 404, "details": {"name": name}})
         file, flunder = found.popitem()
         if self.command == "DELETE":
-            file.unlink()
+            with self.server.files:
+                file.unlink(missing_ok=True)
         return self.respond(200, flunder)
 
     def watch(self, namespace: str) -> None:

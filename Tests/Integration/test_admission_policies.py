@@ -126,6 +126,8 @@ def pod_security(api):
     late = f"{NAMESPACES}/late"
     for name, spec in [("a", {}), ("b", {}), ("c", {"hostPID": True})]:
         api.create(f"{late}/pods", name, spec=POD | spec)
+    # Tern's warnings are about the pods in its watch cache.
+    eventually(lambda: len(api.read(f"{late}/pods?resourceVersion=0").get("items", [])) == 3)
     api(
         "PATCH",
         late,

@@ -183,9 +183,11 @@ def test_a_server_that_cannot_be_found_or_verified_is_unavailable(api, wardle):
         ("missing.example.com", "ServiceNotFound", 'service/missing in "default" is not present'),
         ("misnamed.example.com", "FailedDiscoveryCheck", "tls: "),
     ]:
-        found = eventually(lambda group=group: condition(api, f"v1.{group}"))
+        # Either server writes the condition from its own caches, and this one's may be further behind.
+        eventually(lambda group=group, cause=cause: cause in condition(api, f"v1.{group}").get("message", ""))
+        eventually(lambda group=group: discovered(api, group))
+        found = condition(api, f"v1.{group}")
         assert (found["status"], found["reason"]) == ("False", reason)
-        assert cause in found["message"]
         assert code(api, f"/apis/{group}/v1") == 503
         api.done("DELETE", f"{SERVICES}/v1.{group}")
 

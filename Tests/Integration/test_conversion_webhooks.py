@@ -205,10 +205,15 @@ def test_objects_stored_in_an_older_version_are_converted_until_they_are_written
     api, old = things.api, things.create("a")
     api.done("PATCH", things.crd, {"spec": {"versions": [version(0, 1), version(1, 1)]}})
 
+    def specs(path):
+        # A list gets a 503 while the server replaces the watch cache for the changed CRD.
+        response = eventually(lambda: (sent := api.send("GET", path))["code"] != 503 and sent)
+        return [item["spec"] for item in response["body"]["items"]]
+
     api.done("POST", things.v2, things.body("v2", "c", {"color": "blue"}))
     assert api.read(things.v1 + "/a") == old
-    assert [item["spec"] for item in api.read(things.v1)["items"]] == [{"colour": "red"}, {"colour": "blue"}]
-    assert [item["spec"] for item in api.read(things.v2)["items"]] == [{"color": "red"}, {"color": "blue"}]
+    assert specs(things.v1) == [{"colour": "red"}, {"colour": "blue"}]
+    assert specs(things.v2) == [{"color": "red"}, {"color": "blue"}]
     # An update that changes nothing migrates the object, as soon as the server has seen the CRD.
     eventually(lambda: api.done("PATCH", things.v2 + "/a", {})["metadata"] != old["metadata"], 60)
     assert api.read(things.v2 + "/a")["metadata"]["generation"] == 1

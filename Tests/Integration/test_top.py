@@ -119,8 +119,13 @@ class LiveView:
 def test_a_pipe_gets_one_report_without_control_characters_or_values(cluster):
     leader = cluster.leader()
 
+    def observed():
+        # The latency is that of the last round, which has no write if the leader or its disk is slow.
+        done = top(cluster)
+        return "title" in done.stdout and "latency p50" in done.stdout and done
+
     with writing(leader, b"/busy/key", CONTROL_KEY):
-        report = eventually(lambda: (done := top(cluster)) and "title" in done.stdout and done)
+        report = eventually(observed)
 
     assert report.returncode == 0, report.stderr
     assert f"3 of 3 masters reachable · leader {leader.name}" in report.stdout
@@ -134,11 +139,16 @@ def test_a_pipe_gets_one_report_without_control_characters_or_values(cluster):
 def test_json_from_one_endpoint_and_explicit_certificates_has_all_masters(cluster):
     leader = cluster.leader()
 
-    with writing(leader, b"/busy/key"):
+    def observed():
         done = top(cluster, "--endpoints", cluster.members[0].url, *cluster.tls_flags(), "--output", "json")
+        assert done.returncode == 0, done.stdout + done.stderr
+        report = json.loads(done.stdout)
+        # A slow disk may let no write complete in the last round.
+        return report["series"][-1].get("p50Milliseconds") is not None and report
 
-    assert done.returncode == 0, done.stdout + done.stderr
-    report = json.loads(done.stdout)
+    with writing(leader, b"/busy/key"):
+        report = eventually(observed)
+
     assert report["leader"] == leader.name
     assert [master["name"] for master in report["masters"]] == ["a", "b", "c"]
     assert report["series"][-1]["writesPerSecond"] > 0
