@@ -1,8 +1,21 @@
+import Glibc
 import Keyspace
 import Testing
 
 @Suite("A shard of watches")
 struct WatchShardTests {
+  /// Counts only the time in which this thread runs, because CI runs these tests at idle priority.
+  private func cpuTime(of work: () throws -> Void) rethrows -> Duration {
+    func now() -> Duration {
+      var time = timespec()
+      clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+      return .seconds(time.tv_sec) + .nanoseconds(time.tv_nsec)
+    }
+    let start = now()
+    try work()
+    return now() - start
+  }
+
   private func request(_ range: KeyRange, from start: Int64 = 0, id: Int64 = 0) -> WatchRequest {
     var request = WatchRequest(range: range)
     request.startRevision = start
@@ -250,7 +263,7 @@ struct WatchShardTests {
     }
     _ = shard.takeOutputs()
     var seen: Set<Int64> = []
-    let spent = ContinuousClock().measure {
+    let spent = cpuTime {
       for _ in 0..<10_000 {
         guard let read = shard.nextCatchUp() else { return }
         seen.insert(read.from)
@@ -303,8 +316,7 @@ struct WatchShardTests {
     for number in 0..<10_000 { world.create(1, request(.key("key\(number)"))) }
     for number in 0..<2_000 { world.create(2, request(.prefix("key\(number)"))) }
     _ = texts(&world)
-    let clock = ContinuousClock()
-    let spent = try clock.measure {
+    let spent = try cpuTime {
       for number in 0..<500 {
         try world.put("key\(number * 20)")
         world.publish()
