@@ -219,14 +219,19 @@ def test_top_finds_the_members_of_etcd_and_says_what_is_missing():
     assert view["notes"][0].startswith("a, b, c: no diagnostics (etcd, or an older Tern)")
 
 
-def test_another_cluster_at_an_advertised_url_is_not_shown_and_gets_no_password(cluster):
-    other = Cluster(size=1, system="etcd")
+@pytest.mark.parametrize(("system", "has_users"), [("etcd", False), ("tern", True)])
+def test_another_cluster_at_an_advertised_url_is_not_shown_and_gets_no_password(cluster, system, has_users):
+    other = Cluster(size=1, system=system)
     gone = next(member for member in cluster.members if member is not cluster.leader())
     other.members[0].client = gone.client
+    (other.directory / "cluster.conf").write_text(other.configuration("[auth]\nbcrypt-cost = 4"))
 
     gone.kill()
     try:
         with other:
+            if has_users:
+                for step in ("user add root:other", "user grant-role root root", "auth enable"):
+                    other.etcdctl()(*step.split())
             view = top(cluster.leader(), "--user", "root:password")
             metrics = other.members[0].get("/metrics").splitlines()
     finally:

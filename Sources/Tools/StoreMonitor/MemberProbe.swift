@@ -32,12 +32,12 @@ actor MemberProbe {
     anonymous.credentials = nil
     let probe = MemberProbe(anonymous)
     do throws(CallFailure) {
-      let status = try await probe.status(seconds: Self.loginSeconds)
+      let id = try await probe.clusterID()
       await probe.close()
-      return status.header.clusterID
+      return id
     } catch {
       await probe.close()
-      if error.status.code == .unavailable || error.status.code == .deadlineExceeded { throw error }
+      guard Self.asksForLogin(error) else { throw error }
       return nil
     }
   }
@@ -62,6 +62,25 @@ actor MemberProbe {
 
   func close() async {
     await exchange(&client, with: nil)?.shutdown()
+  }
+
+  /// With authentication, `Status` needs a user and `AuthStatus` does not. The latter needs a leader, as a login does.
+  private func clusterID() async throws(CallFailure) -> UInt64 {
+    do throws(CallFailure) {
+      return try await status(seconds: Self.loginSeconds).header.clusterID
+    } catch {
+      guard Self.asksForLogin(error) else { throw error }
+    }
+    let client = try await connectedClient()
+    let response = try await Self.call(RPC.Auth.authStatus, client, seconds: Self.loginSeconds)
+    return try ProtobufBytes.decode(Etcdserverpb_AuthStatusResponse.self, response).header.clusterID
+  }
+
+  /// A server that fails in another way may be no store at all. The last case is a certificate of an unknown user.
+  private static func asksForLogin(_ failure: CallFailure) -> Bool {
+    let code = failure.status.code
+    return code == .invalidArgument || code == .unauthenticated || code == .permissionDenied
+      || failure.status.message.hasSuffix("user name not found")
   }
 
   private func status(seconds: Int64) async throws(CallFailure) -> Etcdserverpb_StatusResponse {
