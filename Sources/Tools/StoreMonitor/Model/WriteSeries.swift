@@ -5,25 +5,31 @@ struct WriteSeries: Sendable {
   static let capacity = 240
 
   private(set) var points: [StoreView.Point] = []
-  /// Every member counts the same revisions, so the rate goes on through a failover.
-  private var previous: (time: Int64, revision: UInt64)?
+  /// The time of the last samples, unless a gap has followed them.
+  private var previous: Int64?
+  /// Every member counts the same revisions, so the rate goes on through a failover. This outlasts a gap, because
+  /// members that restart apply their logs again.
+  private var counted: (revision: UInt64, term: UInt64) = (0, 0)
+  /// The members that the last samples are from, if none of them was the leader.
+  private var followers: Set<UInt64> = []
   private var histograms: [UInt64: (startTime: UInt64, buckets: [MemberDiagnostics.Bucket])] = [:]
 
   /// Adds a point for the samples that have come since the last call, if they are not the first.
   mutating func add(_ samples: [MemberSample], at now: Int64) {
     let latencies = takeLatencies(samples)
     guard let newest = samples.max(by: { ($0.revision, $0.time) < ($1.revision, $1.time) }) else { return }
-    guard let start = previous, newest.time > start.time else {
-      previous = (newest.time, newest.revision)
-      return
-    }
-    // A follower may lag, but a leader with a lower revision means a restored cluster.
-    let hasLeader = samples.contains { $0.role == .leader }
-    previous = (newest.time, hasLeader ? newest.revision : max(newest.revision, start.revision))
-    let writes = Double(newest.revision - min(newest.revision, start.revision))
+    let leader = samples.filter { $0.role == .leader }.max { $0.term < $1.term }
+    // What those followers lagged behind was not written since.
+    let reached = samples.filter { followers.contains($0.id) }.map(\.revision).max() ?? newest.revision
+    let writes = Double(reached - min(reached, counted.revision))
+    followers = leader == nil ? Set(samples.map(\.id)) : []
+    // Followers and new leaders may lag, but any other leader with a lower revision means a restored cluster.
+    let isEstablished = leader.map { $0.term <= counted.term } ?? false
+    if newest.revision >= counted.revision || isEstablished { counted = (newest.revision, newest.term) }
+    guard let start = exchange(&previous, with: newest.time), newest.time > start else { return }
     append(
       StoreView.Point(
-        time: now, writesPerSecond: writes * 1000 / Double(newest.time - start.time),
+        time: now, writesPerSecond: writes * 1000 / Double(newest.time - start),
         p50Milliseconds: Self.quantile(0.5, of: latencies),
         p99Milliseconds: Self.quantile(0.99, of: latencies)))
   }
@@ -37,6 +43,7 @@ struct WriteSeries: Sendable {
   /// Keeps the points, but does not compare the next counts with earlier ones.
   mutating func forgetCounts() {
     previous = nil
+    counted = (0, 0)
     histograms = [:]
   }
 
