@@ -70,7 +70,7 @@ private final class FakeServer: Sendable {
     let down = try await view(of: monitor) {
       $0.problems.map(\.reason) == Array(repeating: .unreachable, count: 4)
     }
-    #expect(down.problems.allSatisfy { $0.reason == .unreachable })
+    #expect(down.problems.map(\.reason) == Array(repeating: .unreachable, count: 4))
     #expect(down.state == .stale && down.nodes.map(\.name) == ["a"])
 
     fake.isRestricted.store(false, ordering: .relaxed)

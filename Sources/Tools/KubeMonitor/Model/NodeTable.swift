@@ -10,6 +10,8 @@ struct NodeRecord: Sendable {
   var changedAt: Int64?
   /// The name without the digits at its end.
   private let stem: String
+  /// Unlike a count of bytes, this is the same for all names that are equal as strings.
+  private let digits: Int
 
   init(_ node: Node) {
     let ready = node.status.conditions.first { $0.type == "Ready" }
@@ -17,12 +19,13 @@ struct NodeRecord: Sendable {
     isReady = ready?.status == ConditionStatus.true
     isUnschedulable = node.spec.unschedulable
     message = isReady ? nil : (ready?.message ?? "it has not reported its status").cut(to: TextLimit.message)
-    stem = String(name.dropLast(name.reversed().prefix { $0.isNumber }.count))
+    digits = name.reversed().prefix { $0.isNumber }.count
+    stem = String(name.dropLast(digits))
   }
 
   /// The order of names, with node-2 before node-10.
   func precedes(_ other: NodeRecord) -> Bool {
-    (stem, name.utf8.count, name) < (other.stem, other.name.utf8.count, other.name)
+    (stem, digits, name) < (other.stem, other.digits, other.name)
   }
 }
 

@@ -54,6 +54,15 @@ import Testing
     #expect(cluster.view.nodes.map(\.name) == ["n-10", "n-1", "n-2", "n-9"])
   }
 
+  @Test func `a node whose name comes in two encodings can be removed`() {
+    var cluster = Cluster(nodes: [node("\u{e9}1"), node("\u{e9}2")])
+
+    cluster.put(.nodes, node("e\u{301}1"))
+    cluster.remove(.nodes, node("e\u{301}1"))
+
+    #expect(cluster.view.nodes.map(\.name) == ["\u{e9}2"])
+  }
+
   @Test func `a query filters and pages, whatever its arguments`() {
     let cluster = Cluster(nodes: (1...12).map { node("node-\($0)") })
 
