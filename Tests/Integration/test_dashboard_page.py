@@ -257,6 +257,14 @@ class TestSmallCluster:
             page.reload()
             expect(leader(page)).to_be_visible()
 
+    def test_a_refusal_is_quoted_until_the_server_responds_again(self, page):
+        page.route("**/api/state?*", lambda route: route.fulfill(status=429, json={"error": "Try again."}))
+        expect(page.get_by_role("alert")).to_contain_text("refused the request: Try again. What follows")
+
+        page.unroute("**/api/state?*")
+
+        expect(page.locator("#connection")).to_be_empty()
+
     def test_a_dashboard_of_its_own_has_no_buttons_and_its_end_is_reported(self, chromium, up):
         command = [up.masters.binary, "dashboard", "--endpoints", up.masters.endpoints]
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:

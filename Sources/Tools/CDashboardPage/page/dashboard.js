@@ -52,7 +52,7 @@ async function request(method, path, timeout) {
   if (response.ok) return response.json();
   const body = await response.json().catch(() => ({}));
   const { status } = response;
-  throw Object.assign(new Error(body.error ?? `HTTP status ${status}`), { status });
+  throw Object.assign(new Error(body.error ?? `HTTP status ${status}.`), { status });
 }
 
 function schedulePoll(delay = 0) {
@@ -73,7 +73,7 @@ async function poll() {
   schedulePoll(performance.now() - lastActivity < IDLE_AFTER ? POLL_INTERVAL : IDLE_POLL_INTERVAL);
   if (state) return show(state);
   showDisconnected(error.status
-    ? `The dashboard's server refused the request: ${error.message}.`
+    ? `The dashboard's server refused the request: ${error.message}`
     : "Cannot reach the dashboard's server. Check that it still runs; this page keeps trying.");
 }
 
