@@ -21,6 +21,35 @@ extension FuzzTarget {
     let content = HashPoint.content(revision: 9, compactRevision: -1)
     return [("full", HashReport(hashes: [.applied(index: 300): 1, content: 2], request: content).encoded)]
   }
+
+  /// The report that `tern top` and the dashboard get from a member. Encoding spells out the fields that the input
+  /// omits, so a much longer input could grow beyond the size that the decoder accepts.
+  static let memberDiagnostics = FuzzTarget(name: "member-diagnostics", maxBytes: 4096) { bytes in
+    guard let report = try? MemberDiagnostics(decoding: bytes) else { return }
+    try checkEqual(try MemberDiagnostics(decoding: report.encoded), report, "a report that was encoded again")
+  } seeds: {
+    let full = sampleDiagnostics().encoded
+    let unknownFields: [UInt8] = [0x78, 1, 0x7D, 1, 2, 3, 4]
+    return [
+      ("initial", MemberDiagnostics().encoded), ("full", full), ("later-release", full + unknownFields),
+    ]
+  }
+}
+
+private func sampleDiagnostics() -> MemberDiagnostics {
+  var report = MemberDiagnostics()
+  (report.role, report.term, report.commitIndex, report.appliedIndex) = (.leader, 3, 900, 899)
+  (report.startTime, report.revision, report.watcherCount) = (1 << 60, 800, 57)
+  report.peers = [.init(id: .max, isConnected: true, matchIndex: 0), .init(id: 2, isConnected: false)]
+  report.leaderChanges = [
+    LeaderChange(
+      old: .init(id: 1, term: 2), new: .init(id: 2, term: 3), lost: 4, suspected: 5, elected: 6,
+      firstWrite: 7)
+  ]
+  report.writeLatency = [.init(bound: 500, count: 1), .init(bound: .max, count: 2)]
+  report.activity = .init(nanoseconds: 10, writes: 9, prefixes: [.init(key: [0xFF], writes: 8)])
+  report.watchers = [.init(key: [1], rangeEnd: [0], client: "[::1]:5", revisionsBehind: 4)]
+  return report
 }
 
 func sampleSystemState() throws -> SystemState {
