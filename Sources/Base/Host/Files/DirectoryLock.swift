@@ -18,7 +18,7 @@ package final class DirectoryLock: Sendable {
         "cannot open \(path): \(String(cString: strerror(errno))). "
           + "Choose a writable directory in cluster.conf or with --data-dir.")
     }
-    guard flock(descriptor, LOCK_EX | LOCK_NB) == 0 else {
+    guard Self.acquire(descriptor) else {
       let holder = Self.readProcess(descriptor)
       close(descriptor)
       let who = holder.map { "process \($0)" } ?? "another process"
@@ -38,12 +38,12 @@ package final class DirectoryLock: Sendable {
     close(descriptor)
   }
 
-  /// The living process that holds the directory; nil when none does.
+  /// The living process that holds the directory; nil when none does. It can be polled while a server starts.
   package static func holder(of directory: String) -> Int32? {
     let descriptor = open(file(in: directory), O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }
     defer { close(descriptor) }
-    guard flock(descriptor, LOCK_SH | LOCK_NB) != 0 else { return nil }
+    guard readProcess(descriptor) != nil, flock(descriptor, LOCK_SH | LOCK_NB) != 0 else { return nil }
     return readProcess(descriptor)
   }
 
@@ -53,6 +53,18 @@ package final class DirectoryLock: Sendable {
     guard access(path, R_OK) != 0, errno != ENOENT else { return }
     throw CommandFailure(
       "\(FileError(.read, path, code: errno)). Run the command as the user who owns the data directory.")
+  }
+
+  /// `holder` takes a free lock for a moment, shared, and that must not count as use of the directory. So this
+  /// fails at once against an exclusive lock, but waits for shared ones, for about five seconds at most.
+  private static func acquire(_ descriptor: Int32) -> Bool {
+    for _ in 0..<5000 {
+      if flock(descriptor, LOCK_EX | LOCK_NB) == 0 { return true }
+      guard errno == EWOULDBLOCK, flock(descriptor, LOCK_SH | LOCK_NB) == 0 else { return false }
+      flock(descriptor, LOCK_UN)
+      usleep(1000)
+    }
+    return false
   }
 
   private static func file(in directory: String) -> String { directory + "/tern.pid" }

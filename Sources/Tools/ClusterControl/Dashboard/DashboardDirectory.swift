@@ -20,7 +20,7 @@ package struct DashboardDirectory: Sendable {
 
   /// The URL of the running dashboard. It contains the token, so only the cluster's owner can read it.
   package var url: String? {
-    ProcessProbe.holder(of: path) == nil ? nil : try? SmallFile.readText(urlFile, limit: 1024)
+    DirectoryLock.holder(of: path) == nil ? nil : try? SmallFile.readText(urlFile, limit: 1024)
   }
 
   package func publish(url: String) throws {

@@ -2,17 +2,10 @@ import Glibc
 import Host
 
 /// Looks at the processes of servers without disturbing them, so that it can be polled.
-package enum ProcessProbe {
-  /// The process that holds the directory.
-  ///
-  /// `DirectoryLock.holder` takes a free lock for a moment, and a server that starts just then exits because its
-  /// directory is in use. So the lock is tried only if the file names a living process.
-  package static func holder(of directory: String) -> Int32? {
-    guard let text = try? SmallFile.readText(directory + "/tern.pid", limit: 32),
-      let process = Int32(text.prefix { $0 != "\n" }), process > 0,
-      kill(process, 0) == 0 || errno == EPERM, state(of: process) != UInt8(ascii: "Z")
-    else { return nil }
-    return DirectoryLock.holder(of: directory) == process ? process : nil
+enum ProcessProbe {
+  /// Whether the process is gone or a zombie. Its threads may hold its locks a little longer.
+  static func hasExited(_ process: Int32) -> Bool {
+    (kill(process, 0) != 0 && errno == ESRCH) || state(of: process) == UInt8(ascii: "Z")
   }
 
   /// Whether a signal has stopped the process, or nil if /proc does not tell.

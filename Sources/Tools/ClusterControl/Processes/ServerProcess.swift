@@ -61,11 +61,14 @@ package struct ServerProcess: Sendable {
     case started, paused, resumed
   }
 
-  /// Notices that another process has started, paused or resumed the server. Unlike `adopt`, it can be polled.
+  /// Notices that another process has started, paused or resumed the server.
   package mutating func observe() -> Change? {
     switch state {
     case .notStarted, .ended:
-      guard let holder = ProcessProbe.holder(of: directory) else { return nil }
+      // For a moment after a server has taken the lock, the file still names its killed predecessor.
+      guard let holder = DirectoryLock.holder(of: directory), !ProcessProbe.hasExited(holder) else {
+        return nil
+      }
       state = ProcessProbe.isPaused(holder) == true ? .paused(holder) : .running(holder)
       isAdopted = true
       return .started
@@ -75,9 +78,9 @@ package struct ServerProcess: Sendable {
       return .paused
     case .paused(let process):
       // A paused process that is killed is no longer stopped either.
-      guard ProcessProbe.isPaused(process) == false, ProcessProbe.holder(of: directory) == process else {
-        return nil
-      }
+      guard ProcessProbe.isPaused(process) == false, !ProcessProbe.hasExited(process),
+        DirectoryLock.holder(of: directory) == process
+      else { return nil }
       state = .running(process)
       return .resumed
     }

@@ -21,7 +21,7 @@ struct ControlledProcess {
   private var isChild: Bool { process.process != nil && !process.isAdopted }
 
   /// Whether it was started here and does not hold its directory yet, so that `tern down` would miss it.
-  var isStarting: Bool { isChild && ProcessProbe.holder(of: process.directory) != process.process }
+  var isStarting: Bool { isChild && DirectoryLock.holder(of: process.directory) != process.process }
 
   var view: ControlView.Process {
     let state: ControlView.Process.State =

@@ -54,7 +54,7 @@ package enum ClusterStatus {
       role.instances.map { name in
         var state = StatusReport.Component.State.unknown
         if let sample { state = sample.leaders[role] == name ? .active : .standby }
-        if ProcessProbe.holder(of: "\(directory)/\(name)") == nil { state = .stopped }
+        if DirectoryLock.holder(of: "\(directory)/\(name)") == nil { state = .stopped }
         return StatusReport.Component(name: name, role: role.rawValue, state: state)
       }
     }

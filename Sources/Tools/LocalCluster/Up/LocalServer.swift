@@ -39,7 +39,7 @@ struct LocalServer: Sendable {
   mutating func checkListening() {
     guard let id = process.process, listener != id else { return }
     if addresses.isEmpty {
-      if ProcessProbe.holder(of: process.directory) == id { listener = id }
+      if DirectoryLock.holder(of: process.directory) == id { listener = id }
     } else if ListeningPorts.of(process: id)?.isSuperset(of: addresses.map(\.port)) ?? true {
       listener = id
     }
