@@ -27,4 +27,7 @@ package struct MemberRecord: Hashable, Sendable {
     self.isInitial = isInitial
     self.incarnation = incarnation
   }
+
+  /// Whether the member was added and has never started. Even if it is listed as a voter, it counts in no quorum.
+  package var isUnstarted: Bool { !isInitial && name.isEmpty && incarnation == nil }
 }

@@ -34,10 +34,7 @@ extension Member.Options {
     let directory = MemberDirectory(
       table: cached ?? MemberTable(), configuration: configuration, own: member,
       ownSlot: (slot ?? configuration.slot(of: member)).initialID)
-    // A member that was added and never started is listed as a voter, but counts in no quorum.
-    let voters = directory.records.filter {
-      !$0.isLearner && ($0.isInitial || !$0.name.isEmpty || $0.incarnation != nil)
-    }
+    let voters = directory.records.filter { !$0.isLearner && !$0.isUnstarted }
     let peers = voters.filter { record in
       slot.map { !record.holds($0.initialID) } ?? (record.name != member.name)
     }

@@ -58,8 +58,8 @@ package final class PeerInquiry: @unchecked Sendable {
     (directory, needed) = (stored.directory, stored.quorum)
     // A learner or an unstarted member may have taken a voter's place since the list was stored. It counts only
     // if it says so itself.
-    let candidates = stored.directory.records.filter { $0.isLearner || $0.name.isEmpty }
-    peers = stored.peers + candidates.filter { $0.name != options.member.name && !stored.peers.contains($0) }
+    let candidates = stored.directory.records.filter { $0.isLearner || $0.isUnstarted }
+    peers = stored.peers + candidates.filter { $0.name != options.member.name }
     clusterID = options.storedClusterID
   }
 
