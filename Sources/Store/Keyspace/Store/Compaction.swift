@@ -5,8 +5,9 @@ extension VersionStore {
   /// Bounds the pages that one transaction of `compactStep` holds in memory when it keeps pace.
   private static let largestPacedStep = 1 << 16
 
-  /// Takes up to `maxRevisions` versions' worth of what the last durable compaction made unreadable off the
-  /// disk, in one transaction; what has been done is kept in that transaction. Returns whether more is left.
+  /// Removes from the disk a part of what the last durable compaction made unreadable: `maxRevisions` versions'
+  /// worth, or more as described below. Each of its transactions records the progress that it has made. Returns
+  /// whether more is left.
   ///
   /// A version at r is no longer needed once its key has a newer one at or before the compact revision. So
   /// the walk over the history from where it stopped last has only to look, for each version, at what came
