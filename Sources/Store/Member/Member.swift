@@ -343,15 +343,14 @@ package final class Member: ServingMember {
 
   package func diagnostics(on eventLoop: any EventLoop) -> EventLoopFuture<MemberDiagnostics> {
     let promise = eventLoop.makePromise(of: MemberDiagnostics.self)
-    let inspect: @Sendable (ConsensusLoop?) -> Void = { [startTime] loop in
-      guard var report = loop?.diagnostics(wallClock: Clocks.realtimeNanoseconds()) else {
-        return promise.fail(RequestError.stopping)
-      }
-      report.startTime = startTime
-      promise.succeed(report)
+    if !loop.post(.diagnostics(promise, wallClock: { Clocks.realtimeNanoseconds() })) {
+      promise.fail(RequestError.stopping)
     }
-    if !loop.post(.inspect(inspect)) { inspect(nil) }
-    return promise.futureResult
+    return promise.futureResult.map { [startTime] report in
+      var report = report
+      report.startTime = startTime
+      return report
+    }
   }
 
   package func confirmRead(

@@ -31,8 +31,8 @@ final class ConsensusLoop: @unchecked Sendable {
     case snapshotReceived(ReceivedSnapshot, from: MemberID)
     case snapshotInstalled(SnapshotDescriptor)
     case leasesRead([StoredLease], term: Term)
-    /// Runs on the loop, or is given nil if the loop stops first.
-    case inspect(@Sendable (ConsensusLoop?) -> Void)
+    /// Asks for the loop's part of the diagnostics. The promise fails if the loop stops first.
+    case diagnostics(EventLoopPromise<MemberDiagnostics>, wallClock: @Sendable () -> UInt64)
   }
 
   struct Parts {
@@ -206,7 +206,7 @@ final class ConsensusLoop: @unchecked Sendable {
       snapshotInstalled(descriptor)
     case .leasesRead(let stored, let term):
       leases.promote(stored, term: term, status: status, now: now)
-    case .inspect(let body): body(self)
+    case .diagnostics(let promise, let wallClock): promise.succeed(diagnostics(wallClock: wallClock()))
     }
   }
 
@@ -226,7 +226,7 @@ final class ConsensusLoop: @unchecked Sendable {
       case .transfer(let transfer): transfers.append(transfer)
       case .proposeAtLevel2(let proposal): proposal.fail(.stopping, into: &completions)
       case .changeMembers(let request): request.complete(.failure(.stopping))
-      case .inspect(let body): body(nil)
+      case .diagnostics(let promise, _): promise.fail(RequestError.stopping)
       default: break
       }
     }
