@@ -22,15 +22,23 @@ package final class Histogram: Sendable {
     sum.add(nanoseconds)
   }
 
+  /// For each bound, the number of durations up to it, and last the number of all durations.
+  package var cumulativeCounts: [UInt64] {
+    var total: UInt64 = 0
+    return buckets.map { bucket in
+      total += bucket.current
+      return total
+    }
+  }
+
   /// Writes the cumulative buckets, the sum and the count, in seconds.
   package func write(_ name: String, labels: String = "", into text: inout MetricText) {
-    var total: UInt64 = 0
-    for (index, bucket) in buckets.enumerated() {
-      total += bucket.current
+    let counts = cumulativeCounts
+    for (index, count) in counts.enumerated() {
       let bound = index < bounds.count ? MetricText.number(Double(bounds[index]) / 1e9) : "+Inf"
-      text.sample(name + "_bucket", labels + (labels.isEmpty ? "" : ",") + "le=\"\(bound)\"", Double(total))
+      text.sample(name + "_bucket", labels + (labels.isEmpty ? "" : ",") + "le=\"\(bound)\"", Double(count))
     }
     text.sample(name + "_sum", labels, Double(sum.current) / 1e9)
-    text.sample(name + "_count", labels, Double(total))
+    text.sample(name + "_count", labels, Double(counts[bounds.count]))
   }
 }

@@ -11,6 +11,7 @@ import Testing
       latency.record(nanoseconds: nanoseconds)
     }
 
+    #expect(latency.cumulativeCounts == [1, 2, 3])
     #expect(
       registry.text() == """
         # HELP latency_seconds Latency.

@@ -34,14 +34,7 @@ package final class MethodCounters: Sendable {
     durations.record(nanoseconds: UInt64(clamping: duration.nanoseconds))
   }
 
-  /// The cumulative count of each bucket of `durations`, read from the lines that a scrape gets.
-  var cumulativeDurations: [UInt64] {
-    var text = MetricText()
-    durations.write("", into: &text)
-    return text.bytes.split(separator: UInt8(ascii: "\n")).prefix(Self.durationBounds.count + 1).map { line in
-      UInt64(String(decoding: line.split(separator: UInt8(ascii: " ")).last ?? [], as: UTF8.self)) ?? 0
-    }
-  }
+  var cumulativeDurations: [UInt64] { durations.cumulativeCounts }
 
   var kind: RPC.Kind {
     let path = "/\(service)/\(method)"
