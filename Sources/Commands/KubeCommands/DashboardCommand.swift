@@ -26,14 +26,7 @@ struct DashboardCommand: AsyncParsableCommand {
       It serves plain HTTP. From another machine, use an SSH tunnel or a proxy that adds TLS.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
-  @OptionGroup var store: StoreOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated list of host:port endpoints to use instead of the configuration file.",
-      valueName: "list"))
-  var endpoints: String?
+  @OptionGroup var target: TargetOptions
 
   @Option(
     help: ArgumentHelp("Kubeconfig with the API server and the credentials.", valueName: "file"),
@@ -64,9 +57,9 @@ struct DashboardCommand: AsyncParsableCommand {
     server.hostNames = allowHost
     server.upDirectory = upDirectory.map(DashboardDirectory.init)
     if upDirectory != nil {
-      server.store = try store.access(toLocal: cluster.selection)
-    } else if endpoints != nil || kubeconfig == nil || !cluster.selection.arguments.isEmpty {
-      server.store = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+      server.store = try target.localAccess()
+    } else if target.endpoints != nil || kubeconfig == nil || !target.selection.arguments.isEmpty {
+      server.store = try target.access()
     }
     if let path = try kubeconfig ?? localKubeconfig() {
       do {
@@ -81,9 +74,9 @@ struct DashboardCommand: AsyncParsableCommand {
 
   /// The kubeconfig that `tern up` has written for the configured cluster.
   private func localKubeconfig() throws -> String? {
-    guard endpoints == nil else { return nil }
-    let configuration = try cluster.selection.load()
-    let directory = cluster.selection.dataDirectory(of: configuration)
+    guard target.endpoints == nil else { return nil }
+    let configuration = try target.selection.load()
+    let directory = target.selection.dataDirectory(of: configuration)
     let file = ClusterCredentials(directory: directory + "/kubernetes").kubeconfigFile
     return configuration.kubernetes != nil && access(file, F_OK) == 0 ? file : nil
   }

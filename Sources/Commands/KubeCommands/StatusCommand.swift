@@ -21,14 +21,7 @@ struct StatusCommand: AsyncParsableCommand {
       \(DurationArgument.help)
       """)
 
-  @OptionGroup var cluster: ClusterOptions
-  @OptionGroup var store: StoreOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated list of host:port endpoints to use instead of the configuration file.",
-      valueName: "list"))
-  var endpoints: String?
+  @OptionGroup var target: TargetOptions
 
   @Option(help: ArgumentHelp("Timeout for each request to a member.", valueName: "duration"))
   var timeout: DurationArgument = 2
@@ -40,7 +33,7 @@ struct StatusCommand: AsyncParsableCommand {
     guard timeout.seconds > 0, timeout.seconds < 1e6 else {
       throw ValidationError("--timeout must be greater than 0 and less than 1000000")
     }
-    if let endpoints {
+    if let endpoints = target.endpoints {
       do { _ = try Endpoint.list(parsing: endpoints) } catch { throw ValidationError(error.description) }
     }
   }
@@ -48,12 +41,11 @@ struct StatusCommand: AsyncParsableCommand {
   func run() async throws {
     let timeout = TimeAmount.nanoseconds(Int64(timeout.seconds * 1e9))
     let report: StatusReport
-    if let endpoints {
-      report = StatusReport(
-        await ClusterSurvey.take(try store.access(endpoints: endpoints), timeout: timeout))
+    if target.endpoints != nil {
+      report = StatusReport(await ClusterSurvey.take(try target.access(), timeout: timeout))
     } else {
       report = try await ClusterStatus.report(
-        of: cluster.selection, store: store.access(toLocal: cluster.selection), timeout: timeout)
+        of: target.selection, store: target.localAccess(), timeout: timeout)
     }
     try output.print(report, text: report.text())
     guard report.hasQuorum else { throw ExitCode.failure }

@@ -16,14 +16,7 @@ struct TopCommand: AsyncParsableCommand {
       never reads the value of a key.
       """)
 
-  @OptionGroup var cluster: ClusterOptions
-  @OptionGroup var store: StoreOptions
-
-  @Option(
-    help: ArgumentHelp(
-      "Comma-separated list of host:port endpoints to use instead of the configuration file.",
-      valueName: "list"))
-  var endpoints: String?
+  @OptionGroup var target: TargetOptions
 
   @Flag(help: "Print one report and exit, also on a terminal.")
   var once = false
@@ -32,7 +25,7 @@ struct TopCommand: AsyncParsableCommand {
   var output = OutputFormat.text
 
   func run() async throws {
-    let access = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+    let access = try target.access()
     if !once, output == .text, TopSession.hasTerminal { return try await TopSession.show(access) }
     let report = try await TopSession.report(access)
     StandardOutput.print(output == .json ? try report.json() : report.text())
