@@ -29,7 +29,9 @@ struct CompatibilityFlags: ParsableArguments {
   var serviceAccountLookup: BooleanArgument?
 
   @Option(
-    defaultAsFlag: true, parsing: .next, help: ArgumentHelp("There is no /debug/pprof.", valueName: "false"))
+    defaultAsFlag: BooleanArgument.unlistedTrue, parsing: .next,
+    help: ArgumentHelp("There is no /debug/pprof, so only --profiling=false is accepted.", valueName: "false")
+  )
   var profiling: BooleanArgument?
 
   @Option(
