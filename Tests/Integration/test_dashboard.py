@@ -2,6 +2,7 @@
 
 import base64
 import contextlib
+import datetime
 import http.client
 import json
 import os
@@ -11,6 +12,7 @@ import signal
 import socket
 import subprocess
 import sys
+import time
 
 import pytest
 
@@ -223,6 +225,23 @@ def test_it_reads_a_store_with_tls_and_authentication(cluster):
         shown.wait_healthy()
         eventually(lambda: all(each["links"] for each in shown.state()["store"]["masters"]))
         assert set(shown.state()) == {"now", "store"}
+
+
+def test_quitting_up_stops_the_masters_last(cluster):
+    """It must be the last test of the shared cluster, whose supervisor is a `tern up` that `down` quits."""
+
+    def last_logged(name, text):
+        lines = (cluster.directory / "data" / name / "tern.log").read_text().splitlines()
+        stamp = [line for line in lines if text in line][-1].split()[0]
+        return datetime.datetime.strptime(stamp, "%Y-%m-%dT%H:%M:%S.%f%z").timestamp()
+
+    began = time.time()
+
+    assert "stopped `tern up`" in tern(cluster, "down")
+
+    # The masters wait until the API server has stopped, or for 5 s.
+    first = min(last_logged(name, f"{name}: stopping") for name in "abc")
+    assert first >= began + 5 or first >= last_logged("apiserver-1", "apiserver: stopped")
 
 
 def test_a_foreground_up_avoids_a_taken_port_and_stops_a_member_that_another_process_restarted():
