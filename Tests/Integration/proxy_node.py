@@ -104,7 +104,8 @@ class Namespace:
         try:
             with self.connect(address, port, protocol, source, timeout) as connection:
                 return exchange(connection)
-        except ConnectionRefusedError:
+        # A listener that closes resets the connections in its queue, at times before `connect` has returned.
+        except (ConnectionRefusedError, ConnectionResetError):
             return REFUSED, None
         except TimeoutError:
             return SILENT, None
