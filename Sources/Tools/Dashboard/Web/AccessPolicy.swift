@@ -11,10 +11,10 @@ struct AccessPolicy: Sendable {
   private let authorization: [UInt8]
   private let hostNames: Set<String>
 
-  /// `hostNames` are accepted besides localhost and IP addresses.
+  /// `hostNames` are accepted besides localhost and IP addresses. A port after a name is ignored.
   init(token: String, hostNames: [String]) {
     authorization = Array("Bearer \(token)".utf8)
-    self.hostNames = Set((hostNames + ["localhost"]).map { $0.lowercased() })
+    self.hostNames = Set((hostNames + ["localhost"]).compactMap { Self.host(in: $0.lowercased()) })
   }
 
   /// Returns 128 random bits in hexadecimal.

@@ -15,6 +15,11 @@ import Testing
     #expect(throws: Never.self) { try policy.checkSite(of: request(host: host)) }
   }
 
+  @Test func `a host that is named with a port is accepted`() {
+    let policy = AccessPolicy(token: "secret", hostNames: ["tern.example:8443"])
+    #expect(throws: Never.self) { try policy.checkSite(of: request(host: "tern.example:8443")) }
+  }
+
   @Test(arguments: [
     "", ":", "[", "[]", "::1", "other.example", "localhost.other.example", "127.0.0.1.other.example:80",
     "localhost:80@other.example", "localhost:80:80",
