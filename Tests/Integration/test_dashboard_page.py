@@ -215,12 +215,12 @@ class TestSmallCluster:
         page.emulate_media(color_scheme="dark")
         assert brightness("backgroundColor") < brightness("color")
 
-    def test_an_idle_page_polls_half_as_often_until_a_key_is_pressed(self, page):
+    def test_an_idle_page_polls_less_often_until_a_key_is_pressed(self, page):
         page.evaluate("""() => {
             const schedule = setTimeout;
             window.setTimeout = (action, delay) => schedule(action, (window.lastDelay = delay));
         }""")
-        eventually(lambda: page.evaluate("window.lastDelay") == 2000)
+        eventually(lambda: page.evaluate("window.lastDelay") == 3000)
 
         page.keyboard.press("Shift")
 
@@ -236,7 +236,7 @@ class TestSmallCluster:
         page.evaluate(set_hidden, True)
         page.on("request", lambda request: polls.append(request.url))
 
-        page.wait_for_timeout(5000)
+        page.wait_for_timeout(7000)
 
         # One may have been on its way.
         assert len(polls) <= 1

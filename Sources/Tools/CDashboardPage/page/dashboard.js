@@ -9,8 +9,8 @@ import { showStore, storeSummary } from "./store.js";
 // In milliseconds.
 const POLL_INTERVAL = 1000;
 // A browser spends about as much on an update that changes little as on any other, so a page that is left open
-// on a steady cluster polls half as often. The charts lose nothing, since the server keeps their samples.
-const IDLE_POLL_INTERVAL = 2000;
+// on a steady cluster polls less often. The charts lose nothing, since the server keeps their samples.
+const IDLE_POLL_INTERVAL = 3000;
 const IDLE_AFTER = 10_000;
 const POLL_TIMEOUT = 5000;
 const ACTION_TIMEOUT = 60_000;
