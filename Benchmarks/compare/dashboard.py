@@ -11,7 +11,10 @@ import dataclasses
 import datetime
 import json
 import os
+import random
+import signal
 import statistics
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -22,11 +25,16 @@ from workloads import ROOT
 # isort: split
 # Importing `workloads` has put Tests/Integration on the path.
 import browser  # type: ignore[import-not-found]
+import etcd_rpc  # type: ignore[import-not-found]
 import up_cluster  # type: ignore[import-not-found]
 
-PARTS = ("puts", "nodes")
+PARTS = ("puts", "pauses", "nodes")
 SIDES = ("no dashboard", "page closed", "page open")
+# What the pauses alone seem to cost.
+CONTROL = "no dashboard, blank page"
 RATE = "puts/s"
+LOAD = ("--clients=64", "--connections=64", "--warmup=0.5")
+SLICE_SECONDS = 0.1
 # Playwright's own waits poll, which would add to the times.
 WAIT_FOR_TEXT = """([selector, text]) => new Promise((resolve, reject) => {
     const check = () => {
@@ -50,9 +58,15 @@ class Viewer:
     page: Any
     session: Any
 
+    def processes(self) -> list[dict[str, Any]]:
+        return list(self.session.send("SystemInfo.getProcessInfo")["processInfo"])
+
     def cpu_seconds(self) -> float:
-        processes = self.session.send("SystemInfo.getProcessInfo")["processInfo"]
-        return float(sum(process["cpuTime"] for process in processes))
+        return float(sum(process["cpuTime"] for process in self.processes()))
+
+    def open(self, cluster: Any) -> None:
+        self.page.goto(cluster.dashboard)
+        self.wait_for("#summary", "nodes ready")
 
     def wait_for(self, selector: str, text: str) -> None:
         self.page.evaluate(WAIT_FOR_TEXT, [selector, text])
@@ -65,10 +79,13 @@ def new_viewer() -> Iterator[Viewer]:
         yield Viewer(page, chromium.new_browser_cdp_session())
 
 
+def dashboard_process(cluster: Any) -> int:
+    return int((cluster.data / "dashboard/tern.pid").read_text())
+
+
 def dashboard_cpu_seconds(cluster: Any) -> float:
     """By the process's CPU clock, which is finer than the ticks in /proc (clock_getcpuclockid(3))."""
-    process = int((cluster.data / "dashboard/tern.pid").read_text())
-    return time.clock_gettime((~process << 3) | 2)
+    return time.clock_gettime((~dashboard_process(cluster) << 3) | 2)
 
 
 @contextlib.contextmanager
@@ -91,10 +108,9 @@ def put_round(figures: Figures, side: str, given: argparse.Namespace) -> None:
         cluster = stack.enter_context(up_cluster.up(*(["--dashboard=off"] if side == SIDES[0] else [])))
         viewer = stack.enter_context(new_viewer()) if side == SIDES[2] else None
         if viewer:
-            viewer.page.goto(cluster.dashboard)
-            viewer.wait_for("#summary", "nodes ready")
+            viewer.open(cluster)
         time.sleep(given.rest)
-        load = ["--clients=64", "--connections=64", "--warmup=0.5", f"--duration={given.seconds}"]
+        load = [*LOAD, f"--duration={given.seconds}"]
         with cpu_use(figures, cluster, viewer):
             output = cluster.tern(
                 "bench", "put", f"--endpoints={cluster.masters.endpoints}", "--output=json", *load
@@ -117,6 +133,91 @@ def measure_puts(given: argparse.Namespace) -> dict[str, Figures]:
         rates = zip(sides[side][RATE], sides[SIDES[0]][RATE], strict=True)
         sides[side]["% of the same round's puts/s without"] = [100 * rate / plain for rate, plain in rates]
     return sides
+
+
+def paired_rates(
+    revision: Callable[[], int], processes: list[int], seconds: float
+) -> list[tuple[float, float]]:
+    """The writes a second in pairs of neighbouring slices: with `processes` running, and with them paused."""
+    state = signal.SIGCONT
+
+    def enter(wanted: signal.Signals) -> None:
+        nonlocal state
+        for process in processes if wanted != state else []:
+            os.kill(process, wanted)
+        state = wanted
+
+    def rate(wanted: signal.Signals) -> float:
+        before, started = revision(), time.monotonic()
+        enter(wanted)
+        time.sleep(SLICE_SECONDS)
+        return (revision() - before) / (time.monotonic() - started)
+
+    pairs, deadline = [], time.monotonic() + seconds
+    try:
+        while time.monotonic() < deadline:
+            # In random order, so that nothing periodic in the members falls on one side.
+            rates = {side: rate(side) for side in random.sample([signal.SIGCONT, signal.SIGSTOP], 2)}
+            pairs.append((rates[signal.SIGCONT], rates[signal.SIGSTOP]))
+    finally:
+        enter(signal.SIGCONT)
+    return pairs
+
+
+def pause_round(figures: Figures, side: str, given: argparse.Namespace) -> list[tuple[float, float]]:
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(up_cluster.up(*(["--dashboard=off"] if side == CONTROL else [])))
+        viewer = stack.enter_context(new_viewer())
+        leader = next(member for member in cluster.masters.members if member.is_leader())
+        store = etcd_rpc.Client(stack.enter_context(leader.channel()))
+        if cluster.dashboard:
+            viewer.open(cluster)
+        time.sleep(given.rest)
+        command = [cluster.masters.binary, "bench", "put", f"--endpoints={cluster.masters.endpoints}", *LOAD]
+        command += ["--output=json", f"--duration={given.paired_seconds + 5}"]
+        load = stack.enter_context(
+            subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL)
+        )
+        time.sleep(2)
+        processes = [process["id"] for process in viewer.processes()]
+        processes += [dashboard_process(cluster)] if cluster.dashboard else []
+        with cpu_use(figures, cluster, viewer):
+            pairs = paired_rates(
+                lambda: int(store.call("Status")["header"]["revision"]), processes, given.paired_seconds
+            )
+        if load.poll() is not None:
+            sys.exit("the load ended before the measurement")
+        if cluster.dashboard and not viewer.page.inner_text("#writes-now").strip("0.,–"):
+            sys.exit("the page does not show the load")
+        if errors := json.loads(load.communicate()[0])["errors"]:
+            sys.exit(f"puts failed: {errors}")
+        return pairs
+
+
+def measure_pauses(given: argparse.Namespace) -> dict[str, Figures]:
+    """Whole runs differ by more than the dashboard costs, but thousands of neighbouring slices can show it.
+
+    A pause is shorter than any period of the dashboard or the page, so it delays their work and saves none. The
+    loss is therefore that of all slices together against the paused ones.
+    """
+    sides: dict[str, Figures] = {SIDES[2]: {}, CONTROL: {}}
+    pairs: dict[str, list[tuple[float, float]]] = {side: [] for side in sides}
+    for index in range(given.rounds):
+        for side, figures in sides.items():
+            pairs[side] += pause_round(figures, side, given)
+            print(f"round {index + 1}/{given.rounds} of pauses, {side}", file=sys.stderr, flush=True)
+    return {side: mean_loss(pairs[side]) | figures for side, figures in sides.items()}
+
+
+def mean_loss(pairs: list[tuple[float, float]]) -> Figures:
+    plain = statistics.mean(paused for _, paused in pairs)
+    losses = [100 * (paused - (running + paused) / 2) / plain for running, paused in pairs]
+    return {
+        "pairs of slices": [len(pairs)],
+        "mean puts/s while paused": [plain],
+        "mean loss, %": [statistics.mean(losses)],
+        "its margin at 95 % confidence, %": [1.96 * statistics.stdev(losses) / len(losses) ** 0.5],
+    }
 
 
 def measure_nodes(given: argparse.Namespace) -> dict[str, Figures]:
@@ -185,21 +286,22 @@ def main() -> None:
         default=12,
         help="seconds before it, for start-up to end and the page to become idle (default %(default)s)",
     )
+    add("--paired-seconds", type=float, default=45, help="length of a round of pauses (default %(default)s)")
     add("--nodes", type=int, default=5000, help="simulated nodes, at least 48 (default %(default)s)")
     add("--quick", action="store_true", help="one short round at a small size, to see that it works")
     if parser.parse_args().quick:
-        parser.set_defaults(rounds=1, seconds=2, rest=1, nodes=50)
+        parser.set_defaults(rounds=1, seconds=2, rest=1, paired_seconds=2, nodes=50)
     given = parser.parse_args()
     if unknown := set(given.parts) - set(PARTS):
         parser.error(f"no such part: {', '.join(sorted(unknown))}")
-    if given.rounds < 1 or given.nodes < 48:
-        parser.error("it takes at least 1 round and 48 nodes")
+    if given.rounds < 1 or given.paired_seconds < 1 or given.nodes < 48:
+        parser.error("it takes at least 1 round, 1 paired second and 48 nodes")
     started, results = datetime.datetime.now(), {}
     print(
         f"`tern up` with three masters and one API server, and headless Chromium, on {os.cpu_count()} cores"
     )
     for part in given.parts or PARTS:
-        results[part] = measure_puts(given) if part == "puts" else measure_nodes(given)
+        results[part] = {"puts": measure_puts, "pauses": measure_pauses, "nodes": measure_nodes}[part](given)
         print(f"\n{table(results[part])}", flush=True)
     file = ROOT / f"Benchmarks/results/dashboard-{started:%Y%m%d-%H%M%S}.json"
     file.parent.mkdir(exist_ok=True)
