@@ -197,8 +197,8 @@ def pause_round(figures: Figures, side: str, given: argparse.Namespace) -> list[
 def measure_pauses(given: argparse.Namespace) -> dict[str, Figures]:
     """Whole runs differ by more than the dashboard costs, but thousands of neighbouring slices can show it.
 
-    A pause is shorter than any period of the dashboard or the page, so it delays their work and saves none. The
-    loss is therefore that of all slices together against the paused ones.
+    A pause is shorter than any period of the dashboard or the page, so it delays their work and saves none.
+    The loss is therefore that of all slices together against the paused ones.
     """
     sides: dict[str, Figures] = {SIDES[2]: {}, CONTROL: {}}
     pairs: dict[str, list[tuple[float, float]]] = {side: [] for side in sides}
