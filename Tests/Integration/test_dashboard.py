@@ -3,6 +3,7 @@
 import base64
 import contextlib
 import datetime
+import fcntl
 import http.client
 import json
 import os
@@ -71,6 +72,13 @@ def tern(cluster, *arguments):
 def process_of(cluster, name):
     text = (cluster.directory / "data" / name / "tern.pid").read_text().strip()
     return int(text) if text else None
+
+
+def kill(cluster, name):
+    """Returns when the server has released its directory, which it does only after any pending disk write."""
+    os.kill(process_of(cluster, name), signal.SIGKILL)
+    with (cluster.directory / "data" / name / "tern.pid").open() as lock:
+        fcntl.flock(lock, fcntl.LOCK_SH)
 
 
 @contextlib.contextmanager
@@ -170,7 +178,8 @@ def test_a_killed_leader_is_replaced_under_load_and_stays_down_until_it_is_resta
 
     dashboard.json("POST", "/api/load/start")
     eventually(lambda: writes() > 0)
-    leader = dashboard.state()["store"]["leader"]
+    # The view has no leader while that takes more than a second to respond.
+    leader = eventually(lambda: dashboard.state()["store"].get("leader"))
 
     dashboard.act(leader, "kill")
 
@@ -188,6 +197,8 @@ def test_a_killed_leader_is_replaced_under_load_and_stays_down_until_it_is_resta
 
     dashboard.act(leader, "restart")
     dashboard.wait_healthy()
+    # A follower may still lack a leader or entries, and the load tries only once to delete its keys.
+    eventually(lambda: all(member.is_healthy() for member in cluster.members))
     assert not dashboard.json("POST", "/api/load/stop")["load"]["isRunning"]
     eventually(lambda: not any(cluster.etcdctl()("get", "--prefix", "--keys-only", "dashboard-load/")))
 
@@ -252,6 +263,8 @@ def test_a_foreground_up_avoids_a_taken_port_and_stops_a_member_that_another_pro
             dashboard.wait_healthy()
             os.kill(process_of(cluster, "b"), signal.SIGKILL)
             eventually(lambda: dashboard.processes()["b"] == "stopped")
+            # Otherwise a view from before the kill could pass for the restarted member.
+            eventually(lambda: dashboard.roles()["b"] == "unreachable")
 
             dashboard.act("b", "restart")
 
@@ -295,7 +308,7 @@ def test_a_later_up_follows_its_own_option_and_keeps_the_token_out_of_a_file():
             subprocess.run([cluster.binary, "up", "--detach"], cwd=cluster.directory, stdout=file, check=True)
         assert "`tern status` shows its address" in log.read_text() and "token" not in log.read_text()
 
-        os.kill(process_of(cluster, "a"), signal.SIGKILL)
+        kill(cluster, "a")
         tern(cluster, "up", "--detach", "--dashboard", "off")
 
         assert process_of(cluster, "dashboard") is None
