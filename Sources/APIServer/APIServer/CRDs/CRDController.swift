@@ -76,7 +76,7 @@ final class CRDController: Sendable {
     let served = sorted.flatMap { crd in
       crd.served.map { ServedResource(crd, $0, components.context.webhooks) }
     }
-    components.handlers.replace(components.builder.state(custom: served))
+    components.builder.serve(custom: served, in: components.handlers)
   }
 
   /// One group after the other, each until it has worked. Finalizing a CRD takes as long as its objects

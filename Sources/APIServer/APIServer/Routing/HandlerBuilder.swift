@@ -44,14 +44,20 @@ final class HandlerBuilder: Sendable {
     self.makeCache = makeCache
   }
 
-  func state(custom: [ServedResource]) -> HandlerTable.State {
+  /// Outdated caches stop last, because `table` sends requests to them until its handlers are replaced.
+  func serve(custom: [ServedResource], in table: HandlerTable) {
     let custom = custom.filter { !isBuiltIn($0) }
     let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
-    drop(except: Set(all.map(\.storagePrefix)))
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
-    return HandlerTable.State(
-      catalog: catalog, handlers: all.map { handler($0, stored[$0.storagePrefix] ?? []) })
+    let previous = caches.withLock { $0 }
+    let handlers = all.map { handler($0, stored[$0.storagePrefix] ?? []) }
+    table.replace(HandlerTable.State(catalog: catalog, handlers: handlers))
+    let current = caches.withLock { $0 }
+    for (prefix, known) in previous where known.specHash != current[prefix]?.specHash {
+      (known.cache as? StoreCache)?.stop()
+    }
+    drop(except: Set(all.map(\.storagePrefix)))
   }
 
   /// For the server's own writes to a custom resource that need not be served; nil for one that never is.
@@ -97,15 +103,13 @@ final class HandlerBuilder: Sendable {
     let selectable = SelectableFields.of(served)
     let attributes = StoredAttributes(served: served, fields: fields)
     let specHash: Int? = served.custom?.specHash
-    let (cache, outdated) = caches.withLock { (caches) -> (any ResourceCache, (any ResourceCache)?) in
-      guard served.isStored else { return (NoCache(), nil) }
-      let known = caches[served.storagePrefix]
-      if let known, known.specHash == specHash { return (known.cache, nil) }
+    let cache = caches.withLock { (caches) -> any ResourceCache in
+      guard served.isStored else { return NoCache() }
+      if let known = caches[served.storagePrefix], known.specHash == specHash { return known.cache }
       let made = makeCache(served.storagePrefix + "/", attributes)
       caches[served.storagePrefix] = Known(cache: made, specHash: specHash)
-      return (made, known?.cache)
+      return made
     }
-    (outdated as? StoreCache)?.stop()
     let registry = Registry(
       served, storage: CachedStorage(store: store, cache: cache), environment: environment,
       allocator: served.groupResource == GroupResource(group: "", resource: "services") ? allocator : nil)

@@ -45,7 +45,7 @@ final class ServerComponents: Sendable {
       nodePorts: options.nodePorts,
       environment: AllocationEnvironment(now: SystemClock.now, makeUID: SecureRandom.uuid))
     builder = HandlerBuilder(context, environment: .system(admission.steps), allocator: allocator)
-    context.handlers.replace(builder.state(custom: []))
+    builder.serve(custom: [], in: context.handlers)
 
     var forwarding = ForwardingOptions()
     forwarding.kubeletCAs = credentials.kubeletClient.value.cas
