@@ -73,7 +73,10 @@ package final class WriteLoad: Sendable {
       return
     }
     let prefix = Data(plan.keyPrefix)
-    _ = try? await client.delete(prefix, rangeEnd: KeySpan.end(ofPrefix: prefix))
+    // A request is lost if it meets a failover, which is what the load is for.
+    for _ in 0..<5 {
+      if (try? await client.delete(prefix, rangeEnd: KeySpan.end(ofPrefix: prefix))) != nil { break }
+    }
     await client.shutdown()
   }
 }
