@@ -67,7 +67,7 @@ failpoints:
 
 crash-images:
 	scripts/setup
-	swift build -c release --product crash-images
+	swift build -c release --no-color-diagnostics --product crash-images
 	.build/release/crash-images $(ARGS)
 	.build/release/crash-images --faults
 
