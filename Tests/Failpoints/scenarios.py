@@ -97,6 +97,17 @@ def kill_leader(stage):
     stage.wait(3, leader.is_healthy)
 
 
+def kill_others(stage):
+    """With another survivor, that one may win every election before this member campaigns."""
+    if not stage.lead(stage.others[0]) or not stage.member.is_healthy():
+        return
+    # The leader last, so that nobody succeeds it.
+    for member in reversed(stage.others):
+        member.kill()
+    stage.wait(5)
+    stage.start_others()
+
+
 # Snapshots and log.
 
 
@@ -326,7 +337,7 @@ SCENARIOS = {
     "set-aside-note-removed": DAMAGED,
     "vote-before-write": Scenario(elect_another),
     "vote-before-answer": Scenario(elect_another),
-    "became-pre-candidate": Scenario(kill_leader),
+    "became-pre-candidate": Scenario(kill_others),
     "became-candidate": Scenario(lead),
     "became-leader": Scenario(lead),
     "leader-committed": Scenario(lead),
