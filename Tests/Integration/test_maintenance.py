@@ -33,7 +33,7 @@ def page(member, path):
 
 
 def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cluster, client):
-    ctl, member = cluster.etcdctl(), cluster.members[0]
+    ctl, member, other = cluster.etcdctl(), cluster.members[0], cluster.members[1]
     put = {"key": b"large", "value": bytes(256 << 10)}
     assert any(client.call("Put", put) == NO_SPACE for _ in range(40))
 
@@ -41,7 +41,12 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
     alarm = f"memberID:{status['header']['member_id']} alarm:NOSPACE"
     assert (status["errors"], status["dbSizeQuota"]) == ([alarm], QUOTA)
     assert [line.strip() for line in ctl("alarm", "list")] == [alarm]
-    assert NO_SPACE.message in cluster.etcdctl(cluster.members[1]).fails("put", "small", "v")
+    assert NO_SPACE.message in cluster.etcdctl(other).fails("put", "small", "v")
+    # Each member measures its own file, so that put raises a second alarm if the other's is full too.
+    with other.channel() as channel:
+        second = f"memberID:{Client(channel).call('Status')['header']['member_id']} alarm:NOSPACE"
+    raised = {line.strip() for line in ctl("alarm", "list")}
+    assert raised - {second} == {alarm}
     assert client.call("LeaseGrant", {"TTL": 60}) == NO_SPACE
     assert page(member, "/health") == (503, '{"health":"false","reason":"ALARM NOSPACE"}')
     assert page(member, "/health?exclude=NOSPACE")[0] == page(member, "/readyz")[0] == 200
@@ -50,7 +55,7 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
     ctl("compaction", "--physical", str(ctl.revision()))
     ctl("defrag")
     assert NO_SPACE.message in ctl.fails("put", "small", "v")
-    assert [line.strip() for line in ctl("alarm", "disarm")] == [alarm]
+    assert {line.strip() for line in ctl("alarm", "disarm")} == raised
 
     assert "header" in client.call("Put", put)
     assert client.call("Status")["dbSize"] < QUOTA / 2 and ctl("alarm", "list") == []
