@@ -166,19 +166,24 @@ def own_address():
 # The transport
 
 
+def content(response):
+    """Without a list's resourceVersion, which every write to the store moves, also a Lease's renewal."""
+    return response.get("items", response)
+
+
 def test_large_answers_are_compressed_for_those_who_ask(api):
     api.create(f"{CORE}/configmaps", "large", data={"a": "b" * 200_000})
     for path in [f"{CORE}/configmaps/large", f"{CORE}/configmaps"]:
         packed = begun(api, path, headers={"Accept-Encoding": "gzip"})
         assert packed.headers["Content-Encoding"] == "gzip"
-        assert json.loads(gzip.decompress(packed.read())) == api.read(path)
+        assert content(json.loads(gzip.decompress(packed.read()))) == content(api.read(path))
     assert begun(api, CORE, headers={"Accept-Encoding": "gzip"}).headers["Content-Encoding"] is None
 
 
 def test_pretty_answers_are_indented(api):
     for path in [CORE, "/api/v1/namespaces"]:
         pretty = begun(api, path + "?pretty=true").read()
-        assert pretty.startswith(b'{\n  "') and json.loads(pretty) == api.read(path)
+        assert pretty.startswith(b'{\n  "') and content(json.loads(pretty)) == content(api.read(path))
 
 
 def test_a_body_has_a_limit_whether_it_tells_its_length_or_not(kube):
