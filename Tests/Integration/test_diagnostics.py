@@ -209,9 +209,9 @@ def test_only_the_root_role_gets_the_report(cluster):
 
 def test_top_finds_the_members_of_etcd_and_says_what_is_missing():
     with Cluster(system="etcd") as etcd:
-        # A member is healthy before it has published its name and URLs, and `top` may list them only once.
+        # A member is healthy and listed as started before it has published its client URL, which `top` needs.
         listing = etcd.etcdctl(etcd.members[0])
-        eventually(lambda: listing.run("member", "list").out.count(", started,") == 3)
+        eventually(lambda: all(member.url in listing.run("member", "list").out for member in etcd.members))
         view = top(etcd.members[0])
         leader = etcd.leader()
 
