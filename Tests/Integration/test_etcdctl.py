@@ -553,7 +553,10 @@ def test_physical_compaction(cluster, ctl, prefix):
     now = ctl.revision()
     assert ctl("compaction", "--physical", str(now), timeout=60) == [f"compacted revision {now}"]
     assert hashkv(cluster, "compact_revision") == {now}
-    assert len(hashkv(cluster, "hash")) == 1
+    # The lease of a killed `etcdctl lock` may expire between two members' hashes, so they name one revision.
+    # It is a later one, because etcd refuses that of the compaction.
+    later = ctl.json("put", prefix + "a", "later")["header"]["revision"]
+    assert len(hashkv(cluster, "hash", f"--rev={later}")) == 1
 
 
 # --- check
