@@ -53,6 +53,9 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
 
     assert ctl("del", "large") == ["1"]
     ctl("compaction", "--physical", str(ctl.revision()))
+    # A member frees only what it has applied, and a linearizable read brings it up to date.
+    for each in cluster.members:
+        cluster.etcdctl(each).revision()
     ctl("defrag")
     assert NO_SPACE.message in ctl.fails("put", "small", "v")
     assert {line.strip() for line in ctl("alarm", "disarm")} == raised

@@ -138,7 +138,9 @@ def test_a_dead_member_is_replaced_by_a_voter_of_another_name(cluster):
     cluster.wait_healthy()
 
     eventually(lambda: roles(cluster, member) == {"b": "voter", "c": "voter", "e": "voter"})
-    assert re.search(r"^e +\w+ +started +voter +http", run_member(cluster, "list").stdout, re.MULTILINE)
+    # Another member gives this list, and may apply the new member's name later.
+    row = re.compile(r"^e +\w+ +started +voter +http", re.MULTILINE)
+    eventually(lambda: row.search(run_member(cluster, "list").stdout))
     restart_all(cluster)
     assert cluster.etcdctl(member)("get", "before", "--print-value-only") == ["the learner"]
 
