@@ -46,6 +46,16 @@ struct OverviewTests {
     )
   }
 
+  @Test("given an election between a member's metrics and its health, then it is not yet counted as serving")
+  func electionWithinSample() {
+    var overview = twoMembers
+    let sample = MemberSample(time: 0, isHealthy: true, metrics: PrometheusText("etcd_server_has_leader 0"))
+
+    let events = overview.observe([(.running(1), sample), running()])
+
+    #expect(events.isEmpty && overview.servingCount == 1)
+  }
+
   @Test("given a narrow terminal, then no line is wider")
   func clipping() {
     let lines = Screen(hasColor: false, width: 30).lines(

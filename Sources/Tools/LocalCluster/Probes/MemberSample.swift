@@ -17,9 +17,10 @@ struct MemberSample: Hashable, Sendable {
 
   init(time: UInt64, isHealthy: Bool, metrics: PrometheusText) {
     self.time = time
-    self.isHealthy = isHealthy
     isLeader = metrics.count("etcd_server_is_leader") == 1
     hasLeader = metrics.count("etcd_server_has_leader") == 1
+    // /health is read after /metrics, which can be from before the election that made the member healthy.
+    self.isHealthy = isHealthy && hasLeader
     term = metrics.count("tern_raft_term") ?? 0
     commitIndex = metrics.count("etcd_server_proposals_committed_total") ?? 0
     appliedIndex = metrics.count("etcd_server_proposals_applied_total") ?? 0
