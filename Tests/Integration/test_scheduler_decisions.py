@@ -120,6 +120,18 @@ def decide(plane, name, labels, spec):
     return until(outcome, f"a decision about {name}", period=0.01)
 
 
+def wait_for_cache(plane, upstream, name):
+    """Upstream caches bound pods and queues new ones in two goroutines, so a new pod can overtake a change.
+
+    The first logs each event before it handles it. A pod on a node that does not exist affects no decision,
+    and its line shows that the earlier events are handled.
+    """
+    spec = {"nodeName": "none", "containers": [{"name": "app", "image": "app:1"}]}
+    plane.api.done("POST", PODS, {"metadata": {"name": name}, "spec": spec})
+    line = f'"Add event for scheduled pod" pod="default/{name}"'.encode()
+    until(lambda: line in upstream.log.read_bytes(), f"kube-scheduler has seen {name}", period=0.01)
+
+
 def best_nodes(log, pod):
     pattern = rf'final score for pod".* pod="default/{pod}" node="([^"]+)" score=(\d+)'
     scores = {node: int(score) for node, score in re.findall(pattern, log.read_text(errors="replace"))}
@@ -138,13 +150,14 @@ def test_both_schedulers_decide_alike(api_server):
             plane.api.done("POST", f"{namespace}/services", service)
         for number in range(8):
             add_node(plane, rng, f"n{number}")
-        upstream = start_scheduler(plane, "upstream", "--vmodule=schedule_one=10")
+        upstream = start_scheduler(plane, "upstream", "--vmodule=schedule_one=10,eventhandlers=3")
         start_scheduler(plane, "tern")
 
         placed, failures = [], 0
         for number in range(80):
             labels, spec = random_pod(rng)
             profile = rng.choice(list(STRATEGIES)).lower()
+            wait_for_cache(plane, upstream, f"m{number}")
             expected = decide(plane, f"u{number}", labels, {**spec, "schedulerName": f"upstream-{profile}"})
             plane.api.done("DELETE", f"{PODS}/u{number}?gracePeriodSeconds=0")
             actual = decide(plane, f"t{number}", labels, {**spec, "schedulerName": f"tern-{profile}"})
