@@ -120,9 +120,10 @@ def test_a_pipe_gets_one_report_without_control_characters_or_values(cluster):
     leader = cluster.leader()
 
     def observed():
-        # The latency is that of the last round, which has no write if the leader or its disk is slow.
+        # The report is that of the last round. It has no write if the leader or its disk is slow, and a
+        # member that was late for one poll stays unreachable until it responds to the next.
         done = top(cluster)
-        return "title" in done.stdout and "latency p50" in done.stdout and done
+        return all(text in done.stdout for text in ("title", "latency p50", "3 of 3 masters")) and done
 
     with writing(leader, b"/busy/key", CONTROL_KEY):
         report = eventually(observed)
@@ -141,10 +142,14 @@ def test_json_from_one_endpoint_and_explicit_certificates_has_all_masters(cluste
 
     def observed():
         done = top(cluster, "--endpoints", cluster.members[0].url, *cluster.tls_flags(), "--output", "json")
-        assert done.returncode == 0, done.stdout + done.stderr
+        assert done.stdout, done.stderr
         report = json.loads(done.stdout)
-        # A slow disk may let no write complete in the last round.
-        return report["series"][-1].get("p50Milliseconds") is not None and report
+        # A leader that is late for a poll is missing from the report.
+        assert done.returncode == (0 if "leader" in report else 1), done.stdout + done.stderr
+        # A slow disk may let no write complete in the last round. The rate and the latency come from two
+        # calls, so a single write can count in different rounds.
+        last = report["series"][-1]
+        return "leader" in report and last.get("writesPerSecond") and "p50Milliseconds" in last and report
 
     with writing(leader, b"/busy/key"):
         report = eventually(observed)
@@ -171,7 +176,9 @@ def test_the_live_view_shows_a_failover_and_follows_the_size_of_the_terminal(clu
         view.wait(lambda frame: "3 of 3 masters reachable" in frame and "title" in frame)
 
         old.kill()
-        frame = view.wait(lambda frame: "2 of 3 masters reachable" in frame and "first write" in frame)
+        # Until a survivor reports this failover, the view shows any earlier one.
+        timeline = re.compile(rf"^Failover {old.name} → .*first write", re.MULTILINE)
+        frame = view.wait(lambda frame: "2 of 3 masters reachable" in frame and timeline.search(frame))
         view.resize(40, 8)
         small = view.wait(lambda frame: len(frame.split("\n")) <= 8)
         os.write(view.keyboard, b"q")
