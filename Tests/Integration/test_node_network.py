@@ -304,6 +304,9 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
 
     network.set_ready(first.name, "Unknown")
 
+    # Until the first node has released them, it may repeat its own announcements after the second's.
+    until(lambda: holders() == [second], "the first node releases them", timeout=20)
+
     # Only the announcements can update the hub's neighbor table, because it sends nothing in the meantime.
     def is_announced():
         hardware = json.loads(second.run("ip", "-json", "link", "show", "eth0"))[0]["address"]
@@ -311,7 +314,6 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
 
     until(is_announced, "the neighbors are told", timeout=20)
     assert [who_answers(address) for address in addresses] == [second.name] * 2
-    until(lambda: holders() == [second], "the first node releases them", timeout=20)
 
 
 @needs_root

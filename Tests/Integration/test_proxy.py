@@ -138,7 +138,8 @@ def test_a_service_without_endpoints_refuses(net):
     for client in (net.a, net.node, net.outside):
         reaches(net, client, spec["clusterIP"], REFUSED)
     reaches(net, net.outside, NODE, REFUSED, port=node_port(spec))
-    assert net.a.ask(spec["clusterIP"], protocol="UDP")[0] == REFUSED
+    # In user space the listeners close one by one, and UDP's drops what it has queued.
+    reaches(net, net.a, spec["clusterIP"], REFUSED, protocol="UDP")
     assert net.a.ask(spec["clusterIP"], port=81)[0] == REFUSED
 
 

@@ -109,13 +109,20 @@ def test_top_shows_nodes_and_pods(web):
 
 
 def test_status_shows_the_nodes_and_the_cloud_controller_managers(real_cluster):
-    status = json.loads(real_cluster.tern("status", "--output", "json"))
+    def managers(status):
+        return [each["state"] for each in status["components"] if each["role"] == "cloud-controller-manager"]
+
+    def with_a_holder():
+        # The Lease lasts two seconds, and after a late renewal nobody is active for a moment.
+        status = json.loads(real_cluster.tern("status", "--output", "json"))
+        return "active" in managers(status) and status
+
+    status = wait_for(with_a_holder)
 
     assert [
         (node["name"], node["ready"], node["simulated"], node["address"]) for node in status["nodes"]
     ] == [(node, True, False, real_cluster.address(node)) for node in real_cluster.nodes]
-    cloud = [each["state"] for each in status["components"] if each["role"] == "cloud-controller-manager"]
-    assert sorted(cloud) == ["active", "standby"]
+    assert sorted(managers(status)) == ["active", "standby"]
 
 
 def test_archives_are_imported_and_run(real_namespace):
