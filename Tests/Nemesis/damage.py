@@ -113,15 +113,18 @@ def database_root(content, name):
 
 
 def place_that_drops_a_key(data, prefix):
-    """(file, offset, mask): with these bits turned, a leaf page of the keys' index ends one node earlier,
-    which was that of a key with this prefix."""
+    """(file, offset, mask): with this bit turned, a leaf page of the keys' index ends earlier, and its last node
+    was that of a key with this prefix. It loses one node if any such page has an odd number of them, but keys of
+    one length fill all pages alike."""
     path = data / "keyspace" / "data.mdb"
     content = path.read_bytes()
+    places = []
     for number, kind in pages(content, database_root(content, b"index")).items():
         offset = number * PAGE + LOWER
-        if kind == LEAF and content[offset] & 2 and prefix in list(nodes(content, number))[-1][4]:
-            return path, offset, 2
-    raise AssertionError("no leaf page with an odd number of nodes")
+        if kind == LEAF and content[offset] and prefix in list(nodes(content, number))[-1][4]:
+            lowest_bit = content[offset] & -content[offset]
+            places.append((path, offset, lowest_bit))
+    return min(places, key=lambda place: place[2])
 
 
 def newest_meta(content):

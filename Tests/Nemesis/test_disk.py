@@ -60,6 +60,8 @@ def test_full_disk(world, tell, who):
         else:
             # As many as fill its segments and make it take checkpoints.
             wait_for_progress(load, 60, 1500)
+            # The other two acknowledge them, so it may lag and not have begun its checkpoint yet.
+            eventually(lambda: said(members[0], starts[members[0].name], FULL) or not members[0].is_running)
         told = {m.name: said(m, starts[m.name], FULL) for m in members}
         ended = {m.name: m.process.poll() for m in members}
         again = start_while_full([m for m in members if not m.is_running])
