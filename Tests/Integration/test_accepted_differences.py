@@ -3,6 +3,7 @@
 import pytest
 
 from accepted_differences import Difference, Ledger
+from upstream import normal
 
 VERB = "GET /apis/a.io/v1 ", ".body.resources[0].verbs[4]: real 'patch', tern 'watch'"
 
@@ -26,3 +27,13 @@ def test_a_pattern_is_unused_until_it_matches():
     assert " => ".join(VERB) in ledger.unused()
     assert ledger.unexpected([Difference(*VERB)]) == ""
     assert " => ".join(VERB) not in ledger.unused()
+
+
+def test_an_age_of_whole_minutes_is_ignored_but_a_quantity_is_not():
+    def table(*cells):
+        return normal(
+            {"columnDefinitions": [{"name": "CPU"}, {"name": "Age"}], "rows": [{"cells": list(cells)}]}
+        )
+
+    assert table("2m", "119s") == table("2m", "2m") == table("2m", "2m1s")
+    assert table("2m", "2m") != table("3m", "2m")

@@ -118,9 +118,21 @@ CHANCE = re.compile(
     r"|(?<=generated-)\w{5}|\b10\.(9[6-9]|1[01]\d)\.\d+\.\d+|^(\d+m)?\d+s$|^eyJ.*")
 
 
+def without_whole_minutes(table: dict) -> dict:
+    """An age of "2m0s" is printed as "2m", which only its column tells from a quantity."""
+    ages = {at for at, column in enumerate(table["columnDefinitions"]) if column["name"] == "Age"}
+
+    def cells(row: dict) -> list:
+        return ["*" if at in ages and re.fullmatch(r"\d+m", str(it)) else it for at, it in enumerate(row["cells"])]
+
+    return table | {"rows": [row | {"cells": cells(row)} for row in table["rows"]]}
+
+
 def normal(value, key=None):
     """Without what is chance, and with those lists as maps whose order is."""
     if isinstance(value, dict):
+        if value.get("columnDefinitions") and value.get("rows"):
+            value = without_whole_minutes(value)
         return {normal(name): normal(member, name) for name, member in value.items()}
     if key == "managedFields" and value:
         return {" ".join(e.get(k, "") for k in ("manager", "operation", "subresource")): normal(e) for e in value}
