@@ -501,8 +501,11 @@ def test_invalid_configurations_are_refused(api):
 def test_a_service_is_reached_by_its_name(tern):
     # EndpointSlices may not have loopback addresses.
     spec = {"type": "ExternalName", "externalName": "localhost"}
+    services = "/api/v1/namespaces/default/services"
     for name in ("hooks", "other"):
-        tern.create("/api/v1/namespaces/default/services", name, spec=spec)
+        tern.create(services, name, spec=spec)
+    # A webhook's Service is looked up in the watch cache alone.
+    eventually(lambda: tern.send("GET", f"{services}/other?resourceVersion=0")["code"] == 200)
 
     def through(name, resource):
         service = {

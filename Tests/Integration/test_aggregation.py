@@ -54,6 +54,11 @@ def condition(api, name):
     return (api.read(f"{SERVICES}/{name}").get("status", {}).get("conditions") or [{}])[0]
 
 
+def condition_naming(api, name, cause):
+    found = condition(api, name)
+    return found if cause in found.get("message", "") else None
+
+
 def discovered(api, group="wardle.example.com"):
     groups = {item["metadata"]["name"]: item for item in api.read("/apis", accept=AGGREGATED)["items"]}
     return groups[group]["versions"][0] if group in groups else {}
@@ -183,10 +188,10 @@ def test_a_server_that_cannot_be_found_or_verified_is_unavailable(api, wardle):
         ("missing.example.com", "ServiceNotFound", 'service/missing in "default" is not present'),
         ("misnamed.example.com", "FailedDiscoveryCheck", "tls: "),
     ]:
-        # Either server writes the condition from its own caches, and this one's may be further behind.
-        eventually(lambda group=group, cause=cause: cause in condition(api, f"v1.{group}").get("message", ""))
+        # Either server writes the condition from its own caches. One that has not seen the Service yet
+        # may replace the other's result, so the condition is read only once.
+        found = eventually(lambda group=group, cause=cause: condition_naming(api, f"v1.{group}", cause))
         eventually(lambda group=group: discovered(api, group))
-        found = condition(api, f"v1.{group}")
         assert (found["status"], found["reason"]) == ("False", reason)
         assert code(api, f"/apis/{group}/v1") == 503
         api.done("DELETE", f"{SERVICES}/v1.{group}")

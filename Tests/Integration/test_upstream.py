@@ -590,5 +590,7 @@ def test_upstream_controllers_and_scheduler_make_pods_on_a_node():
             eventually(lambda: sum(len(s.get("endpoints", [])) for s in api.read(slices)["items"]) == 3)
         # Controllers race with each other on any server; and Tern doesn't track the use of legacy tokens.
         races = r'the object has been modified|legacy-service-account-token-tracking|serviceaccount \\*"default\\*" not found'
+        # The StatefulSet controller creates its pod again if it syncs before its cache has that pod.
+        races += r'|requeuing: pods \\*"statefulsets-0\\*" already exists'
         errors = re.findall(r"^E\d{4} .*", controllers.log.read_text() + scheduler.log.read_text(), re.M)
         assert [line for line in errors if not re.search(races, line)] == []
