@@ -12,7 +12,7 @@ import time
 import urllib.error
 import urllib.request
 
-from cluster import ROOT, Cluster, Member, free_ports, tern_binary
+from cluster import ROOT, Cluster, Member, eventually, free_ports, tern_binary
 
 KUBECTL = os.environ.get("KUBECTL", str(pathlib.Path(sys.executable).parent / "kubectl"))
 # Many releases older: it checks manifests itself by OpenAPI v2, and knows no aggregated discovery.
@@ -156,6 +156,12 @@ class Kube:
 
     def get(self, *arguments):
         return json.loads(self.kubectl("get", *arguments, "-o", "json"))
+
+    def wait_until_served(self, crd: str) -> None:
+        """Each replica learns of Established from a watch, as kubectl does, and only then serves the resource."""
+        self.kubectl("wait", f"crd/{crd}", "--for=condition=Established", "--timeout=40s")
+        for replica in range(len(self.replicas)):
+            eventually(lambda replica=replica: self.run("get", crd, replica=replica).returncode == 0)
 
     def apply(self, manifest, *arguments):
         return self.kubectl("apply", *arguments, "-f", "-", input=manifest)

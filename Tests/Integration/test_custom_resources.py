@@ -39,7 +39,7 @@ spec:
 def kube():
     with Kube(replicas=2) as kube:
         assert kube.apply(DEFINITION) == f"customresourcedefinition.apiextensions.k8s.io/{NAME} created\n"
-        kube.kubectl("wait", f"crd/{NAME}", "--for=condition=Established", "--timeout=40s")
+        kube.wait_until_served(NAME)
         yield kube
         assert all(replica.is_running for replica in kube.replicas), kube.replicas[0].log_tail()
 
@@ -287,5 +287,5 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
             lambda: "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr)
     # The same again begins with nothing.
     kube.apply(moved(group))
-    kube.kubectl("wait", f"crd/brokers.{group}", "--for=condition=Established", "--timeout=40s")
+    kube.wait_until_served(f"brokers.{group}")
     assert "No resources found" in kube.run("get", f"brokers.{group}", "-A").stderr

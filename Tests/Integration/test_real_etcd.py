@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
 from manifests import CONFIG_MAP, DEPLOYMENT
 from test_custom_resources import BROKER, DEFINITION
@@ -55,9 +55,7 @@ def test_objects_come_and_go(kube):
 def test_keys_and_bytes_are_upstreams(kube):
     kube.apply(CONFIG_MAP.replace("NAME", "x"))
     kube.apply(DEFINITION)
-    kube.kubectl("wait", "crd/brokers.mq.example.com", "--for=condition=Established", "--timeout=40s")
-    # The server learns of the condition from a watch, as kubectl does, and only then serves the resource.
-    eventually(lambda: kube.run("get", "brokers.mq.example.com").returncode == 0)
+    kube.wait_until_served("brokers.mq.example.com")
     kube.apply(BROKER)
     keys = stored(kube, "/registry/", "--prefix", "--keys-only")
     assert {
