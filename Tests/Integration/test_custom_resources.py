@@ -1,6 +1,7 @@
 """Definitions as operators ship them, and the objects that people make by them, with the real kubectl. Texts are
 kube-apiserver's. There are two replicas: what one was told, the other serves."""
 
+import concurrent.futures
 import json
 import pathlib
 import re
@@ -98,6 +99,30 @@ def test_it_is_served_at_once_at_both_replicas(kube, n):
     kube.kubectl("create", "-f", "-", *n, input=BROKER.replace("mq.example", "second.example"), replica=1)
     assert "orders" in kube.kubectl("get", "brokers.second.example.com", *n)
     kube.kubectl("delete", "crd", "brokers.second.example.com")
+
+
+def test_lists_succeed_while_the_schema_changes(kube):
+    # The group sorts after mq.example.com, so kubectl never takes it for a plain `brokers`.
+    name = "brokers.updated.example.com"
+    kube.apply(moved("updated.example.com"))
+    kube.wait_until_served(name)
+    writer, reader = Client(kube.replicas[0]), Client(kube.replicas[0])
+
+    def change_schema():
+        path = "/spec/versions/0/schema/openAPIV3Schema/description"
+        for number in range(10):
+            patch = [{"op": "replace", "path": path, "value": f"Revision {number}."}]
+            writer.done("PATCH", f"{DEFINITIONS}/{name}", patch, "application/json-patch+json")
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        changes = pool.submit(change_schema)
+        codes = set()
+        while not (codes and changes.done()):
+            codes.add(reader.send("GET", "/apis/updated.example.com/v1/brokers")["code"])
+        changes.result()
+
+    assert codes == {200}
+    kube.kubectl("delete", "crd", name)
 
 
 def test_discovery_and_explain(kube):

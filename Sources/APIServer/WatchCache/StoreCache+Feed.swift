@@ -25,7 +25,7 @@ extension StoreCache {
     }
   }
 
-  /// Ends everything for good: watchers and waiting requests are told `stopped`.
+  /// Stops the cache for good. Watches fail with `stopped`, and reads of a later revision go to the store.
   package func stop() {
     let (task, watch) = feed.withLock { feed in
       feed.isStopped = true

@@ -142,7 +142,9 @@ package final class StoreCache: ResourceCache {
     }
     if let snapshot = current(atLeast: revision) { return snapshot }
     if await wait(for: revision, limits.revisionTimeout) { return state.withLock { $0.snapshot } }
-    try checkRunning()
+    if Task.isCancelled { throw .store(.cancelled) }
+    // A request that began before its CRD changed still holds the old cache.
+    if feed.withLock({ $0.isStopped }) { return nil }
     let current = state.withLock { $0.revision }
     if current > 0, version != .consistent { throw .tooLargeVersion(requested: revision, current: current) }
     return nil

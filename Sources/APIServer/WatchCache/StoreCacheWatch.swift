@@ -52,6 +52,7 @@ extension StoreCache {
 
   private func reach(_ version: VersionMatch) async throws(CacheFailure) {
     guard try await newEnough(version) != nil else {
+      try checkRunning()
       throw .store(.unavailable("timed out waiting for the watch cache to reach the store's revision"))
     }
   }

@@ -22,6 +22,9 @@ extension StoreCache {
         throw failure(error, at: page.revision)
       }
       page.revision = stored.revision
+      if case .notOlderThan(let wanted) = request.version, page.revision < wanted {
+        throw .tooLargeVersion(requested: wanted, current: page.revision)
+      }
       for (index, object) in stored.objects.enumerated() {
         if request.limit > 0, page.items.count == request.limit {
           page.continueKey = object.key
@@ -38,9 +41,6 @@ extension StoreCache {
         return page
       }
     } while next != nil
-    if case .notOlderThan(let wanted) = request.version, page.revision < wanted {
-      throw .tooLargeVersion(requested: wanted, current: page.revision)
-    }
     return page
   }
 

@@ -220,6 +220,37 @@ struct StoreCacheTests {
     await #expect(throws: CacheFailure.stopped) { try await cache.watch(request) }
   }
 
+  @Test func `a stopped cache reads later revisions from the store, and refuses watches`() async throws {
+    store.put("/things/a/1", "x||")
+    let cache = makeCache()
+    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
+    cache.stop()
+    let revision = store.put("/things/a/2", "x||")
+
+    for version in [VersionMatch.consistent, .notOlderThan(revision), .exact(revision)] {
+      let page = try await cache.list(ListRequest(scope: Things.scope(), version: version))
+      #expect(page.items.count == 2)
+      #expect(
+        try await cache.get(Array("/things/a/2".utf8), version: version).object?.modRevision == revision)
+    }
+    let watch = WatchRequest(
+      scope: Things.scope(), start: .state(.consistent, endBookmark: false), bookmarks: false)
+    await #expect(throws: CacheFailure.stopped) { try await cache.watch(watch) }
+  }
+
+  @Test func `a first page from the store is not older than was asked for`() async throws {
+    store.put("/things/a/1", "x||")
+    let revision = store.put("/things/a/2", "x||")
+    let cache = makeCache()
+    cache.stop()
+    var request = ListRequest(scope: Things.scope(), version: .notOlderThan(revision + 1))
+    request.limit = 1
+
+    await #expect(throws: CacheFailure.tooLargeVersion(requested: revision + 1, current: revision)) {
+      try await cache.list(request)
+    }
+  }
+
   @Test func `a watch can ask for a bookmark as soon as it has caught up`() async throws {
     let first = store.put("/things/a/1", "x||")
     let cache = makeCache()
