@@ -461,8 +461,7 @@ let modules: [Target] = [
     "LocalCluster", in: .tools,
     [
       "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient", "HTTP",
-      "Host",
-      "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
+      "Host", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
     ]),
   library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
   library(

@@ -54,11 +54,8 @@ struct ObservedCluster: Sendable {
   }
 
   private static func instance(_ process: ControlView.Process) -> KnownInstance? {
-    switch process.kind {
-    case .scheduler, .controllerManager, .cloudControllerManager:
-      KnownInstance(name: process.name, role: process.kind.rawValue, isRunning: process.state == .running)
-    case .master, .apiserver, .balancer, .node:
-      nil
+    ComponentRole(rawValue: process.kind.rawValue).map {
+      KnownInstance(name: process.name, role: $0, isRunning: process.state == .running)
     }
   }
 }

@@ -5,11 +5,10 @@ internal import KubeTypes
 package struct KnownInstance: Equatable, Sendable {
   /// The name with which its identity in the Lease starts.
   package var name: String
-  /// `scheduler`, `controller-manager` or `cloud-controller-manager`.
-  package var role: String
+  package var role: ComponentRole
   package var isRunning: Bool
 
-  package init(name: String, role: String, isRunning: Bool) {
+  package init(name: String, role: ComponentRole, isRunning: Bool) {
     self.name = name
     self.role = role
     self.isRunning = isRunning
@@ -49,14 +48,6 @@ struct LeaseRecord: Sendable {
 /// As in the election itself, a Lease expires when it has not been seen to change for its duration, so the
 /// clocks of the components need not agree with the monitor's.
 struct LeaseTable: Sendable {
-  private enum Role: String, CaseIterable {
-    case scheduler
-    case controllerManager = "controller-manager"
-    case cloudControllerManager = "cloud-controller-manager"
-
-    var lease: String { self == .cloudControllerManager ? rawValue : "kube-" + rawValue }
-  }
-
   /// A listed Lease that is older than this, in milliseconds, counts as expired until it is seen to change.
   private static let clockTolerance: Int64 = 60_000
   /// An instance that stopped is shown for this many milliseconds.
@@ -83,15 +74,17 @@ struct LeaseTable: Sendable {
 
   /// `isCurrent` says whether the Leases are being watched.
   func components(isCurrent: Bool, at now: Int64) -> [KubeView.Component] {
-    Role.allCases.compactMap { role in
+    ComponentRole.allCases.compactMap { role in
       let component = component(role, isCurrent: isCurrent, at: now)
       return role == .cloudControllerManager && component.instances.isEmpty ? nil : component
     }
   }
 
   private mutating func put(_ lease: LeaseRecord, after old: LeaseRecord?, seenAt: Int64) {
-    let isElection = Role.allCases.contains { $0.lease == lease.name }
-    let isInstance = Role.allCases.contains { lease.name.hasPrefix(InstanceLease.prefix(for: $0.lease)) }
+    let isElection = ComponentRole.allCases.contains { $0.lease == lease.name }
+    let isInstance = ComponentRole.allCases.contains {
+      lease.name.hasPrefix(InstanceLease.prefix(for: $0.lease))
+    }
     guard isElection || (isInstance && (old != nil || records.count < Self.maxLeases)) else { return }
     var lease = lease
     lease.seenAt = seenAt
@@ -99,14 +92,14 @@ struct LeaseTable: Sendable {
     records[lease.name] = lease
   }
 
-  private func component(_ role: Role, isCurrent: Bool, at now: Int64) -> KubeView.Component {
+  private func component(_ role: ComponentRole, isCurrent: Bool, at now: Int64) -> KubeView.Component {
     var states: [String: KubeView.Instance.State] = [:]
     let prefix = InstanceLease.prefix(for: role.lease)
     for lease in records.values where lease.name.hasPrefix(prefix) && now - lease.seenAt < Self.retention {
       guard let name = lease.holder else { continue }
       states[name] = !isCurrent ? .unknown : lease.isHeld(at: now) ? .standby : .stopped
     }
-    let known = knownInstances.filter { $0.role == role.rawValue }
+    let known = knownInstances.filter { $0.role == role }
     for instance in known { states[instance.name] = isCurrent ? .standby : .unknown }
     let standbysKnown = !states.isEmpty
     let election = records[role.lease]

@@ -1,12 +1,13 @@
 import ClusterControl
 import Configuration
 import Glibc
+import KubeMonitor
 import KubeObject
 
 /// What the API says about the active components and the nodes.
 struct WorkloadSample: Sendable {
   /// The instance that holds each role's Lease. A role whose Lease is missing or has expired has none.
-  var leaders: [WorkloadLayout.Role: String] = [:]
+  var leaders: [ComponentRole: String] = [:]
   var nodes: [String: StatusReport.Node] = [:]
   /// When each node last renewed its Lease.
   var heartbeats: [String: Timestamp] = [:]
@@ -37,7 +38,7 @@ struct WorkloadProbe {
   {
     var sample = WorkloadSample()
     try await list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases") { lease in
-      guard let role = WorkloadLayout.Role.allCases.first(where: { $0.lease == lease.name }) else { return }
+      guard let role = ComponentRole.allCases.first(where: { $0.lease == lease.name }) else { return }
       sample.leaders[role] = Self.holder(of: lease, now: now)
     }
     try await list("/api/v1/nodes") { node in

@@ -4,6 +4,7 @@ import Configuration
 package import EtcdClient
 import Glibc
 import Host
+import KubeMonitor
 import KubeObject
 import LocalNodes
 package import NIOCore
@@ -29,7 +30,7 @@ package enum ClusterStatus {
     if configuration.nodes != nil {
       let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .current)
       report.components = components(
-        WorkloadLayout.Role.all(withRealNodes: plan != nil), in: directory, sample)
+        ComponentRole.all(withRealNodes: plan != nil), in: directory, sample)
       // The shorter name first, so that node-2 comes before node-10.
       report.nodes = sample?.nodes.values.sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
     }
@@ -48,7 +49,7 @@ package enum ClusterStatus {
   }
 
   private static func components(
-    _ roles: [WorkloadLayout.Role], in directory: String, _ sample: WorkloadSample?
+    _ roles: [ComponentRole], in directory: String, _ sample: WorkloadSample?
   ) -> [StatusReport.Component] {
     roles.flatMap { role in
       role.instances.map { name in

@@ -3,6 +3,7 @@ import ClusterControl
 import Configuration
 import Glibc
 import Host
+import KubeMonitor
 import KubeObject
 import LocalNodes
 import Synchronization

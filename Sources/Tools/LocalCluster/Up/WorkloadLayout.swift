@@ -1,39 +1,9 @@
 import ClusterControl
 import Configuration
+import KubeMonitor
 
 /// The processes that a `[nodes]` section adds to `tern up`: schedulers, controller managers and nodes.
 struct WorkloadLayout: Sendable {
-  /// A role of which one instance is active at a time.
-  enum Role: String, CaseIterable, Sendable {
-    case scheduler
-    case controllerManager = "controller-manager"
-    case cloudControllerManager = "cloud-controller-manager"
-
-    static func all(withRealNodes: Bool) -> [Role] {
-      withRealNodes ? allCases : [.scheduler, .controllerManager]
-    }
-
-    /// The name of its Lease in kube-system.
-    var lease: String { self == .cloudControllerManager ? rawValue : "kube-" + rawValue }
-    var user: String { "system:" + lease }
-
-    var kind: ProcessList.Kind {
-      switch self {
-      case .scheduler: .scheduler
-      case .controllerManager: .controllerManager
-      case .cloudControllerManager: .cloudControllerManager
-      }
-    }
-
-    var instances: [String] {
-      switch self {
-      case .scheduler: ["scheduler-1", "scheduler-2"]
-      case .controllerManager: ["controllers-1", "controllers-2"]
-      case .cloudControllerManager: ["cloud-1", "cloud-2"]
-      }
-    }
-  }
-
   /// One process, which runs the nodes with these numbers.
   struct NodeProcess: Equatable, Sendable {
     var name: String
@@ -49,11 +19,11 @@ struct WorkloadLayout: Sendable {
   /// A process with several nodes has to watch all pods, so there are only a few of them.
   private static let groups = 4
 
-  let roles: [Role]
+  let roles: [ComponentRole]
   let nodeProcesses: [NodeProcess]
 
   init(_ nodes: NodeConfiguration, withRealNodes: Bool = false) {
-    roles = Role.all(withRealNodes: withRealNodes)
+    roles = ComponentRole.all(withRealNodes: withRealNodes)
     guard !withRealNodes, nodes.count > Self.mostSingleNodes else {
       nodeProcesses = (0..<nodes.count).map { index in
         NodeProcess(name: "\(Self.nodePrefix)\(index + 1)", numbers: (index + 1)...(index + 1))
@@ -64,6 +34,30 @@ struct WorkloadLayout: Sendable {
       let first = nodes.count * group / Self.groups + 1
       return NodeProcess(
         name: "nodes-\(group + 1)", numbers: first...(nodes.count * (group + 1) / Self.groups))
+    }
+  }
+}
+
+extension ComponentRole {
+  static func all(withRealNodes: Bool) -> [ComponentRole] {
+    withRealNodes ? allCases : [.scheduler, .controllerManager]
+  }
+
+  var user: String { "system:" + lease }
+
+  var kind: ProcessList.Kind {
+    switch self {
+    case .scheduler: .scheduler
+    case .controllerManager: .controllerManager
+    case .cloudControllerManager: .cloudControllerManager
+    }
+  }
+
+  var instances: [String] {
+    switch self {
+    case .scheduler: ["scheduler-1", "scheduler-2"]
+    case .controllerManager: ["controllers-1", "controllers-2"]
+    case .cloudControllerManager: ["cloud-1", "cloud-2"]
     }
   }
 }

@@ -2,6 +2,7 @@ import APIServer
 import ClusterControl
 import Configuration
 import Host
+import KubeMonitor
 import KubeObject
 import LocalNodes
 
@@ -13,7 +14,7 @@ struct WorkloadServers {
   let credentials: ClusterCredentials
   let directory: String
 
-  func instances(of role: WorkloadLayout.Role, plan: AddressPlan?) throws -> [LocalServer] {
+  func instances(of role: ComponentRole, plan: AddressPlan?) throws -> [LocalServer] {
     var arguments = [
       role.rawValue, "--secure-port", "0", "--kubeconfig", try kubeconfig(role.rawValue, user: role.user),
     ]

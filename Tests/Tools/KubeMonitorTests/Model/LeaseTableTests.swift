@@ -63,8 +63,8 @@ import Testing
     cluster.put(.leases, lease("kube-scheduler", heldBy: "a", renewed: cluster.time))
 
     cluster.model.leases.knownInstances = [
-      KnownInstance(name: "a", role: "scheduler", isRunning: false),
-      KnownInstance(name: "b", role: "scheduler", isRunning: true),
+      KnownInstance(name: "a", role: .scheduler, isRunning: false),
+      KnownInstance(name: "b", role: .scheduler, isRunning: true),
     ]
     #expect(schedulers(cluster) == ["a stopped", "b standby"])
 
