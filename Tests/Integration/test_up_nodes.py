@@ -4,37 +4,19 @@ import datetime
 import json
 import os
 import signal
-import subprocess
 
 import pytest
 
 from cluster import Cluster, eventually, free_ports
 from kube import KUBECTL
+from up_cluster import UpCluster
 
 pytestmark = pytest.mark.tern
 
 PROCESSES = ["scheduler-1", "scheduler-2", "controllers-1", "controllers-2", "node-1", "node-2", "node-3"]
 
 
-class Up:
-    def __init__(self, cluster):
-        self.cluster = cluster
-        self.data = cluster.directory / "data"
-
-    def run(self, *command):
-        return subprocess.run(command, cwd=self.cluster.directory, capture_output=True, text=True, timeout=90)
-
-    def output(self, *command):
-        done = self.run(*command)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
-
-    def tern(self, *arguments):
-        return self.output(self.cluster.binary, *arguments)
-
-    def kubectl(self, *arguments):
-        return self.output(KUBECTL, "--kubeconfig", self.data / "kubernetes/admin.conf", *arguments)
-
+class Up(UpCluster):
     def status(self, part):
         return {
             entry["name"]: entry
@@ -87,7 +69,7 @@ def test_pods_run_and_outlive_a_scheduler_a_controller_manager_and_a_node(up):
     up.kubectl("create", "deployment", "web", "--image=nginx", "--replicas=3")
     up.kubectl("rollout", "status", "deployment/web")
     eventually(lambda: sum(node["pods"] for node in up.status("nodes").values()) == 3)
-    logs = up.run(KUBECTL, "--kubeconfig", up.data / "kubernetes/admin.conf", "logs", "deployment/web")
+    logs = up.run(KUBECTL, "--kubeconfig", up.kubeconfig, "logs", "deployment/web")
     assert "is simulated" in logs.stderr
 
     eventually(lambda: len(up.active()) == 2)

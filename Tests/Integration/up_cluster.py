@@ -1,4 +1,4 @@
-"""A cluster of `tern up` with Kubernetes and simulated nodes, for the dashboard's page to show."""
+"""A cluster of `tern up` with Kubernetes and simulated nodes."""
 
 import contextlib
 import re
@@ -20,10 +20,13 @@ class UpCluster:
         self.dashboard = None
         self.processes = []
 
-    def output(self, *command, stdin=""):
-        done = subprocess.run(
+    def run(self, *command, stdin=""):
+        return subprocess.run(
             command, cwd=self.masters.directory, input=stdin, capture_output=True, text=True, timeout=600
         )
+
+    def output(self, *command, stdin=""):
+        done = self.run(*command, stdin=stdin)
         assert done.returncode == 0, done.stdout + done.stderr
         return done.stdout
 
@@ -67,5 +70,5 @@ def up(*arguments, masters=3, nodes=3):
         for process in cluster.processes:
             process.kill()
             process.wait()
-        subprocess.run([cluster.masters.binary, "down"], cwd=cluster.masters.directory, capture_output=True)
+        cluster.run(cluster.masters.binary, "down")
         cluster.masters.close()
