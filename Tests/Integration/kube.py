@@ -158,7 +158,7 @@ class Kube:
         return json.loads(self.kubectl("get", *arguments, "-o", "json"))
 
     def wait_until_served(self, crd: str) -> None:
-        """Each replica learns of Established from a watch, as kubectl does, and only then serves the resource."""
+        """kubectl needs the resource in discovery, which a replica updates shortly after it sees Established."""
         self.kubectl("wait", f"crd/{crd}", "--for=condition=Established", "--timeout=40s")
         for replica in range(len(self.replicas)):
             eventually(lambda replica=replica: self.run("get", crd, replica=replica).returncode == 0)

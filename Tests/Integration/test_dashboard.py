@@ -197,7 +197,7 @@ def test_a_killed_leader_is_replaced_under_load_and_stays_down_until_it_is_resta
 
     dashboard.act(leader, "restart")
     dashboard.wait_healthy()
-    # A follower may still lack a leader or entries, and the load tries only once to delete its keys.
+    # A follower may still lack a leader or entries, and the load tries only briefly to delete its keys.
     eventually(lambda: all(member.is_healthy() for member in cluster.members))
     assert not dashboard.json("POST", "/api/load/stop")["load"]["isRunning"]
     eventually(lambda: not any(cluster.etcdctl()("get", "--prefix", "--keys-only", "dashboard-load/")))
