@@ -1,6 +1,7 @@
 import Configuration
 import Foundation
 import Keyspace
+import MemberTable
 import Raft
 import Synchronization
 import Testing
@@ -189,6 +190,10 @@ struct RepairTests {
   func renamed(how: String) async throws {
     try await withCluster { cluster in
       _ = try await cluster.put("a", "1", on: "b")
+      // Without a member table, members are listed from the configuration, which is about to lose b.
+      while cluster.members.values.contains(where: { $0.keyspace.system.members.isEmpty }) {
+        try await Task.sleep(for: .milliseconds(10))
+      }
       for name in cluster.names { await cluster.stop(name) }
       if how == "without" {
         for name in ["a", "c"] { try cluster.eraseData(of: name, part: "keyspace") }
