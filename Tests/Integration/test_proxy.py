@@ -1,5 +1,6 @@
 """`tern proxy` with real packets. The slow tests put upstream's kube-proxy through the same cases."""
 
+import contextlib
 import json
 import os
 import shutil
@@ -448,6 +449,44 @@ def test_a_damaged_table_is_repaired_and_other_tables_are_left_alone(net):
         net.node.run("nft", damage)
         reaches(net, net.a, address, "b")
     assert "kept" in net.node.run("nft", "list", "table", "inet", "other")
+
+
+@contextlib.contextmanager
+def proxy_with_a_rival(net, directory, command):
+    """Restarts the proxy with an nft that runs `command` between the first load and the proxy's next step."""
+    nft, done = shutil.which("nft"), directory / "done"
+    (directory / "nft").write_text(
+        f'#!/bin/sh\n{nft} "$@" || exit\n'
+        f'if [ "$1" = -f ] && [ ! -e {done} ]; then {nft} "{command}" && : > {done}; fi\n'
+    )
+    (directory / "nft").chmod(0o755)
+    net.kill_proxy()
+    try:
+        net.start_proxy("nftables", wrapper=["env", f"PATH={directory}"])
+        net.until(done.exists, "the rival has run")
+        yield
+    finally:
+        net.kill_proxy()
+        net.start_proxy("nftables")
+
+
+@in_nftables
+@pytest.mark.parametrize(("kind", "name"), [("map", "services-ipv4"), ("chain", "prerouting")])
+def test_damage_right_after_a_load_is_repaired(net, tmp_path, kind, name):
+    address = net.create(f"early-{kind}", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    with proxy_with_a_rival(net, tmp_path, f"flush {kind} inet tern-proxy {name}"):
+        reaches(net, net.a, address, "b")
+
+
+@in_nftables
+def test_a_change_of_another_table_during_a_load_causes_no_second_load(net, tmp_path):
+    net.create("undisturbed", ["b"], type="NodePort", sessionAffinity="ClientIP")
+    with proxy_with_a_rival(net, tmp_path, "add table inet rival"):
+        # A change is made only after the load and any repair that it has found necessary.
+        reaches(net, net.a, net.create("afterwards", ["b"])["clusterIP"], "b")
+        since_start = net.proxy.log.read_text().rpartition("forwarding for the node")[2]
+        assert "loaded" in since_start and "is replaced" not in since_start
 
 
 @systems("userspace")

@@ -13,6 +13,7 @@ struct KernelTable {
     case newElement = 12
     case getElement = 13
     case deleteElement = 14
+    case getGeneration = 16
   }
 
   private enum Attribute {
@@ -30,6 +31,7 @@ struct KernelTable {
     static let verdict: UInt16 = 2
     static let verdictCode: UInt16 = 1
     static let verdictChain: UInt16 = 2
+    static let generation: UInt16 = 1
   }
 
   static let notificationGroup = 7
@@ -77,27 +79,63 @@ struct KernelTable {
     return found
   }
 
+  /// The number of commits to all tables of this network namespace, or nil if the kernel does not tell.
+  func generation() -> UInt32? {
+    let request = NetlinkMessage(
+      subsystem: Self.subsystem, request: Request.getGeneration.rawValue, family: Self.inetFamily)
+    var generation: UInt32?
+    try? socket.dump(request) { generation = $0.netfilterAttributes.bigEndian(Attribute.generation) }
+    return generation
+  }
+
+  /// False if one of these chains has lost a rule, or one of these elements is missing. It reads the whole table.
+  func contains(chains: [Chain], elements: [SetElement]) throws(NetlinkError) -> Bool {
+    var ruleCounts: [String?: Int] = [:]
+    try socket.dump(Self.message(.getRule)) { rule in
+      ruleCounts[rule.netfilterAttributes.text(Attribute.chainOfRule), default: 0] += 1
+    }
+    guard chains.allSatisfy({ ruleCounts[$0.name, default: 0] >= $0.rules.count }) else { return false }
+    for (set, elements) in Dictionary(grouping: elements, by: \.set) {
+      var missing = Set(elements.map { Self.bytes($0.key)[...] })
+      try forEachElement(of: set) { key, _ in missing.remove(key) }
+      guard missing.isEmpty else { return false }
+    }
+    return true
+  }
+
   /// Empty if there is no table.
   func affinityEntries() -> [AffinityEntry] {
     // A dump can repeat an element while packets change the set.
     var entries: [SetElement: AffinityEntry] = [:]
     for schema in TableSchema.all {
-      var request = Self.message(.getElement)
-      request.add(Attribute.setOfElements, text: schema.affinity)
-      try? socket.dump(request) { message in
-        for item in message.netfilterAttributes.nested(Attribute.elements) {
-          let element = NetlinkAttributes(item.value)
-          guard let key = element.nested(Attribute.key)[Attribute.value],
-            let client = IPAddress(bytes: Array(key.dropLast(4))), client.family == schema.family,
-            let tag: UInt32 = key.hostInteger(at: key.count - 4),
-            let left: UInt64 = element.bigEndian(Attribute.expiration), left > 0
-          else { continue }
-          let entry = AffinityEntry(client: client, tag: tag, millisecondsLeft: left)
-          entries[entry.element] = entry
-        }
+      try? forEachElement(of: schema.affinity) { key, element in
+        guard let client = IPAddress(bytes: Array(key.dropLast(4))), client.family == schema.family,
+          let tag: UInt32 = key.hostInteger(at: key.count - 4),
+          let left: UInt64 = element.bigEndian(Attribute.expiration), left > 0
+        else { return }
+        let entry = AffinityEntry(client: client, tag: tag, millisecondsLeft: left)
+        entries[entry.element] = entry
       }
     }
     return Array(entries.values)
+  }
+
+  /// A set that does not exist has no elements.
+  private func forEachElement(
+    of set: String, _ body: (_ key: ArraySlice<UInt8>, _ element: NetlinkAttributes) -> Void
+  ) throws(NetlinkError) {
+    var request = Self.message(.getElement)
+    request.add(Attribute.setOfElements, text: set)
+    do {
+      try socket.dump(request) { message in
+        for item in message.netfilterAttributes.nested(Attribute.elements) {
+          let element = NetlinkAttributes(item.value)
+          if let key = element.nested(Attribute.key)[Attribute.value] { body(key, element) }
+        }
+      }
+    } catch {
+      if !error.isNotFound { throw error }
+    }
   }
 
   private func commit(_ messages: [NetlinkMessage]) throws(NetlinkError) {

@@ -58,6 +58,7 @@ final class NFTablesForwarder: Forwarder {
     let transaction = ruleset.apply(routes)
     let clients = table.affinityEntries().filter { ruleset.uses(affinityTag: $0.tag) }
     let script = transaction.replacementScript(layout, affinity: clients)
+    let generation = table.generation()
     try await Self.nft.run(["-f", "-"], input: Array(script.utf8), timeout: .seconds(300))
     let isIntact = Mutex(true)
     monitor = try await NetlinkMonitor.start(
@@ -71,7 +72,11 @@ final class NFTablesForwarder: Forwarder {
       case .notification: onLoss("another program has deleted rules")
       }
     }
-    if try !table.hasRules() { onLoss("another program has deleted rules") }
+    // The monitor has missed any commit since the load. The table is read only if there may have been one.
+    if let generation, table.generation() == generation &+ 1 { return }
+    if try !table.contains(chains: layout.fixedChains + transaction.newChains, elements: transaction.added) {
+      onLoss("another program has deleted rules")
+    }
   }
 
   private func change(_ transaction: Transaction) async throws {

@@ -3,6 +3,8 @@ internal import KubeObject
 /// A chain of the table. It is never changed: a route that needs other rules is given another chain.
 struct Chain: Equatable, Sendable {
   var name: String
+  /// The hook and priority of a base chain, in the syntax of nft.
+  var hook: String?
   var rules: [String]
 }
 
@@ -26,10 +28,8 @@ extension NetworkLayout {
   /// of a connection passes.
   var fixedChains: [Chain] {
     let dispatch = "jump \(TableSchema.dispatchChain)"
-    let masquerading = [
-      "type nat hook postrouting priority 100;",
-      "meta mark & \(masqueradeMark) != 0 meta mark set meta mark ^ \(masqueradeMark) masquerade fully-random",
-    ]
+    let masquerade =
+      "meta mark & \(masqueradeMark) != 0 meta mark set meta mark ^ \(masqueradeMark) masquerade fully-random"
     let hairpins = TableSchema.all.map {
       "ct status dnat \($0.ip) saddr . \($0.ip) daddr @\($0.hairpins) masquerade fully-random"
     }
@@ -39,9 +39,9 @@ extension NetworkLayout {
       + TableSchema.all.map { Chain(name: "node-ports-\($0.name)", rules: lookups($0, nodePorts: true)) }
       + [
         Chain(name: TableSchema.dispatchChain, rules: TableSchema.all.flatMap(dispatchRules)),
-        Chain(name: "prerouting", rules: ["type nat hook prerouting priority -100;", dispatch]),
-        Chain(name: "output", rules: ["type nat hook output priority -100;", dispatch]),
-        Chain(name: "postrouting", rules: masquerading + hairpins),
+        Chain(name: "prerouting", hook: "prerouting priority -100", rules: [dispatch]),
+        Chain(name: "output", hook: "output priority -100", rules: [dispatch]),
+        Chain(name: "postrouting", hook: "postrouting priority 100", rules: [masquerade] + hairpins),
       ]
   }
 

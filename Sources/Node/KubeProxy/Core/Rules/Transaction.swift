@@ -35,7 +35,8 @@ struct Transaction: Equatable, Sendable {
     var text = "table inet \(TableSchema.table) {\n"
     for line in declarations { text += "  \(line)\n" }
     for chain in chains {
-      text += "  chain \(chain.name) {\n\(chain.rules.map { "    \($0)\n" }.joined())  }\n"
+      let lines = (chain.hook.map { ["type nat hook \($0);"] } ?? []) + chain.rules
+      text += "  chain \(chain.name) {\n\(lines.map { "    \($0)\n" }.joined())  }\n"
     }
     return text + "}\n"
   }
