@@ -38,9 +38,10 @@ def tern_binary():
 # Below those that the kernel gives to connections and to whoever asks for any, so that nobody takes one between
 # here and the member's own bind; and elsewhere for each process, as several may test at once.
 # The workers of pytest-xdist share none: a port is free for a while when its member is killed and restarted.
+# The fixed ports of Kubernetes' components, such as the proxy's 10249 and 10256, lie below the range.
 WORKER = int(os.environ.get("PYTEST_XDIST_WORKER", "gw0").removeprefix("gw"))
 WORKERS = int(os.environ.get("PYTEST_XDIST_WORKER_COUNT", "1"))
-OWN_PORTS = range(10_000 + WORKER % WORKERS, 30_000, WORKERS)
+OWN_PORTS = range(10_300 + WORKER % WORKERS, 30_000, WORKERS)
 PORTS = itertools.cycle(OWN_PORTS)
 next(itertools.islice(PORTS, os.getpid() * 97 % len(OWN_PORTS), None))
 
