@@ -278,7 +278,8 @@ def test_a_node_port_on_the_load_balancer_address_is_guarded_too(net):
     net.set_ingress("held", {"ip": address})
     reaches(net, net.outside, address, "b", port=port)
     net.api.done("PATCH", f"{SERVICES}/held", {"spec": {"loadBalancerSourceRanges": ["172.30.0.3/32"]}})
-    net.until(lambda: net.outside.ask(address, port, timeout=BRIEFLY)[0] != "b", "an outsider is kept out")
+    # Services are watched in order. Silence alone could be a slow response under the old rules.
+    reaches(net, net.a, net.create("after-held", ["b"])["clusterIP"], "b")
     reaches(net, net.outside, address, "b", port=port, source="172.30.0.3")
     assert net.outside.ask(address, port, timeout=BRIEFLY)[0] != "b"
     net.node.ip(f"address delete {address}/32 dev uplink")
@@ -481,12 +482,13 @@ def test_damage_right_after_a_load_is_repaired(net, tmp_path, kind, name):
 
 @in_nftables
 def test_a_change_of_another_table_during_a_load_causes_no_second_load(net, tmp_path):
-    net.create("undisturbed", ["b"], type="NodePort", sessionAffinity="ClientIP")
+    net.create("undisturbed", ["b", "remote"], type="NodePort", ipFamilyPolicy="RequireDualStack")
+    net.create("undisturbed-sticky", ["b"], sessionAffinity="ClientIP")
     with proxy_with_a_rival(net, tmp_path, "add table inet rival"):
         # A change is made only after the load and any repair that it has found necessary.
         reaches(net, net.a, net.create("afterwards", ["b"])["clusterIP"], "b")
         since_start = net.proxy.log.read_text().rpartition("forwarding for the node")[2]
-        assert "loaded" in since_start and "is replaced" not in since_start
+        assert "loaded" in since_start and "replace" not in since_start
 
 
 @systems("userspace")

@@ -88,7 +88,8 @@ struct KernelTable {
     return generation
   }
 
-  /// False if one of these chains has lost a rule, or one of these elements is missing. It reads the whole table.
+  /// False if one of these chains has lost a rule, or one of these elements is missing. It reads the whole table,
+  /// but compares only counts of rules and keys of elements.
   func contains(chains: [Chain], elements: [SetElement]) throws(NetlinkError) -> Bool {
     var ruleCounts: [String?: Int] = [:]
     try socket.dump(Self.message(.getRule)) { rule in

@@ -72,7 +72,7 @@ final class NFTablesForwarder: Forwarder {
       case .notification: onLoss("another program has deleted rules")
       }
     }
-    // The monitor has missed any commit since the load. The table is read only if there may have been one.
+    // The load is one commit. Any other may be a deletion from before the monitor started.
     if let generation, table.generation() == generation &+ 1 { return }
     if try !table.contains(chains: layout.fixedChains + transaction.newChains, elements: transaction.added) {
       onLoss("another program has deleted rules")
