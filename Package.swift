@@ -354,13 +354,16 @@ let modules: [Target] = [
     ]),
   library(
     "Kubelet", in: .node,
-    ["ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes"]),
+    [
+      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics",
+      "PlantedBugs", deque, heap,
+    ]),
   library(
     "KubeletHost", in: .node,
     [
       "ComponentConfig", "ComponentHost", "ContainerRuntime", "ControllerRuntime", "HTTP", "Host",
       "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer", "MachineIdentity", "Metrics",
-      "NodeCredentials", "PodEnvironment", "RemoteCommand", deque, heap, logging, nio, nioPosix,
+      "NodeCredentials", "PodEnvironment", "RemoteCommand", logging, nio, nioPosix,
     ]),
   library(
     "KubeletServer", in: .node,
@@ -415,7 +418,8 @@ let modules: [Target] = [
     "ClusterSimulator", in: .tools,
     [
       "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler", "SimulatedNodes",
+      "KubeSchema", "KubeTypes", "Kubelet", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler",
+      "SimulatedNodes",
     ]),
   library("Console", in: .tools, ["Host"]),
   library(
@@ -504,7 +508,7 @@ let modules: [Target] = [
   library(
     "SimulateCommands", in: .commands,
     [
-      "ClusterSimulator", "CommandSupport", "Host", "PlantedBugs", "SimulationRunner", "StoreCommands",
+      "ClusterSimulator", "CommandSupport", "Host", "SimulationRunner", "StoreCommands",
       arguments,
     ]),
   library(

@@ -16,7 +16,7 @@ import Testing
     "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
     "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",
-    "Controllers", "Node/Kubelet", "Node/SimulatedNodes", "Node/KubeletHost/Component", "Node/KubeProxy/Core",
+    "Controllers", "Node/Kubelet", "Node/SimulatedNodes", "Node/KubeProxy/Core",
     "Node/ClusterDNS/Wire", "Node/ClusterDNS/Zone", "Node/NodeNetwork/Decisions",
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",

@@ -2,11 +2,10 @@ package import ArgumentParser
 import ClusterSimulator
 import CommandSupport
 import Host
-import PlantedBugs
 import SimulationRunner
 import StoreCommands
 
-/// `tern simulate`: the store's simulation, or with `--cluster` that of the controllers.
+/// `tern simulate`: the store's simulation, or with `--cluster` that of the controllers and the kubelets.
 package struct SimulateCommand: AsyncParsableCommand {
   private static let nodeCounts = 2...50
 
@@ -15,9 +14,9 @@ package struct SimulateCommand: AsyncParsableCommand {
     discussion: SimulationArguments.discussion + """
 
 
-      With --cluster, each seed instead runs two controller managers, two schedulers and simulated nodes against \
-      the API server's registry. Users change workloads while faults are injected, and invariants are checked at \
-      every write. Afterwards the cluster must converge, and then write nothing but Leases. The values of \
+      With --cluster, each seed instead runs two controller managers, two schedulers and kubelets on simulated \
+      machines against the API server's registry. Users change workloads while faults are injected, and invariants \
+      are checked at every write and at every call of a container runtime. Afterwards the cluster must converge, and then write nothing but Leases. The values of \
       --faults are then: \(names(of: ClusterFault.self)). Its planted bugs need a debug build.
       """)
 
@@ -81,28 +80,28 @@ package struct SimulateCommand: AsyncParsableCommand {
   }
 
   private func findPlantedBug(_ name: String) async throws {
-    guard PlantedControllerBug.canBePlanted else {
+    guard PlantedClusterBug.canBePlanted else {
       throw CommandFailure(
         "this build has no planted bugs. Run `make planted`, which builds one that has them.")
     }
+    let names = PlantedClusterBug.all.map(\.name)
     if name == "all" {
       let bounds = [
         "--cluster", "--first", "\(arguments.first)", "--seeds", "\(arguments.seeds)", "--jobs",
         "\(arguments.jobs)",
         "--time", "\(arguments.time?.wholeSeconds ?? 600)",
       ]
-      let foundAll = try PlantedBugSearch.findAll(
-        PlantedControllerBug.allCases.map(\.rawValue), arguments: bounds)
+      let foundAll = try PlantedBugSearch.findAll(names, arguments: bounds)
       if !foundAll { throw ExitCode.failure }
       return
     }
-    guard let bug = PlantedControllerBug(rawValue: name) else {
+    guard let bug = PlantedClusterBug.all.first(where: { $0.name == name }) else {
       throw CommandFailure(
-        "unknown planted bug \"\(name)\". Valid names: \(Self.names(of: PlantedControllerBug.self))",
+        "unknown planted bug \"\(name)\". Valid names: \(names.joined(separator: ", "))",
         status: .usage)
     }
     bug.plant()
-    let hint = PlantedBugHint(for: bug)
+    let hint = bug.hint
     var overrides = try overrides()
     overrides.workloads = overrides.workloads ?? hint.workloads
     overrides.faults = overrides.faults ?? hint.faults

@@ -234,16 +234,6 @@ extension ContainerRuntime {
 }
 
 extension RuntimeCall.Operation {
-  fileprivate var changesState: Bool {
-    switch self {
-    case .inspect, .runSandbox, .stopSandbox, .removeSandboxes, .createContainer, .startContainer,
-      .stopContainer,
-      .removeContainer:
-      true
-    case .setUpVolumes, .tearDownVolumes, .findImage, .pullImage, .resize, .probe, .runHook: false
-    }
-  }
-
   fileprivate var needsRunningContainer: Bool {
     switch self {
     case .resize, .probe, .runHook: true

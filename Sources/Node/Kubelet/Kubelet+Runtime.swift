@@ -36,9 +36,13 @@ extension Kubelet {
   mutating func removeOrphans(at time: ComponentTime, _ effects: inout KubeletEffects) {
     guard let staticPods, let found = orphans, !found.isEmpty else { return }
     orphans = []
+    if PlantedKubeletBug.keepsOrphans.isPlanted { return }
     for orphan in found
     where entries[orphan.uid] == nil && !staticPods.contains(where: { $0.uid == orphan.uid }) {
-      guard hasListedPods || StaticPod.isStatic(uid: orphan.uid) else {
+      guard
+        hasListedPods || StaticPod.isStatic(uid: orphan.uid)
+          || PlantedKubeletBug.removesPodsBeforeList.isPlanted
+      else {
         orphans?.append(orphan)
         continue
       }
@@ -50,7 +54,7 @@ extension Kubelet {
         Container.with { $0.name = name }
       }
       effects.logs.append((.info, "removing what is left of pod \(pod.namespace)/\(pod.name) (\(pod.uid))"))
-      entries[pod.uid] = Entry(pod, isSimulated: false)
+      entries[pod.uid] = Entry(pod)
       entries[pod.uid]?.isOrphan = true
       step(pod.uid, at: time, &effects) { entry, _ in entry.worker.remove() }
     }

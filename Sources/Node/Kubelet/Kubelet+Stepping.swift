@@ -11,12 +11,12 @@ extension Kubelet {
   ) {
     guard var entry = entries.removeValue(forKey: uid) else { return }
     let hadEnded = entry.worker.hasEnded
-    var actions = PodActions(entry.worker.pod, isSimulated: settings.isSimulated, at: time)
+    var actions = PodActions(entry.worker.pod, at: time)
     change(&entry, &actions)
     entry.predecessors.removeAll { uid in
       entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
     }
-    if settings.isSimulated || orphans != nil { entry.worker.step(startConditions(of: entry), &actions) }
+    if orphans != nil { entry.worker.step(startConditions(of: entry), &actions) }
     effects.calls += actions.calls
     if !entry.isOrphan { record(actions.events, about: entry.worker.pod, &effects) }
     let hasEnded = entry.worker.hasEnded

@@ -18,9 +18,7 @@ package struct Kubelet: Sendable {
     package var leasePhase = 0.0
     /// Without this, only warnings become Events.
     package var recordsNormalEvents = true
-    /// The runtime only pretends to run containers. It reports neither its status nor its pods, has no volumes to
-    /// set up, cannot resize, and supports everything else.
-    package var isSimulated = false
+    package var capabilities = HostCapabilities()
     package var evictionThresholds = EvictionThreshold.defaults
     /// For how long a pressure condition outlasts the shortage.
     package var pressureTransitionPeriod = Duration.seconds(300)
@@ -75,9 +73,9 @@ package struct Kubelet: Sendable {
     var isStatusFutile = false
     var wakeTime: Duration?
 
-    init(_ pod: Pod, isSimulated: Bool) {
-      worker = PodWorker(pod, isSimulated: isSimulated)
-      references = PodReferences(pod, isSimulated: isSimulated)
+    init(_ pod: Pod) {
+      worker = PodWorker(pod)
+      references = PodReferences(pod)
       gate = RequestGate(.pod(uid: pod.uid))
     }
 
@@ -105,7 +103,7 @@ package struct Kubelet: Sendable {
 
   package init(_ description: NodeDescription, settings: Settings) {
     self.settings = settings
-    registration = NodeRegistration(description, isSimulated: settings.isSimulated)
+    registration = NodeRegistration(description)
     lease = NodeLease(duration: settings.leaseDuration, phase: settings.leasePhase)
   }
 
@@ -151,7 +149,7 @@ package struct Kubelet: Sendable {
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
     }
-    while exchange(&needsReview, with: false), !settings.isSimulated { review(at: time, &effects) }
+    while exchange(&needsReview, with: false) { review(at: time, &effects) }
   }
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.
@@ -182,7 +180,7 @@ package struct Kubelet: Sendable {
     guard node.uid != formerUID else { return }
     lease.start(isNew: registration.hasCreatedNode, at: time.uptime, &effects)
     touchMirrors(&effects)
-    if settings.isSimulated { admitWaitingPods(at: time, &effects) } else { needsReview = true }
+    needsReview = true
   }
 
   private mutating func observe(all pods: [Pod], at time: ComponentTime, _ effects: inout KubeletEffects) {
@@ -197,13 +195,13 @@ package struct Kubelet: Sendable {
   }
 
   private mutating func observe(_ pod: Pod, at time: ComponentTime, _ effects: inout KubeletEffects) {
-    if !settings.isSimulated, pod.mirroredUID != nil { return observe(mirror: pod, at: time, &effects) }
+    if pod.mirroredUID != nil { return observe(mirror: pod, at: time, &effects) }
     let uid = pod.uid
     let former = entries[uid]?.worker.pod
     // A list can bring back a pod that the watch has reported as gone, but its worker cannot go back.
     if entries[uid]?.worker.isRemoved == true { return }
     if former == nil {
-      entries[uid] = Entry(pod, isSimulated: settings.isSimulated)
+      entries[uid] = Entry(pod)
     } else {
       entries[uid]?.worker.update(pod)
     }

@@ -1,6 +1,6 @@
 package import KubeObject
 internal import KubeTypes
-internal import Kubelet
+package import Kubelet
 
 extension SimulatedNodes {
   package struct Settings: Sendable {
@@ -23,7 +23,8 @@ extension SimulatedNodes {
 
     package init(count: Int) { self.count = count }
 
-    func kubelet(number: Int) -> Kubelet {
+    /// The kubelet of the node with this number.
+    package func kubelet(number: Int) -> Kubelet {
       // RFC 2544 sets 198.18.0.0/15 aside for benchmarks.
       var node = NodeDescription(
         name: "\(namePrefix)\(number)", address: IPAddress(.v4, 0xc612_0000 + UInt128(number)))
@@ -38,22 +39,26 @@ extension SimulatedNodes {
       ]
       node.info = .with {
         ($0.architecture, $0.osImage, $0.kernelVersion) = ("amd64", "Simulated", "simulated")
-        ($0.kubeletVersion, $0.containerRuntimeVersion) = (NodeDescription.kubeletVersion, "simulated://1")
+        $0.kubeletVersion = NodeDescription.kubeletVersion
       }
       var settings = Kubelet.Settings()
-      settings.isSimulated = true
+      // Nothing is really mounted or set, so a pod may ask for whatever some real node could offer.
+      settings.capabilities.mountsAllVolumeTypes = true
+      settings.capabilities.assignsDevices = true
+      settings.capabilities.hasUserNamespaces = true
+      settings.allowedUnsafeSysctls = ["*"]
       settings.leaseDuration = leaseDuration
       settings.leasePhase = Double(number - firstIndex) / Double(count)
       settings.recordsNormalEvents = recordsNormalEvents
       return Kubelet(node, settings: settings)
     }
 
-    /// A /24 of 100.64.0.0/10 (RFC 6598).
-    func ownRange(number: Int) -> CIDR {
+    /// The runtime of the node with this number. Its own range is a /24 of 100.64.0.0/10 (RFC 6598).
+    package func runtime(number: Int) -> SimulatedRuntime {
       guard let range = CIDR(address: IPAddress(.v4, 0x6440_0000 + UInt128(number) << 8), prefix: 24) else {
         preconditionFailure("24 is a prefix length of IPv4")
       }
-      return range
+      return SimulatedRuntime(ownRange: range)
     }
   }
 }

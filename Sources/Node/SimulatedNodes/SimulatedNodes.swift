@@ -69,9 +69,7 @@ package struct SimulatedNodes: Component {
     precondition(numbers.allSatisfy(Settings.numbers.contains), "a node's number is out of range")
     self.settings = settings
     nodes = numbers.map {
-      SimulatedNode(
-        kubelet: settings.kubelet(number: $0),
-        runtime: SimulatedRuntime(ownRange: settings.ownRange(number: $0)))
+      SimulatedNode(kubelet: settings.kubelet(number: $0), runtime: settings.runtime(number: $0))
     }
     for (index, node) in nodes.enumerated() { nodeIndexes[node.kubelet.name] = index }
   }
@@ -104,7 +102,12 @@ package struct SimulatedNodes: Component {
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     switch input {
-    case .started: subscribe()
+    case .started:
+      for index in nodes.indices {
+        deliver(.staticPods([]), to: index, at: time)
+        deliver(.runtimeStatus(SimulatedRuntime.status), to: index, at: time)
+      }
+      subscribe()
     case .watch(Self.nodeWatch, let update): observeNodes(update, at: time)
     case .watch(Self.podWatch, let update): observePods(update, at: time)
     case .watch(let id, let update):
@@ -191,8 +194,11 @@ package struct SimulatedNodes: Component {
       if let index = nodeIndexes[pod.spec.nodeName] { lists[index].append(pod) }
     }
     for (index, pods) in lists.enumerated() {
-      let podCIDRs = nodes[index].kubelet.podCIDRs
-      for pod in pods where resuming { nodes[index].runtime.resume(pod, podCIDRs: podCIDRs, at: time) }
+      if resuming {
+        let podCIDRs = nodes[index].kubelet.podCIDRs
+        for pod in pods { nodes[index].runtime.resume(pod, podCIDRs: podCIDRs, at: time) }
+        deliver(.runtimePods(nodes[index].runtime.inventory), to: index, at: time)
+      }
       deliver(.pods(pods), to: index, at: time)
     }
   }

@@ -4,7 +4,7 @@ internal import InMemoryCluster
 /// One run of one seed.
 ///
 /// First users and faults act at random. Then both stop, what was broken is repaired, and the cluster must reach
-/// what its objects ask for and fall silent. The invariants of `Auditor` are checked at every write of both phases.
+/// what its objects ask for and fall silent. The invariants of `Auditor` are checked at every write and runtime call of both phases.
 package final class ClusterSimulation {
   /// A cluster is at rest when it has reached its goals and has sent no write but of Leases for this long.
   private static let restPeriod = Duration.seconds(130)
@@ -30,9 +30,14 @@ package final class ClusterSimulation {
     auditor = Auditor(world)
     nemesis = Nemesis(world, scenario)
     workloads = WorkloadKind.allCases.filter(scenario.workloads.contains).map { $0.make(in: world) }
-    world.cluster.onRequest = { [unowned auditor, unowned nemesis] record in
+    world.cluster.onRequest = { [unowned world, unowned auditor, unowned nemesis] record in
       auditor.observe(record)
+      world.machines.observe(record)
       nemesis.observe(record)
+    }
+    world.machines.onEvent = { [unowned auditor, unowned nemesis] event, machine in
+      auditor.observe(event, on: machine)
+      nemesis.machines.observe(event, on: machine)
     }
   }
 
@@ -71,11 +76,12 @@ package final class ClusterSimulation {
   private func awaitRest() throws(ClusterFailure) {
     let cluster = world.cluster
     let began = cluster.uptime
-    var checked = (writes: -1, unmet: [Violation]())
+    var checked = (changes: -1, unmet: [Violation]())
     var unmetAt = began
     while true {
       try cluster.advance(by: .seconds(10))
-      if checked.writes != auditor.writes { checked = (auditor.writes, Goals(cluster).unmet()) }
+      let changes = auditor.writes + auditor.runtimeChanges
+      if checked.changes != changes { checked = (changes, Goals(cluster, world.machines.all).unmet()) }
       let silence = cluster.uptime - auditor.lastWrite.uptime
       if let unmet = checked.unmet.first {
         unmetAt = cluster.uptime

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Kubelet
 
-/// What the simulated runtime never does: slow calls, failed calls and sandboxes that die.
+/// Each test begins with the creation of the first container in flight.
 @Suite("A pod's worker on a runtime that is slow or fails")
 struct PodWorkerTests {
   private var worker: PodWorker
@@ -15,27 +15,31 @@ struct PodWorkerTests {
 
   init() throws {
     let yaml = "{metadata: {name: web, uid: u}, spec: {containers: [{name: main, image: a}]}}"
-    worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))), isSimulated: true)
+    worker = PodWorker(Pod(try YAML.parse(Array(yaml.utf8))))
     worker.admit(at: time)
     step()
-    complete()
-    state.sandbox = Sandbox(id: "s0", attempt: 0, isReady: true, addresses: [])
-    complete()
-    complete()
+    for operation in ["inspect", "setUpVolumes", "runSandbox", "findImage"] {
+      try #require(operations == [operation])
+      if operation == "runSandbox" {
+        state.sandbox = Sandbox(id: "s0", attempt: 0, isReady: true, addresses: [])
+      }
+      complete()
+    }
   }
 
   private var operations: [String] { pending.map { String("\($0.operation)".prefix { $0 != "(" }) } }
   private var phase: PodPhase { PodStatusReport(worker, now: time.now).status(hostIPs: []).phase }
 
   private mutating func step(_ change: (inout PodWorker, inout PodActions) -> Void = { _, _ in }) {
-    var actions = PodActions(worker.pod, isSimulated: true, at: time)
+    var actions = PodActions(worker.pod, at: time)
     change(&worker, &actions)
     worker.step(PodWorker.StartConditions(), &actions)
     pending += actions.calls
   }
 
   private mutating func complete(error: String? = nil) {
-    let result = RuntimeResult(pending.removeFirst(), error: error, state: state)
+    let result = RuntimeResult(
+      pending.removeFirst(), error: error, image: RuntimeImage(id: "a"), state: state)
     step { $0.receive(result, &$1) }
   }
 
@@ -87,16 +91,19 @@ struct PodWorkerTests {
     #expect(operations == ["createContainer"])
   }
 
-  @Test("given a sandbox that dies, then it is stopped before another is run")
+  @Test("given a sandbox that dies, then its containers and it are stopped before another is run")
   mutating func deadSandbox() {
     create()
     start()
 
     state.sandbox?.isReady = false
     step { [state] in $0.observe(state, &$1) }
+    #expect(operations == ["stopContainer"])
+
+    state.containers[0].exit = ContainerInstance.Exit(code: 143, finishedAt: time.now)
+    complete()
     #expect(operations == ["stopSandbox"])
 
-    state.containers[0].exit = ContainerInstance.Exit(code: 137, finishedAt: time.now)
     complete()
     #expect(operations == ["runSandbox"] && phase == .running)
   }
@@ -108,12 +115,12 @@ struct PodWorkerTests {
       let yaml = "{spec: {containers: [{name: main, image: a}], ephemeralContainers: [\(list)]}}"
       return Pod(try YAML.parse(Array(yaml.utf8)))
     }
-    var worker = PodWorker(try pod(["old"]), isSimulated: true)
+    var worker = PodWorker(try pod(["old"]))
     var state = PodRuntimeState()
     state.containers = [
       ContainerInstance(id: "e0", name: "old", sandboxID: "s0", attempt: 0, image: "a", imageID: "")
     ]
-    var actions = PodActions(worker.pod, isSimulated: true, at: time)
+    var actions = PodActions(worker.pod, at: time)
     worker.observe(state, &actions)
 
     worker.update(try pod(["new", "old"]))

@@ -24,7 +24,7 @@ struct PodLifecycleTests {
     #expect(pod.status.phase == .running && pod.isReady)
     #expect(pod.status.observedGeneration == 1 && pod.status.hostIP == "198.18.0.1")
     #expect(cluster.takeWrites() == ["update pods/status default/web"])
-    #expect(cluster.events.map(\.reason) == ["Created", "Started"])
+    #expect(cluster.events.map(\.reason) == ["Pulling", "Pulled", "Created", "Started"])
   }
 
   @Test(

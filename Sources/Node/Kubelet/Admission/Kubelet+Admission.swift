@@ -4,8 +4,8 @@ internal import KubeObject
 internal import KubeTypes
 
 extension Kubelet {
-  /// A real node first has to know what runs on it, and gives its static pods the first turn.
-  var canAdmit: Bool { settings.isSimulated || (orphans != nil && staticPods != nil) }
+  /// A node first has to know what runs on it, and gives its static pods the first turn.
+  var canAdmit: Bool { orphans != nil && staticPods != nil }
 
   /// Admits the pod if nothing stands against it. Otherwise it goes on waiting, unless `node` is known to be
   /// current: then it preempts others or is rejected.
@@ -16,17 +16,12 @@ extension Kubelet {
     // The API does not show every pod as started: a static one, or one whose status was yet to be written.
     if inheritedUIDs.remove(uid) != nil { return admit(pod, after: [], at: time, &effects) }
     let allocatable = registration.description.allocatable(of: node)
-    var obstacle: PodWorker.Failure?
-    if !settings.isSimulated {
-      obstacle =
-        PodSupport.obstacle(
-          to: pod, resources: allocatable, runtime: registration.health.runtime,
-          allowedUnsafeSysctls: settings.allowedUnsafeSysctls) ?? pressure.obstacle(to: pod)
-    }
-    obstacle = obstacle ?? admission.mismatch(of: pod, with: node)
+    var obstacle =
+      PodSupport.obstacle(to: pod, resources: allocatable, runtime: registration.health.runtime, settings)
+      ?? pressure.obstacle(to: pod) ?? admission.mismatch(of: pod, with: node)
     var victims: [String] = []
     if obstacle == nil, let shortage = admission.shortage(for: pod, allocatable: allocatable) {
-      if isCurrent, !settings.isSimulated, pod.isCritical {
+      if isCurrent, pod.isCritical {
         victims = admission.victims(for: pod, among: preemptible(by: pod), allocatable: allocatable)
       }
       if victims.isEmpty { obstacle = shortage.failure }

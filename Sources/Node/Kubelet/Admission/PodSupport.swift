@@ -1,7 +1,7 @@
 internal import KubeObject
 internal import KubeTypes
 
-/// What a real node refuses to run, whatever room it has.
+/// What a node refuses to run, whatever room it has.
 enum PodSupport {
   /// These are namespaced, and cannot harm other pods or the node.
   private static let safeSysctls = [
@@ -17,10 +17,12 @@ enum PodSupport {
   }
 
   static func obstacle(
-    to pod: Pod, resources: FieldMap<Quantity>, runtime: RuntimeStatus?, allowedUnsafeSysctls: [String]
+    to pod: Pod, resources: FieldMap<Quantity>, runtime: RuntimeStatus?, _ settings: Kubelet.Settings
   ) -> PodWorker.Failure? {
     let spec = pod.spec
-    if let feature = missingFeature(for: pod, resources: resources) { return unsupported(feature) }
+    if let feature = missingFeature(for: pod, resources: resources, settings.capabilities) {
+      return unsupported(feature)
+    }
     if spec.securityContext?.supplementalGroupsPolicy == "Strict",
       runtime?.supportsSupplementalGroupsPolicy == false
     {
@@ -29,19 +31,21 @@ enum PodSupport {
         message: "SupplementalGroupsPolicy=Strict is not supported in this node")
     }
     for sysctl in spec.securityContext?.sysctls ?? [] {
-      if let problem = problem(withSysctl: sysctl.name, of: spec, allowed: safeSysctls + allowedUnsafeSysctls)
-      {
+      let allowed = safeSysctls + settings.allowedUnsafeSysctls
+      if let problem = problem(withSysctl: sysctl.name, of: spec, allowed: allowed) {
         return .init(reason: "SysctlForbidden", message: "forbidden sysctl: \"\(sysctl.name)\" \(problem)")
       }
     }
     return nil
   }
 
-  private static func missingFeature(for pod: Pod, resources: FieldMap<Quantity>) -> String? {
+  private static func missingFeature(
+    for pod: Pod, resources: FieldMap<Quantity>, _ host: HostCapabilities
+  ) -> String? {
     let spec = pod.spec
-    if spec.hostUsers == false { return "user namespaces (hostUsers: false)" }
-    if !spec.resourceClaims.isEmpty { return "resource claims" }
-    for volume in spec.volumes where !isSupported(volume) {
+    if spec.hostUsers == false, !host.hasUserNamespaces { return "user namespaces (hostUsers: false)" }
+    if !spec.resourceClaims.isEmpty, !host.assignsDevices { return "resource claims" }
+    for volume in spec.volumes where !host.mountsAllVolumeTypes && !isSupported(volume) {
       let type = volume.json.object?.keys.filter { $0 != "name" }.min() ?? "unknown"
       return "volumes of type \(type), which \"\(volume.name)\" has"
     }
@@ -50,7 +54,7 @@ enum PodSupport {
         return "the restart rule RestartAllContainers"
       }
       for (name, amount) in container.resources.requests
-      where name.contains("/") && amount.sign > 0 && resources[name] == nil {
+      where !host.assignsDevices && name.contains("/") && amount.sign > 0 && resources[name] == nil {
         return "device plugins, and the node has no resource \(name)"
       }
     }

@@ -29,7 +29,7 @@ struct ContainerWorker: Sendable {
     var isReplaced = false
     /// It was stopped because its spec has changed, so no back-off follows.
     var isOutdated = false
-    /// The resources that are in force. Nil on a simulated node.
+    /// The resources that are in force.
     var resources: ResourceRequirements?
   }
 
@@ -60,7 +60,7 @@ struct ContainerWorker: Sendable {
   var isRunning: Bool { current?.isRunning ?? false }
 
   /// Nothing runs, and nothing is about to. A pull starts nothing by itself, and is not waited for.
-  var isStopped: Bool { !isRunning && callsInFlight == 0 }
+  var isStopped: Bool { !isRunning && (callsInFlight == 0 || PlantedKubeletBug.endsBesideStart.isPlanted) }
 
   var hasStarted: Bool {
     isRunning && !run.awaitsPostStart && !run.hasFailedPostStart
@@ -131,7 +131,7 @@ struct ContainerWorker: Sendable {
     let formerID = current?.id
     history.observe(instances, now: actions.time.now)
     guard current?.id != formerID else { return }
-    run = Run(resources: actions.isSimulated ? nil : createdResources ?? container.spec.resources)
+    run = Run(resources: createdResources ?? container.spec.resources)
     waiting = nil
   }
 
@@ -140,15 +140,17 @@ struct ContainerWorker: Sendable {
   mutating func resume(
     from status: ContainerStatus, _ instances: [ContainerInstance], _ actions: inout PodActions
   ) {
-    if current == nil, callsInFlight == 0, !actions.isSimulated {
+    if current == nil, callsInFlight == 0, !PlantedKubeletBug.forgetsLostContainers.isPlanted {
       history.restore(from: status, now: actions.time.now)
     }
     history.observe(instances, now: actions.time.now)
-    if !actions.isSimulated { run.resources = run.resources ?? container.spec.resources }
+    run.resources = run.resources ?? container.spec.resources
     guard isRunning, status.containerID == current?.id else { return }
     if status.started == true { run.startup.verdict = run.startup.verdict ?? true }
-    if status.ready { run.readiness.verdict = run.readiness.verdict ?? true }
-    if !actions.isSimulated, let resources = status.resources { run.resources = resources }
+    if status.ready, !PlantedKubeletBug.forgetsReadiness.isPlanted {
+      run.readiness.verdict = run.readiness.verdict ?? true
+    }
+    if let resources = status.resources { run.resources = resources }
   }
 
   mutating func receive(_ result: RuntimeResult, _ actions: inout PodActions) {
@@ -207,7 +209,7 @@ struct ContainerWorker: Sendable {
       run.hasFailedRemoval = true
       return
     case .stopContainer:
-      run.toldKillTime = nil
+      if !PlantedKubeletBug.forgetsFailedStop.isPlanted { run.toldKillTime = nil }
       actions.event(.warning, "FailedKillPod", "Failed to stop the container: \(error)", about: container)
     default:
       break
@@ -220,7 +222,7 @@ struct ContainerWorker: Sendable {
   ) {
     let state = Self.state(of: kind)
     let isInconclusive = result.errorReason == .probeError
-    if isInconclusive {
+    if isInconclusive, !PlantedKubeletBug.blamesContainerForRuntime.isPlanted {
       run[keyPath: state].discard()
     } else if run[keyPath: state].record(success: result.error == nil, of: probe) {
       actions.changesStatus = true
@@ -240,6 +242,10 @@ struct ContainerWorker: Sendable {
   /// it is an init container that has yet to run in this sandbox.
   mutating func keepRunning(in sandbox: Sandbox, pod: Pod, mayCreate: Bool, _ actions: inout PodActions) {
     if isRunning { supervise(pod, &actions) }
+    if PlantedKubeletBug.replacesBeforeExit.isPlanted, isRunning, run.toldKillTime != nil, callsInFlight == 1
+    {
+      return create(in: sandbox, imageID: "", &actions)
+    }
     guard callsInFlight == 0, actions.hasReached(retryTime) else { return }
     let isInSandbox = current?.sandboxID == sandbox.id
     if let current, !isRunning, current.exit == nil, isInSandbox {
@@ -252,8 +258,12 @@ struct ContainerWorker: Sendable {
     }
     if isRunning || (hasFinished && (isInSandbox || !container.isInit)) { return }
     guard mayCreate, hasServedBackoff(pod, &actions), let imageID = imageID(&actions) else { return }
+    create(in: sandbox, imageID: imageID, &actions)
+  }
+
+  private mutating func create(in sandbox: Sandbox, imageID: String, _ actions: inout PodActions) {
     if current != nil, failedCreations == 0 { recentRestarts += 1 }
-    if !actions.isSimulated { createdResources = container.spec.resources }
+    createdResources = container.spec.resources
     let attempt = current.map { $0.attempt + 1 } ?? 0
     call(.createContainer(container, sandboxID: sandbox.id, attempt: attempt, imageID: imageID), &actions)
   }
@@ -350,8 +360,9 @@ struct ContainerWorker: Sendable {
     let awaitsHook = run.toldKillTime == nil && callsInFlight > 0 && !actions.hasReached(killTime)
     guard !awaitsHook, run.toldKillTime != killTime, actions.hasReached(retryTime) else { return }
     run.toldKillTime = killTime
+    let timeout = PlantedKubeletBug.cutsGracePeriod.isPlanted ? .zero : remaining
     // Even a container whose hook used up the grace period gets a moment to handle its signal.
-    call(.stopContainer(id: current.id, timeout: max(remaining, .seconds(1))), &actions)
+    call(.stopContainer(id: current.id, timeout: max(timeout, .seconds(1))), &actions)
   }
 
   private mutating func call(_ operation: RuntimeCall.Operation, _ actions: inout PodActions) {

@@ -25,13 +25,11 @@ struct ImageFetch: Sendable {
 
   mutating func step(_ container: PodContainer, _ actions: inout PodActions) {
     guard imageID == nil, callTime == nil else { return }
-    let policy = actions.isSimulated ? "Always" : container.spec.imagePullPolicy
+    let policy = container.spec.imagePullPolicy
     if policy != "Always", !isKnownMissing || policy == "Never" {
       if actions.hasReached(lookupTime) { call(.findImage(container.spec), container, &actions) }
     } else if failedPulls == 0 || actions.hasReached(failureTime + .backoff(afterFailures: failedPulls)) {
-      if !actions.isSimulated {
-        actions.event(.normal, "Pulling", "Pulling image \"\(image)\"", about: container)
-      }
+      actions.event(.normal, "Pulling", "Pulling image \"\(image)\"", about: container)
       call(.pullImage(container.spec), container, &actions)
     } else if waiting?.reason != "ImagePullBackOff", waiting?.reason != "InvalidImageName",
       // The error stays visible for a moment before the back-off replaces it.
@@ -53,7 +51,6 @@ struct ImageFetch: Sendable {
         .warning, "Failed", "Failed to pull image \"\(image)\": \(error)", about: container)
     }
     imageID = result.image?.id ?? image
-    guard !actions.isSimulated else { return }
     let milliseconds = Int((actions.time.uptime - callTime) / .milliseconds(1))
     let message =
       "Successfully pulled image \"\(image)\" in \(milliseconds)ms. Image size: \(result.image?.sizeBytes ?? 0) bytes."

@@ -4,7 +4,7 @@ internal import KubeTypes
 
 /// The results of one probe of one container instance.
 ///
-/// A real program needs a moment before it answers. So in its first period a startup or readiness probe is tried
+/// A program needs a moment before it responds. So in its first period a startup or readiness probe is tried
 /// at once and then at growing intervals, and only a success counts. A liveness probe waits for that period.
 struct ProbeState: Sendable {
   private static let shortestInterval = Duration.milliseconds(100)
@@ -30,7 +30,7 @@ struct ProbeState: Sendable {
     let start = min(actions.time.uptime(at: containerStart), now)
     let period = Duration.period(seconds: max(probe.periodSeconds, 1))
     let first = start + .period(seconds: probe.initialDelaySeconds)
-    let firstCounted = actions.isSimulated ? first : max(first, start + period)
+    let firstCounted = max(first, start + period)
     guard actions.hasReached(dueTime ?? (kind == .liveness ? firstCounted : first)) else { return false }
     isEarly = now < firstCounted && verdict != true && probe.successThreshold <= 1
     dueTime = isEarly ? min(now + max(now - first, Self.shortestInterval), firstCounted) : now + period

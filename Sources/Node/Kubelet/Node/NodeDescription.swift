@@ -18,7 +18,7 @@ package struct NodeDescription: Sendable {
   package var hasProvidedAddress = false
   /// They are set only when the Node is created.
   package var taints: [Taint] = []
-  /// The features of the host (KEP-5328), beside those that every real node declares.
+  /// The features of the host (KEP-5328), beside those that every node declares.
   package var declaredFeatures: [String] = []
   /// In addition to the host name, the operating system and the architecture.
   package var labels: FieldMap<String> = [:]

@@ -18,14 +18,11 @@ struct NodeHealth: Sendable {
   private static let mostNamesOfImage = 5
   private static let features = ["ExtendWebSocketsToKubelet", "InPlacePodVerticalScalingInitContainers"]
 
-  let isSimulated: Bool
   private(set) var runtime: RuntimeStatus?
   /// The uptime since which the runtime has had a problem.
   private(set) var outageStart: Duration?
   var images: [RuntimeImage]?
   var pressure: [NodePressure.Condition]?
-
-  init(isSimulated: Bool) { self.isSimulated = isSimulated }
 
   mutating func observe(_ status: RuntimeStatus, at uptime: Duration) {
     runtime = status
@@ -48,7 +45,6 @@ struct NodeHealth: Sendable {
       if let index { conditions[index] = new } else { conditions.append(new) }
     }
     status.conditions = conditions
-    guard !isSimulated else { return }
     status.declaredFeatures = Set(hostFeatures + Self.features).sorted()
     if let runtime, !runtime.name.isEmpty, runtime.runtimeProblem == nil { Self.update(&status, runtime) }
     guard let images else { return }
@@ -78,9 +74,7 @@ struct NodeHealth: Sendable {
       Self.verdict(condition, holds: pressure?.contains(condition) ?? held(condition.rawValue))
     }
     let problem: String?
-    if isSimulated {
-      problem = nil
-    } else if let runtime, outageStart == nil {
+    if let runtime, outageStart == nil {
       problem = runtime.networkProblem.map { "container runtime network not ready: \($0)" }
     } else if held("Ready"), uptime < (outageStart ?? .zero) + Self.runtimeGracePeriod || runtime == nil {
       problem = nil

@@ -13,7 +13,7 @@ struct NodeRegistration: Sendable {
   private(set) var node: Node?
   private(set) var podCIDRs: [CIDR] = []
   private(set) var hasCreatedNode = false
-  var health: NodeHealth
+  var health = NodeHealth()
   /// Nothing is written before the API has said whether it has the Node.
   private var hasObservedNode = false
   private var gate = RequestGate(.node)
@@ -22,9 +22,8 @@ struct NodeRegistration: Sendable {
   private var hasSetLabels = false
   private var sentVersion = ""
 
-  init(_ description: NodeDescription, isSimulated: Bool) {
+  init(_ description: NodeDescription) {
     self.description = description
-    health = NodeHealth(isSimulated: isSimulated)
   }
 
   /// The Node as it is registered.
@@ -76,7 +75,7 @@ struct NodeRegistration: Sendable {
           node, .merge, ["metadata": ["labels": labels.fieldJSON, "annotations": annotations.fieldJSON]])
       }
     }
-    guard health.isSimulated || health.runtime != nil else { return nil }
+    guard health.runtime != nil else { return nil }
     let status = status(of: node, volumesInUse: volumesInUse, at: time)
     return status == node.status ? nil : .updateStatus(node.with { $0.status = status })
   }

@@ -34,6 +34,16 @@ package struct RuntimeCall: Sendable {
     case resize([(id: String, spec: Container)])
     case probe(id: String, ProbeKind, Probe)
     case runHook(id: String, HookKind, LifecycleHandler, timeout: Duration?)
+
+    /// The host reads the pod's state anew after such a call, and the call fails if that is not possible.
+    package var changesState: Bool {
+      switch self {
+      case .inspect, .runSandbox, .stopSandbox, .removeSandboxes, .createContainer, .startContainer,
+        .stopContainer, .removeContainer:
+        true
+      case .setUpVolumes, .tearDownVolumes, .findImage, .pullImage, .resize, .probe, .runHook: false
+      }
+    }
   }
 
   /// The current pod, with the resources that are allocated to it. Of an orphan only the name, the namespace and

@@ -43,10 +43,11 @@ extension Kubelet {
   /// Gives a worker to each static pod that has none. It starts when the former pod of its name is gone.
   mutating func addStaticPods(at time: ComponentTime, _ effects: inout KubeletEffects) {
     for pod in staticPods ?? [] where entries[pod.uid] == nil {
-      var entry = Entry(pod, isSimulated: false)
+      var entry = Entry(pod)
       entry.isStatic = true
       entry.predecessors = entries.filter { $0.value.worker.isRemoved && $0.value.worker.pod.key == pod.key }
         .keys.sorted()
+      if PlantedKubeletBug.overlapsStaticPods.isPlanted { entry.predecessors = [] }
       if !entry.references.isComplete { entry.gate.markDirty(&effects) }
       entries[pod.uid] = entry
       if let mirror = mirrors[pod.key]?.pod { adoptStatus(of: mirror, at: time, &effects) }

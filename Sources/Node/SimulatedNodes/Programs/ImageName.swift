@@ -22,15 +22,15 @@ struct ImageName {
   /// These images of Kubernetes' tests run until they are stopped, whatever the restart policy.
   var isServer: Bool { path.last == "pause" || path.last == "agnhost" }
 
-  /// Why the image cannot be pulled, or nil if it can.
-  var pullError: String? {
+  var isWellFormed: Bool {
     let repository =
       path.count > 1 && path[0].contains { $0 == "." || $0 == ":" } ? path.dropFirst() : path[...]
-    let isWellFormed = repository.allSatisfy { part in
+    guard !reference.contains(where: \.isWhitespace) else { return false }
+    return repository.allSatisfy { part in
       !part.isEmpty && part.allSatisfy { $0.isASCII && ($0.isLowercase || $0.isNumber || "._-".contains($0)) }
     }
-    guard isWellFormed, !reference.contains(where: \.isWhitespace) else { return "invalid reference format" }
-    guard (path + [tag]).contains(where: { Self.missingMarks.contains($0.lowercased()) }) else { return nil }
-    return "\(reference): not found (a simulated node goes by the image's name)"
   }
+
+  /// An image that exists is on every node, and can be pulled.
+  var exists: Bool { !(path + [tag]).contains { Self.missingMarks.contains($0.lowercased()) } }
 }

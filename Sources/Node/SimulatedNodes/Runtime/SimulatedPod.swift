@@ -3,7 +3,7 @@ internal import KubeObject
 internal import KubeTypes
 internal import Kubelet
 
-/// One pod in the simulated runtime.
+/// What a simulated machine has of one pod: its directory, and perhaps volumes, a sandbox and containers.
 ///
 /// Invariant: `processes` has exactly the instances of `state` that run.
 struct SimulatedPod: Sendable {
@@ -18,6 +18,8 @@ struct SimulatedPod: Sendable {
   private(set) var pod: Pod
   private(set) var steering: Steering
   var state = PodRuntimeState()
+  /// Whether its volumes are mounted.
+  var hasVolumes = false
   var processes: [String: SimulatedProcess] = [:]
   var pendingCalls: [PendingCall] = []
   var files = SimulatedFiles()
@@ -42,6 +44,17 @@ struct SimulatedPod: Sendable {
     ContainerInstance(
       id: "simulated://\(pod.uid)-\(name)-\(attempt)", name: name, sandboxID: sandboxID, attempt: attempt,
       image: image, imageID: "simulated://" + image)
+  }
+
+  /// Ends the running instances that match, as SIGKILL or a power loss does.
+  mutating func kill(
+    code: Int = SimulatedProcess.killed, reason: String? = nil, at time: ComponentTime,
+    where matches: (ContainerInstance) -> Bool = { _ in true }
+  ) {
+    for (index, instance) in state.containers.enumerated() where instance.isRunning && matches(instance) {
+      state.containers[index].exit = ContainerInstance.Exit(code: code, reason: reason, finishedAt: time.now)
+      processes[instance.id] = nil
+    }
   }
 
   /// Starts the program of an instance whose start time is set.
@@ -115,7 +128,7 @@ struct SimulatedPod: Sendable {
   mutating func restoreContainers(
     in sandbox: Sandbox, nodeFiles: inout SimulatedFiles, at time: ComponentTime
   ) {
-    state.sandbox = sandbox
+    (state.sandbox, hasVolumes) = (sandbox, true)
     let status = pod.status
     let statuses = status.initContainerStatuses + status.containerStatuses + status.ephemeralContainerStatuses
     for container in PodContainer.all(of: pod) {

@@ -1,4 +1,4 @@
-/// What can go wrong around the controllers.
+/// What can go wrong around the controllers and the kubelets.
 package enum ClusterFault: String, CaseIterable, Sendable {
   /// Requests, responses and watch events take up to 400 ms, and overtake each other.
   case delay
@@ -18,11 +18,31 @@ package enum ClusterFault: String, CaseIterable, Sendable {
   case handover
   /// A leader is paused. If its Lease expires meanwhile, there are two active leaders when it resumes.
   case pause
-  /// A node is silent for a while.
+  /// A kubelet is down for a while, so its node is silent. Its containers run on.
   case nodeDeath = "node-death"
   /// No API server can be reached.
   case outage
   /// Faults at random times rarely meet in the worst order, so this one arranges it: a watch falls behind, and then
   /// the leader loses responses, or is stopped right after a write.
   case ambush
+  /// Calls of a container runtime, their results and its events take up to 2 s, and some events are missed.
+  case runtimeDelay = "runtime-delay"
+  /// Calls of a container runtime fail, before or after they have taken effect.
+  case runtimeError = "runtime-error"
+  /// A container runtime is down for a while. Its containers run on.
+  case runtimeRestart = "runtime-restart"
+  /// A kubelet is killed, and started again within seconds.
+  case kubeletRestart = "kubelet-restart"
+  /// A machine loses power, and perhaps its runtime's state.
+  case reboot
+  /// A machine's wall clock jumps, and stays there.
+  case clockStep = "clock-step"
+  /// The kernel kills a container or the process of a sandbox.
+  case processKill = "process-kill"
+
+  /// Whether it happens inside one machine.
+  var isLocal: Bool {
+    [.runtimeDelay, .runtimeError, .runtimeRestart, .kubeletRestart, .reboot, .clockStep, .processKill]
+      .contains(self)
+  }
 }

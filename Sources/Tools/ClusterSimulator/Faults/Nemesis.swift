@@ -17,6 +17,7 @@ final class Nemesis {
   private(set) var injected: [ClusterFault: Int] = [:]
   private let world: World
   private let faults: [ClusterFault]
+  let machines: MachineNemesis
   private var remaining: Int
   private var random: SplitMix64
   private var nextOutage = Duration.zero
@@ -30,18 +31,21 @@ final class Nemesis {
     faults = ClusterFault.allCases.filter(scenario.faults.contains)
     remaining = scenario.maxFaults
     random = world.random.split()
+    machines = MachineNemesis(world)
   }
 
   private var cluster: InMemoryCluster { world.cluster }
 
   func start() {
     for process in world.processes { process.network = Self.healthyNetwork }
-    scheduleNext()
+    // Two series, so that the faults of machines do not thin out those of the control plane.
+    scheduleNext(of: faults.filter { !$0.isLocal })
+    scheduleNext(of: faults.filter(\.isLocal))
   }
 
   /// Returns how long the faults that are under way still take.
   func stop() -> Duration {
-    let end = max(busyUntil, world.managers.busyUntil, world.schedulers.busyUntil)
+    let end = max(busyUntil, machines.busyUntil, world.managers.busyUntil, world.schedulers.busyUntil)
     return max(end - cluster.uptime, .zero) + .milliseconds(200)
   }
 
@@ -51,17 +55,17 @@ final class Nemesis {
     return network
   }
 
-  private func scheduleNext() {
+  private func scheduleNext(of faults: [ClusterFault]) {
     guard !faults.isEmpty, remaining > 0 else { return }
     cluster.schedule(after: random.duration(seconds: 0...2)) { [unowned self] in
-      guard !world.isCalm else { return }
+      guard !world.isCalm, remaining > 0 else { return }
       let fault = random.pick(faults)
       if cluster.isControlPlaneUp, let description = inject(fault) {
         world.story.note("fault: \(description)")
         injected[fault, default: 0] += 1
         remaining -= 1
       }
-      scheduleNext()
+      scheduleNext(of: faults)
     }
   }
 
@@ -77,7 +81,9 @@ final class Nemesis {
     case .staleWatch, .brokenWatch: return disturbWatches(in: election, breaks: fault == .brokenWatch)
     case .crash, .handover, .pause:
       return election.isBusy || random.chance(0.3) ? nil : disrupt(election, by: fault)
-    case .nodeDeath: return killNode()
+    case .nodeDeath, .runtimeDelay, .runtimeError, .runtimeRestart, .kubeletRestart, .reboot, .clockStep,
+      .processKill:
+      return machines.inject(fault)
     case .outage: return stopControlPlane()
     case .ambush: return layAmbush(for: election)
     }
@@ -166,20 +172,6 @@ final class Nemesis {
     touch(PersistentVolumeClaim.self)
     touch(PodDisruptionBudget.self)
     return "somebody annotates objects"
-  }
-
-  private func killNode() -> String? {
-    let running = world.machines.running
-    guard running.count > 1, random.chance(0.4) else { return nil }
-    let (machine, period) = (random.pick(running), random.duration(seconds: 2...60))
-    machine.kill()
-    after(period) { [unowned self, life = machine.life] in
-      // It may have been switched off for good meanwhile.
-      guard machine.life == life else { return }
-      world.story.note("\(machine.name) is back")
-      machine.restart()
-    }
-    return "\(machine.name) dies for \(period.text)"
   }
 
   private func stopControlPlane() -> String? {

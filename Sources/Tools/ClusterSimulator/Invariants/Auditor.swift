@@ -3,6 +3,7 @@ internal import InMemoryCluster
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import Kubelet
 
 /// Checks one or two invariants at each write. It uses nothing of the controllers' code.
 protocol WriteCheck {
@@ -14,20 +15,23 @@ protocol WriteCheck {
 struct Audit {
   let world: World
   let history: History
+  let containers = ContainerHistory()
 
   var cluster: InMemoryCluster { world.cluster }
 }
 
-/// Sees each request that reaches the API server, and runs the checks on its writes.
+/// Sees each request that reaches the API server, and runs the checks on its writes. It does the same for the
+/// runtime calls of kubelets.
 final class Auditor {
   private(set) var requests = 0
   private(set) var writes = 0
+  private(set) var runtimeChanges = 0
   /// The last write request other than of a Lease, even if it failed or changed nothing.
   private(set) var lastWrite = (uptime: Duration.zero, text: "", name: "")
   private let audit: Audit
   private var checks: [any WriteCheck] = [
     PodCountCheck(), RolloutCheck(), OrdinalCheck(), BudgetCheck(), PlacementCheck(), DeletionCheck(),
-    JobCountCheck(), VolumeCheck(), PodCIDRCheck(),
+    JobCountCheck(), VolumeCheck(), PodCIDRCheck(), PodStatusCheck(),
   ]
   private var evictions = NodeEvictionCheck()
 
@@ -58,6 +62,22 @@ final class Auditor {
       for index in checks.indices { checks[index].check(write, in: audit) }
       evictions.check(write, in: audit)
     }
+  }
+
+  func observe(_ event: MachineEvent, on machine: Machine) {
+    audit.world.story.record(event, on: machine.name)
+    switch event {
+    case .submitted(let call):
+      StopCheck(call, on: machine, audit).check()
+    case .performed(let call, let before):
+      StartCheck(call, on: machine, audit).check(before: before)
+      if case .probe = call.operation {} else { runtimeChanges += 1 }
+    case .changed, .lost:
+      runtimeChanges += 1
+    case .finished:
+      break
+    }
+    audit.containers.add(event, on: machine, audit)
   }
 
   /// A component never sends what validation rejects. The exceptions are patches that rest on a state that has

@@ -8,10 +8,12 @@ struct Goals {
   let cluster: InMemoryCluster
   let pods: [PodFacts]
   let nodes: [Node]
+  private let machines: [Machine]
   private var found: [Violation] = []
 
-  init(_ cluster: InMemoryCluster) {
+  init(_ cluster: InMemoryCluster, _ machines: [Machine]) {
     self.cluster = cluster
+    self.machines = machines
     pods = cluster.list(Pod.self).map { PodFacts($0.json) }
     nodes = cluster.list(Node.self)
   }
@@ -21,11 +23,14 @@ struct Goals {
     checkNodes()
     checkVolumes()
     checkPods()
+    for machine in machines { check(machine) }
     checkGarbage()
     checkWorkloads()
     checkEndpoints()
     return found
   }
+
+  mutating func report(_ violation: Violation) { found.append(violation) }
 
   mutating func require(
     _ holds: Bool, of object: some ResourceView, _ problem: @autoclosure () -> String,
@@ -34,7 +39,8 @@ struct Goals {
     guard !holds else { return }
     let message = "\(type(of: object).groupVersionKind.kind) \(object.key) \(problem())"
     let subject = object.namespace.isEmpty || object.namespace == "default" ? object.name : object.namespace
-    found.append(Violation(invariant, message, about: object.labels["app"] ?? subject))
+    found.append(
+      Violation(invariant, message, about: object is Pod ? subject : object.labels["app"] ?? subject))
   }
 
   private mutating func checkNodes() {

@@ -15,7 +15,15 @@ package enum Invariant: String, CaseIterable, Sendable {
   case volumes
   case podCIDRs = "pod-cidrs"
   case nodeEviction = "node-eviction"
+  // On the machines.
+  case singleInstance = "single-instance"
+  case containerOrder = "container-order"
+  case finishedPod = "finished-pod"
+  case undisturbed
+  case gracePeriod = "grace-period"
+  case mounts
   // At rest.
+  case leftovers
   case convergence
   case endpoints
   case rest

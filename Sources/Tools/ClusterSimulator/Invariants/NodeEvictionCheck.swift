@@ -2,7 +2,7 @@ internal import InMemoryCluster
 internal import KubeTypes
 
 /// A node is declared silent only if it was silent while the control plane was up, and the node controller evicts
-/// pods only from such a node. So no eviction follows from an outage.
+/// pods only from such a node, or from one that has itself reported that it is not ready. So no eviction follows from an outage.
 ///
 /// A deposed leader is not exempt: the time for which it was paused is no silence of the nodes.
 struct NodeEvictionCheck: WriteCheck {
@@ -12,7 +12,7 @@ struct NodeEvictionCheck: WriteCheck {
   /// All in `World.activeTime`, by the node's name.
   private var heartbeats: [String: Duration] = [:]
   private var silenceEnds: [String: Duration] = [:]
-  private var declaredSilent: Set<String> = []
+  private var failedNodes: Set<String> = []
 
   mutating func noteHeartbeat(of node: String, at time: Duration) {
     if time - (heartbeats[node] ?? time) >= Self.minimumSilence { silenceEnds[node] = time }
@@ -20,10 +20,13 @@ struct NodeEvictionCheck: WriteCheck {
   }
 
   mutating func check(_ write: Write, in audit: Audit) {
+    if case .node(let name) = write.author, Self.readiness(of: write.change.views(Node.self)?.new) == .false {
+      failedNodes.insert(name)
+    }
     guard write.author == .controller("node-controller") else { return }
     if let (old, node) = write.change.views(Node.self), let node, Self.isUnknown(node), !Self.isUnknown(old) {
       audit.world.reach(.nodeDeclaredSilent)
-      declaredSilent.insert(node.name)
+      failedNodes.insert(node.name)
       let now = audit.world.activeTime
       let silence = now - (heartbeats[node.name] ?? .zero)
       let wasSilent = silenceEnds[node.name].map { now - $0 <= History.window } ?? false
@@ -35,11 +38,13 @@ struct NodeEvictionCheck: WriteCheck {
     }
     guard write.beginsDeletion, let pod = write.pod.old else { return }
     audit.world.reach(.taintEviction)
-    guard !declaredSilent.contains(pod.node) else { return }
+    guard !failedNodes.contains(pod.node) else { return }
     audit.world.violate(.nodeEviction, "pod \(pod.name) was evicted from \(pod.node), which was never silent")
   }
 
-  private static func isUnknown(_ node: Node?) -> Bool {
-    node?.status.conditions.contains { $0.type == "Ready" && $0.status == .unknown } ?? false
+  private static func isUnknown(_ node: Node?) -> Bool { readiness(of: node) == .unknown }
+
+  private static func readiness(of node: Node?) -> ConditionStatus? {
+    node?.status.conditions.first { $0.type == "Ready" }?.status
   }
 }

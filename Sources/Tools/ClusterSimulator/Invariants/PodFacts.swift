@@ -49,7 +49,8 @@ final class PodFacts {
   var isHealthy: Bool { isActive && readySince != nil }
 
   func isAvailable(after minReadySeconds: Int, at now: Timestamp) -> Bool {
-    isActive && readySince.map { $0.adding(seconds: Int64(minReadySeconds)) <= now } ?? false
+    isActive
+      && readySince.map { minReadySeconds == 0 || $0.adding(seconds: Int64(minReadySeconds)) <= now } ?? false
   }
 
   /// The node that a DaemonSet's pod is made for.

@@ -15,4 +15,11 @@ package enum CoveragePoint: String, CaseIterable, Sendable {
   case volumeBound = "volume-bound"
   case nodeDeclaredSilent = "node-declared-silent"
   case taintEviction = "taint-eviction"
+  case containerRestarted = "container-restarted"
+  case initRepeatedInNewSandbox = "init-repeated-in-new-sandbox"
+  case startOfUnknownOutcome = "start-of-unknown-outcome"
+  case sidecarStoppedLast = "sidecar-stopped-last"
+  case stopAfterFailedProbe = "stop-after-failed-probe"
+  case orphanRemoved = "orphan-removed"
+  case runningContainerLost = "running-container-lost"
 }

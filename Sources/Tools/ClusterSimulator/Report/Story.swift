@@ -2,12 +2,16 @@ internal import ControllerRuntime
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeSchema
+internal import KubeTypes
+internal import Kubelet
 
-/// What happened in a run, for a person to read: faults, users' actions and every write but those of Leases.
+/// What happened in a run, for a person to read: faults, users' actions, every write but those of Leases, and the
+/// runtime calls that change something or fail.
 final class Story {
   private enum Entry {
     case note(Duration, String)
     case write(RequestRecord, isDeposed: Bool)
+    case call(Duration, node: String, RuntimeCall, outcome: String)
   }
 
   private static let maxLines = 120
@@ -34,14 +38,29 @@ final class Story {
     if record.request.isWrite, !record.sender.process.isEmpty { add(.write(record, isDeposed: isDeposed)) }
   }
 
+  func record(_ event: MachineEvent, on node: String) {
+    switch event {
+    case .performed(let call, _) where call.operation.changesState:
+      add(.call(cluster.uptime, node: node, call, outcome: "reaches the runtime"))
+    case .finished(let result):
+      if let error = result.error {
+        add(.call(cluster.uptime, node: node, result.call, outcome: "failed, \(error)"))
+      }
+    default: break
+    }
+  }
+
   /// Ends the story at the violation.
   func close() { isClosed = true }
 
-  /// Returns the last lines, without the writes to objects whose names do not contain the subject.
+  /// Returns the last lines, without the writes and calls about objects whose names do not contain the subject.
   func lines(about subject: String) -> [String] {
     let relevant = entries.filter { entry in
-      guard case .write(let record, _) = entry, !subject.isEmpty else { return true }
-      return record.request.key.description.contains(subject)
+      switch entry {
+      case .write(let record, _): subject.isEmpty || record.request.key.description.contains(subject)
+      case .call(_, _, let call, _): !subject.isEmpty && call.pod.name.contains(subject)
+      case .note: true
+      }
     }
     return relevant.suffix(Self.maxLines).map(Self.line)
   }
@@ -64,6 +83,10 @@ final class Story {
   private static func line(_ entry: Entry) -> String {
     switch entry {
     case .note(let time, let text): return "\(time.text) \(text)"
+    case .call(let time, let node, let call, let outcome):
+      let operation = Mirror(reflecting: call.operation).children.first?.label ?? "\(call.operation)"
+      let target = call.pod.name + (call.container.isEmpty ? "" : "/" + call.container)
+      return "\(time.text)   \(node): \(operation) \(target): \(outcome)"
     case .write(let record, let isDeposed):
       let sender = [record.sender.process, isDeposed ? "(deposed)" : nil, record.sender.serviceAccount]
       let effects = record.changes.map(WriteSummary.text).joined(separator: "; ")

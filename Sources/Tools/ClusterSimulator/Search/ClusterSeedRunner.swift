@@ -1,5 +1,4 @@
 internal import Host
-package import PlantedBugs
 internal import Synchronization
 
 /// Runs seeds, several at once, and collects their results.
@@ -8,9 +7,9 @@ package struct ClusterSeedRunner: Sendable {
   private let plantedFlag: String
 
   /// - planted: the bug that is switched on, if any. It is only named in the report.
-  package init(_ overrides: ScenarioOverrides, planted: PlantedControllerBug? = nil) {
+  package init(_ overrides: ScenarioOverrides, planted: PlantedClusterBug? = nil) {
     self.overrides = overrides
-    plantedFlag = planted.map { " --planted \($0.rawValue)" } ?? ""
+    plantedFlag = planted.map { " --planted \($0.name)" } ?? ""
   }
 
   /// Runs one seed. With `shrinks`, a failing run is reduced to a small one that violates the same invariant.

@@ -1,4 +1,5 @@
-package import PlantedBugs
+internal import Kubelet
+internal import PlantedBugs
 
 /// Where the search for a planted bug begins. The search needs no hint, but a debug build would take minutes
 /// without one.
@@ -15,7 +16,7 @@ package struct PlantedBugHint: Sendable {
     self.seed = seed
   }
 
-  package init(for bug: PlantedControllerBug) {
+  init(for bug: PlantedControllerBug) {
     self =
       switch bug {
       case .ignoresOwnWrites: Self([.deployment], [.staleWatch])
@@ -36,6 +37,29 @@ package struct PlantedBugHint: Sendable {
       case .binderIgnoresClaimRef: Self([.volume], [])
       case .blamesNodesForOutage: Self([], [.outage], seed: 7)
       case .schedulerForgetsAssumedPod, .schedulerLeaksDeletedPod: Self([.priority], [.delay])
+      }
+  }
+
+  init(for bug: PlantedKubeletBug) {
+    self =
+      switch bug {
+      case .replacesBeforeExit: Self([.pod], [])
+      case .overlapsStaticPods: Self([.staticPod], [])
+      case .passesFailedInit: Self([.pod], [])
+      case .ignoresSidecarProbe: Self([.pod], [])
+      case .skipsInitInNewSandbox: Self([.pod], [.processKill])
+      case .ignoresFailedMount: Self([.pod], [.runtimeError])
+      case .stopsSidecarsEarly: Self([.pod], [])
+      case .cutsGracePeriod: Self([.pod], [])
+      case .forgetsFailedStop: Self([.pod], [.runtimeError])
+      case .endsBesideStart: Self([.pod], [.runtimeDelay])
+      case .keepsVolumes: Self([.pod], [])
+      case .revivesEndedPod: Self([.pod], [.kubeletRestart])
+      case .forgetsLostContainers: Self([.pod], [.reboot])
+      case .forgetsReadiness: Self([.pod], [.kubeletRestart])
+      case .removesPodsBeforeList: Self([.pod], [.kubeletRestart])
+      case .keepsOrphans: Self([.pod], [.kubeletRestart, .nodeDeath])
+      case .blamesContainerForRuntime: Self([.pod], [.runtimeRestart])
       }
   }
 }

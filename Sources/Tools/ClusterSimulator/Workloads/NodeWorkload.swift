@@ -14,7 +14,7 @@ final class NodeWorkload: Workload {
   func start() {}
 
   func act() {
-    let machines = world.machines.processes
+    let machines = world.machines.all
     if machines.count < Self.sizes.upperBound,
       machines.count == Self.sizes.lowerBound || world.random.chance(0.5)
     {

@@ -25,6 +25,8 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
   case namespace
   case volume
   case node
+  case pod
+  case staticPod = "static-pod"
 
   func make(in world: World) -> any Workload {
     switch self {
@@ -40,6 +42,8 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
     case .namespace: NamespaceWorkload(world)
     case .volume: VolumeWorkload(world)
     case .node: NodeWorkload(world)
+    case .pod: PodWorkload(world)
+    case .staticPod: StaticPodWorkload(world)
     }
   }
 }

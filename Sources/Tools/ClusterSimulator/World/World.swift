@@ -25,7 +25,8 @@ final class World {
     story = Story(cluster, echo: echo)
     managers = Election(ControlPlane.startControllerManagers(in: cluster), cluster, story)
     schedulers = Election(ControlPlane.startSchedulers(in: cluster, random: random.split()), cluster, story)
-    machines = Machines(cluster, provisionsVolumes: scenario.workloads.contains(.statefulSet))
+    machines = Machines(
+      cluster, provisionsVolumes: scenario.workloads.contains(.statefulSet), random: random.split())
     for _ in 0..<scenario.nodes { machines.add() }
   }
 

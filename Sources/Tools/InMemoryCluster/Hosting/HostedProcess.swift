@@ -88,6 +88,9 @@ package final class HostedProcess {
     scheduleRun()
   }
 
+  /// Delivers `.timer` at once, for a component that has inputs from elsewhere, such as a container runtime.
+  package func wake() { receive(.timer) }
+
   // MARK: Faults of watches
 
   /// Delays the changes of a resource, or of all, that happen in the coming `period`.

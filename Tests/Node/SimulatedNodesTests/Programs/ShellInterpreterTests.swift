@@ -57,7 +57,7 @@ struct ShellInterpreterTests {
       ("k8s.io/invalid/alpine:3", false),
     ])
   func images(image: String, isPulled: Bool) {
-    #expect((ImageName(image).pullError == nil) == isPulled)
+    #expect((ImageName(image).isWellFormed && ImageName(image).exists) == isPulled)
   }
 
   @Test("given scripts that each start the next one many times, then the interpreter gives up")

@@ -1,14 +1,13 @@
-internal import ControllerRuntime
+package import ControllerRuntime
 internal import DequeModule
 internal import HeapModule
 internal import KubeObject
 internal import KubeTypes
-internal import Kubelet
-internal import Metrics
+package import Metrics
 
 /// One kubelet with its watches, requests and timers. What it wants of the container runtime leaves as effects.
-struct KubeletComponent: HostedComponent {
-  enum Effect: Sendable {
+package struct KubeletComponent: HostedComponent {
+  package enum Effect: Sendable {
     case call(RuntimeCall)
     case reclaimImages
   }
@@ -29,7 +28,7 @@ struct KubeletComponent: HostedComponent {
   /// Renewals of the Lease neither count nor wait.
   static let mostRequestsInFlight = 16
 
-  private(set) var kubelet: Kubelet
+  package private(set) var kubelet: Kubelet
   private var timers = Heap<Timer>()
   private var queue = Deque<KubeletTask>()
   private var requests: [RequestID: KubeletTask] = [:]
@@ -37,13 +36,13 @@ struct KubeletComponent: HostedComponent {
   private var effects: [Effect] = []
   private var runtimeErrors = 0
 
-  init(_ kubelet: Kubelet) { self.kubelet = kubelet }
+  package init(_ kubelet: Kubelet) { self.kubelet = kubelet }
 
-  var deadline: Duration? { timers.min?.uptime }
+  package var deadline: Duration? { timers.min?.uptime }
 
-  mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
+  package mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
 
-  mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
+  package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     switch input {
     case .started:
       return [
@@ -68,7 +67,7 @@ struct KubeletComponent: HostedComponent {
     }
   }
 
-  mutating func deliver(_ input: Kubelet.Input, at time: ComponentTime) -> [ComponentOutput] {
+  package mutating func deliver(_ input: Kubelet.Input, at time: ComponentTime) -> [ComponentOutput] {
     if case .runtimeResult(let result) = input, result.error != nil { runtimeErrors += 1 }
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
@@ -90,7 +89,7 @@ struct KubeletComponent: HostedComponent {
     return outputs
   }
 
-  func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
+  package func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
     let pods = kubelet.pods
     let running = pods.map { pod in
       (pod.status.initContainerStatuses + pod.status.containerStatuses).count { $0.state.running != nil }

@@ -1,0 +1,61 @@
+internal import Bytes
+internal import InMemoryCluster
+internal import KubeObject
+internal import KubeTypes
+internal import SimulatedNodes
+
+/// The nodes of the cluster.
+final class Machines {
+  static let leaseDuration = Duration.seconds(12)
+  static let cpuMillis = 4000
+
+  /// Those that belong to the cluster, running or not.
+  private(set) var all: [Machine] = []
+  /// Is called with whatever happens between a kubelet and its runtime.
+  var onEvent: ((MachineEvent, Machine) -> Void)?
+  /// Those that are switched off for good. Calls and timers of theirs may still be scheduled.
+  private var retired: [Machine] = []
+  private var random: SplitMix64
+  private unowned let cluster: InMemoryCluster
+
+  init(_ cluster: InMemoryCluster, provisionsVolumes: Bool, random: SplitMix64) {
+    self.cluster = cluster
+    self.random = random
+    guard provisionsVolumes else { return }
+    cluster.start("provisioner", as: .administrator) { SimulatedNodes(.init(count: 0)) }
+  }
+
+  /// The kubelets. Each has the name of its node.
+  var processes: [HostedProcess] { all.map(\.process) }
+
+  func machine(named name: String) -> Machine? { all.first { $0.name == name } }
+
+  func add() {
+    var settings = SimulatedNodes.Settings(count: 1)
+    settings.firstIndex = all.count + retired.count + 1
+    settings.cpu = Quantity(milli: Int64(Self.cpuMillis))
+    settings.leaseDuration = Self.leaseDuration
+    settings.recordsNormalEvents = false
+    let machine = Machine(settings, in: cluster, random: random.split()) { [unowned self] in onEvent?($0, $1)
+    }
+    machine.process.network = all.first?.process.network ?? NetworkConditions()
+    all.append(machine)
+  }
+
+  /// Switches a machine off for good. Its Node object stays.
+  func retire(_ machine: Machine) {
+    machine.powerOff(losesState: true)
+    all.removeAll { $0 === machine }
+    retired.append(machine)
+  }
+
+  /// Lets the annotations that steer a pod's programs take effect, whether or not its kubelet knows of them.
+  func observe(_ record: RequestRecord) {
+    for change in record.changes where change.resource == Pod.resource {
+      guard let old = change.old, let new = change.new,
+        old.at("metadata", "annotations") != new.at("metadata", "annotations")
+      else { continue }
+      machine(named: new.string(at: "spec", "nodeName"))?.steer(Pod(new))
+    }
+  }
+}
