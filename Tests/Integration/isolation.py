@@ -1,0 +1,61 @@
+"""A pytest plugin that keeps tests independent of other runs and of each other. Each pytest.ini loads it.
+
+As root, each pytest process moves into a network namespace that has only a loopback interface.
+TERN_TEST_ORDER, which is `reversed` or the seed of a shuffle, reorders the tests within each file.
+"""
+
+import ctypes
+import fcntl
+import itertools
+import os
+import random
+import socket
+import struct
+
+import pytest
+
+CLONE_NEWNET = 0x4000_0000
+SIOCSIFFLAGS = 0x8914
+IFF_UP = 1
+
+ORDER = os.environ.get("TERN_TEST_ORDER", "")
+HAS_NAMESPACE = pytest.StashKey[bool]()
+
+
+def enter_network_namespace():
+    """Returns false if that is not permitted. Moves only this thread, and whatever it starts afterwards."""
+    if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
+        return False
+    with socket.socket() as handle:
+        fcntl.ioctl(handle, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+    return True
+
+
+def pytest_configure(config):
+    if ORDER not in ("", "reversed") and not ORDER.isdecimal():
+        raise pytest.UsageError(f"TERN_TEST_ORDER is '{ORDER}'; give 'reversed' or a number as a seed")
+    config.stash[HAS_NAMESPACE] = enter_network_namespace()
+
+
+def pytest_report_header(config):
+    return f"network: {'a namespace for each process' if config.stash[HAS_NAMESPACE] else 'shared'}"
+
+
+def pytest_terminal_summary(terminalreporter):
+    if ORDER:
+        terminalreporter.write_line(f"TERN_TEST_ORDER={ORDER} repeats this order")
+
+
+# This runs before pytest groups the tests by the parameters of shared fixtures, so no cluster starts more
+# often. It also runs before -k and -m apply, so a selection of tests keeps its relative order.
+@pytest.hookimpl(tryfirst=True)
+def pytest_collection_modifyitems(items):
+    if not ORDER:
+        return
+    files = [list(tests) for _, tests in itertools.groupby(items, lambda item: item.path)]
+    for tests in files:
+        if ORDER == "reversed":
+            tests.reverse()
+        else:
+            random.Random(f"{ORDER} {tests[0].path.name}").shuffle(tests)
+    items[:] = itertools.chain.from_iterable(files)
