@@ -16,7 +16,10 @@ import pytest
 
 CLONE_NEWNET = 0x4000_0000
 SIOCSIFFLAGS = 0x8914
+SIOCSIFADDR = 0x8916
 IFF_UP = 1
+# For tests of features that refuse addresses in 127.0.0.0/8. Its whole /24 (RFC 5737) becomes local.
+OWN_ADDRESS = "192.0.2.2"
 
 ORDER = os.environ.get("TERN_TEST_ORDER", "")
 HAS_NAMESPACE = pytest.StashKey[bool]()
@@ -28,6 +31,8 @@ def enter_network_namespace():
         return False
     with socket.socket() as handle:
         fcntl.ioctl(handle, SIOCSIFFLAGS, struct.pack("16sH22x", b"lo", IFF_UP))
+        alias = struct.pack("16sH2x4s16x", b"lo:1", socket.AF_INET, socket.inet_aton(OWN_ADDRESS))
+        fcntl.ioctl(handle, SIOCSIFADDR, alias)
     return True
 
 
