@@ -17,6 +17,8 @@ PROCESSES = ["scheduler-1", "scheduler-2", "controllers-1", "controllers-2", "no
 
 
 class Up(UpCluster):
+    command_timeout = 90
+
     def status(self, part):
         return {
             entry["name"]: entry

@@ -12,6 +12,9 @@ BATCH = 500
 
 
 class UpCluster:
+    # In seconds. Clusters with thousands of nodes need this much.
+    command_timeout = 600
+
     def __init__(self, masters):
         self.masters = masters
         self.data = masters.directory / "data"
@@ -22,7 +25,12 @@ class UpCluster:
 
     def run(self, *command, stdin=""):
         return subprocess.run(
-            command, cwd=self.masters.directory, input=stdin, capture_output=True, text=True, timeout=600
+            command,
+            cwd=self.masters.directory,
+            input=stdin,
+            capture_output=True,
+            text=True,
+            timeout=self.command_timeout,
         )
 
     def output(self, *command, stdin=""):
