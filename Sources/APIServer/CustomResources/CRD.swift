@@ -97,7 +97,7 @@ package struct CRD: Sendable {
       }
     }
     return CustomVersion.Storage(
-      version: names(where: "storage").first ?? "", names: (names(where: nil), names(where: "served")),
+      version: names(where: "storage").first ?? "", names: names(where: nil),
       schemas: schemas, webhook: ConversionWebhook(spec: spec),
       keepsUnknown: spec["preserveUnknownFields"]?.bool ?? false, specHash: spec.encoded().hashValue)
   }

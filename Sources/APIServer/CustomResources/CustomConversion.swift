@@ -22,11 +22,8 @@ package struct ConversionWebhook: Sendable {
 extension CustomVersion {
   package var webhook: ConversionWebhook? { storage.webhook }
 
-  /// The CRD's served versions.
-  package var versionNames: [String] { storage.names.served }
-
   /// The place of a version in the CRD, served or not.
-  package func index(ofVersion name: String) -> Int? { storage.names.all.firstIndex(of: name) }
+  package func index(ofVersion name: String) -> Int? { storage.names.firstIndex(of: name) }
 
   package func mergeSchema(ofVersion name: String) -> (any MergeSchema)? {
     storage.schemas[name]?.merging(keepsUnknown: storage.keepsUnknown)

@@ -10,7 +10,7 @@ package final class CustomVersion: Sendable {
     /// The version that they are written in.
     let version: String
     /// All versions, and those that are served, in the CRD's order.
-    let names: (all: [String], served: [String])
+    let names: [String]
     /// Of each version: what was written before may be in any.
     let schemas: [String: StructuralSchema]
     /// Nil if versions differ by their name alone.

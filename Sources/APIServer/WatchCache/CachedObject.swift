@@ -79,8 +79,6 @@ package final class CachedObject: Sendable, Equatable {
     (path == reader.indexedPath ? fieldValue?.isEmpty : attributes?.fields[path]?.isEmpty) == false
   }
 
-  package var isUndecodable: Bool { attributes == nil }
-
   package var stored: StoredObject {
     StoredObject(key: key, value: value, modRevision: modRevision, createRevision: createRevision)
   }

@@ -40,11 +40,6 @@ package enum SchemaCheck {
     return reader.findings
   }
 
-  /// The refusal under `fieldValidation=Strict`.
-  package static func strictFailure(_ findings: Findings, kind: GroupVersionKind) -> APIStatus {
-    .badRequest(refusal(kind, "strict decoding error: " + findings.messages.joined(separator: ", ")))
-  }
-
   private static func refusal(_ kind: GroupVersionKind, _ why: String) -> String {
     "\(kind.kind) in version \"\(kind.version)\" cannot be handled as a \(kind.kind): \(why)"
   }

@@ -159,11 +159,6 @@ package struct Cache: Sendable {
     CacheChange(resource: resource, key: key, old: stores[resource]?.remove(key), new: nil)
   }
 
-  package mutating func setConnected<Object: ResourceView>(_ type: Object.Type, since uptime: Duration?) {
-    addConnectedStore(Object.resource)
-    stores[Object.resource]?.connectedSince = uptime
-  }
-
   /// Adds an empty store with the built-in indexes, unless there is one.
   mutating func addStore(_ resource: GroupVersionResource) {
     guard stores.index(forKey: resource) == nil else { return }

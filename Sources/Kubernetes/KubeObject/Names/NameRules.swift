@@ -31,17 +31,6 @@ package enum NameRules {
     }
   }
 
-  /// A subdomain whose first label is `*`.
-  package static func wildcardSubdomain(_ text: String) -> [String] {
-    let rest = text.hasPrefix("*.") ? String(text.dropFirst(2)) : ""
-    return check(text, max: maxSubdomainBytes, isSubdomain(rest)) {
-      expected(
-        "a wildcard DNS-1123 subdomain must start with '*.', followed by a valid DNS subdomain, which must consist "
-          + "of lower case alphanumeric characters, '-' or '.' and end with an alphanumeric character",
-        "\\*\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*", "*.example.com")
-    }
-  }
-
   /// A name with or without a domain before it: keys of labels and annotations, resources, finalizers.
   package static func qualifiedName(_ text: String) -> [String] {
     if isQualifiedName(text) { return [] }

@@ -256,16 +256,6 @@ extension APIStatus {
       message: "Timeout: Too large resource version: \(asked), current: \(current)", details: details)
   }
 
-  package static func serverTimeout(
-    _ resource: GroupResource, _ action: String, retryAfter: Int
-  ) -> APIStatus {
-    APIStatus(
-      code: 500, reason: "ServerTimeout",
-      message: "The \(action) operation against \(resource.description) could not be completed at this time, "
-        + "please try again.",
-      details: details(resource, action, retryAfter: retryAfter))
-  }
-
   package static func internalError(_ message: String) -> APIStatus {
     var details = Details()
     details.causes = [Cause(reason: "", message: message, field: "")]

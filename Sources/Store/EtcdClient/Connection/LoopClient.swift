@@ -70,11 +70,6 @@ package final class LoopClient {
     dispatch(UnaryCall(self, rpc: rpc, message: message, kind: kind, done: done))
   }
 
-  /// Connects before the first call comes.
-  package func warmUp() {
-    for index in balancer.toConnect(at: .now()) { open(index) }
-  }
-
   package var readyEndpoints: [Endpoint] {
     zip(endpoints, connections).compactMap { $1?.isUsable == true ? $0 : nil }
   }

@@ -28,11 +28,6 @@ package enum Command: Hashable, Sendable {
     case .auth, .alarm, .members, .asUser: .v2
     }
   }
-
-  /// The command without its caller.
-  package var unwrapped: Command {
-    if case .asUser(_, let command) = self { command } else { self }
-  }
 }
 
 package struct LeaseRemaining: Hashable, Sendable {
