@@ -12,14 +12,14 @@ enum ConfigMapValidation {
     let binary = object.object(at: "binaryData")
     for (key, value) in object.stringPairs(at: "data") {
       let path = FieldPath("data").key(key)
-      Checks.messages(ConfigMapKey.messages(key), of: key, path, &errors)
+      Checks.messages(NameRules.configMapKey(key), of: key, path, &errors)
       if binary[key] != nil {
         errors.invalid(path, .string(key), "duplicate of key present in binaryData")
       }
       size += value.utf8.count
     }
     for (key, value) in object.stringPairs(at: "binaryData") {
-      Checks.messages(ConfigMapKey.messages(key), of: key, FieldPath("binaryData").key(key), &errors)
+      Checks.messages(NameRules.configMapKey(key), of: key, FieldPath("binaryData").key(key), &errors)
       size += Base64.decodedCount(value)
     }
     if size > maximumSize { errors.tooLong(FieldPath(""), .string(""), maximumSize) }

@@ -21,7 +21,7 @@ enum SecretValidation {
     let data = secret.stringPairs(at: "data")
     var size = 0
     for (key, value) in data {
-      Checks.messages(ConfigMapKey.messages(key), of: key, path.key(key), &errors)
+      Checks.messages(NameRules.configMapKey(key), of: key, path.key(key), &errors)
       size += Base64.decodedCount(value)
     }
     if size > ConfigMapValidation.maximumSize {

@@ -97,17 +97,15 @@ package enum NameRules {
     let isValid = text.utf8.allSatisfy { $0 >= 0x20 && $0 <= 0x7E && $0 != UInt8(ascii: "=") }
     return isValid
       ? []
-      : [
-        expected(
-          "a valid environment variable name must consist only of printable ASCII characters other than '='",
-          "[ -<>-~]+")
-      ]
+      : ["a valid environment variable name must consist only of printable ASCII characters other than '='"]
   }
 
   /// A key of a ConfigMap or Secret, which becomes a file's name.
   package static func configMapKey(_ text: String) -> [String] {
     var messages: [String] = []
-    if text.utf8.count > maxSubdomainBytes { messages.append(tooLong(maxSubdomainBytes)) }
+    if text.utf8.count > maxSubdomainBytes {
+      messages.append("must be no more than \(maxSubdomainBytes) characters")
+    }
     let isValid =
       !text.isEmpty
       && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || isPunctuation($0) }
@@ -155,9 +153,10 @@ package enum NameRules {
     return Array("/%".unicodeScalars).filter(text.unicodeScalars.contains).map { "may not contain '\($0)'" }
   }
 
+  /// Unlike kube-apiserver, this also accepts `_`. Stored pods may have such a header, and must stay valid.
   package static func httpHeaderName(_ text: String) -> [String] {
     let isValid =
-      !text.isEmpty && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || $0 == UInt8(ascii: "-") }
+      !text.isEmpty && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || "-_".utf8.contains($0) }
     return isValid
       ? []
       : [

@@ -12,6 +12,12 @@ struct NameRulesTests {
           + "'[a-z0-9]([-a-z0-9]*[a-z0-9])?')"
       ])
     #expect(NameRules.pathSegment("a/b%") == ["may not contain '/'", "may not contain '%'"])
+    #expect(
+      NameRules.configMapKey(String(repeating: "a", count: 254)) == ["must be no more than 253 characters"])
+    #expect(
+      NameRules.envVarName("=") == [
+        "a valid environment variable name must consist only of printable ASCII characters other than '='"
+      ])
     #expect(NameRules.portName("-").count == 2)
   }
 
@@ -30,8 +36,9 @@ struct NameRulesTests {
     holds(
       NameRules.qualifiedName, [domain + "/" + long.dropFirst()], [domain + "a/b", "a/" + long, "a./b", ""])
     holds(NameRules.labelValue, ["", "a", "A_b.c-9"], ["-", "a-", "a b", long])
-    holds(NameRules.configMapKey, ["a", ".a", "..."].dropLast().map { $0 }, ["", ".", "..", "..a", "a/b"])
+    holds(NameRules.configMapKey, ["a", ".a", "A_b-1..", domain], ["", ".", "..", "..a", "a/b"])
     holds(NameRules.envVarName, ["a b", "A.1"], ["", "a=b", "\u{7f}"])
+    holds(NameRules.httpHeaderName, ["X-Name-1", "x_name"], ["", "a b", "a:", "a.b", "é"])
     holds(NameRules.ip, ["10.0.0.1", "::1"], ["10.0.0.256", "a", "10.0.0.1\u{0}", "1.2.3"])
     holds(NameRules.cidr, ["10.0.0.0/8", "::/0"], ["10.0.0.0/33", "10.0.0.0", "::/129", "10.0.0.0/08"])
   }
