@@ -533,8 +533,8 @@ let moduleTests: [Target] = [
   tests("Metrics", in: .base),
   tests("Programs", in: .base),
   tests("Datagrams", in: .network, [nio, nioPosix]),
-  tests("HTTP2", in: .network, [nio, nioEmbedded, nioPosix], exclude: ["interop"]),
-  tests("HTTP", in: .network, ["PKI", "TLS", nio, nioPosix]),
+  tests("HTTP2", in: .network, ["TestSupport", nio, nioEmbedded, nioPosix], exclude: ["interop"]),
+  tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
   tests("Netlink", in: .network),
   tests("PKI", in: .network),
@@ -562,7 +562,7 @@ let moduleTests: [Target] = [
     "Member", in: .store,
     [
       "Auth", "Bytes", "Configuration", "Keyspace", "MemberTable", "Metrics", "Raft", "Sockets",
-      "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
+      "TestSupport", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
     ]),
   tests("Monitoring", in: .store),
   tests("Raft", in: .store, ["TestSupport"], exclude: ["Scenarios"]),
@@ -576,7 +576,7 @@ let moduleTests: [Target] = [
     "ComponentHost", in: .kubernetes,
     [
       "Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
-      "KubeTypes", "TLS", logging, nio, nioPosix,
+      "KubeTypes", "TLS", "TestSupport", logging, nio, nioPosix,
     ]),
   tests(
     "ControllerRuntime", in: .kubernetes,
@@ -677,7 +677,7 @@ let moduleTests: [Target] = [
     "ContainerRuntime", in: .node,
     [
       "CRI", "HTTP", "HTTP2", "Images", "KubeObject", "KubeTypes", "Kubelet", "PKI", "PodEnvironment", "TLS",
-      logging, nio, nioPosix,
+      "TestSupport", logging, nio, nioPosix,
     ]),
   tests("KubeProxy", in: .node, ["Bytes", "ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests(
@@ -700,10 +700,15 @@ let moduleTests: [Target] = [
     ]),
   tests(
     "NodeCredentials", in: .node,
-    ["HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "PKI", "TLS", logging, nio, nioPosix]),
+    [
+      "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "PKI", "TLS", "TestSupport", logging, nio,
+      nioPosix,
+    ]),
   tests("NodeNetwork", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
-  tests("PodEnvironment", in: .node, ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", logging]),
+  tests(
+    "PodEnvironment", in: .node,
+    ["CLinux", "ControllerRuntime", "KubeObject", "KubeTypes", "TestSupport", logging]),
   tests(
     "SimulatedNodes", in: .node,
     ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
@@ -718,8 +723,11 @@ let moduleTests: [Target] = [
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),
   tests(
     "KubeMonitor", in: .tools,
-    ["ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Reporting", nio, nioPosix]),
-  tests("LoadGenerator", in: .tools, ["EtcdClient", nio]),
+    [
+      "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubeTypes", "Reporting", "TestSupport", nio,
+      nioPosix,
+    ]),
+  tests("LoadGenerator", in: .tools, ["EtcdClient", "HTTP2", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
   tests("MasterProcess", in: .tools),

@@ -1,5 +1,6 @@
 import KubeStorage
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import WatchCache
@@ -184,8 +185,8 @@ struct StoreCacheTests {
     store.put("/things/a/1", "x||new")
     let first = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
     #expect(texts(first) == ["+/things/a/1=x||new@2"])
-    while try await cache.list(ListRequest(scope: Things.scope(), version: .any)).revision != 2 {
-      try await Task.sleep(for: .milliseconds(5))
+    try await eventually {
+      try await cache.list(ListRequest(scope: Things.scope(), version: .any)).revision == 2
     }
     #expect(
       try await cache.get(Array("/things/a/1".utf8), version: .any).object?.value == Array("x||new".utf8))

@@ -7,6 +7,7 @@ import KubeTypes
 import Logging
 import NIOCore
 import NIOPosix
+import TestSupport
 import Testing
 
 @testable import ComponentHost
@@ -45,9 +46,9 @@ private struct Copier: Reconciler {
     return Task { try await host.run(ControllerManager(reconcilers: [Copier()], seed: 1)) }
   }
 
-  private func copies(_ name: String) async -> Bool {
+  private func expectCopy(of name: String) async throws {
     cluster.put("configmaps", configMap(name))
-    return await eventually { cluster.objects("configmaps")["copies/\(name)"] != nil }
+    try await eventually { cluster.objects("configmaps")["copies/\(name)"] != nil }
   }
 
   private var holder: String? {
@@ -58,15 +59,15 @@ private struct Copier: Reconciler {
   {
     let (first, second) = (try await cluster.serve(), try await cluster.serve())
     let host = start("one", on: first, second)
-    #expect(await copies("a"))
-    #expect(await eventually { cluster.objects("events").values.contains { $0["reason"] == "Copied" } })
+    try await expectCopy(of: "a")
+    try await eventually { cluster.objects("events").values.contains { $0["reason"] == "Copied" } }
 
     await first.drain(deadline: .now())
-    #expect(await copies("b"))
+    try await expectCopy(of: "b")
     cluster.put("others", configMap("moves-the-revision"))
     cluster.compact()
     cluster.breakWatches()
-    #expect(await copies("c"))
+    try await expectCopy(of: "c")
 
     host.cancel()
     try await host.value
@@ -76,13 +77,13 @@ private struct Copier: Reconciler {
   @Test func `a host that stops releases the Lease to a standby`() async throws {
     let server = try await cluster.serve()
     let leader = start("leader", on: server)
-    #expect(await copies("a"))
+    try await expectCopy(of: "a")
     let standby = start("standby", on: server)
 
     leader.cancel()
     try await leader.value
 
-    #expect(await copies("b"))
+    try await expectCopy(of: "b")
     #expect(holder == "standby")
     standby.cancel()
     try await standby.value

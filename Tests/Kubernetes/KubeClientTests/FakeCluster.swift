@@ -86,12 +86,3 @@ final class Shared<Value: Sendable>: Sendable {
     value.withLock { value in body(&value) }
   }
 }
-
-/// Waits until `condition`, ten seconds at most.
-func eventually(_ condition: () -> Bool) async -> Bool {
-  for _ in 0..<1000 {
-    if condition() { return true }
-    try? await Task.sleep(for: .milliseconds(10))
-  }
-  return condition()
-}

@@ -3,6 +3,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 import TLS
+import TestSupport
 import Testing
 
 /// What was written before a connection closes must arrive.
@@ -40,7 +41,7 @@ import Testing
     try await Task.sleep(for: .milliseconds(200))
 
     #expect(try await response.body.collect(upTo: .max).count == Self.large.count)
-    #expect(await eventually { server.connectionCount == 0 })
+    try await eventually { server.connectionCount == 0 }
     await server.drain(deadline: .now())
   }
 
@@ -113,9 +114,9 @@ import Testing
 
     try await carry(try #require(try await client.tunnel(upgrade(relay)).tunnel), isUpload)
 
-    #expect(await eventually { received.withLock { $0 } != nil })
+    try await eventually { received.withLock { $0 } != nil }
     #expect(received.withLock { $0 } == Self.large.count)
-    #expect(await eventually { relay.connectionCount + backend.connectionCount == 0 })
+    try await eventually { relay.connectionCount + backend.connectionCount == 0 }
     await relay.drain(deadline: .now())
     await backend.drain(deadline: .now())
   }
@@ -129,7 +130,7 @@ import Testing
     client.closeWhenIdle()
 
     #expect(try await response.body.collect(upTo: .max).count == Self.large.count)
-    #expect(await eventually { server.connectionCount == 0 })
+    try await eventually { server.connectionCount == 0 }
     await server.drain(deadline: .now())
   }
 

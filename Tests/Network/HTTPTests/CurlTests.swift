@@ -3,6 +3,7 @@ import HTTP
 import NIOCore
 import PKI
 import Synchronization
+import TestSupport
 import Testing
 
 /// Other people's programs as clients: curl and openssl s_client.
@@ -78,7 +79,7 @@ import Testing
     let broken = await run("\(curl) \(url)/broken -o /dev/null 2>/dev/null; echo $?")
     #expect(broken != "0\n")
     _ = await run("curl -s -N --cacert ca.pem --\(version) -m 1 \(url)/watch")
-    #expect(await eventually { seen.cancelled.withLock { $0 } == 1 })
+    try await eventually { seen.cancelled.withLock { $0 } == 1 }
     await server.drain(deadline: .now() + .seconds(2))
   }
 

@@ -2,6 +2,7 @@ import HTTP
 import NIOCore
 import Synchronization
 import TLS
+import TestSupport
 import Testing
 
 /// What a client can make the server wait for and buffer.
@@ -52,7 +53,7 @@ import Testing
 
     socket.send(start)
 
-    #expect(await eventually { !socket.send(filler) || socket.isClosed })
+    try await eventually { !socket.send(filler) || socket.isClosed }
     await server.drain(deadline: .now())
   }
 
@@ -80,7 +81,7 @@ import Testing
 
     let silent = (0..<20).map { _ in RawSocket(server.port) }
 
-    #expect(await eventually { silent.count(where: \.isClosed) >= 17 })
+    try await eventually { silent.count(where: \.isClosed) >= 17 }
     #expect(await talk(server.port, Array("GET /new HTTP/1.0\r\n\r\n".utf8)).contains("GET /new"))
     #expect(!watch.isClosed)
     await server.drain(deadline: .now())
@@ -92,7 +93,7 @@ import Testing
 
     socket.send(Self.preface + Self.closedWindow + (0..<9).flatMap { Self.get("/big", stream: 2 * $0 + 1) })
 
-    #expect(await eventually { socket.isClosed })
+    try await eventually { socket.isClosed }
     await server.drain(deadline: .now())
   }
 
@@ -109,7 +110,7 @@ import Testing
     let sockets = (0..<10).map { _ in RawSocket(server.port) }
     await blocking { for socket in sockets { socket.send(head) } }
 
-    #expect(await eventually { sockets.count(where: \.isClosed) >= 7 })
+    try await eventually { sockets.count(where: \.isClosed) >= 7 }
     #expect(sockets.contains { !$0.isClosed })
     #expect(await talk(server.port, Array("GET /new HTTP/1.0\r\n\r\n".utf8)).contains("GET /new"))
     await server.drain(deadline: .now())

@@ -110,15 +110,6 @@ func handler(_ seen: Seen) -> WebServer.Handler {
   }
 }
 
-/// Waits until `condition`, ten seconds at most.
-func eventually(_ condition: () -> Bool) async -> Bool {
-  for _ in 0..<500 {
-    if condition() { return true }
-    try? await Task.sleep(for: .milliseconds(20))
-  }
-  return condition()
-}
-
 func text(_ bytes: [UInt8]) -> String { String(decoding: bytes, as: UTF8.self) }
 
 /// Runs what blocks away from the few threads that all tasks share, the server's handlers too.

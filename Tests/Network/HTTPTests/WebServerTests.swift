@@ -4,6 +4,7 @@ import NIOPosix
 import PKI
 import Synchronization
 import TLS
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(2))) struct ServerAndClient {
@@ -104,7 +105,7 @@ import Testing
     #expect(text(try await watch?.body.next() ?? []) == "first\n")
     #expect(seen.cancelled.withLock { $0 } == 0)
     watch = nil
-    #expect(await eventually { seen.cancelled.withLock { $0 } == 1 })
+    try await eventually { seen.cancelled.withLock { $0 } == 1 }
     client.close()
     await server.drain(deadline: .now() + .seconds(2))
   }
@@ -187,12 +188,12 @@ import Testing
     let client = try client(trust, http2: http2)
     let watch = try await client.send(request(server, "/watch"))
     async let slow = client.send(request(server, "/slow"))
-    #expect(await eventually { seen.slow.withLock { $0 } == 1 })
+    try await eventually { seen.slow.withLock { $0 } == 1 }
     let began = ContinuousClock.now
     await server.drain(deadline: .now() + .seconds(2))
     #expect(ContinuousClock.now - began < .seconds(20))
     #expect(text(try await slow.body.collect(upTo: 10)) == "slow")
-    #expect(await eventually { seen.cancelled.withLock { $0 } == 1 })
+    try await eventually { seen.cancelled.withLock { $0 } == 1 }
     #expect(server.connectionCount == 0)
     _ = watch.status
     await #expect(throws: (any Error).self) { try await client.send(self.request(server, "/")) }
@@ -215,7 +216,7 @@ import Testing
     await carried.close()
     let (refused, none) = try await client.tunnel(request(server, "/plain"))
     #expect(refused.status == 200 && none == nil)
-    #expect(await eventually { server.connectionCount <= 1 })
+    try await eventually { server.connectionCount <= 1 }
     await server.drain(deadline: .now() + .seconds(2))
   }
 
@@ -294,7 +295,7 @@ import Testing
     }
     let client = try client(trust)
     #expect(try await client.send(request(server, "/")).status == 200)
-    #expect(await eventually { server.connectionCount == 1 })
+    try await eventually { server.connectionCount == 1 }
     client.close()
     await server.drain(deadline: .now() + .seconds(2))
   }

@@ -5,6 +5,7 @@ import KubeObject
 import Logging
 import PKI
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import NodeCredentials
@@ -42,7 +43,7 @@ import Testing
   private func run(_ credentials: NodeCredentials, until condition: () -> Bool) async throws {
     let task = Task { await credentials.run() }
     defer { task.cancel() }
-    while !condition() { try await Task.sleep(for: .milliseconds(5)) }
+    try await eventually { condition() }
     task.cancel()
     await task.value
   }

@@ -3,6 +3,7 @@ import KubeObject
 import KubeTypes
 import Logging
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import PodEnvironment
@@ -32,12 +33,6 @@ struct PodEnvironmentTests {
     await task.value
   }
 
-  private func file(_ path: String, becomes text: String?) async throws -> Bool {
-    let deadline = ContinuousClock.now + .seconds(30)
-    while scratch.text(path) != text, .now < deadline { try await Task.sleep(for: .milliseconds(1)) }
-    return scratch.text(path) == text
-  }
-
   @Test func anOptionalConfigMapAppearsChangesAndDisappears() async throws {
     try await running { environment in
       try await environment.setUpVolumes(of: makePod(volume: "configMap: {name: config, optional: true}"))
@@ -45,10 +40,10 @@ struct PodEnvironmentTests {
 
       for text in ["one", "two"] {
         api.put(try makeConfigMap("a: \(text)"))
-        #expect(try await file(configFile, becomes: text))
+        try await eventually { scratch.text(configFile) == text }
       }
       api.delete(try makeConfigMap(""))
-      #expect(try await file(configFile, becomes: nil))
+      try await eventually { scratch.text(configFile) == nil }
     }
   }
 
@@ -79,7 +74,7 @@ struct PodEnvironmentTests {
       #expect(mounter.memory.withLock { $0.count } == 1)
 
       await environment.makeTokensDue("u1")
-      #expect(try await file(tokenFile, becomes: "token-2"))
+      try await eventually { scratch.text(tokenFile) == "token-2" }
     }
   }
 
@@ -115,8 +110,8 @@ struct PodEnvironmentTests {
     api.put(try makeConfigMap("a: two"))
     try await running { environment in
       try await environment.setUpVolumes(of: pod)
-      #expect(try await file(configFile, becomes: "two"))
-      #expect(try await file("pods/u1/volumes/kubernetes.io~projected/t/token", becomes: "token-2"))
+      try await eventually { scratch.text(configFile) == "two" }
+      try await eventually { scratch.text("pods/u1/volumes/kubernetes.io~projected/t/token") == "token-2" }
     }
   }
 

@@ -3,6 +3,7 @@ import Keyspace
 import NIOCore
 import Raft
 import Synchronization
+import TestSupport
 import Testing
 import WriteAheadLog
 
@@ -19,7 +20,7 @@ struct FullDiskTests {
       let full = cluster.names[0]
       let writer = try #require(cluster.members[full])
       let lost = Task { try await writer.put("b", "2") }
-      while !room.blocks.load(ordering: .relaxed) { try await Task.sleep(for: .milliseconds(5)) }
+      try await eventually { room.blocks.load(ordering: .relaxed) }
       await cluster.stop(full)
       _ = await lost.result
     }
@@ -68,12 +69,10 @@ extension InProcessCluster {
   }
 
   fileprivate func leader(where isRight: (String) -> Bool) async throws -> String {
-    for _ in 0..<1000 {
+    try await eventualValue {
       let leader = try await leader()
-      if isRight(leader) { return leader }
-      try await Task.sleep(for: .milliseconds(10))
+      return isRight(leader) ? leader : nil
     }
-    throw Timeout(what: "another leader")
   }
 }
 

@@ -3,6 +3,7 @@ import Keyspace
 import MemberTable
 import Metrics
 import Raft
+import TestSupport
 import Testing
 
 @testable import Member
@@ -80,14 +81,6 @@ struct MembershipTests {
       var system = SystemState()
       system.isDowngrading = isDowngrading
       #expect(Housekeeping.mayRaiseLevel(system, announcements: announcements) == expected)
-    }
-  }
-
-  private func eventually(_ condition: () -> Bool) async throws {
-    let deadline = ContinuousClock.now + .seconds(30)
-    while !condition() {
-      guard ContinuousClock.now < deadline else { throw Timeout(what: "a change of members") }
-      try await Task.sleep(for: .milliseconds(10))
     }
   }
 }

@@ -4,6 +4,7 @@ import Keyspace
 import MemberTable
 import Raft
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import Member
@@ -191,9 +192,7 @@ struct RepairTests {
     try await withCluster { cluster in
       _ = try await cluster.put("a", "1", on: "b")
       // Without a member table, members are listed from the configuration, which is about to lose b.
-      while cluster.members.values.contains(where: { $0.keyspace.system.members.isEmpty }) {
-        try await Task.sleep(for: .milliseconds(10))
-      }
+      try await eventually { cluster.members.values.allSatisfy { !$0.keyspace.system.members.isEmpty } }
       for name in cluster.names { await cluster.stop(name) }
       if how == "without" {
         for name in ["a", "c"] { try cluster.eraseData(of: name, part: "keyspace") }
@@ -224,10 +223,7 @@ struct RepairTests {
       try cluster.moveData("old", backTo: lost)
       let fatal = Mutex<String?>(nil)
       try await cluster.start(lost) { error in fatal.withLock { $0 = "\(error)" } }
-      for _ in 0..<500 where fatal.withLock({ $0 }) == nil {
-        try await Task.sleep(for: .milliseconds(10))
-      }
-      let message = try #require(fatal.withLock { $0 })
+      let message = try await eventualValue { fatal.withLock { $0 } }
       #expect(message.contains("has been replaced by another"))
       await cluster.stop(lost)
 
@@ -265,19 +261,15 @@ struct RepairTests {
 
 extension InProcessCluster {
   /// Until each member's present ID is a voter's for all of them, all are connected, and there is no learner.
-  func waitForVoters(within limit: Duration = .seconds(20)) async throws {
-    let deadline = ContinuousClock.now + limit
-    while ContinuousClock.now < deadline {
+  func waitForVoters() async throws {
+    try await eventually {
       let ids = Set(members.values.map(\.identity.memberID))
-      let agree = members.values.allSatisfy { member in
+      return members.values.allSatisfy { member in
         let peers = member.status.members
         return member.status.raft.leader != nil && peers.count == members.count
           && Set(peers.map(\.id)) == ids && peers.allSatisfy { !$0.isLearner && $0.isConnected }
       }
-      if agree { return }
-      try await Task.sleep(for: .milliseconds(10))
     }
-    throw Timeout(what: "each member's present ID to be a voter's")
   }
 
   fileprivate func hasQuarantined(_ name: String) -> Bool {

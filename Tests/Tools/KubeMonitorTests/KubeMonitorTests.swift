@@ -4,6 +4,7 @@ import KubeObject
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import KubeMonitor
@@ -45,12 +46,10 @@ private final class FakeServer: Sendable {
 @Suite struct KubeMonitorTests {
   /// Returns the first view that meets the condition, or the last one after 20 seconds.
   private func view(of monitor: KubeMonitor, when condition: (KubeView) -> Bool) async throws -> KubeView {
-    for _ in 0..<2000 {
+    try await eventualValue {
       let view = monitor.view()
-      if condition(view) { return view }
-      try await Task.sleep(for: .milliseconds(10))
+      return condition(view) ? view : nil
     }
-    return monitor.view()
   }
 
   @Test func `it reports what fails and why, keeps the last view, and recovers`() async throws {

@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTP2
@@ -147,7 +148,7 @@ struct LoopbackTests {
     let loopback = try await Loopback()
     let outcome = await loopback.call("Silent", [ByteBuffer()], timeout: .milliseconds(50))
     #expect(outcome.status.code == .deadlineExceeded)
-    while loopback.router.cancelled.value == 0 { try await Task.sleep(for: .milliseconds(1)) }
+    try await eventually { loopback.router.cancelled.value > 0 }
     try await loopback.end()
     #expect(loopback.router.cancelled.value == 1)
   }
@@ -157,7 +158,7 @@ struct LoopbackTests {
     let loopback = try await Loopback()
     let outcome = await loopback.call("Silent", [ByteBuffer()], cancelAfter: .milliseconds(20))
     #expect(outcome.status.code == .cancelled)
-    while loopback.router.cancelled.value == 0 { try await Task.sleep(for: .milliseconds(1)) }
+    try await eventually { loopback.router.cancelled.value > 0 }
     try await loopback.end()
     #expect(loopback.router.cancelled.value == 1)
   }

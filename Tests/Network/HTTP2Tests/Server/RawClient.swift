@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 
 @testable import HTTP2
 
@@ -53,7 +54,7 @@ final class RawClient: Sendable {
 
   /// Until `frame` was heard.
   func hear(_ isWanted: (Frame) -> Bool) async throws {
-    while !Frame.all(in: heard).contains(where: isWanted) { try await Task.sleep(for: .milliseconds(1)) }
+    try await eventually { Frame.all(in: heard).contains(where: isWanted) }
   }
 
   func read() {

@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import HTTP2
@@ -19,7 +20,7 @@ struct ShutdownTests {
     }
 
     func isAsked() async throws {
-      while answer.withLock({ $0 == nil }) { try await Task.sleep(for: .milliseconds(1)) }
+      try await eventually { answer.withLock { $0 != nil } }
     }
 
     func give(_ text: String) {
@@ -97,7 +98,7 @@ struct ShutdownTests {
     let loopback = try await Loopback(limits: Self.patient)
     let client = try await RawClient.connect(to: loopback.server.localAddress)
     let silent = try await RawClient.connect(to: loopback.server.localAddress)
-    while loopback.server.connectionCount < 3 { try await Task.sleep(for: .milliseconds(1)) }
+    try await eventually { loopback.server.connectionCount >= 3 }
     async let isShut: Void = loopback.server.shutdown(within: Self.grace).get()
     var peer = Self.greeting()
     peer.request(1)

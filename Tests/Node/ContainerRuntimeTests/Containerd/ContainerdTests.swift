@@ -4,6 +4,7 @@ import KubeObject
 import KubeTypes
 import Kubelet
 import PodEnvironment
+import TestSupport
 import Testing
 
 @testable import ContainerRuntime
@@ -57,9 +58,9 @@ struct ContainerdTests {
         ).hasPrefix("http://"))
 
       _ = try await node.run("debug", of: small, in: sandbox)
-      let exit = try await node.eventually { await node.runtime.records["u1"]?.state.containers.last?.exit }
+      let exit = try await eventualValue { await node.runtime.records["u1"]?.state.containers.last?.exit }
       #expect(exit.code == 1 && exit.message.contains("sleep 600"))
-      try await node.eventually { node.scratch.names(in: "pods/default_web_u1/app").count >= 2 ? () : nil }
+      try await eventually { node.scratch.names(in: "pods/default_web_u1/app").count >= 2 }
       #expect(node.scratch.names(in: "containers").first?.hasPrefix("web_default_app-") == true)
 
       let large = try pod(cpu: "1", memory: "128Mi")
@@ -100,7 +101,7 @@ struct ContainerdTests {
       #expect(failed.error != nil && failed.state.containers.first?.exit?.reason == "StartError")
 
       try node.killContainerd()
-      let away = try await node.eventually {
+      let away = try await eventualValue {
         let result = try await node.call(.inspect, pod)
         return result.error == nil ? nil : result
       }

@@ -8,6 +8,7 @@ import NIOCore
 import NIOPosix
 import PodEnvironment
 import Synchronization
+import TestSupport
 import Testing
 
 @testable import ContainerRuntime
@@ -51,12 +52,19 @@ final class TestNode: Sendable {
     try shell.run()
     let running = Task { await node.runtime.run() }
     var failure: (any Error)?
-    do { try await body(node) } catch { failure = error }
+    do {
+      try await body(node)
+    } catch let timeout as PollingTimeout {
+      let log = node.scratch.text("containerd.log")?.suffix(600) ?? ""
+      failure = RuntimeFailure("\(timeout); containerd's log ends with: \(log)")
+    } catch {
+      failure = error
+    }
     running.cancel()
     await running.value
     try node.commands.fileHandleForWriting.close()
-    try await node.eventually { shell.isRunning ? nil : () }
-    try await node.eventually { try? node.cgroups.remove(node.cgroupRoot) }
+    try await eventually { !shell.isRunning }
+    try await eventualValue { try? node.cgroups.remove(node.cgroupRoot) }
     if let failure { throw failure }
   }
 
@@ -94,7 +102,7 @@ final class TestNode: Sendable {
     let pods = try await next { if case .runtimePods(let pods) = $0 { pods } else { nil } }
     try await ImageStore(endpoint: scratch.path + "/cri.sock").installBuiltInImages()
     for image in [BuiltInImages.pause, BuiltInImages.demo] {
-      _ = try await eventually { try await runtime.images.find(image) }
+      try await eventually(timeout: .seconds(60)) { try await runtime.images.find(image) != nil }
     }
     return pods
   }
@@ -147,20 +155,11 @@ final class TestNode: Sendable {
 
   /// Takes the first input for which `match` has a value.
   func next<Value: Sendable>(_ match: (Kubelet.Input) -> Value?) async throws -> Value {
-    try await eventually {
+    try await eventualValue(timeout: .seconds(60)) {
       inbox.inputs.withLock { inputs in
         inputs.firstIndex { match($0) != nil }.flatMap { match(inputs.remove(at: $0)) }
       }
     }
-  }
-
-  func eventually<Value>(_ attempt: () async throws -> Value?) async throws -> Value {
-    for _ in 0..<6000 {
-      if let value = try await attempt() { return value }
-      try await Task.sleep(for: .milliseconds(10))
-    }
-    throw RuntimeFailure(
-      "timed out; containerd's log ends with: \(scratch.text("containerd.log")?.suffix(600) ?? "")")
   }
 
   /// busybox's web server chooses the content type by the name, so the image's tag ends in `.json`.

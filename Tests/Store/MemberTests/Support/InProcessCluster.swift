@@ -8,6 +8,7 @@ import NIOCore
 import NIOPosix
 import Raft
 import Synchronization
+import TestSupport
 
 @testable import Member
 
@@ -109,18 +110,12 @@ final class InProcessCluster {
   }
 
   /// The name of who leads, once all running members agree on it.
-  func leader(within limit: Duration = .seconds(10)) async throws -> String {
-    let deadline = ContinuousClock.now + limit
-    while ContinuousClock.now < deadline {
+  func leader() async throws -> String {
+    try await eventualValue {
       let leaders = Set(members.values.map { $0.status.raft.leader })
-      if leaders.count == 1, let leader = leaders.first ?? nil,
-        let entry = members.first(where: { $0.value.identity.memberID == leader })
-      {
-        return entry.key
-      }
-      try await Task.sleep(for: .milliseconds(5))
+      guard leaders.count == 1, let leader = leaders.first ?? nil else { return nil }
+      return members.first { $0.value.identity.memberID == leader }?.key
     }
-    throw Timeout(what: "a leader that all know")
   }
 
   func put(_ key: String, _ value: String, on name: String) async throws -> Int64 {
@@ -204,15 +199,10 @@ extension InProcessCluster {
   func cutLog(of name: String) async throws {
     guard let member = members[name] else { throw Timeout(what: "\(name), which does not run") }
     member.checkpointNow()
-    let deadline = ContinuousClock.now + .seconds(10)
-    while ContinuousClock.now < deadline {
-      if member.keyspace.store.checkpointPosition.appliedIndex + 50 > member.status.appliedIndex {
-        try await Task.sleep(for: .milliseconds(100))
-        return
-      }
-      try await Task.sleep(for: .milliseconds(10))
+    try await eventually {
+      member.keyspace.store.checkpointPosition.appliedIndex + 50 > member.status.appliedIndex
     }
-    throw Timeout(what: "a checkpoint")
+    try await Task.sleep(for: .milliseconds(100))
   }
 }
 
