@@ -1,5 +1,8 @@
 """scripts/testing: what `make check` selects, and that no failure passes for a success."""
 
+import dataclasses
+import importlib
+import re
 import sys
 
 import pytest
@@ -10,6 +13,7 @@ sys.path.append(str(ROOT / "scripts/testing"))
 
 import changes
 import runner
+import stages
 from results import Counts, count_junit, count_swift
 from runner import Runner, Stage
 from swift_tests import PURE_MODULES
@@ -49,6 +53,22 @@ def test_swift_tests_are_counted_without_suites_and_cases():
     assert count_swift(log) == Counts(2, 1, ("no etcd",))
 
 
+def test_swift_tests_whose_lines_are_missing_are_counted():
+    log = '✔ Test "a" passed after 0.001 seconds.\n'
+    assert count_swift(log) == Counts(1)
+    assert count_swift(log + "✔ Test run with 60 tests in 2 suites passed after 1.0 seconds.") == Counts(60)
+
+
+@pytest.mark.parametrize(("binary", "builds"), [("", ["build"]), ("/usr/bin/tern", [])])
+def test_a_named_binary_is_tested_without_a_build(monkeypatch, binary, builds):
+    monkeypatch.setenv("TERN", binary)
+    names = ["integration", "nodes", "failover"]
+
+    selected = runner.select(importlib.reload(stages).test([]), names)
+
+    assert [stage.name for stage in selected] == builds + names
+
+
 @pytest.fixture
 def run(monkeypatch, tmp_path):
     monkeypatch.setattr(runner, "ROOT", tmp_path)
@@ -69,6 +89,19 @@ def test_a_failed_stage_stops_only_the_stages_that_need_it(run, tmp_path):
         Stage("other", [["touch", "ran"]], after=["build"]),
     ) == (False, {"build": "exit code 1", "tests": "not run without build"})
     assert (tmp_path / "ran").exists()
+
+
+@pytest.mark.parametrize("make_stages", [lambda: stages.test([]), stages.test_deep], ids=["test", "deep"])
+def test_all_builds_end_before_the_first_stage_in_real_time(run, tmp_path, make_stages):
+    def stand_in(stage):
+        script = "echo test >>order" if stage.is_real_time else ""
+        if stage.is_build:
+            script = f"sleep {int(stage.is_background)}; echo build >>order"
+        return dataclasses.replace(stage, commands=[["sh", "-c", script]], count=None)
+
+    assert run(*map(stand_in, make_stages())) == (True, {})
+
+    assert re.fullmatch(r"(build\n)+(test\n)+", (tmp_path / "order").read_text())
 
 
 @pytest.mark.parametrize("is_ci", [False, True])

@@ -53,4 +53,9 @@ def count_swift(log: str) -> Counts:
     outcomes = re.findall(test + r" (passed|failed) after [\d.]+ seconds", log, re.MULTILINE)
     reasons = re.findall(test + r' skipped(?:\.|: "(.*)")$', log, re.MULTILINE)
     skips = tuple(reason or "no reason given" for reason in reasons)
-    return Counts(outcomes.count("passed"), outcomes.count("failed"), skips)
+    passed, failed = outcomes.count("passed"), outcomes.count("failed")
+    # The log does not always have an intact line for each test, so the summary's total is preferred. That
+    # includes skipped tests. A run that crashed has no summary.
+    if totals := re.findall(r"Test run with (\d+) tests?\b", log):
+        passed = sum(map(int, totals)) - failed - len(skips)
+    return Counts(passed, failed, skips)

@@ -1,7 +1,8 @@
 """Runs stages in two lanes and reports on them.
 
 Each lane runs its stages in order. The background lane has idle priority: it gets only the CPU time that the
-foreground leaves, so it suits work that needs no real time.
+foreground leaves, so it suits work that needs no real time. A compiler's writes and memory traffic delay
+servers even at idle priority, so stages that run in real time begin only when all builds have ended.
 """
 
 import contextlib
@@ -31,6 +32,10 @@ class Stage:
     commands: Sequence[Sequence[str]]
     environment: Mapping[str, str] = dataclasses.field(default_factory=dict)
     is_background: bool = False
+    # A build has normal priority in either lane. It must come before the real-time stages of its lane.
+    is_build: bool = False
+    # Whether its tests have real timers or servers.
+    is_real_time: bool = False
     # Stages that are selected with this one, and that must pass first.
     needs: Sequence[str] = ()
     # Stages that must end first if they are selected.
@@ -39,6 +44,9 @@ class Stage:
     count: Callable[[str], Counts] | None = None
     # For tests that the user has filtered.
     may_be_empty: bool = False
+
+    def waits_for(self, other: "Stage") -> bool:
+        return other.name in (*self.needs, *self.after) or (self.is_real_time and other.is_build)
 
 
 @dataclasses.dataclass
@@ -83,7 +91,7 @@ class Run:
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=become_idle if self.stage.is_background else None,
+                preexec_fn=become_idle if self.stage.is_background and not self.stage.is_build else None,
             )
 
     def show_output(self) -> None:
@@ -174,8 +182,7 @@ class Runner:
         stage = next((stage for stage in self.waiting if stage.is_background == is_background), None)
         if stage is None:
             return
-        unfinished = {other.name for other in self.stages} - self.results.keys()
-        if unfinished & {*stage.needs, *stage.after}:
+        if any(stage.waits_for(other) for other in self.stages if other.name not in self.results):
             return
         self.waiting.remove(stage)
         if failed := [name for name in stage.needs if self.results[name].failure]:
@@ -218,7 +225,7 @@ class Runner:
         cpu_seconds = sum(result.cpu_seconds for result in self.results.values())
         print(f"{'total':<20}{clock(time.monotonic() - self.began):>7}{clock(cpu_seconds):>7}")
         if background:
-            print("* beside the other stages, at idle priority")
+            print("* beside the other stages; at idle priority, except for builds")
         for name, result in self.results.items():
             for reason in dict.fromkeys(result.counts.skips):
                 print(f"skipped in {name} ({result.counts.skips.count(reason)}): {reason}")

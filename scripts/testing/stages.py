@@ -15,6 +15,8 @@ PYTEST = [".build-venv/bin/python", "-m", "pytest", "-p", "no:cacheprovider"]
 INTEGRATION = "Tests/Integration"
 SIMULATE_TESTS = f"{INTEGRATION}/test_simulate.py"
 DEBUG_TERN = os.environ.get("TERN") or str(ROOT / ".build/debug/tern")
+# The stage that makes DEBUG_TERN. A binary that the user names needs none.
+DEBUG_BUILD = [] if os.environ.get("TERN") else ["build"]
 RELEASE_TERN = str(ROOT / ".build/release/tern")
 FAULTS_TERN = str(ROOT / ".build/faults/release/tern-store")
 # An empty value allows warnings, for a compiler that is newer than ours.
@@ -31,8 +33,7 @@ def setting(variable: str, default: int) -> str:
 def pytest_stage(
     name: str,
     command: Sequence[str],
-    needs: str,
-    after: Sequence[str] = (),
+    needs: Sequence[str],
     may_be_empty: bool = False,
     **environment: str,
 ) -> Stage:
@@ -41,8 +42,8 @@ def pytest_stage(
         name,
         [[*command, "-q", "--durations=5", f"--junitxml={report}"]],
         environment,
-        needs=[needs],
-        after=after,
+        is_real_time=True,
+        needs=needs,
         count=lambda _: count_junit(report),
         may_be_empty=may_be_empty,
     )
@@ -59,7 +60,7 @@ def debug_build() -> Stage:
     # Not --build-tests, which would also build tools of our dependencies that nothing uses.
     products = ["ternPackageTests", "tern"]
     commands = [["scripts/build-apart", ".build", *options, "--product", product] for product in products]
-    return Stage("build", commands, STRICT)
+    return Stage("build", commands, STRICT, is_build=True)
 
 
 def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
@@ -71,7 +72,14 @@ def unit_tests(modules: frozenset[str] | None = None) -> list[Stage]:
     elif modules - pure:
         options["unit-serial"] = ["--no-parallel", "--filter", pattern(modules - pure)]
     return [
-        Stage(name, [["swift", "test", "--skip-build", *rest]], STRICT, needs=["build"], count=count_swift)
+        Stage(
+            name,
+            [["swift", "test", "--skip-build", *rest]],
+            STRICT,
+            is_real_time=name == "unit-serial",
+            needs=["build"],
+            count=count_swift,
+        )
         for name, rest in options.items()
     ]
 
@@ -80,23 +88,24 @@ def integration_tests(
     arguments: Sequence[str], markers: str, is_filtered: bool
 ) -> tuple[Stage, Stage, Stage]:
     """The tests that may run beside each other, those with containers, and those marked `failover`."""
-    # By file, because the tests of a file share a cluster and some depend on their order.
+    # By file, because the tests of a file share a cluster.
     parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)), 4)), "--dist", "loadfile"]
     relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and not real_nodes and ({markers})"]
     # In one process, because they share one cluster.
     nodes = [*PYTEST, *arguments, "-m", f"real_nodes and ({markers})"]
     failover = [*PYTEST, *arguments, "-m", f"failover and ({markers})"]
     return (
-        pytest_stage("integration", relaxed, "build", may_be_empty=is_filtered, TERN=DEBUG_TERN),
-        pytest_stage("nodes", nodes, "build", may_be_empty=is_filtered or os.geteuid() != 0, TERN=DEBUG_TERN),
-        # A compiler's writes and memory traffic delay members even at idle priority.
-        pytest_stage("failover", failover, "build", ["build-faults"], is_filtered, TERN=DEBUG_TERN),
+        pytest_stage("integration", relaxed, DEBUG_BUILD, may_be_empty=is_filtered, TERN=DEBUG_TERN),
+        pytest_stage(
+            "nodes", nodes, DEBUG_BUILD, may_be_empty=is_filtered or os.geteuid() != 0, TERN=DEBUG_TERN
+        ),
+        pytest_stage("failover", failover, DEBUG_BUILD, may_be_empty=is_filtered, TERN=DEBUG_TERN),
     )
 
 
 def compatibility_tests() -> Stage:
     command = [*PYTEST, "Tests/Compatibility", "-m", "not package"]
-    return pytest_stage("compatibility", command, "build", TERN=DEBUG_TERN)
+    return pytest_stage("compatibility", command, DEBUG_BUILD, TERN=DEBUG_TERN)
 
 
 def test(arguments: Sequence[str]) -> list[Stage]:
@@ -116,7 +125,7 @@ def test(arguments: Sequence[str]) -> list[Stage]:
     ]
     stages = [
         RESOLVE,
-        Stage(faults, [["scripts/build-faults"]], is_background=True, needs=["resolve"]),
+        Stage(faults, [["scripts/build-faults"]], is_background=True, is_build=True, needs=["resolve"]),
         Stage("lint", [["scripts/lint"]]),
         debug_build(),
         *unit_tests(),
@@ -124,18 +133,21 @@ def test(arguments: Sequence[str]) -> list[Stage]:
         nodes,
         compatibility_tests(),
         failover,
-        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], faults, TERN=FAULTS_TERN),
-        pytest_stage("failpoints", ["scripts/failpoints", *arguments], faults, TERN=FAULTS_TERN),
-        pytest_stage("nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], faults, TERN=FAULTS_TERN),
+        pytest_stage("simulate-command", [*PYTEST, SIMULATE_TESTS], [faults], TERN=FAULTS_TERN),
+        pytest_stage("failpoints", ["scripts/failpoints", *arguments], [faults], TERN=FAULTS_TERN),
+        pytest_stage(
+            "nemesis", ["scripts/nemesis", "-m", "not slow", *arguments], [faults], TERN=FAULTS_TERN
+        ),
+        # These come first, to use the core that the end of the debug build leaves.
+        *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
         # The switches of these bugs are in the debug build.
         Stage(
             "planted-controllers",
             [["scripts/planted-controllers"]],
             {"TERN": DEBUG_TERN},
             is_background=True,
-            needs=["build"],
+            needs=DEBUG_BUILD,
         ),
-        *(dataclasses.replace(stage, is_background=True, needs=[faults]) for stage in background),
     ]
     # In CI nobody waits for the first results, so these use the CPU time that the last stages leave.
     late = [stage for stage in stages if IS_CI and stage.name in ("unit", "lint")]
@@ -158,9 +170,7 @@ def test_deep() -> list[Stage]:
     ]
     tsan = ["scripts/build-apart", ".build/tsan", "--sanitize=thread", "--product", "tern-store"]
     benchmarks = ["swift", "build", "--package-path", "Benchmarks", "--target", "Micro"]
-    builds = ["build-tsan", "benchmarks", "build-fuzz", "build-faults"]
-    return [
-        RESOLVE,
+    builds = [
         Stage("release", release, STRICT),
         Stage("build-tsan", [tsan], is_background=True, needs=["resolve"]),
         Stage("benchmarks", [benchmarks], is_background=True),
@@ -172,9 +182,13 @@ def test_deep() -> list[Stage]:
             is_background=True,
             after=["resolve", "release"],
         ),
-        Stage(
-            "build-faults", [["scripts/build-faults", "tern-store"]], is_background=True, needs=["resolve"]
-        ),
+        # The upgrade test among the slow ones starts from it.
+        Stage("build-released", [["scripts/build-released"]], needs=["resolve"]),
+        Stage("build-faults", [["scripts/build-faults", "tern-store"]], needs=["resolve"]),
+    ]
+    return [
+        RESOLVE,
+        *(dataclasses.replace(stage, is_build=True) for stage in builds),
         Stage(
             "planted", [["scripts/planted"]], {"TERN_BUILT": "1"}, is_background=True, needs=["build-faults"]
         ),
@@ -182,23 +196,22 @@ def test_deep() -> list[Stage]:
         Stage("simulate-cluster", [announce, clusters], is_background=True, needs=["release"]),
         Stage("crash-images", [announce, crash_images], is_background=True, needs=["release"]),
         pytest_stage(
-            "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], "release", TERN=RELEASE_TERN
+            "package", [*PYTEST, "Tests/Compatibility", "-m", "package"], ["release"], TERN=RELEASE_TERN
         ),
-        # The upgrade test among the slow ones starts from it.
-        Stage("build-released", [["scripts/build-released"]], needs=["resolve"]),
         pytest_stage(
-            "slow", [*PYTEST, INTEGRATION, "-m", "slow and not failover"], "release", TERN=RELEASE_TERN
+            "slow", [*PYTEST, INTEGRATION, "-m", "slow and not failover"], ["release"], TERN=RELEASE_TERN
         ),
         Stage(
             "leaks",
             [["scripts/sanitize", "leaks", setting("LEAK_SECONDS", 60)]],
             {"TERN_BUILT": "1"},
+            is_real_time=True,
             needs=["release"],
         ),
         pytest_stage(
             "tsan",
             ["scripts/sanitize", "thread", "-k", "test_kill.py or lose_their_data"],
-            "build-tsan",
+            ["build-tsan"],
             TERN_BUILT="1",
         ),
         Stage(
@@ -210,8 +223,7 @@ def test_deep() -> list[Stage]:
         pytest_stage(
             "failover",
             [*PYTEST, INTEGRATION, "-m", "failover"],
-            "release",
-            builds,
+            ["release"],
             TERN=RELEASE_TERN,
             TERN_SECONDS=setting("TERN_SECONDS", 60),
             TERN_ROUNDS=setting("TERN_ROUNDS", 60),
@@ -219,8 +231,7 @@ def test_deep() -> list[Stage]:
         pytest_stage(
             "nemesis",
             ["scripts/nemesis"],
-            "release",
-            builds,
+            ["release"],
             TERN=RELEASE_TERN,
             TERN_ROUNDS=setting("ROUNDS", 1),
         ),
