@@ -25,8 +25,9 @@ pytestmark = pytest.mark.tern
 CONTROL_KEY = b"/\x1b]0;title\x07\x1b[2J\xc2\x9b/key"
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def cluster():
+    """One for each test, because a report shows the whole cluster."""
     with Cluster(tls=True) as cluster:
         yield cluster
 
@@ -120,10 +121,9 @@ def test_a_pipe_gets_one_report_without_control_characters_or_values(cluster):
     leader = cluster.leader()
 
     def observed():
-        # The report is that of the last round. It has no write if the leader or its disk is slow, and a
-        # member that was late for one poll stays unreachable until it responds to the next.
+        # The report is that of the last round. It has no write if the leader or its disk is slow.
         done = top(cluster)
-        return all(text in done.stdout for text in ("title", "latency p50", "3 of 3 masters")) and done
+        return all(text in done.stdout for text in ("title", "latency p50")) and done
 
     with writing(leader, b"/busy/key", CONTROL_KEY):
         report = eventually(observed)
@@ -142,14 +142,12 @@ def test_json_from_one_endpoint_and_explicit_certificates_has_all_masters(cluste
 
     def observed():
         done = top(cluster, "--endpoints", cluster.members[0].url, *cluster.tls_flags(), "--output", "json")
-        assert done.stdout, done.stderr
+        assert done.returncode == 0, done.stdout + done.stderr
         report = json.loads(done.stdout)
-        # A leader that is late for a poll is missing from the report.
-        assert done.returncode == (0 if "leader" in report else 1), done.stdout + done.stderr
         # A slow disk may let no write complete in the last round. The rate and the latency come from two
         # calls, so a single write can count in different rounds.
         last = report["series"][-1]
-        return "leader" in report and last.get("writesPerSecond") and "p50Milliseconds" in last and report
+        return last.get("writesPerSecond") and "p50Milliseconds" in last and report
 
     with writing(leader, b"/busy/key"):
         report = eventually(observed)
@@ -158,6 +156,19 @@ def test_json_from_one_endpoint_and_explicit_certificates_has_all_masters(cluste
     assert [master["name"] for master in report["masters"]] == ["a", "b", "c"]
     assert report["series"][-1]["writesPerSecond"] > 0
     assert report["watcherCount"] >= 1
+
+
+def test_a_report_waits_for_a_slow_master():
+    with Cluster(size=1) as cluster:
+        master = cluster.members[0]
+        master.signal(signal.SIGSTOP)
+        resume = threading.Timer(2.5, master.signal, [signal.SIGCONT])
+        resume.start()
+
+        done = top(cluster, "--once")
+        resume.join()
+
+    assert done.returncode == 0, done.stdout
 
 
 def test_a_signal_restores_the_terminal(cluster):

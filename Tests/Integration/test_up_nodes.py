@@ -20,10 +20,8 @@ class Up(UpCluster):
     command_timeout = 90
 
     def status(self, part):
-        return {
-            entry["name"]: entry
-            for entry in json.loads(self.tern("status", "--output", "json")).get(part, [])
-        }
+        report = json.loads(self.tern("status", "--timeout=30", "--output", "json"))
+        return {entry["name"]: entry for entry in report.get(part, [])}
 
     def active(self):
         return [name for name, entry in self.status("components").items() if entry["state"] == "active"]

@@ -23,7 +23,7 @@ struct StatusCommand: AsyncParsableCommand {
 
   @OptionGroup var target: TargetOptions
 
-  @Option(help: ArgumentHelp("Timeout for each request to a member.", valueName: "duration"))
+  @Option(help: ArgumentHelp("Timeout for each request to a member or an API server.", valueName: "duration"))
   var timeout: DurationArgument = 2
 
   @Option(help: ArgumentHelp("Output format. JSON is one object on standard output.", valueName: "format"))

@@ -9,18 +9,19 @@ import SwiftProtobuf
 
 /// Asks one endpoint for its samples, one at a time, over a connection that it keeps.
 actor MemberProbe {
-  /// A paused member accepts connections and never responds.
-  private static let timeoutSeconds: Int64 = 1
   /// The first call waits for the login, whose bcrypt hash takes long on a busy member.
   private static let loginSeconds: Int64 = 5
   private static let maxClientURLs = 16
 
   private let access: StoreAccess
+  /// A paused member accepts connections and never responds.
+  private let timeoutSeconds: Int64
   private var client: EtcdClient?
   private var awaitsLogin: Bool
 
-  init(_ access: StoreAccess) {
+  init(_ access: StoreAccess, timeoutSeconds: Int64) {
     self.access = access
+    self.timeoutSeconds = timeoutSeconds
     awaitsLogin = access.credentials != nil
   }
 
@@ -30,7 +31,7 @@ actor MemberProbe {
     guard client == nil, access.credentials != nil else { return nil }
     var anonymous = access
     anonymous.credentials = nil
-    let probe = MemberProbe(anonymous)
+    let probe = MemberProbe(anonymous, timeoutSeconds: timeoutSeconds)
     do throws(CallFailure) {
       let id = try await probe.clusterID()
       await probe.close()
@@ -43,12 +44,13 @@ actor MemberProbe {
   }
 
   func sample(listsMembers: Bool) async throws(CallFailure) -> MemberSample {
-    let seconds = exchange(&awaitsLogin, with: false) ? Self.loginSeconds : Self.timeoutSeconds
+    let seconds = exchange(&awaitsLogin, with: false) ? Self.loginSeconds : timeoutSeconds
     let status = try await self.status(seconds: seconds)
     let client = try await connectedClient()
     let time = Int64(millisecondsOf: Clocks.realtimeNanoseconds())
-    var sample = MemberSample(status, diagnostics: await Self.diagnostics(client), at: time)
-    if listsMembers, let response = try? await Self.call(RPC.Cluster.memberList, client),
+    var sample = MemberSample(status, diagnostics: await diagnostics(client), at: time)
+    if listsMembers,
+      let response = try? await Self.call(RPC.Cluster.memberList, client, seconds: timeoutSeconds),
       let list = try? ProtobufBytes.decode(Etcdserverpb_MemberListResponse.self, response)
     {
       sample.members = list.members.prefix(StoreModel.maxMembers).map { member in
@@ -110,7 +112,7 @@ actor MemberProbe {
   }
 
   /// Sends an empty request. The client's own timeout is longer, so that a slow login goes on after this one.
-  private static func call(_ rpc: RPC, _ client: EtcdClient, seconds: Int64 = timeoutSeconds)
+  private static func call(_ rpc: RPC, _ client: EtcdClient, seconds: Int64)
     async throws(CallFailure) -> ByteBuffer
   {
     do {
@@ -131,15 +133,16 @@ actor MemberProbe {
     }
   }
 
-  private static func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
+  private func diagnostics(_ client: EtcdClient) async -> Result<MemberDiagnostics, Problem> {
     do {
-      let response = try await call(RPC(path: MemberDiagnostics.path, kind: .unary), client)
+      let response = try await Self.call(
+        RPC(path: MemberDiagnostics.path, kind: .unary), client, seconds: timeoutSeconds)
       return .success(try MemberDiagnostics(decoding: Array(response.readableBytesView)))
     } catch let failure as CallFailure {
       switch failure.status.code {
       case .unimplemented: return .failure(Problem(text: "etcd, or an older Tern"))
       case .permissionDenied: return .failure(Problem(text: "they need a user with the root role"))
-      default: return .failure(problem(failure))
+      default: return .failure(Self.problem(failure))
       }
     } catch {
       return .failure(Problem(text: "cannot read the response: \(error)"))

@@ -20,12 +20,15 @@ package final class StoreMonitor: Sendable {
 
   private let access: StoreAccess
   private let interval: Duration
+  private let timeoutSeconds: Int64
   /// The polls and the readers of the view share it. It is never held during I/O.
   private let state: Mutex<State>
 
-  package init(_ access: StoreAccess, interval: Duration = .milliseconds(500)) {
+  /// A member that does not respond within `timeoutSeconds` is shown as unreachable.
+  package init(_ access: StoreAccess, interval: Duration = .milliseconds(500), timeoutSeconds: Int64 = 1) {
     self.access = access
     self.interval = interval
+    self.timeoutSeconds = timeoutSeconds
     let seeds = Set(access.endpoints.map(\.description)).sorted()
     let usesTLS = access.endpoints.contains { $0.usesTLS ?? (access.tls != nil) }
     state = Mutex(State(model: StoreModel(seeds: seeds, requiresTLS: usesTLS)))
@@ -42,7 +45,7 @@ package final class StoreMonitor: Sendable {
       while !Task.isCancelled {
         let (idle, wanted, hasList) = startRound()
         for (name, endpoint) in idle {
-          let probe = probes[name] ?? MemberProbe(access.to([endpoint]))
+          let probe = probes[name] ?? MemberProbe(access.to([endpoint]), timeoutSeconds: timeoutSeconds)
           probes[name] = probe
           let listsMembers = !hasList || round.isMultiple(of: Self.roundsPerList)
           polls.addTask { await self.poll(name, probe, listsMembers: listsMembers) }

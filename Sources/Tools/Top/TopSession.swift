@@ -8,13 +8,15 @@ import StoreMonitor
 package enum TopSession {
   /// A rate is the difference between two rounds of the monitor, and the first may go to connecting.
   private static let roundsOfReport = 3
+  /// The live view corrects itself when a slow member responds. A report and its exit code are final.
+  private static let reportTimeoutSeconds: Int64 = 5
   private static let tick = Duration.milliseconds(50)
 
   package static var hasTerminal: Bool { Terminal.isAvailable }
 
   /// Observes the store for a few seconds.
   package static func report(_ access: StoreAccess) async throws -> TopReport {
-    let monitor = StoreMonitor(access)
+    let monitor = StoreMonitor(access, timeoutSeconds: reportTimeoutSeconds)
     let polling = Task { await monitor.run() }
     defer { polling.cancel() }
     while monitor.view.series.count < roundsOfReport { try await Task.sleep(for: tick) }

@@ -30,7 +30,7 @@ struct APIServerProbe: Sendable {
   private let files: [String]
   private let contents: [[UInt8]]
 
-  init(credentials: ClusterCredentials) throws {
+  init(credentials: ClusterCredentials, timeout: TimeAmount = HTTPProbe.defaultTimeout) throws {
     files = [credentials.caFile, credentials.administratorFile, credentials.administratorKeyFile]
     let contents = try files.map { try SmallFile.read($0) }
     self.contents = contents
@@ -38,7 +38,8 @@ struct APIServerProbe: Sendable {
       tls: try TLSClientContext(
         trust: .caBundle(try CredentialsError.parsing(files[0]) { try Certificate.all(pem: contents[0]) }),
         chain: try CredentialsError.parsing(files[1]) { try Certificate.all(pem: contents[1]) },
-        key: try CredentialsError.parsing(files[2]) { try PrivateKey(pem: contents[2]) }))
+        key: try CredentialsError.parsing(files[2]) { try PrivateKey(pem: contents[2]) }),
+      timeout: timeout)
   }
 
   /// Whether the credentials have changed on disk, as they do when they are renewed.

@@ -11,11 +11,15 @@ struct HTTPProbe: Sendable {
     var text: String
   }
 
+  static let defaultTimeout = TimeAmount.seconds(1)
+
   private let client: WebClient
   private let isSecure: Bool
+  private let timeout: TimeAmount
 
-  /// Speaks plain HTTP without `tls`.
-  init(tls: TLSClientContext? = nil) {
+  /// Speaks plain HTTP without `tls`. `timeout` is for the head of a response, and its body gets a second more.
+  init(tls: TLSClientContext? = nil, timeout: TimeAmount = defaultTimeout) {
+    self.timeout = timeout
     client = WebClient(group: MultiThreadedEventLoopGroup.singleton, options: .init(tls: tls))
     isSecure = tls != nil
   }
@@ -28,7 +32,7 @@ struct HTTPProbe: Sendable {
     let request = WebClientRequest(
       method: method, host: address.isWildcard ? "localhost" : address.host, port: address.port,
       secure: isSecure, path: path,
-      timeout: .seconds(1))
+      timeout: timeout)
     return try await withThrowingTaskGroup(of: Response.self) { group in
       defer { group.cancelAll() }
       group.addTask {
@@ -38,7 +42,7 @@ struct HTTPProbe: Sendable {
       }
       group.addTask {
         // The request's own timeout ends with the response head.
-        try await Task.sleep(for: .seconds(2))
+        try await Task.sleep(for: Duration(timeout) + .seconds(1))
         throw WebError.timeout
       }
       guard let response = try await group.next() else { throw WebError.timeout }

@@ -20,7 +20,7 @@ package enum ClusterStatus {
     let directory = cluster.dataDirectory(of: configuration)
     report.dashboard = DashboardDirectory(dataDirectory: directory).url
     guard let api = configuration.kubernetes,
-      let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"))
+      let probe = probe(ClusterCredentials(directory: directory + "/kubernetes"), timeout: timeout)
     else { return report }
     defer { probe.close() }
     let host = NodeHost(dataDirectory: directory)
@@ -37,10 +37,10 @@ package enum ClusterStatus {
     return report
   }
 
-  private static func probe(_ credentials: ClusterCredentials) -> APIServerProbe? {
+  private static func probe(_ credentials: ClusterCredentials, timeout: TimeAmount) -> APIServerProbe? {
     guard access(credentials.administratorFile, F_OK) == 0 || errno != ENOENT else { return nil }
     do {
-      return try APIServerProbe(credentials: credentials)
+      return try APIServerProbe(credentials: credentials, timeout: max(timeout, HTTPProbe.defaultTimeout))
     } catch {
       // The exit code reports the quorum, which any user may check.
       StandardError.print("warning: cannot query the API servers: \(error)")
