@@ -134,7 +134,7 @@ package struct APILoad: Sendable {
     }
     // The requests that were under way at the end count, and so does the wait for them.
     let seconds = max((ContinuousClock.now - began) / .seconds(1), workload == .fill ? 0 : seconds)
-    if workload == .watch { try await Task.sleep(for: .milliseconds(500)) }
+    if workload == .watch { try await awaitLastEvents(measurements) }
     for task in watchTasks { task.cancel() }
     let result = measurements.result
     guard result.histogram.totalCount > 0 else {
@@ -173,7 +173,8 @@ package struct APILoad: Sendable {
         let turn = Double(count * clients + number) / rate
         try? await Task.sleep(until: start + .seconds(turn), clock: .continuous)
       }
-      guard ContinuousClock.now < end else { return }
+      // A short run on a busy machine may be over before it has begun, so the first request is always sent.
+      guard ContinuousClock.now < end || (number == 0 && count == 0) else { return }
       let began = ContinuousClock.now
       do throws(APIStatus) {
         try await act(client, name, count, &version)
@@ -262,6 +263,17 @@ package struct APILoad: Sendable {
         })
     }
     return tasks
+  }
+
+  /// Counts events for half a second more; a longer backlog would inflate the rate. Only a run that has not yet
+  /// measured the delivery of one write waits longer.
+  private func awaitLastEvents(_ measurements: SharedMeasurements) async throws {
+    let deadline = ContinuousClock.now + .seconds(30)
+    repeat {
+      try await Task.sleep(for: .milliseconds(500))
+      let result = measurements.result
+      if result.histogram.totalCount >= watchers || result.errors > 0 { return }
+    } while ContinuousClock.now < deadline
   }
 
   private final class SharedEvents: Sendable {
