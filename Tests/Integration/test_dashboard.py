@@ -199,8 +199,11 @@ def test_a_killed_leader_is_replaced_under_load_and_stays_down_until_it_is_resta
     dashboard.wait_healthy()
     # A follower may still lack a leader or entries, and the load tries only briefly to delete its keys.
     eventually(lambda: all(member.is_healthy() for member in cluster.members))
+    lease = cluster.etcdctl().json("get", "--prefix", "--limit=1", "dashboard-load/")["kvs"][0]["lease"]
     assert not dashboard.json("POST", "/api/load/stop")["load"]["isRunning"]
     eventually(lambda: not any(cluster.etcdctl()("get", "--prefix", "--keys-only", "dashboard-load/")))
+    # A put that arrives late leaves no key.
+    assert "lease not found" in cluster.etcdctl().fails("put", f"--lease={lease:x}", "dashboard-load/0", "v")
 
 
 def test_it_responds_without_a_quorum(dashboard):

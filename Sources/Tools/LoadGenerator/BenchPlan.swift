@@ -47,6 +47,8 @@ package struct BenchPlan: Sendable {
   var seed: UInt64
   var preloads: Bool
   var keyPrefix = KeyChooser.prefix
+  /// The lease that puts attach their keys to, or 0 for none.
+  var keyLease: Int64 = 0
 
   package init(
     workload: Workload, store: StoreAccess, connections: Int, clients: Int, watchers: Int, rate: Double?,

@@ -1,18 +1,17 @@
+import EtcdAPI
 package import EtcdClient
+import HTTP2
 import NIOCore
 import NIOPosix
 import Synchronization
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 /// One run of a light, steady load of puts, which makes a failover visible.
 ///
 /// It overwrites a fixed set of keys. Each put still adds a revision, and a compaction would remove the history
 /// of other keys too, so the run is limited in time instead.
+///
+/// The keys have a lease, and are deleted by revoking it. A put that has timed out may still be committed after
+/// that, and then fails instead of leaving its key behind.
 package final class WriteLoad: Sendable {
   package static let prefix = "dashboard-load/"
   /// Puts a second.
@@ -49,6 +48,37 @@ package final class WriteLoad: Sendable {
 
   /// Writes until the task is cancelled or the time is up, and then deletes its keys.
   package func run() async {
+    var options = plan.store.options
+    options.timeout = plan.timeout
+    guard let client = try? await EtcdClient.make(endpoints: plan.store.endpoints, options: options) else {
+      return
+    }
+    let end = ContinuousClock.now + Self.longestRun
+    if let lease = await grantLease(client, until: end) {
+      await write(with: lease, until: end)
+      // A task of its own is not cancelled.
+      await Task { await Self.revokeLease { _ = try await client.leaseRevoke(lease) } }.value
+    }
+    await client.shutdown()
+  }
+
+  /// Returns nil if the run ends before the store has a quorum.
+  private func grantLease(_ client: EtcdClient, until end: ContinuousClock.Instant) async -> Int64? {
+    while !Task.isCancelled, ContinuousClock.now < end {
+      do {
+        return try await client.leaseGrant(timeToLive: Self.longestRun.components.seconds + 60).id
+      } catch {
+        counters.record(error)
+        try? await Task.sleep(for: .milliseconds(100))
+      }
+    }
+    return nil
+  }
+
+  private func write(with lease: Int64, until end: ContinuousClock.Instant) async {
+    var plan = plan
+    plan.keyLease = lease
+    plan.extent = .duration(TimeAmount(max(end - ContinuousClock.now, .zero)))
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
     let made = eventLoop.submit { [plan, counters] in
       let load = LoadLoop(
@@ -61,22 +91,18 @@ package final class WriteLoad: Sendable {
     } onCancel: {
       made.whenSuccess { $0.value.stop() }
     }
-    // A task of its own is not cancelled.
-    await Task { await self.deleteKeys() }.value
   }
 
-  /// Without a quorum the keys stay, until the next run ends.
-  private func deleteKeys() async {
-    var options = plan.store.options
-    options.timeout = plan.timeout
-    guard let client = try? await EtcdClient.make(endpoints: plan.store.endpoints, options: options) else {
-      return
-    }
-    let prefix = Data(plan.keyPrefix)
-    // A request is lost if it meets a failover, which is what the load is for.
+  /// Repeats a request that meets a failover, which is what the load is for. Without a quorum it gives up, and the
+  /// keys stay until the lease expires.
+  static func revokeLease(using request: () async throws -> Void) async {
     for _ in 0..<5 {
-      if (try? await client.delete(prefix, rangeEnd: KeySpan.end(ofPrefix: prefix))) != nil { break }
+      do {
+        return try await request()
+      } catch {
+        // An earlier request has taken effect, although its response was lost.
+        if (error as? CallFailure)?.status.code == .notFound { return }
+      }
     }
-    await client.shutdown()
   }
 }

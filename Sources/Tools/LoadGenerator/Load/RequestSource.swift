@@ -120,6 +120,7 @@ struct RequestSource {
     var request = Etcdserverpb_PutRequest()
     request.key = key
     request.value = value
+    request.lease = plan.keyLease
     return request
   }
 
