@@ -543,6 +543,7 @@ let moduleTests: [Target] = [
   tests("TLS", in: .network, ["Host", "PKI", logging, nio, nioEmbedded]),
   tests("Auth", in: .store, ["Bytes"]),
   tests("Authentication", in: .store, ["Auth", "PKI"]),
+  tests("Backup", in: .store, ["Configuration", "Host"], exclude: ["etcd.snapshot"]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
@@ -611,7 +612,7 @@ let moduleTests: [Target] = [
   tests("Conversions", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("CustomResources", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests("Encryption", in: .apiServer, ["ComponentConfig", "KubeSchema"]),
-  tests("ExternalAccess", in: .apiServer, ["ComponentConfig", "KubeAccess", "KubeObject"]),
+  tests("ExternalAccess", in: .apiServer, ["Bytes", "ComponentConfig", "KubeAccess", "KubeObject"]),
   tests(
     "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
@@ -636,8 +637,10 @@ let moduleTests: [Target] = [
   tests(
     "Strategies", in: .apiServer,
     ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+  tests("ValidationCore", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("ValidationRules", in: .apiServer, ["CEL", "KubeObject"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nio, nioPosix]),
+  tests("WebhookClient", in: .apiServer, ["HTTP", "KubeClient", "KubeObject", nio, nioPosix]),
   tests("WorkloadStrategies", in: .apiServer, ["KubeObject", "KubeSchema", "ValidationCore"]),
   tests(
     "BatchControllers", in: .controllers,

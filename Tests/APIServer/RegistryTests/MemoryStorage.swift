@@ -3,12 +3,13 @@ import KubeStorage
 import Registry
 import Synchronization
 
-/// Storage in memory, whose cache is never stale.
+/// Storage in memory.
 final class MemoryStorage: Storage {
   private struct State {
     var objects: [String: StoredObject] = [:]
     var revision: Int64 = 0
     var losesResponses = false
+    var frozenCache: [String: StoredObject]?
   }
 
   private let state = Mutex(State())
@@ -16,8 +17,11 @@ final class MemoryStorage: Storage {
   /// From now on each write takes effect and then fails with an unknown outcome.
   func loseResponses() { state.withLock { $0.losesResponses = true } }
 
+  /// From now on the cache sees no write.
+  func freezeCache() { state.withLock { $0.frozenCache = $0.objects } }
+
   func get(_ key: String) -> StoredObject? { state.withLock { $0.objects[key] } }
-  func cached(_ key: String) -> StoredObject? { get(key) }
+  func cached(_ key: String) -> StoredObject? { state.withLock { ($0.frozenCache ?? $0.objects)[key] } }
 
   func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) throws(APIStatus) -> WriteOutcome {
     try write(key, bytes, at: nil)

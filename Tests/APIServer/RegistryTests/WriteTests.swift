@@ -130,4 +130,77 @@ private final class Steps: AdmissionSteps, ServiceAllocator {
     #expect(try stored().at("metadata", "finalizers") == ["a.io/b"])
     #expect(steps.take() == ["mutate UPDATE named", "claim", "admit"])
   }
+
+  /// On the cached object, the first patch succeeds, the second changes nothing, and the third fails.
+  @Test(
+    "given a stale cache, then a patch applies to the stored object",
+    arguments: [
+      (#"[{"op": "add", "path": "/metadata/labels/x", "value": "3"}]"#, "3"),
+      (#"[{"op": "add", "path": "/metadata/labels/x", "value": "1"}]"#, "1"),
+      (#"[{"op": "copy", "from": "/metadata/labels/y", "path": "/metadata/labels/x"}]"#, "new"),
+    ])
+  func staleCache(patch: String, expected: String) async throws {
+    _ = try await registry.create(configMap(), call())
+    storage.freezeCache()
+    _ = try await registry.update(configMap(labels: ["x": "2", "y": "new"]), call("a"))
+
+    _ = try await registry.patch(
+      PatchBody(format: .json, value: JSONValue.parse(Array(patch.utf8))), call("a"))
+
+    let labels = try stored().labels
+    #expect(labels["x"]?.string == expected)
+    #expect(labels["y"] == "new")
+  }
+
+  @Test(
+    "given an update that is meant for another object or revision, then it is refused",
+    arguments: [("name", 400), ("namespace", 400), ("uid", 409), ("resourceVersion", 409)])
+  func mismatch(field: String, code: Int) async throws {
+    _ = try await registry.create(configMap(), call())
+    var object = configMap(labels: ["x": "2"])
+    object.set("metadata", field, to: "7")
+
+    let failure = await #expect(throws: APIStatus.self) { try await registry.update(object, call("a")) }
+
+    #expect(failure?.code == code)
+    #expect(try stored().resourceVersion == "1")
+  }
+
+  @Test("given a dry run or an update that changes nothing, then nothing is written")
+  func noWrite() async throws {
+    _ = try await registry.create(configMap(), call())
+
+    let tried = try await registry.update(configMap(labels: ["x": "2"]), call("a", isDryRun: true))
+    _ = try await registry.update(stored(), call("a"))
+
+    #expect(try tried.object(registry.codec).labels["x"] == "2")
+    #expect(try stored().resourceVersion == "1")
+  }
+
+  @Test("given that every generated name is taken, then a creation gives up after eight")
+  func generatedNames() async throws {
+    let object: JSONValue = ["apiVersion": "v1", "kind": "ConfigMap", "metadata": ["generateName": "a-"]]
+    _ = try await registry.create(object, call())
+    _ = steps.take()
+
+    let failure = await #expect(throws: APIStatus.self) { try await registry.create(object, call()) }
+
+    let attempts = steps.take().count { $0 == "release" }
+    #expect(failure?.code == 409)
+    #expect(attempts == 8)
+  }
+
+  @Test("given a deleted object with finalizers, then it stays until the last one is removed")
+  func finalizers() async throws {
+    let call = call("a")
+    let removal = PatchBody(format: .json, value: [["op": "remove", "path": "/metadata/finalizers/0"]])
+    _ = try await registry.create(configMap(), call)
+
+    _ = try await registry.delete(call.scope, DeleteOptions(), user: call.user)
+    _ = try await registry.patch(removal, call)
+    #expect(try stored().hasValue(at: "metadata", "deletionTimestamp"))
+
+    _ = try await registry.patch(removal, call)
+    #expect(storage.get(call.scope.key) == nil)
+  }
 }
