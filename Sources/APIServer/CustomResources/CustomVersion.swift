@@ -9,7 +9,7 @@ package final class CustomVersion: Sendable {
   struct Storage: Sendable {
     /// The version that they are written in.
     let version: String
-    /// All versions, and those that are served, in the CRD's order.
+    /// The names of all versions, in the CRD's order.
     let names: [String]
     /// Of each version: what was written before may be in any.
     let schemas: [String: StructuralSchema]
@@ -77,7 +77,7 @@ package final class CustomVersion: Sendable {
     selectableFields = []
     columnQueries = CustomColumn.all([])
     storage = Storage(
-      version: kind.version, names: ([kind.version], [kind.version]), schemas: [kind.version: schema],
+      version: kind.version, names: [kind.version], schemas: [kind.version: schema],
       webhook: nil, keepsUnknown: false,
       specHash: 0)
     isTerminating = false
