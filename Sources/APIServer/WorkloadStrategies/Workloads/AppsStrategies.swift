@@ -24,7 +24,7 @@ package enum AppsStrategies {
     rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in checkReplicaSet(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
-      guard context.subresource != "status" else { return checkStatus(new, &errors) }
+      guard context.subresource != "status" else { return checkReplicaSetStatus(new, &errors) }
       checkReplicaSet(new.value(at: "spec"), &errors)
       Checks.unchanged(
         new.at("spec", "selector"), old.at("spec", "selector"), spec.child("selector"), &errors)
@@ -37,23 +37,28 @@ package enum AppsStrategies {
     TemplateChecks.lasting(values, spec, &errors)
   }
 
-  static func checkStatus(_ object: JSONValue, _ errors: inout FieldErrors) {
+  private static func checkReplicaSetStatus(_ object: JSONValue, _ errors: inout FieldErrors) {
+    checkStatus(
+      object, subsets: ["fullyLabeledReplicas", "readyReplicas", "availableReplicas"],
+      otherCounts: ["terminatingReplicas"], &errors)
+  }
+
+  /// Checks that no count in a workload's status is negative.
+  /// - subsets: the kind's counts that also must not exceed `status.replicas`. A missing one counts as zero.
+  static func checkStatus(
+    _ object: JSONValue, subsets: [String], otherCounts: [String], _ errors: inout FieldErrors
+  ) {
     let path = FieldPath("status")
     let status = object.value(at: "status")
     TemplateChecks.notNegative(
-      status,
-      [
-        "replicas", "fullyLabeledReplicas", "readyReplicas", "availableReplicas", "observedGeneration",
-        "currentReplicas", "updatedReplicas", "unavailableReplicas", "collisionCount", "terminatingReplicas",
-      ], path, &errors)
+      status, ["replicas"] + subsets + ["observedGeneration"] + otherCounts, path, &errors)
     if status.int64(at: "availableReplicas") > status.int64(at: "readyReplicas") {
       errors.invalid(
         path.child("availableReplicas"), .integer(status.int64(at: "availableReplicas")),
         "cannot be greater than readyReplicas")
     }
     let replicas = status.int64(at: "replicas")
-    for name in ["fullyLabeledReplicas", "readyReplicas", "availableReplicas", "updatedReplicas"]
-    where status.int64(at: name) > replicas {
+    for name in subsets where status.int64(at: name) > replicas {
       errors.invalid(
         path.child(name), .integer(status.int64(at: name)), "cannot be greater than status.replicas")
     }
@@ -86,7 +91,7 @@ package enum AppsStrategies {
     rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in checkController(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, _, errors, context in
-      guard context.subresource != "status" else { return checkStatus(new, &errors) }
+      guard context.subresource != "status" else { return checkReplicaSetStatus(new, &errors) }
       checkController(new.value(at: "spec"), &errors)
     }
   }

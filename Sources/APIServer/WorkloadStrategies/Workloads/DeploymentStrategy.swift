@@ -26,7 +26,11 @@ enum DeploymentStrategy {
     rules.warnings = { TemplateChecks.warnings($0, $1) }
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
-      guard context.subresource != "status" else { return AppsStrategies.checkStatus(new, &errors) }
+      guard context.subresource != "status" else {
+        return AppsStrategies.checkStatus(
+          new, subsets: ["readyReplicas", "availableReplicas", "updatedReplicas"],
+          otherCounts: ["unavailableReplicas", "collisionCount", "terminatingReplicas"], &errors)
+      }
       check(new.value(at: "spec"), &errors)
       Checks.unchanged(
         new.at("spec", "selector"), old.at("spec", "selector"), spec.child("selector"), &errors)

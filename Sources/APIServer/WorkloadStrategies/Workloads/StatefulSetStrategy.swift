@@ -37,7 +37,11 @@ enum StatefulSetStrategy {
       }
     }
     rules.validateUpdate = { new, old, errors, context in
-      guard context.subresource != "status" else { return AppsStrategies.checkStatus(new, &errors) }
+      guard context.subresource != "status" else {
+        return AppsStrategies.checkStatus(
+          new, subsets: ["readyReplicas", "availableReplicas", "updatedReplicas"],
+          otherCounts: ["currentReplicas", "collisionCount"], &errors)
+      }
       check(new.value(at: "spec"), &errors)
       checkChange(new.value(at: "spec"), old.value(at: "spec"), &errors)
     }

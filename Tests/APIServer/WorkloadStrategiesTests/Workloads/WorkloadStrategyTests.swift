@@ -30,6 +30,27 @@ struct WorkloadStrategyTests {
     }
   }
 
+  @Test(
+    "the errors of a status name only fields that the kind has",
+    arguments: [
+      ("apps", "Deployment", "updatedReplicas"), ("apps", "StatefulSet", "updatedReplicas"),
+      ("apps", "ReplicaSet", "fullyLabeledReplicas"), ("", "ReplicationController", "fullyLabeledReplicas"),
+    ])
+  func statusFields(group: String, kind: String, ownField: String) throws {
+    let strategy = try #require(AppsStrategies.table[GroupKind(group: group, kind: kind)])
+    let context = StrategyContext(
+      now: Timestamp(seconds: 0), kind: GroupVersionKind(group: group, version: "v1", kind: kind),
+      subresource: "status")
+    var errors = FieldErrors()
+
+    strategy.validateUpdate(["status": ["replicas": -1]], [:], &errors, context)
+
+    let expected: [String] = ["replicas", "readyReplicas", "availableReplicas", ownField].map {
+      "status.\($0)"
+    }
+    #expect(Set(errors.errors.map(\.path.description)) == Set(expected))
+  }
+
   @Test("a selector must be there, select something, and fit the template; later it stays")
   func selectors() throws {
     let trial = try trial("apps", "Deployment")
