@@ -4,8 +4,11 @@ A pattern matches the whole name of a request and the whole text of a difference
 without alternatives, no part of it can go stale unnoticed. A pattern that matches nothing fails the test.
 """
 
+import copy
 import re
 from typing import NamedTuple
+
+from upstream import normal
 
 
 class Difference(NamedTuple):
@@ -30,6 +33,29 @@ class Pattern:
         )
 
 
+def comparable(real, tern):
+    """The two responses to a request, abridged if both servers found the object invalid."""
+    if all(isinstance(response, dict) and response.get("code") == 422 for response in (real, tern)):
+        return abridged(real), abridged(tern)
+    return real, tern
+
+
+def abridged(response):
+    """Leaves out the list of causes in the message, since the causes are compared one by one, and the diffs
+    and whole objects in each cause, which kube-apiserver prints from its internal Go types."""
+    response = copy.deepcopy(response)
+    body = response["body"]
+    causes = body.get("details", {}).get("causes", {}).values()
+    if causes and all(normal(cause["message"]) in body["message"] for cause in causes):
+        body["message"] = re.sub(r"(?s)(?<= is invalid: ).*", "CAUSES", body["message"])
+    for cause in causes:
+        without_diff = normal(cause["message"]).partition("\n")[0]
+        cause["message"] = re.sub(
+            r'^(\w+ value): (null|\{.*\}|\[.*\]|"\{.*\}")(?=: |$)', r"\1: OBJECT", without_diff
+        )
+    return response
+
+
 def on(request, *texts):
     return [Pattern(request, text) for text in texts]
 
@@ -46,6 +72,21 @@ def causes(resource, real=(), tern=()):
     return refusal(request, *texts)
 
 
+def message(request, real, tern):
+    """A refusal, with a part of each server's message."""
+    return refusal(request, f".body.message: real *{real}*, tern *{tern}*")
+
+
+def reworded(resource, field, real, tern):
+    """A cause that both servers give, with a part of each one's message."""
+    return refusal(f"*/{resource}*", f".body.details.causes.{field} *.message: real *{real}*, tern *{tern}*")
+
+
+def omitted(resource, *fields):
+    """Fields that kube-apiserver writes as null."""
+    return on(f"*/{resource}*", *(f"*.{field}: real None, tern nothing" for field in fields))
+
+
 def unowned(request, *fields):
     """Fields that only kube-apiserver lists for a field manager."""
     return on(request, *(f".body.metadata.managedFields.*.{f}: real {{}}, tern nothing" for f in fields))
@@ -60,6 +101,7 @@ def status(request, real, tern, message=""):
 
 
 LABELS = "spec.template.metadata.labels Invalid"
+MEDIA_TYPES = "only the following media types are accepted"
 NO_MANAGERS = ".body.metadata.managedFields: real {*, tern nothing"
 SPREAD = "spec.topologySpreadConstraints[{}].{{topologyKey, whenUnsatisfiable}} Duplicate"
 TAINTS = [
@@ -72,7 +114,63 @@ TAINTS = [
 ACCEPTED = {
     # Differences that clients do not act on.
     "a refusal has the same code, reason and causes, in other words": [
-        *refusal("*", ".body.message: real *, tern *", ".body.details.causes.*.message: real *, tern *"),
+        *message("GET *labelSelector=*", "found '(', expected", "unable to parse requirement: found '('"),
+        *message("GET */configmaps?*", "invalid continue token", "continue key is not valid"),
+        *message("GET *resourceVersion=x*", "invalid resource version", 'Invalid value: "x"'),
+        *message("GET *text/html*", "406: Not Acceptable", MEDIA_TYPES),
+        *message("GET */things*", f"{MEDIA_TYPES}*protobuf", MEDIA_TYPES),
+        *message("GET *", "you requested PartialObjectMetadata", MEDIA_TYPES),
+        *message("POST */configmaps *", "is unrecognized*json parse error", "be handled*json parse error"),
+        *message("POST */configmaps *", 'registered for version "v2"', "(v2) does not match the expected"),
+        *message("POST */configmaps *", "unknown conversion", 'no kind "Secret" is registered'),
+        *message("POST */configmaps *", "resourceVersion should not", "occurred: resourceVersion should not"),
+        *message("POST */things*", "API version in the data ()", "'apiVersion' is missing"),
+        *message("POST */things*", "API version in the data", 'no kind "Thing" is registered'),
+        *message("POST */things*", "Kind* is missing in", "'Kind' or 'apiVersion' is missing"),
+        *message("POST */subjectaccessreviews *", "'.authorization.k8s.io", "'SubjectAccessReview.*CAUSES"),
+        *message("PUT *?dryRun=All *", "s.* is invalid: CAUSES", "is invalid: CAUSES"),
+        *message("PUT */things/full/scale -1", "Thing.a.io*CAUSES", "Scale.autoscaling*CAUSES"),
+        *message("*/configmaps/written*", "was undeterminable", "name must be provided"),
+        *message("PUT *", "StorageError*Precondition failed: UID", "Precondition failed: UID"),
+        *message("DELETE *", "the UID in the precondition", "Precondition failed: UID"),
+        *message("PATCH *", "415: Unsupported Media Type", "unknown format - accepted media types"),
+        *message("PATCH *", "cannot unmarshal array", "merge patch must be an object"),
+        *message("PATCH *", "of type []handlers.jsonPatchOp", "of type jsonpatch.Patch"),
+        *message("PATCH *", "'unexpected end of JSON", "error decoding patch: unexpected end of JSON"),
+        *reworded("certificatesigningrequests", "spec.request", '"": PEM block', "OBJECT: PEM block"),
+        *reworded("configmaps", "fieldValidation", 'values: "", "Ignore"', 'values: "Ignore"'),
+        *reworded("configmaps", "metadata.ownerReferences.*", ": must not be empty", "must not be empty"),
+        *reworded("endpoints", "*.ip", "valid IP address'", "valid IP address, (e.g."),
+        *reworded("events", "message", '"": field is immutable', "OBJECT: field is immutable"),
+        *reworded("ingressclasses", "spec.parameters.*", "'Required value'", "is required"),
+        *reworded("ingresses", "*.service.name", "DNS-1035 label", "RFC 1123 label"),
+        *reworded("jobs", "metadata.name", "invalid DNS label", "RFC 1123 subdomain"),
+        *reworded("jobs", "spec.podFailurePolicy.*", "value: specifying one", "OBJECT: specifying one"),
+        *reworded("jobs", "spec.podFailurePolicy.*", "Required value: valid values", "'Required value'"),
+        *reworded("jobs", "*.succeededCount", "(the number of indexes", "must be less than or equal to"),
+        *reworded("jobs", "*.succeededIndexes", "error parsing", "must be rising indexes"),
+        *reworded("limitranges", "spec.limits[0].type", "name part must", "must be a standard limit type"),
+        *reworded("networkpolicies", "*.endPort", "70000: must be greater", "90: must be greater"),
+        *reworded("persistentvolumeclaims", "spec", "OBJECT: must match", '"dataSource": must match'),
+        *reworded("persistentvolumes", "nodeAffinity", "immutable, except for", "field is immutable"),
+        *reworded("pods", "*.valueFrom", "or `secretKeyRef`", "`secretKeyRef` or `fileKeyRef`"),
+        *reworded(
+            "pods", "*.resourceFieldRef.resource", '"limits.cpu", "limits.', '"limits.cpu", "requests.'
+        ),
+        *reworded("pods", "spec.dnsConfig.searches[0]", "RFC 1123 subdomain*_?", "RFC 1123 subdomain"),
+        *reworded("pods", "spec.dnsPolicy", 'values: "ClusterFirstWithHostNet"', 'values: "ClusterFirst"'),
+        *reworded("pods", "spec.tolerations[0].effect", 'values: "NoSchedule"', 'values: "NoExecute"'),
+        *reworded("services", "metadata.name", "DNS-1035 label", "RFC 1123 label"),
+        *reworded("statefulsets", "spec.updateStrategy", "OBJECT: must be", "must be*RollingUpdate*OnDelete"),
+        *reworded("storageclasses", "provisioner", '"no good!": name part', '"No Good!": name part'),
+        *reworded("things/full/scale", "spec.replicas", "should be greater than", "must be greater than"),
+        *reworded("volumeattachments", "spec.attacher", "RFC 1123 subdomain", "name part must"),
+    ],
+    "the refusal of a patched object that cannot be decoded also names its kind": [
+        *reworded("*", "patch", "json: cannot unmarshal", "be handled as a *: json: cannot unmarshal"),
+        *reworded("*", "patch", "strict decoding error", "be handled as a *: strict decoding error"),
+        *reworded("*", "patch", "parsing time", "be handled as a *: parsing time"),
+        *reworded("*", "patch", "quantities must match", "be handled as a *: quantities must match"),
     ],
     "a patch's duplicate owner references get the warning that a create or update gets": on(
         "PATCH * /metadata/ownerReferences/- *",
@@ -130,14 +228,13 @@ ACCEPTED = {
                 "spec.strategy NotSupported",
                 "spec.strategy.rollingUpdate.maxUnavailable Invalid",
             ],
-            tern=[LABELS, "spec.strategy.type NotSupported", "status.fullyLabeledReplicas Invalid"],
+            tern=[LABELS, "spec.strategy.type NotSupported"],
         ),
         *causes(
             "replicasets",
             real=[LABELS, "spec.selector Invalid"],
-            tern=[LABELS, "status.updatedReplicas Invalid"],
+            tern=[LABELS],
         ),
-        *causes("replicationcontrollers", tern=["status.updatedReplicas Invalid"]),
         *causes(
             "statefulsets",
             real=[
@@ -146,7 +243,7 @@ ACCEPTED = {
                 "status.currentReplicas Invalid",
                 "spec.podManagementPolicy Invalid",
             ],
-            tern=[LABELS, "status.fullyLabeledReplicas Invalid", "spec.podManagementPolicy NotSupported"],
+            tern=[LABELS, "spec.podManagementPolicy NotSupported"],
         ),
         *causes(
             "jobs",
@@ -209,7 +306,24 @@ ACCEPTED = {
         *status("GET */configmaps/none *as=PartialObjectMetadataList*", 404, 406),
     ],
     "fields that Go writes as null or empty are left out, and no field manager owns them": [
-        *on("*", "*: real None, tern nothing"),
+        *on("GET *includeObject=None*", ".body.rows[*].object: real None, tern nothing"),
+        *omitted("clusterroles", "rules"),
+        *omitted("csinodes", "spec.drivers", "spec.drivers[*].topologyKeys"),
+        *omitted("customresourcedefinitions", "status.conditions"),
+        *omitted("deployments", "conditions[*].lastTransitionTime", "conditions[*].lastUpdateTime"),
+        *omitted("endpointslices", "endpoints", "ports"),
+        *omitted("events", "eventTime", "firstTimestamp", "lastTimestamp"),
+        *omitted("events", "deprecatedFirstTimestamp", "deprecatedLastTimestamp"),
+        *omitted("horizontalpodautoscalers", "status.currentMetrics"),
+        *omitted("jobs", "spec.podFailurePolicy.rules"),
+        *omitted("limitranges", "spec.limits"),
+        *omitted("nodes", "conditions[*].lastTransitionTime", "conditions[*].lastHeartbeatTime"),
+        *omitted("persistentvolumeclaims", "spec.dataSource.apiGroup", "spec.dataSourceRef.apiGroup"),
+        *omitted("pods", "conditions[*].lastTransitionTime", "conditions[*].lastProbeTime"),
+        *omitted("pods", "projected.sources", "state.running.startedAt"),
+        *omitted("resourceclaims", "spec.devices.requests"),
+        *omitted("roles", "rules"),
+        *omitted("serviceaccounts/*/token", "spec.boundObjectRef"),
         *on("*/things*", ".body.metadata.continue: real '', tern nothing"),
         *on(
             "POST */customresourcedefinitions *",
@@ -234,6 +348,7 @@ ACCEPTED = {
             "PATCH */pods/container?*fieldManager=a *",
             ".body.details.causes.*.resources.* FieldManagerConflict: real {*}, tern nothing",
         ),
+        *message("PATCH */pods/container?*fieldManager=a *", "with 6 conflicts", "with 2 conflicts"),
         *status("PATCH */persistentvolumeclaims/full?*fieldManager=a *", 409, 200, ".spec.dataSource"),
         *status("PATCH */resourcequotas/full?*fieldManager=a *", 409, 200, ".spec.hard.pods"),
         *status("PATCH */runtimeclasses/full?*fieldManager=a *", 409, 200, ".overhead.podFixed.cpu"),

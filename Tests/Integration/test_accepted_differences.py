@@ -2,8 +2,8 @@
 
 import pytest
 
-from accepted_differences import Difference, Ledger
-from upstream import normal
+from accepted_differences import Difference, Ledger, comparable
+from upstream import differences, normal
 
 VERB = "GET /apis/a.io/v1 ", ".body.resources[0].verbs[4]: real 'patch', tern 'watch'"
 
@@ -16,10 +16,32 @@ VERB = "GET /apis/a.io/v1 ", ".body.resources[0].verbs[4]: real 'patch', tern 'w
         ("GET /api/v1/namespaces/test/events/old ", ".body.message: real 'Started', tern 'Stopped'"),
         ("GET /api/v1/namespaces/test/pods ", ".code: real 500 '', tern 404 ''"),
         ("GET /api/v1/namespaces/test/pods/a ", ".warnings: real ['299 - \"new advice\"'], tern []"),
+        ("GET /apis/a.io/v1/namespaces/test/things/a ", ".body.spec.rules: real None, tern nothing"),
     ],
 )
 def test_a_new_difference_is_reported(request_name, text):
     assert Ledger().unexpected([Difference(request_name, text)]) == f"{request_name} => {text}"
+
+
+@pytest.mark.parametrize(
+    "message, cause, is_accepted",
+    [
+        ("Pod is invalid: spec: {}", 'Invalid value: {"a":1}: field is immutable', True),
+        ("Pod is invalid: spec: {}", 'Invalid value: {"a":1}: must be positive', False),
+        ("Pod is invalid: spec: {}", "", False),
+        ("Pod is invalid: ", 'Invalid value: {"a":1}: field is immutable', False),
+        ("", 'Invalid value: {"a":1}: field is immutable', False),
+    ],
+)
+def test_a_refusal_may_print_an_object_differently_but_must_give_the_reason(message, cause, is_accepted):
+    def response(message, cause):
+        details = {"causes": [{"field": "spec", "reason": "FieldValueInvalid", "message": cause}]}
+        return normal({"code": 422, "body": {"message": message.format(cause), "details": details}})
+
+    real = response("Pod is invalid: spec: {}", 'Invalid value: {"A":1}: field is immutable')
+    texts = differences(*comparable(real, response(message, cause)))
+    found = [Difference("POST /api/v1/namespaces/test/pods ", text, is_refusal=True) for text in texts]
+    assert (Ledger().unexpected(found) == "") == is_accepted
 
 
 def test_a_pattern_is_unused_until_it_matches():

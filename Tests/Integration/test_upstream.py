@@ -10,7 +10,7 @@ import re
 
 import pytest
 
-from accepted_differences import Difference, Ledger
+from accepted_differences import Difference, Ledger, comparable
 from cluster import Cluster, eventually
 from kube import Kube
 from upstream import (
@@ -469,7 +469,7 @@ def play(scenario, servers, ledger):
     return ledger.unexpected([
         Difference(name, line, is_refusal=isinstance(answer, dict) and answer.get("code", 0) >= 400)
         for name, answer in real.answers.items() if name in tern.answers
-        for line in differences(answer, tern.answers[name])])
+        for line in differences(*comparable(answer, tern.answers[name]))])
 
 
 @pytest.fixture(scope="module")
