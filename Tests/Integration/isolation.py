@@ -25,6 +25,15 @@ ORDER = os.environ.get("TERN_TEST_ORDER", "")
 HAS_NAMESPACE = pytest.StashKey[bool]()
 
 
+def own(fixture):
+    """Marks a test that needs a shared fixture in its initial state, or leaves it unfit for others.
+
+    pytest sets a fixture up again, with those that use it, whenever its parameter changes. So a unique
+    parameter gives the test an instance that no earlier or later test sees.
+    """
+    return pytest.mark.parametrize(fixture, [object()], indirect=True, ids=["own"])
+
+
 def enter_network_namespace():
     """Returns false if that is not permitted. Moves only this thread, and whatever it starts afterwards."""
     if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:

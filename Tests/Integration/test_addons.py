@@ -84,6 +84,9 @@ def test_an_addon_is_accepted_and_a_second_apply_changes_nothing(kube, addon):
     for stage in filter(None, ([item for item in items if item not in gates], gates)):
         check_two_applies(kube, api, stage)
 
+    for gate in gates:
+        kube.kubectl("delete", gate["kind"], gate["metadata"]["name"])
+
 
 def check_two_applies(kube, api, items):
     manifest = json.dumps({"apiVersion": "v1", "kind": "List", "items": items})
@@ -120,9 +123,6 @@ def test_the_policy_of_the_gateway_api_refuses_its_own_crds_alike(kube, real, se
     for server, api in zip((real, kube.replicas[0]), servers, strict=True):
         apply = [f"--server=https://127.0.0.1:{server.port}", "apply", "--server-side", "-f", "-"]
         binding = f"{POLICY_BINDINGS}/{items[-1]['metadata']['name']}"
-        # Another test may have left the binding.
-        api.send("DELETE", binding)
-        eventually(lambda api=api: api.send("PATCH", path, {})["code"] != 422)
         kube.kubectl(*apply, input=manifest, timeout=150)
         eventually(lambda api=api: api.send("PATCH", path, {})["code"] == 422)
 

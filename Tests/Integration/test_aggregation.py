@@ -6,6 +6,7 @@ import pytest
 
 from aggregated_server import API_VERSION, ROOT, AggregatedServer
 from cluster import eventually
+from isolation import own
 from kube import Kube
 from upstream import Client
 
@@ -74,6 +75,7 @@ def code(api, path):
     return api.send("GET", path)["code"]
 
 
+@own("kube")
 def test_built_in_groups_and_crds_have_local_apiservices(api):
     served = {
         f"{v['version']}.{group['name']}" for group in api.read("/apis")["groups"] for v in group["versions"]

@@ -11,6 +11,7 @@ import yaml
 
 from cluster import tern_binary
 from identity_provider import SigningKey, encoded, openssl
+from isolation import own
 from kube import Kube, trusting
 from upstream import Client, binary, real_apiserver
 from webhook_server import WebhookServer
@@ -392,6 +393,7 @@ def test_escalation_and_impersonation_ask_the_webhooks(world):
         assert world.whoami(token, headers={"Impersonate-User": "ann"}) == 403
 
 
+@own("world")
 def test_key_rotation_and_its_rate_limit(world):
     def code(token):
         return world.send(world.tern, token, "GET", "/version")["code"]
@@ -411,6 +413,7 @@ def test_key_rotation_and_its_rate_limit(world):
         world.server.start()
 
 
+@own("world")
 def test_files_are_reloaded_unless_they_are_bad(world):
     def reloads(status):
         lines = world.metrics().splitlines()

@@ -7,6 +7,7 @@ import pytest
 import yaml
 
 from cluster import eventually
+from isolation import own
 from kube import Kube, trusting
 from upstream import APPLY, JSON_PATCH, PROTOBUF, Client, binary, differences, named, normal, real_apiserver
 from webhook_server import WebhookServer
@@ -182,6 +183,7 @@ def test_events_equal_those_of_kube_apiserver(kube, recorded):
     assert list(differences(comparable(expected), comparable(json.loads(json.dumps(recorded))))) == []
 
 
+@own("collector")
 def test_the_log_rotates_and_the_webhook_gets_everything_by_shutdown(kube, collector, recorded):
     client = Client(kube.replicas[0])
     for index in range(5):

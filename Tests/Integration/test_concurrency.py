@@ -6,6 +6,7 @@ import pytest
 
 from cluster import eventually
 from etcd_rpc import Client, Failure
+from isolation import own
 
 pytestmark = pytest.mark.tern
 
@@ -160,6 +161,7 @@ def test_a_range_stream_merges_into_the_response_of_range(client, revisions, fie
         assert values <= {None if fields.get("keys_only") else bytes(10_000)}
 
 
+@own("cluster")
 def test_a_range_stream_waits_for_its_client_at_one_revision(cluster, client, revisions):
     # Without probing, the client's window stays small.
     with cluster.members[0].channel([("grpc.http2.bdp_probe", 0)]) as channel:
@@ -196,6 +198,7 @@ def test_both_versions_of_reflection_list_the_services(client):
         assert unknown.endswith(b"not found")
 
 
+@own("cluster")
 def test_a_waiter_outlasts_a_compaction_and_the_leader(cluster, clients):
     leader = cluster.leader()
     client = next(c for c, member in zip(clients, cluster.members, strict=True) if member is not leader)

@@ -288,7 +288,8 @@ def test_what_the_schema_does_not_know_is_dropped(kube, n):
 
 
 def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
-    group = "gone.example.com"
+    # It stays, and sorts after mq.example.com so that other tests do not get it for a plain `brokers`.
+    group = "removed.example.com"
     broker = BROKER.replace("mq.example.com", group)
     kube.apply(moved(group))
     kube.kubectl("get", "--raw", f"/apis/{group}/v1/brokers")

@@ -18,6 +18,7 @@ import time
 import pytest
 
 from cluster import Cluster, eventually, free_ports
+from isolation import own
 from kube import KUBECTL
 
 pytestmark = pytest.mark.tern
@@ -229,6 +230,7 @@ def test_on_its_own_it_shows_either_half_and_has_no_actions(cluster):
         assert dashboard.request("POST", "/api/load/start")[0] == 404
 
 
+@own("cluster")
 def test_it_reads_a_store_with_tls_and_authentication(cluster):
     for step in ("user add root:secret", "user grant-role root root", "auth enable"):
         cluster.etcdctl()(*step.split())
@@ -241,8 +243,9 @@ def test_it_reads_a_store_with_tls_and_authentication(cluster):
         assert set(shown.state()) == {"now", "store"}
 
 
+@own("cluster")
 def test_quitting_up_stops_the_masters_last(cluster):
-    """It must be the last test of the shared cluster, whose supervisor is a `tern up` that `down` quits."""
+    """The cluster's supervisor is a `tern up` that `down` quits."""
 
     def last_logged(name, text):
         lines = (cluster.directory / "data" / name / "tern.log").read_text().splitlines()

@@ -10,6 +10,7 @@ import pytest
 import browser
 import up_cluster
 from cluster import eventually
+from isolation import own
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow]
 
@@ -97,6 +98,7 @@ def horizontal_overflow(page):
 
 
 class TestSmallCluster:
+    @own("up")
     def test_every_part_of_the_cluster_is_shown(self, page):
         expect(page.locator("#master-list .card")).to_contain_text([re.compile(r"Commit index[\d,]+")] * 3)
         expect(page.locator("#links .link.up")).to_have_count(3)
@@ -148,6 +150,7 @@ class TestSmallCluster:
             assert calm.evaluate("animated") == []
         press(page, f"Restart {dead}")
 
+    @own("up")
     def test_markup_stays_text_and_values_stay_hidden(self, up, page):
         container = {"name": "main", "image": MARKUP}
         pod = {

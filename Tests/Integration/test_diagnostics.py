@@ -12,6 +12,7 @@ import pytest
 
 from cluster import Cluster, eventually, tern_binary
 from etcd_rpc import Client, Failure, grpc, reflect
+from isolation import own
 
 pytestmark = pytest.mark.tern
 
@@ -97,6 +98,7 @@ def cluster():
         yield cluster
 
 
+@own("cluster")
 def test_the_leader_reports_its_peers_and_its_writes(cluster):
     leader = cluster.leader()
     before = report(leader)

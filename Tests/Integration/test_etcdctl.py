@@ -19,6 +19,14 @@ def prefix(request):
     return request.node.name + "/"
 
 
+@pytest.fixture(autouse=True)
+def revoke_leases(ctl):
+    """The expiry of a lease would be a write in the middle of another test."""
+    yield
+    for lease in ctl("lease", "list")[1:]:
+        ctl.run("lease", "revoke", lease)
+
+
 def keys(lines):
     """Of `get`'s simple output: a key's line, then its value's."""
     return lines[::2]
@@ -424,8 +432,6 @@ def test_lease_keep_alive(ctl, prefix):
         time.sleep(5)
         assert ctl("get", prefix + "a", "--print-value-only") == ["v"]
         assert f"lease {lease} keepalived with TTL(2)" in alive.lines
-    # Its expiry would be a write in the middle of another test.
-    ctl("lease", "revoke", lease)
     assert "requested lease not found" in ctl.fails("lease", "keep-alive", "--once", "1234")
 
 
@@ -522,7 +528,7 @@ def test_elect(ctl, prefix):
             assert listener.lines[1] == "candidate"
 
 
-# --- compaction, last: it takes the past away
+# --- compaction
 
 
 def test_compaction(ctl, prefix):
@@ -553,8 +559,7 @@ def test_physical_compaction(cluster, ctl, prefix):
     now = ctl.revision()
     assert ctl("compaction", "--physical", str(now), timeout=60) == [f"compacted revision {now}"]
     assert hashkv(cluster, "compact_revision") == {now}
-    # The lease of a killed `etcdctl lock` may expire between two members' hashes, so they name one revision.
-    # It is a later one, because etcd refuses that of the compaction.
+    # etcd refuses to hash at the revision of the compaction.
     later = ctl.json("put", prefix + "a", "later")["header"]["revision"]
     assert len(hashkv(cluster, "hash", f"--rev={later}")) == 1
 

@@ -60,7 +60,7 @@ def rng(request):
 
 @pytest.fixture(autouse=True)
 def still_serving(cluster):
-    """After each test: all processes are the ones from before, and answer."""
+    """After each test: all processes are the ones from before, answer, and have kept none of the garbage."""
     before = [m.process.pid for m in cluster.members]
     yield
     for member, pid in zip(cluster.members, before):
@@ -70,6 +70,10 @@ def still_serving(cluster):
         ctl = Etcdctl(member.endpoint)
         assert ctl("put", "still", member.name) == ["OK"]
         assert ctl("get", "still", "--print-value-only") == [member.name]
+        if SYSTEM == "tern":
+            with open(f"/proc/{member.process.pid}/status") as status:
+                (line,) = [l for l in status if l.startswith("VmRSS")]
+            assert int(line.split()[1]) < 512 << 10, line
 
 
 @pytest.mark.parametrize("role", ROLES)
@@ -189,13 +193,3 @@ def test_many_connections_that_say_nothing(cluster, role):
     finally:
         for s in sockets:
             s.close()
-
-
-@pytest.mark.tern
-def test_memory_stays_bounded(cluster, rng):
-    """None of the above was kept."""
-    assert SYSTEM == "tern"
-    for member in cluster.members:
-        with open(f"/proc/{member.process.pid}/status") as status:
-            (line,) = [l for l in status if l.startswith("VmRSS")]
-        assert int(line.split()[1]) < 512 << 10, line

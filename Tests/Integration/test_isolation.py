@@ -47,3 +47,24 @@ def test_tests_run_reversed_or_as_a_seed_shuffles_them(tmp_path):
     shuffled = run("1")
     assert shuffled != names and sorted(shuffled) == names
     assert run("1") == shuffled
+
+
+def test_an_own_fixture_is_seen_by_no_other_test(tmp_path):
+    source = """
+import pytest
+from isolation import own
+@pytest.fixture(scope="module")
+def cluster(): return []
+@pytest.fixture(scope="module")
+def client(cluster): return cluster
+def spoil(client):
+    assert not client
+    client.append("spoilt")
+def test_before(client): spoil(client)
+@own("cluster")
+def test_first(client): spoil(client)
+@own("cluster")
+def test_second(client): spoil(client)
+def test_after(client): spoil(client)
+"""
+    assert "4 passed" in run_pytest(tmp_path, source)

@@ -43,14 +43,15 @@ def lines(text):
 
 
 def test_a_fresh_cluster_has_its_namespaces_and_its_service(kube):
-    names = [line[0] for line in lines(kube.kubectl("get", "namespaces", "--no-headers"))]
-    assert names == ["default", "kube-node-lease", "kube-public", "kube-system"]
-    service = kube.get("service", "kubernetes")
-    assert service["spec"]["clusterIP"] == "10.96.0.1"
-    assert service["spec"]["ports"][0]["port"] == 443
-    assert "system-node-critical" in kube.kubectl("get", "priorityclasses")
-    assert "cluster-admin" in kube.kubectl("get", "clusterroles")
-    assert "catch-all" in kube.kubectl("get", "flowschemas")
+    with Kube(client=kube.client) as fresh:
+        names = [line[0] for line in lines(fresh.kubectl("get", "namespaces", "--no-headers"))]
+        assert names == ["default", "kube-node-lease", "kube-public", "kube-system"]
+        service = fresh.get("service", "kubernetes")
+        assert service["spec"]["clusterIP"] == "10.96.0.1"
+        assert service["spec"]["ports"][0]["port"] == 443
+        assert "system-node-critical" in fresh.kubectl("get", "priorityclasses")
+        assert "cluster-admin" in fresh.kubectl("get", "clusterroles")
+        assert "catch-all" in fresh.kubectl("get", "flowschemas")
 
 
 def test_versions_resources_and_cluster_info(kube):

@@ -13,16 +13,19 @@ QUOTA = 4 << 20
 NO_SPACE = Failure("RESOURCE_EXHAUSTED", "etcdserver: mvcc: database space exceeded")
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def cluster():
     with Cluster(config='[limits]\nquota-bytes = "4MiB"') as cluster:
         yield cluster
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def client(cluster):
     with cluster.members[0].channel() as channel:
-        yield Client(channel)
+        client = Client(channel)
+        # Alarms and downgrades need the feature level that a new cluster reaches soon after its start.
+        eventually(lambda: client.call("Status").get("storageVersion") == "3.7.0")
+        yield client
 
 
 def page(member, path):

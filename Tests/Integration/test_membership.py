@@ -9,6 +9,7 @@ import time
 import pytest
 
 from cluster import Cluster, eventually, free_ports
+from etcd_rpc import Client
 from load import Load, wait_for_progress
 from membership import (
     configure,
@@ -26,13 +27,16 @@ from membership import (
 
 pytestmark = pytest.mark.tern
 
-TIMING = 'heartbeat-interval = "50ms"\nelection-timeout = "500ms"'
 
-
-@pytest.fixture(scope="module")
+@pytest.fixture
 def cluster():
-    """Each test leaves three running voters."""
-    with Cluster(config=TIMING) as cluster:
+    """One for each test, because they change its members."""
+    with Cluster() as cluster:
+        # Members can be changed only at the feature level that a new cluster reaches soon after its start.
+        for member in cluster.members:
+            with member.channel() as channel:
+                client = Client(channel)
+                eventually(lambda client=client: client.call("Status").get("storageVersion") == "3.7.0")
         yield cluster
 
 
@@ -106,9 +110,6 @@ def test_a_change_that_would_lose_the_quorum_is_refused(cluster):
         done = run_member(cluster, *arguments)
         assert done.returncode == 1 and "would endanger the quorum" in done.stderr, done.stderr
 
-    down.start()
-    cluster.wait_healthy()
-
 
 def test_a_member_moves_to_another_peer_address(cluster):
     member = next(member for member in cluster.members if not member.is_leader())
@@ -127,6 +128,7 @@ def test_a_member_moves_to_another_peer_address(cluster):
 
 def test_a_dead_member_is_replaced_by_a_voter_of_another_name(cluster):
     dead, member = cluster.members[0], new_member(cluster, "e")
+    cluster.etcdctl()("put", "before", "the replacement")
     dead.kill()
     tern_member(cluster, "remove", ids(cluster)[dead.name])
     forget(dead)
@@ -142,12 +144,12 @@ def test_a_dead_member_is_replaced_by_a_voter_of_another_name(cluster):
     row = re.compile(r"^e +\w+ +started +voter +http", re.MULTILINE)
     eventually(lambda: row.search(run_member(cluster, "list").stdout))
     restart_all(cluster)
-    assert cluster.etcdctl(member)("get", "before", "--print-value-only") == ["the learner"]
+    assert cluster.etcdctl(member)("get", "before", "--print-value-only") == ["the replacement"]
 
 
 @pytest.mark.slow
 def test_all_members_are_killed_after_each_step():
-    with Cluster(config=TIMING) as cluster, Load(cluster, clients=2) as load:
+    with Cluster() as cluster, Load(cluster, clients=2) as load:
         first, member = cluster.members[0], new_member(cluster, "d")
         tern_member(cluster, "add", "d", "--peer-urls", peer_url(member), "--learner")
         restart_all(cluster)
@@ -176,7 +178,7 @@ def test_all_members_are_killed_after_each_step():
 def test_the_leader_is_killed_during_each_change():
     """A change may or may not take effect. Repeating it until the list shows it always completes it."""
     rng = random.Random(1)
-    with Cluster(config=TIMING) as cluster, Load(cluster, clients=2) as load:
+    with Cluster() as cluster, Load(cluster, clients=2) as load:
         ctl = cluster.etcdctl()
 
         def listed(member):
@@ -214,7 +216,7 @@ def test_the_leader_is_killed_during_each_change():
 
 @pytest.mark.slow
 def test_one_member_grows_to_three_and_hands_everything_over():
-    with Cluster(size=1, config=TIMING) as cluster:
+    with Cluster(size=1) as cluster:
         cluster.etcdctl()("put", "key", "from the founder")
         for name in "bc":
             join(new_member(cluster, name))
@@ -224,7 +226,7 @@ def test_one_member_grows_to_three_and_hands_everything_over():
 
 
 def test_a_sole_founder_that_loses_its_disk_does_not_bootstrap_a_second_cluster():
-    with Cluster(size=1, config=TIMING) as cluster:
+    with Cluster(size=1) as cluster:
         founder = cluster.members[0]
         cluster.etcdctl()("put", "key", "before the loss")
         for name in "bc":
@@ -242,7 +244,7 @@ def test_a_sole_founder_that_loses_its_disk_does_not_bootstrap_a_second_cluster(
 
 @pytest.mark.slow
 def test_a_learner_that_is_the_only_survivor_becomes_the_only_voter():
-    with Cluster(size=1, config=TIMING) as cluster:
+    with Cluster(size=1) as cluster:
         founder, learner = cluster.members[0], new_member(cluster, "b")
         tern_member(cluster, "add", "b", "--peer-urls", peer_url(learner), "--learner")
         configure(learner)

@@ -8,6 +8,7 @@ import pytest
 
 from cluster import ROOT, Cluster, eventually
 from etcd_rpc import Client
+from isolation import own
 
 yaml = pytest.importorskip("yaml", reason="needs `pip install -r requirements.txt`")
 pytestmark = pytest.mark.tern
@@ -199,6 +200,7 @@ def test_calls_and_their_bytes_are_counted(cluster):
     eventually(lambda: total(member, "etcd_network_peer_round_trip_time_seconds_sum") > 0)
 
 
+@own("cluster")
 def test_failures_to_reach_a_dead_peer_are_counted(cluster):
     survivor, _, victim = cluster.members
     dead = select(scrape(victim), "etcd_server_id")[0][1]["server_id"]

@@ -19,6 +19,7 @@ import pytest
 
 from cluster import ROOT, tern_binary
 from control_plane import ControlPlane, has_condition, until
+from isolation import own
 from proxy_node import Namespace
 
 UNPACKED_CNI = ROOT / ".build-tools/usr/lib/cni"
@@ -207,6 +208,8 @@ class Network:
 def network():
     with contextlib.ExitStack() as stack:
         network = Network(stack)
+        until(lambda: all(routes(node).count("via") == 2 for node in network.nodes), "the nodes have routes")
+        until(lambda: all("serving DNS" in node.dns.log.read_text() for node in network.nodes), "DNS listens")
         yield network
         print(network.plane.logs())
 
@@ -226,7 +229,6 @@ def who_answers(address, port=80):
 @needs_root
 def test_pods_keep_their_addresses_inside_the_cluster_and_are_masqueraded_outside(network):
     one, two = network.pods
-    until(lambda: all(routes(node).count("via") == 2 for node in network.nodes), "the nodes have routes")
 
     assert one.ask(two.address) == f"pod-2 {one.address}"
     assert two.ask(one.address6) == f"pod-1 {two.address6}"
@@ -256,7 +258,6 @@ def test_dns_answers_for_services_and_forwards_only_for_the_cluster(network, tra
     address = network.create_service(name)["spec"]["clusterIP"]
     network.create_service(f"{name}-alias", type="ExternalName", externalName="www.example.com")
     server = network.nodes[0].address
-    until(lambda: "serving DNS" in network.nodes[0].dns.log_tail(), "it listens")
 
     def dig(*arguments, client=network.pods[0]):
         return client.dig(server, transport, *arguments)
@@ -290,6 +291,7 @@ def test_a_client_gets_a_large_answer_over_tcp(network):
 
 
 @needs_root
+@own("network")
 def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     addresses = ["192.0.2.200", "2001:db8::200"]
     network.create_service("balanced", type="LoadBalancer", ipFamilyPolicy="RequireDualStack")
@@ -317,8 +319,12 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
 
 
 @needs_root
+@own("network")
 def test_the_loss_of_the_control_plane_removes_nothing_but_cleanup_does(network):
     node, (one, two) = network.nodes[0], network.pods
+    network.set_ready("node-2", "Unknown")
+    network.create_service("balanced", type="LoadBalancer")
+    until(lambda: "192.0.2.200" in node.run("ip", "address"), "the node holds the load balancer's address")
     network.balancer.kill()
     node.agent.process.terminate()
     assert node.agent.process.wait(30) == 0

@@ -12,6 +12,7 @@ import pytest
 
 from cluster import Cluster, eventually
 from etcdctl import Etcdctl
+from isolation import own
 from load import BalancedClient, Load, wait_for_progress
 
 pytestmark = pytest.mark.tern
@@ -239,6 +240,7 @@ def test_a_broken_pair_is_reported_once_and_the_old_one_stays_in_use(cluster):
     assert member.log.read_text().count("cannot reload TLS files") == 2
 
 
+@own("cluster")
 def test_the_ca_is_rotated_under_an_open_watch_and_a_member_catches_up_by_snapshot(cluster):
     leader = cluster.leader()
     follower = next(m for m in cluster.members if m is not leader)
