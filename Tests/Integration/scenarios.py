@@ -9,6 +9,7 @@ import time
 import yaml
 
 from control_plane import has_condition, until
+from pending_work import pending_work
 from upstream import binary
 
 RESOURCES = {
@@ -111,19 +112,23 @@ class Namespace:
         self.wait("pods", are_there)
 
     def record(self, name, resources):
-        """Records the objects once nothing has changed for longer than the controllers batch their writes."""
+        """Records the objects once they agree with each other, and then stay the same for longer than the
+        controllers batch their writes. Silence alone could be a controller that is slow."""
 
         def read():
-            return {resource: self.items(resource) for resource in resources.split()}
+            return {resource: self.items(resource) for resource in PREFIXES}
 
         def at_rest():
             before = read()
+            if pending_work(before):
+                return None
             time.sleep(1.5)
             return before if read() == before else None
 
+        state = until(at_rest, lambda: f"{self.name} comes to rest; out of date: {pending_work(read())}")
         self.records[name] = {
-            resource: sorted(map(normal, items), key=lambda item: json.dumps(item, sort_keys=True))
-            for resource, items in until(at_rest, f"{self.name} comes to rest").items()
+            resource: sorted(map(normal, state[resource]), key=lambda item: json.dumps(item, sort_keys=True))
+            for resource in resources.split()
         }
 
 

@@ -127,17 +127,17 @@ class Space(Client):
         }
 
     def install(self, phase, *webhooks):
-        """Tern applies a configuration before it responds. kube-apiserver needs a marker to wait for."""
+        """Returns once the webhooks are in force, which a marker among them shows."""
         name = f"{self.name}-{len(self.installed)}"
         marker = self.webhook(
             "marker", [rule("secrets")], DENY, objectSelector={"matchLabels": {"marker": name}}
         )
-        self.create(
-            CONFIGURATIONS.format(phase), name, webhooks=[*webhooks, *([] if self.is_tern else [marker])]
-        )
+        began = time.monotonic()
+        self.create(CONFIGURATIONS.format(phase), name, webhooks=[*webhooks, marker])
         self.installed.append(f"{CONFIGURATIONS.format(phase)}/{name}")
         probe = named("marker", labels={"marker": name})
-        if not self.is_tern:
+        # Tern responds only when the configuration is in force, unless that takes two seconds.
+        if not self.is_tern or time.monotonic() - began >= 2:
             eventually(lambda: self.send("POST", f"{self.core}/secrets?dryRun=All", probe)["code"] == 400)
 
     def calls(self, name):

@@ -7,6 +7,7 @@ import http.client
 import json
 import re
 import socket
+import time
 
 import pytest
 import yaml
@@ -20,6 +21,8 @@ LEVELS, SCHEMAS = f"{API}/prioritylevelconfigurations", f"{API}/flowschemas"
 MAPS = "/api/v1/namespaces/default/configmaps"
 LARGE = "/api/v1/namespaces/large/secrets"
 REJECT = {"type": "Reject"}
+# How long a response keeps its seats while it waits for its reader.
+SLOW_READER_SECONDS = 2
 
 
 @pytest.fixture(scope="module")
@@ -176,11 +179,14 @@ def test_queued_requests_run_time_out_or_leave(kube, client):
 
 def test_a_list_holds_its_seats_but_a_slow_reader_loses_them(kube, client):
     configure(kube, client, "slow", REJECT, ["slow"])
+    began = time.monotonic()
 
     with contextlib.closing(begin(kube, "slow", "GET", LARGE)) as connection:
         response = connection.getresponse()
-        assert metric(client, "current_executing_seats", "slow") == 10
+        seats = metric(client, "current_executing_seats", "slow")
+        assert seats == 10 or (seats == 0 and time.monotonic() - began >= SLOW_READER_SECONDS)
         eventually(lambda: metric(client, "current_executing_seats", "slow") == 0)
+        assert time.monotonic() - began >= SLOW_READER_SECONDS
         assert len(json.load(response)["items"]) == 12
 
 

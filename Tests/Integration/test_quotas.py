@@ -16,7 +16,7 @@ POD = {"metadata": {"generateName": "racer-"}, "spec": {"containers": [{"name": 
 
 def test_two_api_servers_grant_exactly_the_quota():
     with ControlPlane(components=None, nodes=0, api_servers=2) as plane:
-        plane.start_controller_manager("tern")
+        manager = plane.start_controller_manager("tern", "--leader-elect=false")
         servers = plane.kube.replicas
         limits = [{"type": "Container", "defaultRequest": {"cpu": "100m"}}]
         plane.api.create(f"{CORE}/limitranges", "defaults", spec={"limits": limits})
@@ -34,6 +34,9 @@ def test_two_api_servers_grant_exactly_the_quota():
             return [client.send("POST", f"{CORE}/pods", POD) for _ in range(5)]
 
         until(lambda: all(map(is_enforced, servers)), "both API servers know the quota")
+        # By design it would refund the charge for a pod that it has not seen within 3 s. QuotaTests covers
+        # that with a virtual clock.
+        manager.kill()
 
         with ThreadPoolExecutor(12) as pool:
             answers = [answer for batch in pool.map(create_pods, range(12)) for answer in batch]
@@ -43,6 +46,7 @@ def test_two_api_servers_grant_exactly_the_quota():
             'pods "racer-" is forbidden: exceeded quota: compute, requested: requests.cpu=100m, '
             "used: requests.cpu=2, limited: requests.cpu=2"
         }
+        manager.start()
         plane.api.done("DELETE", f"{CORE}/pods")
         until(lambda: used() == {"requests.cpu": "0"}, "the quota is free again")
 

@@ -114,7 +114,7 @@ def test_status_shows_the_nodes_and_the_cloud_controller_managers(real_cluster):
 
     def with_a_holder():
         # The Lease lasts two seconds, and after a late renewal nobody is active for a moment.
-        status = json.loads(real_cluster.tern("status", "--output", "json"))
+        status = json.loads(real_cluster.tern("status", "--timeout=30", "--output", "json"))
         return "active" in managers(status) and status
 
     status = wait_for(with_a_holder)

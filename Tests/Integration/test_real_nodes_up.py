@@ -100,7 +100,7 @@ def test_two_clusters_run_side_by_side_and_the_last_restores_forwarding(cluster)
         assert "in 172.30.1.0/24; pods are in 10.129.0.0/16" in cluster.tern("up", "--detach", *second)
         cluster.tern("down")
         assert cluster.output("cat", forwarding) == "1\n"
-        assert "containerd" in cluster.tern("status", *second)
+        assert "containerd" in cluster.tern("status", "--timeout=30", *second)
     finally:
         cluster.tern("down", *second)
 

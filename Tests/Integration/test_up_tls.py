@@ -69,7 +69,7 @@ def test_the_api_server_writes_and_watches_as_the_user_of_its_certificate(secure
 
 
 def test_status_and_snapshots_use_the_configured_files(secured):
-    assert len(json.loads(succeeds(secured, "status", "--output", "json"))["members"]) == 3
+    assert len(json.loads(succeeds(secured, "status", "--timeout=30", "--output", "json"))["members"]) == 3
     assert json.loads(succeeds(secured, "snapshot", "save", "backup.db", "--output", "json"))["revision"] > 1
 
 
