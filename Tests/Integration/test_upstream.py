@@ -5,8 +5,10 @@ Upstream's programs are looked for in KUBERNETES_BIN, else on PATH; conda-forge 
 """
 
 import concurrent.futures
+import functools
 import json
 import re
+import traceback
 
 import pytest
 
@@ -456,8 +458,6 @@ SCENARIOS = [
 
 
 MODES = ["RBAC", "Node", "AlwaysAllow"]
-# Creation, each scenario, protobuf, stored objects, and each authorization mode.
-COMPARISONS = 1 + len(SCENARIOS) + 2 + len(MODES)
 
 
 def play(scenario, servers, ledger):
@@ -490,22 +490,7 @@ def servers(kube):
         yield real, kube.replicas[0]
 
 
-@pytest.fixture(scope="module")
-def created(servers, ledger):
-    return play(creation, servers, ledger)
-
-
-def test_objects_are_created_alike(created):
-    assert not created, created
-
-
-@pytest.mark.parametrize("scenario", SCENARIOS)
-def test_answers_are_alike(servers, created, ledger, scenario):
-    report = play(scenario, servers, ledger)
-    assert not report, report
-
-
-def test_protobuf_as_go_writes_it_is_read_alike(servers, created, ledger):
+def protobuf_as_go_writes_it(servers, ledger):
     bodies = [(path, url, Client(servers[0]).send("GET", url, accept=PROTOBUF)) for path, url, _ in each_object()]
 
     def scenario(api):
@@ -516,11 +501,10 @@ def test_protobuf_as_go_writes_it_is_read_alike(servers, created, ledger):
                 body = answer["body"].replace(bytes([10, len(name)]) + name, bytes([10, len(name)]) + b"x" + name[1:], 1)
                 api("POST", path + "?dryRun=All", re.sub(rb"(\*\$[-0-9a-f]{36})2", rb"\1z", body, 1), PROTOBUF, why=url)
 
-    report = play(scenario, servers, ledger)
-    assert not report, report
+    return play(scenario, servers, ledger)
 
 
-def test_each_reads_what_the_other_stored(kube, servers, created, ledger):
+def what_the_other_stored(kube, servers, ledger):
     options = ["--no-controllers", "--etcd-prefix=/real"]
     with Kube(masters=kube.masters, options=options) as beside:
         real, tern = Client(servers[0]), Client(beside.replicas[0])
@@ -533,12 +517,10 @@ def test_each_reads_what_the_other_stored(kube, servers, created, ledger):
                 for line in differences(stored, tern.send("PUT", url, tern.read(url))["body"])]
             written = tern.send("PATCH", url, {"metadata": {"labels": {"by": "tern"}}})["body"]
             report += [Difference(f"written {url}", line) for line in differences(real.read(url), written)]
-        unexpected = ledger.unexpected(report)
-        assert not unexpected, unexpected
+        return ledger.unexpected(report)
 
 
-@pytest.mark.parametrize("modes", MODES)
-def test_other_authorization_modes_decide_alike(kube, ledger, modes):
+def authorization(kube, ledger, modes):
     def scenario(api):
         reviews = "/apis/authorization.k8s.io/v1/selfsubject"
         for user, group in [("somebody", "some"), ("system:node:a", "system:nodes"), ("system:kube-proxy", "some")]:
@@ -554,13 +536,43 @@ def test_other_authorization_modes_decide_alike(kube, ledger, modes):
     options = ["--no-controllers", f"--etcd-prefix=/tern-{modes}", f"--authorization-mode={modes}"]
     with Kube(masters=kube.masters, options=options) as tern, real_apiserver(kube, f"/real-{modes}", modes) as real:
         kube.wait_ready(real, timeout=90)
-        report = play(scenario, (real, tern.replicas[0]), ledger)
+        return play(scenario, (real, tern.replicas[0]), ledger)
+
+
+# They run in this order whichever test asks first, because later ones find the objects that earlier ones leave.
+COMPARISONS = [scenario.__name__ for scenario in [creation, *SCENARIOS]] + ["protobuf", "stored", *MODES]
+
+
+@pytest.fixture(scope="module")
+def compare(kube, servers, ledger):
+    """Returns the unexpected differences of a comparison. Each runs once, after all that come before it."""
+    steps = {it.__name__: functools.partial(play, it, servers, ledger) for it in [creation, *SCENARIOS]}
+    steps["protobuf"] = functools.partial(protobuf_as_go_writes_it, servers, ledger)
+    steps["stored"] = functools.partial(what_the_other_stored, kube, servers, ledger)
+    steps |= {modes: functools.partial(authorization, kube, ledger, modes) for modes in MODES}
+    results = {}
+
+    def compare(name):
+        for step in COMPARISONS[len(results):COMPARISONS.index(name) + 1]:
+            try:
+                results[step] = steps[step]()
+            except Exception:
+                results[step] = traceback.format_exc()
+        return results[name]
+
+    return compare
+
+
+@pytest.mark.timeout(600)
+@pytest.mark.parametrize("name", COMPARISONS)
+def test_answers_are_alike(compare, name):
+    report = compare(name)
     assert not report, report
 
 
-def test_every_accepted_difference_still_occurs(ledger):
-    if ledger.comparisons < COMPARISONS:
-        pytest.skip(f"only {ledger.comparisons} of the {COMPARISONS} comparisons in this file have run")
+@pytest.mark.timeout(600)
+def test_every_accepted_difference_still_occurs(compare, ledger):
+    compare(COMPARISONS[-1])
     assert not ledger.unused(), f"remove these from accepted_differences.py:\n{ledger.unused()}"
 
 
