@@ -68,6 +68,7 @@ PURE_MODULES = frozenset(
         "StrategiesTests",
         "StringFormatsTests",
         "TopTests",
+        "ValidationCoreTests",
         "ValidationRulesTests",
         "WorkloadControllersTests",
         "WorkloadStrategiesTests",
