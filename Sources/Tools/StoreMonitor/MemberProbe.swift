@@ -102,6 +102,7 @@ actor MemberProbe {
     var options = access.options
     options.strategy = .pinned
     options.retries.maxTries = 1
+    options.connectTimeout = max(options.connectTimeout, .seconds(timeoutSeconds))
     do {
       let made = try await EtcdClient.make(endpoints: access.endpoints, options: options)
       client = made
