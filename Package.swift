@@ -543,7 +543,7 @@ let moduleTests: [Target] = [
   tests("TLS", in: .network, ["Host", "PKI", logging, nio, nioEmbedded]),
   tests("Auth", in: .store, ["Bytes"]),
   tests("Authentication", in: .store, ["Auth", "PKI"]),
-  tests("Backup", in: .store, ["Configuration", "Host"], exclude: ["etcd.snapshot"]),
+  tests("Backup", in: .tools, ["Configuration", "Host"], exclude: ["etcd.snapshot"]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
