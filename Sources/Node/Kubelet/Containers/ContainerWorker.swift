@@ -12,13 +12,26 @@ struct ContainerWorker: Sendable {
     var message = ""
   }
 
+  private enum PostStart: Sendable {
+    /// The hook runs as soon as the instance is seen to run.
+    case due
+    case running
+    case failed
+    /// It has succeeded, there is none, or an earlier kubelet has started the instance.
+    case done
+  }
+
   /// What is known of the current instance only.
   private struct Run: Sendable {
     var startup = ProbeState()
     var liveness = ProbeState()
     var readiness = ProbeState()
-    var awaitsPostStart = false
-    var hasFailedPostStart = false
+    var postStart = PostStart.done
+    /// A start has failed, and the pod has not been read since. The runtime may have started the instance anyway,
+    /// as when the call timed out or the connection broke.
+    var hasUnconfirmedStart = false
+    /// The uptime of the exit. It is converted once, so that a step of the wall clock does not move the back-off.
+    var exitTime: Duration?
     /// An old instance could not be removed. That is tried again beside the next one.
     var hasFailedRemoval = false
     /// The uptime at which the instance is to be killed, once its stop has begun.
@@ -31,6 +44,8 @@ struct ContainerWorker: Sendable {
     var isOutdated = false
     /// The resources that are in force.
     var resources: ResourceRequirements?
+
+    var awaitsPostStart: Bool { postStart == .due || postStart == .running }
   }
 
   /// An instance that ran for this long starts the back-off anew.
@@ -60,10 +75,14 @@ struct ContainerWorker: Sendable {
   var isRunning: Bool { current?.isRunning ?? false }
 
   /// Nothing runs, and nothing is about to. A pull starts nothing by itself, and is not waited for.
-  var isStopped: Bool { !isRunning && (callsInFlight == 0 || PlantedKubeletBug.endsBesideStart.isPlanted) }
+  var isStopped: Bool {
+    !isRunning && !mayHaveStarted && (callsInFlight == 0 || PlantedKubeletBug.endsBesideStart.isPlanted)
+  }
+
+  private var mayHaveStarted: Bool { run.hasUnconfirmedStart && !isRunning && current?.exit == nil }
 
   var hasStarted: Bool {
-    isRunning && !run.awaitsPostStart && !run.hasFailedPostStart
+    isRunning && run.postStart == .done
       && (run.startup.verdict == true || container.spec.startupProbe == nil)
   }
 
@@ -163,7 +182,7 @@ struct ContainerWorker: Sendable {
       return
     case .runHook(let id, .postStart, _, _):
       guard id == current?.id else { return }
-      (run.awaitsPostStart, run.hasFailedPostStart) = (false, result.error != nil)
+      run.postStart = result.error == nil ? .done : .failed
       actions.changesStatus = true
       if let error = result.error { fail(result, error, &actions) }
       return
@@ -176,11 +195,12 @@ struct ContainerWorker: Sendable {
     case .createContainer:
       (fetch, failedCreations) = (nil, 0)
       actions.event(.normal, "Created", "Container created", about: container)
-    case .startContainer(let id):
+    case .startContainer:
       waiting = nil
       actions.event(.normal, "Started", "Container started", about: container)
-      guard let hook = container.spec.lifecycle?.postStart, isRunning else { break }
-      actions.call(.runHook(id: id, .postStart, hook, timeout: nil), container: container.name)
+      runPostStart(&actions)
+    case .inspect:
+      run.hasUnconfirmedStart = false
     default:
       break
     }
@@ -197,7 +217,7 @@ struct ContainerWorker: Sendable {
       pause = .seconds(min(1 << min(failedCreations, 4), 10))
       failedCreations += 1
     case .startContainer:
-      run.awaitsPostStart = false
+      run.hasUnconfirmedStart = true
       wait(Waiting(reason: "RunContainerError", message: error), &actions)
       actions.event(.warning, "Failed", "Error: \(error)", about: container)
       pause = .seconds(2)
@@ -246,11 +266,13 @@ struct ContainerWorker: Sendable {
     {
       return create(in: sandbox, imageID: "", &actions)
     }
-    guard callsInFlight == 0, actions.hasReached(retryTime) else { return }
+    let overlooksStop =
+      PlantedKubeletBug.replacesBeforeExit.isPlanted && previous?.isRunning == true && callsInFlight == 1
+    guard callsInFlight == 0 || overlooksStop, actions.hasReached(retryTime) else { return }
     let isInSandbox = current?.sandboxID == sandbox.id
     if let current, !isRunning, current.exit == nil, isInSandbox {
       // The result of another container's call may be the first to show this one running.
-      run.awaitsPostStart = container.spec.lifecycle?.postStart != nil
+      run.postStart = container.spec.lifecycle?.postStart == nil ? .done : .due
       return call(.startContainer(id: current.id), &actions)
     }
     if let id = history.obsoleteID, !run.hasFailedRemoval, run.killTime == nil || !isRunning {
@@ -270,8 +292,10 @@ struct ContainerWorker: Sendable {
 
   private mutating func hasServedBackoff(_ pod: Pod, _ actions: inout PodActions) -> Bool {
     guard let current, let exit = current.exit, failedCreations == 0 else { return true }
-    let finished = actions.time.uptime(at: exit.finishedAt)
-    let runTime = finished - actions.time.uptime(at: current.startedAt ?? exit.finishedAt)
+    let time = actions.time
+    let finished = run.exitTime ?? min(time.uptime(at: exit.finishedAt), time.uptime)
+    run.exitTime = finished
+    let runTime = time.uptime(at: exit.finishedAt) - time.uptime(at: current.startedAt ?? exit.finishedAt)
     if runTime >= Self.stableRunTime || run.isOutdated || current.image != container.spec.image {
       recentRestarts = 0
     }
@@ -298,6 +322,8 @@ struct ContainerWorker: Sendable {
 
   /// Probes a running instance, and stops it if it has failed or is out of date.
   private mutating func supervise(_ pod: Pod, _ actions: inout PodActions) {
+    // It runs, whatever the result of its start has said.
+    waiting = nil
     if let killTime = run.killTime { return stop(by: killTime, &actions) }
     let spec = container.spec
     var gracePeriod = pod.spec.terminationGracePeriodSeconds ?? 30
@@ -308,7 +334,7 @@ struct ContainerWorker: Sendable {
     } else if needsRestartToResize {
       why = "Container \(container.name) resize requires restart"
       (run.isReplaced, run.isOutdated) = (true, true)
-    } else if run.hasFailedPostStart {
+    } else if run.postStart == .failed {
       why = "FailedPostStartHook"
     } else if run.startup.verdict == false || run.liveness.verdict == false {
       let isStartup = run.startup.verdict == false
@@ -319,12 +345,20 @@ struct ContainerWorker: Sendable {
         "Container \(container.name) failed \(isStartup ? "startup" : "liveness") probe"
         + (run.isReplaced ? ", will be restarted" : "")
     } else {
-      guard !run.awaitsPostStart else { return }
+      guard !run.awaitsPostStart else { return runPostStart(&actions) }
       guard hasStarted else { return probe(.startup, spec.startupProbe, &actions) }
       probe(.liveness, spec.livenessProbe, &actions)
       return probe(.readiness, spec.readinessProbe, &actions)
     }
     stop(by: actions.time.uptime + .period(seconds: gracePeriod), because: why, &actions)
+  }
+
+  private mutating func runPostStart(_ actions: inout PodActions) {
+    guard run.postStart == .due, let current, isRunning, let hook = container.spec.lifecycle?.postStart else {
+      return
+    }
+    run.postStart = .running
+    actions.call(.runHook(id: current.id, .postStart, hook, timeout: nil), container: container.name)
   }
 
   private mutating func probe(_ kind: ProbeKind, _ probe: Probe?, _ actions: inout PodActions) {
@@ -336,9 +370,14 @@ struct ContainerWorker: Sendable {
 
   // MARK: - Stopping
 
+  /// Asks the runtime whether a start that failed has left something to stop.
+  mutating func confirmStart(_ actions: inout PodActions) {
+    if mayHaveStarted, callsInFlight == 0, actions.hasReached(retryTime) { call(.inspect, &actions) }
+  }
+
   /// Stops an instance whose sandbox has died. However it exits, it has not finished its work.
   mutating func stopForReplacement(within gracePeriod: Duration, _ actions: inout PodActions) {
-    guard isRunning else { return }
+    guard isRunning else { return confirmStart(&actions) }
     run.isReplaced = container.restartPolicy != .never
     stop(by: actions.time.uptime + gracePeriod, &actions)
   }

@@ -7,7 +7,7 @@ internal import KubeTypes
 /// A program needs a moment before it responds. So in its first period a startup or readiness probe is tried
 /// at once and then at growing intervals, and only a success counts. A liveness probe waits for that period.
 struct ProbeState: Sendable {
-  private static let shortestInterval = Duration.milliseconds(100)
+  private static let minInterval = Duration.milliseconds(100)
 
   /// Nil until a threshold has been reached.
   var verdict: Bool?
@@ -16,6 +16,8 @@ struct ProbeState: Sendable {
   private var lastResult = false
   /// How many of the latest results were equal.
   private var streak = 0
+  /// The uptime of the instance's start. It is converted once, so that a step of the wall clock delays no probe.
+  private var startTime: Duration?
   private var dueTime: Duration?
   private var isInFlight = false
 
@@ -27,13 +29,14 @@ struct ProbeState: Sendable {
   {
     guard !isInFlight else { return false }
     let now = actions.time.uptime
-    let start = min(actions.time.uptime(at: containerStart), now)
+    let start = startTime ?? min(actions.time.uptime(at: containerStart), now)
+    startTime = start
     let period = Duration.period(seconds: max(probe.periodSeconds, 1))
     let first = start + .period(seconds: probe.initialDelaySeconds)
     let firstCounted = max(first, start + period)
     guard actions.hasReached(dueTime ?? (kind == .liveness ? firstCounted : first)) else { return false }
     isEarly = now < firstCounted && verdict != true && probe.successThreshold <= 1
-    dueTime = isEarly ? min(now + max(now - first, Self.shortestInterval), firstCounted) : now + period
+    dueTime = isEarly ? min(now + max(now - first, Self.minInterval), firstCounted) : now + period
     isInFlight = true
     return true
   }

@@ -5,7 +5,8 @@ package import KubeTypes
 package import Kubelet
 
 /// The container runtime and the pods' volumes of one node, in memory. It responds to the kubelet as containerd and
-/// the node's disk do, and refuses what they refuse. `docs/internals/nodes.md` has the rules that its containers follow.
+/// the node's disk do, and refuses what they refuse.
+/// `docs/operating/simulated-nodes.md` has the rules that its containers follow.
 ///
 /// Invariant: no two sandboxes have the same address.
 package struct SimulatedRuntime: Sendable {

@@ -20,7 +20,7 @@ package struct PlantedBugHint: Sendable {
     self =
       switch bug {
       case .ignoresOwnWrites: Self([.deployment], [.staleWatch])
-      case .forgetsLostResponse: Self([.deployment], [.ambush], seed: 2)
+      case .forgetsLostResponse: Self([.deployment], [.ambush, .lostResponse, .staleWatch])
       case .leadsWithStaleCache: Self([.deployment], [.ambush], seed: 2)
       case .relistKeepsDeleted: Self([.service], [.brokenWatch], seed: 4)
       case .dropsFailedKey: Self([.service], [.overload, .lostRequest], seed: 6)
@@ -48,11 +48,11 @@ package struct PlantedBugHint: Sendable {
       case .passesFailedInit: Self([.pod], [])
       case .ignoresSidecarProbe: Self([.pod], [])
       case .skipsInitInNewSandbox: Self([.pod], [.processKill])
-      case .ignoresFailedMount: Self([.pod], [.runtimeError])
+      case .ignoresFailedMount: Self([.pod], [.runtimeError], seed: 22)
       case .stopsSidecarsEarly: Self([.pod], [])
       case .cutsGracePeriod: Self([.pod], [])
       case .forgetsFailedStop: Self([.pod], [.runtimeError])
-      case .endsBesideStart: Self([.pod], [.runtimeDelay])
+      case .endsBesideStart: Self([.pod], [.runtimeDelay], seed: 25)
       case .keepsVolumes: Self([.pod], [])
       case .revivesEndedPod: Self([.pod], [.kubeletRestart])
       case .forgetsLostContainers: Self([.pod], [.reboot])
