@@ -20,7 +20,7 @@ package struct PlantedBugHint: Sendable {
     self =
       switch bug {
       case .ignoresOwnWrites: Self([.deployment], [.staleWatch])
-      case .forgetsLostResponse: Self([.deployment], [.ambush, .lostResponse, .staleWatch])
+      case .forgetsLostResponse: Self([.deployment], [.ambush, .lostResponse, .staleWatch], seed: 9)
       case .leadsWithStaleCache: Self([.deployment], [.ambush], seed: 2)
       case .relistKeepsDeleted: Self([.service], [.brokenWatch], seed: 4)
       case .dropsFailedKey: Self([.service], [.overload, .lostRequest], seed: 6)
