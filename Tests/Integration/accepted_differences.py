@@ -464,12 +464,10 @@ class Ledger:
     """Records which patterns have matched, over all comparisons of a run."""
 
     def __init__(self):
-        self.comparisons = 0
         self.used = set()
 
     def unexpected(self, differences):
         """The differences of one comparison that no pattern accepts, one on each line."""
-        self.comparisons += 1
         lines = []
         for difference in differences:
             matching = {p for patterns in ACCEPTED.values() for p in patterns if p.matches(difference)}
