@@ -465,7 +465,7 @@ let modules: [Target] = [
     "LocalCluster", in: .tools,
     [
       "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient", "HTTP",
-      "Host", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
+      "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
     ]),
   library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
   library(

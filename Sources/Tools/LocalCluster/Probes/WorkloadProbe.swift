@@ -1,6 +1,6 @@
 import ClusterControl
 import Configuration
-import Glibc
+import KubeClient
 import KubeMonitor
 import KubeObject
 
@@ -84,9 +84,5 @@ struct WorkloadProbe {
 
 extension Timestamp {
   /// The time of this machine, which is also that of the components of `tern up`.
-  static var current: Timestamp {
-    var time = timespec()
-    clock_gettime(CLOCK_REALTIME, &time)
-    return Timestamp(seconds: Int64(time.tv_sec), nanoseconds: time.tv_nsec)
-  }
+  static var current: Timestamp { Timestamp.now() }
 }
