@@ -354,7 +354,9 @@ struct ContainerWorker: Sendable {
   }
 
   private mutating func runPostStart(_ actions: inout PodActions) {
-    guard run.postStart == .due, let current, isRunning, let hook = container.spec.lifecycle?.postStart else {
+    guard run.postStart == .due, callsInFlight == 0, let current, isRunning,
+      let hook = container.spec.lifecycle?.postStart
+    else {
       return
     }
     run.postStart = .running
