@@ -126,7 +126,7 @@ struct PodLifecycleTests {
     try nodes.add(
       container: """
         args: [/bin/sh, -c, "touch /tmp/healthy; sleep 30; rm -f /tmp/healthy; sleep 600"], \
-        livenessProbe: {exec: {command: [cat, /tmp/healthy]}, initialDelaySeconds: 1, periodSeconds: 5}
+        livenessProbe: {exec: {command: [cat, /tmp/healthy]}, initialDelaySeconds: 6, periodSeconds: 5}
         """)
 
     try nodes.advance(40)
