@@ -9,8 +9,11 @@ package enum Checkout {
   package static let isCI = !(ProcessInfo.processInfo.environment["CI"] ?? "").isEmpty
 
   /// Returns the path of reference data that is kept outside the repository, such as upstream's golden files.
+  /// It is in the folder that `TERN_REFERENCE_DATA` names, or else in `../shared`.
   package static func shared(_ path: String) -> String {
-    root.deletingLastPathComponent().appending(path: "shared/\(path)").path
+    let named = ProcessInfo.processInfo.environment["TERN_REFERENCE_DATA"] ?? ""
+    let folder = named.isEmpty ? "../shared" : named
+    return folder.hasPrefix("/") ? "\(folder)/\(path)" : "\(root.path)/\(folder)/\(path)"
   }
 
   /// Whether a test that needs this file should run. In CI it always does, so that a missing file fails.
