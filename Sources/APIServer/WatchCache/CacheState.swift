@@ -32,7 +32,7 @@ package struct CacheState: Sendable {
   }
 
   /// More changes than this aren't taken back to see an older state; the store can tell it as well.
-  private static let mostUndone = 10_000
+  private static let maxUndone = 10_000
 
   private let limits: CacheLimits
   package private(set) var snapshot: Snapshot
@@ -149,7 +149,7 @@ package struct CacheState: Sendable {
     if revision == snapshot.revision { return (snapshot, []) }
     if let kept = paged.last(where: { $0.revision == revision }) { return (kept, []) }
     guard revision < snapshot.revision else { return nil }
-    return window.changes(after: revision, atMost: Self.mostUndone).map { (snapshot, $0) }
+    return window.changes(after: revision, atMost: Self.maxUndone).map { (snapshot, $0) }
   }
 
   /// Keeps a state for the next page of a list.

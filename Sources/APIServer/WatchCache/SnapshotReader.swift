@@ -34,9 +34,9 @@ struct SnapshotReader: Sendable {
     var looked = 0
     var stop: [UInt8]?
     let isByKey = selection.isByKey
-    let mostLooked = selection.hasSelector ? Self.step : .max
+    let maxExamined = selection.hasSelector ? Self.step : .max
     snapshot.forEach(selection, from: next) { object in
-      guard found.count < count, size < bytes, looked < mostLooked else {
+      guard found.count < count, size < bytes, looked < maxExamined else {
         stop = object.key
         return false
       }

@@ -15,7 +15,7 @@ struct Feed: Sendable {
 extension StoreCache {
   /// While somebody waits for a revision, the store is asked again after this long.
   static let askAgain: Duration = .milliseconds(100)
-  private static let longestPause: Duration = .seconds(5)
+  private static let maxPause: Duration = .seconds(5)
 
   /// Begins to fill the cache, if that hasn't begun.
   package func start() {
@@ -66,7 +66,7 @@ extension StoreCache {
         default: break
         }
         failures += 1
-        let pause = min(.milliseconds(20) * (1 << min(failures, 10)), Self.longestPause)
+        let pause = min(.milliseconds(20) * (1 << min(failures, 10)), Self.maxPause)
         try? await Task.sleep(for: pause * Double.random(in: 0.5...1))
       }
     }

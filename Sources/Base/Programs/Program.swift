@@ -10,7 +10,7 @@ package struct Program: Sendable {
 
   /// The `PATH` of a service or of `sudo` often lacks these.
   private static let systemDirectories = ["/usr/local/sbin", "/usr/sbin", "/sbin", "/usr/bin", "/bin"]
-  private static let mostOutputBytes = 64 << 20
+  private static let maxOutputBytes = 64 << 20
 
   package let name: String
 
@@ -48,7 +48,7 @@ package struct Program: Sendable {
   private static func run(_ path: String, _ arguments: [String], input: [UInt8]) async throws -> String {
     let result = try await Subprocess.run(
       .path(FilePath(path)), arguments: Arguments(arguments), input: .inputWriter,
-      output: .bytes(limit: mostOutputBytes), error: .bytes(limit: mostOutputBytes)
+      output: .bytes(limit: maxOutputBytes), error: .bytes(limit: maxOutputBytes)
     ) { execution in
       // A program may exit without reading, and its status says why. With `.array`, Subprocess 1.0.2 then traps.
       _ = try? await execution.standardInputWriter.write(input)

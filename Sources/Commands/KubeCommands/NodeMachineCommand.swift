@@ -24,9 +24,9 @@ struct NodeMachineCommand: ParsableCommand {
   var nodeArguments: [String] = []
 
   func run() throws {
-    guard (1...NodeConfiguration.mostRealNodes).contains(number) else {
+    guard (1...NodeConfiguration.maxRealNodes).contains(number) else {
       throw ValidationError(
-        "--number must be between 1 and \(NodeConfiguration.mostRealNodes), not \(number)")
+        "--number must be between 1 and \(NodeConfiguration.maxRealNodes), not \(number)")
     }
     let host = NodeHost(dataDirectory: dataDir)
     let node = host.node(number)

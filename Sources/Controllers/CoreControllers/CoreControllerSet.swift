@@ -63,7 +63,7 @@ package enum CoreControllerSet {
     if !settings.signers.isEmpty {
       controllers.append(
         CertificateSigningController(
-          authorities: settings.signers, longestValidity: settings.signingDuration.components.seconds,
+          authorities: settings.signers, maxValidity: settings.signingDuration.components.seconds,
           serialNumberSeed: settings.serialNumberSeed))
     }
     return controllers

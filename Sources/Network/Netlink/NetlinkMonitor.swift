@@ -12,7 +12,7 @@ package struct NetlinkMonitor: Sendable {
 
   /// `SO_RCVBUFFORCE`. One commit of nftables can queue thousands of notifications at once.
   private static let forcedReceiveBufferOption: Int32 = 33
-  private static let mostQueuedBytes: Int32 = 16 << 20
+  private static let maxQueuedBytes: Int32 = 16 << 20
 
   private let channel: any Channel
 
@@ -23,7 +23,7 @@ package struct NetlinkMonitor: Sendable {
     on loop: any EventLoop, deliver: @escaping @Sendable (Event) -> Void
   ) async throws -> NetlinkMonitor {
     let (descriptor, _) = try NetlinkSocket.open(family, groups: groups.reduce(0) { $0 | 1 << ($1 - 1) })
-    NetlinkSocket.set(descriptor, SOL_SOCKET, forcedReceiveBufferOption, to: mostQueuedBytes)
+    NetlinkSocket.set(descriptor, SOL_SOCKET, forcedReceiveBufferOption, to: maxQueuedBytes)
     if let ignoredPortID { ignore(ignoredPortID, on: descriptor) }
     let channel = try await NIOPipeBootstrap(group: loop)
       .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 8 << 10))

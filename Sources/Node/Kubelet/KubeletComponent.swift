@@ -26,7 +26,7 @@ package struct KubeletComponent: HostedComponent {
   static let nodeWatch = SubscriptionID(0)
   static let podWatch = SubscriptionID(1)
   /// Renewals of the Lease neither count nor wait.
-  static let mostRequestsInFlight = 16
+  static let maxRequestsInFlight = 16
 
   package private(set) var kubelet: Kubelet
   private var timers = Heap<Timer>()
@@ -81,7 +81,7 @@ package struct KubeletComponent: HostedComponent {
     for task in decided.readyTasks {
       if task == .lease { outputs += send(task, at: time) } else { queue.append(task) }
     }
-    while requests.values.count(where: { $0 != .lease }) < Self.mostRequestsInFlight,
+    while requests.values.count(where: { $0 != .lease }) < Self.maxRequestsInFlight,
       let task = queue.popFirst()
     {
       outputs += send(task, at: time)

@@ -44,8 +44,8 @@ package struct SimulatedNodes: Component {
     StorageClass.resource, PersistentVolumeClaim.resource, PersistentVolume.resource,
   ]
   /// Renewals of Leases neither count nor wait.
-  private static let mostRequestsInFlight = 64
-  private static let mostTimersAtOnce = 256
+  private static let maxRequestsInFlight = 64
+  private static let maxTimersAtOnce = 256
 
   private let settings: Settings
   private var nodes: [SimulatedNode]
@@ -119,7 +119,7 @@ package struct SimulatedNodes: Component {
     case .timer: fireTimers(at: time)
     case .becameLeader, .lostLeadership: break
     }
-    while limitedRequests < Self.mostRequestsInFlight, let task = queue.popFirst() {
+    while limitedRequests < Self.maxRequestsInFlight, let task = queue.popFirst() {
       if send(task, at: time) { limitedRequests += 1 }
     }
     return exchange(&outputs, with: [])
@@ -266,7 +266,7 @@ package struct SimulatedNodes: Component {
   }
 
   private mutating func fireTimers(at time: ComponentTime) {
-    for _ in 0..<Self.mostTimersAtOnce {
+    for _ in 0..<Self.maxTimersAtOnce {
       guard let timer = timers.min, timer.uptime <= time.uptime else { return }
       timers.removeMin()
       switch timer.target {

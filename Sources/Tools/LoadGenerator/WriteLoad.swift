@@ -16,7 +16,7 @@ package final class WriteLoad: Sendable {
   package static let prefix = "dashboard-load/"
   /// Puts a second.
   package static let rate = 500
-  package static let longestRun = Duration.seconds(600)
+  package static let maxDuration = Duration.seconds(600)
 
   private let plan: BenchPlan
   private let counters = LoadCounters()
@@ -26,7 +26,7 @@ package final class WriteLoad: Sendable {
       workload: .put, store: store, connections: store.endpoints.count, clients: 32 * store.endpoints.count,
       watchers: 0, rate: Double(Self.rate), keySize: Self.prefix.utf8.count + 4, valueSize: 64, keys: 1000,
       distribution: .sequential, consistency: .linearizable, readRatio: 0,
-      extent: .duration(TimeAmount(Self.longestRun)), warmup: .zero, timeout: .seconds(1), threads: 1,
+      extent: .duration(TimeAmount(Self.maxDuration)), warmup: .zero, timeout: .seconds(1), threads: 1,
       seed: 1,
       preloads: false)
     plan.keyPrefix = Array(Self.prefix.utf8)
@@ -53,7 +53,7 @@ package final class WriteLoad: Sendable {
     guard let client = try? await EtcdClient.make(endpoints: plan.store.endpoints, options: options) else {
       return
     }
-    let end = ContinuousClock.now + Self.longestRun
+    let end = ContinuousClock.now + Self.maxDuration
     if let lease = await grantLease(client, until: end) {
       await write(with: lease, until: end)
       // A task of its own is not cancelled.
@@ -66,7 +66,7 @@ package final class WriteLoad: Sendable {
   private func grantLease(_ client: EtcdClient, until end: ContinuousClock.Instant) async -> Int64? {
     while !Task.isCancelled, ContinuousClock.now < end {
       do {
-        return try await client.leaseGrant(timeToLive: Self.longestRun.components.seconds + 60).id
+        return try await client.leaseGrant(timeToLive: Self.maxDuration.components.seconds + 60).id
       } catch {
         counters.record(error)
         try? await Task.sleep(for: .milliseconds(100))

@@ -29,7 +29,7 @@ package struct NodeHost: Sendable {
 
   /// The nodes that have a directory, also those beyond the configured count.
   package var nodes: [LocalNode] {
-    (1...NodeConfiguration.mostRealNodes).map(node).filter { access($0.directory, F_OK) == 0 }
+    (1...NodeConfiguration.maxRealNodes).map(node).filter { access($0.directory, F_OK) == 0 }
   }
 
   /// The ranges of the last run with real nodes, if there was one.

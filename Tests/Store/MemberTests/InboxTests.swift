@@ -18,7 +18,7 @@ struct InboxTests {
 
   private func applied(_ index: UInt64, isUrgent: Bool = false) -> ConsensusLoop.Event {
     .applied(
-      AppliedNews(
+      ApplyResult(
         position: StorePosition(appliedIndex: index), leaseChanges: [], system: nil, isUrgent: isUrgent))
   }
 

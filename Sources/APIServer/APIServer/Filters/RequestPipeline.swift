@@ -25,7 +25,7 @@ final class RequestPipeline: Sendable {
 
   /// In milliseconds.
   private static let relationPauses = [2, 8, 30, 60, 150]
-  private static let longestTimeout = TimeAmount.minutes(1)
+  private static let maxTimeout = TimeAmount.minutes(1)
 
   private let identity: RequestIdentity
   private let auditor: Auditor?
@@ -140,7 +140,7 @@ final class RequestPipeline: Sendable {
     let attributes = info.attributes(of: user)
     progress.flow = flows.classify(info, attributes)
     if info.isProbe || isConnection { return try await route(call, attributes) }
-    var timeout = Self.longestTimeout
+    var timeout = Self.maxTimeout
     if !info.isLongRunning {
       timeout = try Self.timeout(query)
       request.expire(after: timeout) { [trail = progress.trail] in
@@ -217,12 +217,12 @@ final class RequestPipeline: Sendable {
 
   /// Until the answer begins: upstream's minute, or less if the client asks. Throws 400.
   private static func timeout(_ query: QueryItems) throws(APIStatus) -> TimeAmount {
-    guard let text = query["timeout"], !text.isEmpty else { return longestTimeout }
+    guard let text = query["timeout"], !text.isEmpty else { return maxTimeout }
     guard let asked = GoDuration.parse(text) else {
       throw .badRequest(
         "invalid timeout specified in the request URL - time: invalid duration \(goQuoted(text))")
     }
-    return asked > 0 ? min(.nanoseconds(asked), longestTimeout) : longestTimeout
+    return asked > 0 ? min(.nanoseconds(asked), maxTimeout) : maxTimeout
   }
 
   /// Throws 403.

@@ -37,7 +37,7 @@ extension EtcdStore {
     guard mayAsk(failure) else { throw StoreFailure(failure) }
     let again = try await repeated(request, lane)
     guard case .conflict(var successor?) = again else { return again }
-    for _ in 0..<Self.mostSteps {
+    for _ in 0..<Self.maxSteps {
       if successor.value == value { return .done(revision: successor.modRevision) }
       guard let former = try await object(key, at: successor.modRevision - 1),
         former.modRevision > modRevision
@@ -48,7 +48,7 @@ extension EtcdStore {
   }
 
   /// How many later writes of the key are looked through for the one in question.
-  private static let mostSteps = 20
+  private static let maxSteps = 20
 
   /// It can be sent again. Where nothing stands any more, the object is gone as it was wanted to be.
   func resolveDeletion(

@@ -16,7 +16,7 @@ final class SharedLeases {
   }
 
   /// What one lease takes down with it when it expires is bounded.
-  private static let mostObjects = 1000
+  private static let maxObjects = 1000
 
   private let client: LoopClient
   /// By the time to live that was asked for, in seconds.
@@ -29,7 +29,7 @@ final class SharedLeases {
 
   /// A lease that keeps an object for `timeToLive` seconds, and at most a twentieth or a minute more.
   func ask(for timeToLive: Int64, _ asker: Asker) {
-    if let lease = current[timeToLive], lease.objects < Self.mostObjects,
+    if let lease = current[timeToLive], lease.objects < Self.maxObjects,
       lease.expiresAt >= .now() + .seconds(timeToLive)
     {
       current[timeToLive]?.objects += 1

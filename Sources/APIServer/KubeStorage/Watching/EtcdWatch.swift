@@ -10,7 +10,7 @@ final class EtcdWatch: StoreWatch {
     _ lane: StoreLane, prefix: [UInt8], after revision: Int64, options: EtcdStore.Options
   ) {
     self.lane = lane
-    let mailbox = WatchMailbox(mostBytes: options.watchBufferBytes)
+    let mailbox = WatchMailbox(maxBytes: options.watchBufferBytes)
     let link = NIOLoopBoundBox<WatchLink?>.makeBoxSendingValue(nil, eventLoop: lane.eventLoop)
     self.mailbox = mailbox
     self.link = link

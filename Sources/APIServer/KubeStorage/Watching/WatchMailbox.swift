@@ -22,10 +22,10 @@ final class WatchMailbox: Sendable {
   }
 
   private let state = Mutex(State())
-  private let mostBytes: Int
+  private let maxBytes: Int
 
-  init(mostBytes: Int) {
-    self.mostBytes = mostBytes
+  init(maxBytes: Int) {
+    self.maxBytes = maxBytes
   }
 
   /// False when it is full; `take` tells when there is room again.
@@ -36,7 +36,7 @@ final class WatchMailbox: Sendable {
       state.changedTo = revision
       state.progress = 0
       state.bytes += changes.reduce(0) { $0 + $1.object.value.count + $1.object.key.count + 100 }
-      state.isFull = state.bytes > mostBytes
+      state.isFull = state.bytes > maxBytes
       return (nil, !state.isFull)
     }
     reader?.resume(returning: (.success(.changes(changes, revision: revision)), false))

@@ -35,7 +35,7 @@ struct CertificateSigningController: Reconciler {
 
   let authorities: [CertificateSigner: CertificateAuthority]
   /// In seconds.
-  let longestValidity: Int64
+  let maxValidity: Int64
   let serialNumberSeed: [UInt8]
 
   func register(_ watches: inout Watches) { watches.reconcile(CertificateSigningRequest.self) }
@@ -82,8 +82,8 @@ struct CertificateSigningController: Reconciler {
   private func template(
     for csr: CertificateSigningRequest, _ request: CertificateRequest, until limit: Int64, at now: Int64
   ) -> CertificateTemplate {
-    var validity = longestValidity
-    if let requested = csr.spec.expirationSeconds.map({ Int64($0) }), requested <= longestValidity {
+    var validity = maxValidity
+    if let requested = csr.spec.expirationSeconds.map({ Int64($0) }), requested <= maxValidity {
       validity = max(requested, Self.shortestValidity)
     }
     if validity >= Self.shortValidity { validity -= Self.backdating }

@@ -7,7 +7,7 @@ struct NamespaceRemains: Sendable {
   /// The estimate, in seconds, for an object that waits for its finalizers.
   private static let finalizerSeconds = 15
   /// A grace period may be of any length, but a pod may stop long before its end.
-  private static let longestEstimate = 600
+  private static let maxEstimate = 600
 
   private var objects: [String: Int] = [:]
   private var finalizers: [String: Int] = [:]
@@ -33,7 +33,7 @@ struct NamespaceRemains: Sendable {
     for name in names { finalizers[name, default: 0] += 1 }
     let grace = left.compactMap(\.deletionGracePeriodSeconds).max() ?? 0
     if elapsed < grace {
-      seconds = max(seconds, min(grace, Self.longestEstimate))
+      seconds = max(seconds, min(grace, Self.maxEstimate))
     } else if !names.isEmpty {
       seconds = max(seconds, Self.finalizerSeconds)
     } else {

@@ -10,7 +10,7 @@ internal import PlantedBugs
 struct HeartbeatMonitor: Sendable {
   static let probeInterval = Duration.milliseconds(250)
   /// A longer time between two answers means that the control plane was away, or this process was paused.
-  static let longestAnswerGap = Duration.seconds(1)
+  static let maxResponseGap = Duration.seconds(1)
   /// The time that kubelets get to find a control plane that has come back.
   static let recoveryPeriod = Duration.seconds(10)
 
@@ -123,10 +123,10 @@ struct HeartbeatMonitor: Sendable {
     if PlantedControllerBug.blamesNodesForOutage.isPlanted { return suspects(at: uptime) { _, _ in true } }
     defer { lastProbeFailed = !wasAnswered }
     let gap = uptime - (lastAnswer ?? uptime)
-    if !wasAnswered || gap > Self.longestAnswerGap { lastDisturbance = uptime }
+    if !wasAnswered || gap > Self.maxResponseGap { lastDisturbance = uptime }
     guard wasAnswered else { return [] }
     lastAnswer = uptime
-    if !lastProbeFailed { answeredTime += min(gap, Self.longestAnswerGap) }
+    if !lastProbeFailed { answeredTime += min(gap, Self.maxResponseGap) }
     if gap > Self.recoveryPeriod / 2 {
       // After a long outage, what was counted before it says nothing about the nodes.
       for name in Array(entries.keys) where entries[name]?.state != .alive && entries[name]?.state != .silent

@@ -293,8 +293,8 @@ struct NodeLifecycleController: Reconciler {
   ) -> ReconcilePlan<Step> {
     var plan = ReconcilePlan<Step>()
     // An old response says nothing about the present: this process may have been paused since.
-    let longestRead = max(records[name].map(gracePeriod) ?? .zero, .seconds(4)) / 2
-    if case .success(let list) = response, context.uptime - sentAt <= longestRead {
+    let maxReadTime = max(records[name].map(gracePeriod) ?? .zero, .seconds(4)) / 2
+    if case .success(let list) = response, context.uptime - sentAt <= maxReadTime {
       if let lease = list.array(at: "items").first {
         noteRenewal(Lease(lease).spec, of: name, at: context.uptime)
       }

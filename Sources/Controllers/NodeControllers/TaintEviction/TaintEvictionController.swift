@@ -14,7 +14,7 @@ struct TaintEvictionController: Reconciler {
   /// Queued after the cached objects have been replayed. No pod has this key.
   static let startKey = ObjectKey(name: "/start")
   /// A timer or response that is later than this points to a pause or an outage.
-  private static let longestDelay = Duration.seconds(5)
+  private static let maxDelay = Duration.seconds(5)
 
   /// The live read of the node, which confirms its taints.
   struct Step: Sendable {
@@ -87,7 +87,7 @@ struct TaintEvictionController: Reconciler {
     }
     if pod.isDeleting && Self.isMarked(pod) { return plan }
 
-    if let wakeUp = timer.wakeUp, context.uptime - wakeUp > Self.longestDelay { timer.isInterrupted = true }
+    if let wakeUp = timer.wakeUp, context.uptime - wakeUp > Self.maxDelay { timer.isInterrupted = true }
     if context.uptime < deadline {
       timer.wakeUp = deadline
       plan.requeue(after: deadline - context.uptime)
@@ -115,7 +115,7 @@ struct TaintEvictionController: Reconciler {
       plan.retry(because: "cannot confirm the taints of node \(pod.spec.nodeName): \(status.message)")
       return plan
     }
-    if timer.isInterrupted || context.uptime - step.sentAt > Self.longestDelay {
+    if timer.isInterrupted || context.uptime - step.sentAt > Self.maxDelay {
       timer.isInterrupted = false
       timer.watchedSince = context.uptime
     }

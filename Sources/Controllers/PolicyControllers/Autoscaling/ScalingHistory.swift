@@ -10,7 +10,7 @@ struct ScalingHistory {
   }
 
   /// The API server allows no longer period in a policy.
-  private static let longestPeriod = Duration.seconds(1800)
+  private static let maxPeriod = Duration.seconds(1800)
 
   private var recommendations: [(time: Duration, replicas: Int)]
   private var changes: [(time: Duration, difference: Int)] = []
@@ -19,7 +19,7 @@ struct ScalingHistory {
   init(replicas: Int, at time: Duration) { recommendations = [(time, replicas)] }
 
   mutating func recordChange(by difference: Int, at time: Duration) {
-    changes.removeAll { time - $0.time >= Self.longestPeriod }
+    changes.removeAll { time - $0.time >= Self.maxPeriod }
     changes.append((time, difference))
   }
 

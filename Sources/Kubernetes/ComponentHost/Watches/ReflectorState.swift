@@ -16,7 +16,7 @@ struct ReflectorState: Sendable {
 
   private static let shortestPause = Duration.milliseconds(25)
   /// A server that is back is noticed within a second. One that refuses is asked less often.
-  private static let longestPause = (unavailable: Duration.milliseconds(500), refused: Duration.seconds(15))
+  private static let maxPause = (unavailable: Duration.milliseconds(500), refused: Duration.seconds(15))
   /// Barriers can't make a subscription relist more often than this.
   private static let relistInterval = Duration.seconds(1)
 
@@ -54,7 +54,7 @@ struct ReflectorState: Sendable {
     // Another server takes over at once.
     guard failures > 1 else { return .zero }
     let isUnavailable = failure.isUnreachable || failure.code == 503
-    let longest = isUnavailable ? Self.longestPause.unavailable : Self.longestPause.refused
+    let longest = isUnavailable ? Self.maxPause.unavailable : Self.maxPause.refused
     return min(Self.shortestPause * (1 << min(failures - 2, 12)), longest)
       * Double.random(in: 1...2, using: &random)
   }

@@ -13,7 +13,7 @@ extension ControllerManager {
   /// A key pauses for this long for each object that it listed, which is many times what reading it costs. So a
   /// ReplicaSet of thousands of pods takes a bounded share of the CPU however often its pods change.
   private static let pausePerObject = Duration.microseconds(50)
-  private static let longestPause = Duration.seconds(1)
+  private static let maxPause = Duration.seconds(1)
   /// Listing so many objects earns no pause, and each request pays for as many.
   private static let freeObjects = 100
 
@@ -213,7 +213,7 @@ extension ControllerManager {
       controllers[index].queue.forgetFailures(of: key)
     }
     let unpaid = task.listedObjects - Self.freeObjects * (1 + task.requestCount)
-    let pause = min(Self.pausePerObject * max(unpaid, 0), Self.longestPause)
+    let pause = min(Self.pausePerObject * max(unpaid, 0), Self.maxPause)
     hold(
       Controller.HeldKey(
         key: key, expectations: task.expectations, notBefore: task.startedAt + pause,

@@ -17,7 +17,7 @@ struct KeyQueue: Sendable {
 
   private static let firstBackoff = Duration.milliseconds(5)
   /// Upstream waits up to 1,000 seconds, which is long for a user who has just raised a quota.
-  private static let longestBackoff = Duration.seconds(60)
+  private static let maxBackoff = Duration.seconds(60)
 
   private var ready = Deque<ObjectKey>()
   private var addedAt: [ObjectKey: Duration] = [:]
@@ -55,7 +55,7 @@ struct KeyQueue: Sendable {
     let count = failures[key, default: 0]
     failures[key] = count + 1
     retryCount += 1
-    add(key, after: min(Self.firstBackoff * (1 << min(count, 20)), Self.longestBackoff), at: now)
+    add(key, after: min(Self.firstBackoff * (1 << min(count, 20)), Self.maxBackoff), at: now)
     return count + 1
   }
 

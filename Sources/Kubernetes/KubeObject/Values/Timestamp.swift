@@ -50,14 +50,14 @@ package struct Timestamp: Sendable, Hashable, Comparable {
     (one.seconds, one.nanoseconds) < (other.seconds, other.nanoseconds)
   }
 
-  private static let longestText = 27
+  private static let maxTextLength = 27
 
   private func text(withFraction: Bool) -> String {
-    String(unsafeUninitializedCapacity: Self.longestText) { write(withFraction, $0) }
+    String(unsafeUninitializedCapacity: Self.maxTextLength) { write(withFraction, $0) }
   }
 
   func write(withFraction: Bool, into text: inout TextBuffer) {
-    text.append(atMost: Self.longestText) { write(withFraction, $0) }
+    text.append(atMost: Self.maxTextLength) { write(withFraction, $0) }
   }
 
   /// Returns how many bytes it took.

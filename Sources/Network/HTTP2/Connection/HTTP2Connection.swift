@@ -238,7 +238,7 @@ struct KnownHeads {
   }
 
   private static let most = 8
-  private static let longestBlock = 128
+  private static let maxBlockBytes = 128
 
   private var known: [Known] = []
   private var oldest = 0
@@ -259,7 +259,7 @@ struct KnownHeads {
   mutating func keep(
     _ block: UnsafeRawBufferPointer, _ kind: MessageHead.Kind, generation: UInt64, head: MessageHead
   ) {
-    guard block.count <= Self.longestBlock else { return }
+    guard block.count <= Self.maxBlockBytes else { return }
     let new = Known(block: Array(block), generation: generation, kind: kind, head: head)
     if known.count < Self.most {
       known.append(new)

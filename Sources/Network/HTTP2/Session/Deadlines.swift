@@ -14,7 +14,7 @@ package final class Deadlines {
   /// How late a deadline may be noticed.
   static let period: TimeAmount = .milliseconds(20)
   /// A sweep stays on the loop's list when its connection is gone, so none is far ahead.
-  private static let longestPause: TimeAmount = .seconds(1)
+  private static let maxPause: TimeAmount = .seconds(1)
 
   private let eventLoop: any EventLoop
   private var holders: [any DeadlineHolder] = []
@@ -55,7 +55,7 @@ package final class Deadlines {
   private func schedule() {
     sweep?.task.cancel()
     let now = NIODeadline.now()
-    let pause = min(max(earliest - now, Self.period), Self.longestPause)
+    let pause = min(max(earliest - now, Self.period), Self.maxPause)
     sweep = (now + pause, eventLoop.assumeIsolated().scheduleTask(in: pause) { [weak self] in self?.swept() })
   }
 

@@ -1,6 +1,6 @@
-internal import Datagrams
 internal import KubeObject
 internal import NIOCore
+internal import Sockets
 
 /// Answers the datagrams of one listening socket.
 final class UDPHandler: ChannelInboundHandler, Sendable {

@@ -1,7 +1,7 @@
-internal import Datagrams
 internal import KubeObject
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 
 /// Relays the datagrams to a frontend. Each client's flow has a socket of its own, on which the replies come.
 ///
@@ -63,7 +63,7 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
   }
 
   private func begin(_ client: SocketAddress, listener: any Channel) -> Flow? {
-    guard forwarder.flowCount < forwarder.mostFlows, let address = client.ip,
+    guard forwarder.flowCount < forwarder.maxFlows, let address = client.ip,
       case .endpoints(let endpoints) = forwarder.choose(frontend, client: address),
       let endpoint = endpoints.first
     else { return nil }

@@ -15,7 +15,7 @@ final class UserspaceForwarder: Forwarder, @unchecked Sendable {
   let loop: any EventLoop
   /// A TCP connection takes two descriptors, and a UDP flow one. The rest is for listeners.
   let connectionLimit: ConnectionLimit
-  let mostFlows: Int
+  let maxFlows: Int
   var flowCount = 0
   private let logger: Logger
   private var layout = NetworkLayout()
@@ -35,7 +35,7 @@ final class UserspaceForwarder: Forwarder, @unchecked Sendable {
     self.loop = loop
     self.logger = logger
     let descriptors = FileLimit.raise()
-    mostFlows = min(max(8, descriptors / 4), 16_384)
+    maxFlows = min(max(8, descriptors / 4), 16_384)
     connectionLimit = ConnectionLimit(maximum: min(max(8, descriptors / 4), 65_536)) {
       logger.warning("connections are refused at the limit of open files; raise it, or use nftables")
     }

@@ -14,8 +14,8 @@ struct NodeHealth: Sendable {
   /// For how long a ready node stays so without its runtime. Containers outlive a restart of that, and a node
   /// that is not ready loses its traffic.
   static let runtimeGracePeriod = Duration.seconds(30)
-  private static let mostImages = 50
-  private static let mostNamesOfImage = 5
+  private static let maxImages = 50
+  private static let maxNamesOfImage = 5
   private static let features = ["ExtendWebSocketsToKubelet", "InPlacePodVerticalScalingInitContainers"]
 
   private(set) var runtime: RuntimeStatus?
@@ -48,11 +48,11 @@ struct NodeHealth: Sendable {
     status.declaredFeatures = Set(hostFeatures + Self.features).sorted()
     if let runtime, !runtime.name.isEmpty, runtime.runtimeProblem == nil { Self.update(&status, runtime) }
     guard let images else { return }
-    status.images = images.sorted { ($1.sizeBytes, $0.id) < ($0.sizeBytes, $1.id) }.prefix(Self.mostImages)
+    status.images = images.sorted { ($1.sizeBytes, $0.id) < ($0.sizeBytes, $1.id) }.prefix(Self.maxImages)
       .map {
         image in
         ContainerImage.with {
-          ($0.names, $0.sizeBytes) = (Array(image.names.prefix(Self.mostNamesOfImage)), image.sizeBytes)
+          ($0.names, $0.sizeBytes) = (Array(image.names.prefix(Self.maxNamesOfImage)), image.sizeBytes)
         }
       }
   }

@@ -10,7 +10,7 @@ internal import KubeTypes
 /// does not hold up the next.
 struct NodeLease: Sendable {
   private static let namespace = "kube-node-lease"
-  private static let mostInFlight = 8
+  private static let maxInFlight = 8
 
   private let seconds: Int
   /// Where in the interval the renewals lie, from 0 to 1.
@@ -43,7 +43,7 @@ struct NodeLease: Sendable {
   }
 
   mutating func takeRequest(for node: Node, now: Timestamp) -> APIRequest? {
-    guard requestsInFlight < Self.mostInFlight else { return nil }
+    guard requestsInFlight < Self.maxInFlight else { return nil }
     requestsInFlight += 1
     var lease = Lease()
     lease.metadata.ownerReferences = [

@@ -33,8 +33,8 @@ struct ManifestDirectory {
     var isUnread = false
   }
 
-  private static let mostFiles = 1000
-  private static let mostBytes = 3 << 20
+  private static let maxFiles = 1000
+  private static let maxBytes = 3 << 20
 
   private let path: String
   private let read: ManifestReader
@@ -45,7 +45,7 @@ struct ManifestDirectory {
 
   init(
     path: String, read: @escaping ManifestReader,
-    load: @escaping (String) throws -> [UInt8] = { try SmallFile.read($0, limit: mostBytes) }
+    load: @escaping (String) throws -> [UInt8] = { try SmallFile.read($0, limit: maxBytes) }
   ) {
     self.path = path
     self.read = read
@@ -69,7 +69,7 @@ struct ManifestDirectory {
       var entry = entries[file] ?? Entry()
       let isNew = exchange(&entry.stamp, with: stamp) != stamp
       if isNew || entry.isUnread {
-        entry.isUnread = stamp.size <= Self.mostBytes
+        entry.isUnread = stamp.size <= Self.maxBytes
         do {
           let bytes = try load(file)
           entry.isUnread = false
@@ -105,8 +105,8 @@ struct ManifestDirectory {
       }
       // Editors keep their own files under such names.
       if !name.hasPrefix(".") { files.append("\(path)/\(name)") }
-      guard files.count <= Self.mostFiles else {
-        throw CommandFailure("\(path) has more than \(Self.mostFiles) files, so its static pods are not read")
+      guard files.count <= Self.maxFiles else {
+        throw CommandFailure("\(path) has more than \(Self.maxFiles) files, so its static pods are not read")
       }
     }
     return files.sorted()

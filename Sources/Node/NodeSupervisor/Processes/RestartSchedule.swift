@@ -12,7 +12,7 @@ struct RestartSchedule {
   }
 
   private static let shortestDelay = Duration.milliseconds(100)
-  private static let longestDelay = Duration.seconds(5)
+  private static let maxDelay = Duration.seconds(5)
   /// A process that ran this long was not in a crash loop.
   private static let stableTime = Duration.seconds(10)
 
@@ -44,7 +44,7 @@ struct RestartSchedule {
     for index in entries.indices {
       guard case .running(process, let since) = entries[index].state else { continue }
       let doubled = now - since < Self.stableTime ? entries[index].delay * 2 : .zero
-      let delay = min(max(doubled, Self.shortestDelay), Self.longestDelay)
+      let delay = min(max(doubled, Self.shortestDelay), Self.maxDelay)
       entries[index].delay = delay
       entries[index].state = .waiting(until: now + delay)
       return (entries[index].component, delay)

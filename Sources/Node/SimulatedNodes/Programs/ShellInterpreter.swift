@@ -17,9 +17,9 @@ struct ShellInterpreter {
 
   private static let deepestNesting = 16
   /// Scripts in variables can start each other, and so multiply the work at each level.
-  private static let mostShells = 64
+  private static let maxShells = 64
   /// About 30 years.
-  private static let longestRun = Duration.seconds(1_000_000_000)
+  private static let maxDuration = Duration.seconds(1_000_000_000)
 
   /// The time that the command takes up to its outcome.
   private(set) var elapsed = Duration.zero
@@ -84,7 +84,7 @@ struct ShellInterpreter {
   private mutating func shell(_ arguments: ArraySlice<String>) throws(Outcome) -> Int {
     let flags = arguments.prefix { $0.hasPrefix("-") }.joined()
     shellCount += 1
-    guard depth < Self.deepestNesting, shellCount <= Self.mostShells, flags.contains("c"),
+    guard depth < Self.deepestNesting, shellCount <= Self.maxShells, flags.contains("c"),
       let script = arguments.first(where: { !$0.hasPrefix("-") }),
       let inner = ShellTokenizer.tokens(of: script)
     else { throw .unknown }
@@ -107,7 +107,7 @@ struct ShellInterpreter {
     let unit = text.last.flatMap { units[$0] }
     guard let number = Double(unit == nil ? text[...] : text.dropLast()), number >= 0 else { throw .unknown }
     let seconds = number * (unit ?? 1)
-    guard seconds < (Self.longestRun - elapsed) / .seconds(1) else { throw .runsForever }
+    guard seconds < (Self.maxDuration - elapsed) / .seconds(1) else { throw .runsForever }
     elapsed += .milliseconds(Int64(seconds * 1000))
   }
 

@@ -18,14 +18,14 @@ enum ShellToken: Equatable {
 
 /// Splits the small part of the shell's language that `ShellInterpreter` knows.
 struct ShellTokenizer {
-  private static let longestScript = 16 << 10
+  private static let maxScriptBytes = 16 << 10
 
   private var rest: Substring
   private let isNested: Bool
 
   /// Returns nil for anything else, such as pipes, functions and background jobs.
   static func tokens(of script: String) -> [ShellToken]? {
-    guard script.utf8.count <= longestScript else { return nil }
+    guard script.utf8.count <= maxScriptBytes else { return nil }
     var tokenizer = ShellTokenizer(rest: script[...], isNested: false)
     return tokenizer.tokens()
   }

@@ -1,7 +1,7 @@
 /// Which files exist, and when. A command's changes are all entered when it starts, some with future times.
 struct SimulatedFiles: Sendable {
-  private static let mostFiles = 10_000
-  private static let mostChanges = 16
+  private static let maxFiles = 10_000
+  private static let maxChanges = 16
 
   private var changes: [String: [(uptime: Duration, exists: Bool)]] = [:]
 
@@ -11,8 +11,8 @@ struct SimulatedFiles: Sendable {
   }
 
   mutating func set(_ name: String, exists: Bool, at uptime: Duration) {
-    guard changes.count < Self.mostFiles || changes[name] != nil else { return }
+    guard changes.count < Self.maxFiles || changes[name] != nil else { return }
     let earlier = (changes[name] ?? []).filter { $0.uptime <= uptime }
-    changes[name] = earlier.suffix(Self.mostChanges - 1) + [(uptime, exists)]
+    changes[name] = earlier.suffix(Self.maxChanges - 1) + [(uptime, exists)]
   }
 }

@@ -21,7 +21,7 @@ package struct NodeConfiguration: Hashable, Sendable {
 
   package static let counts = 0...5000
   /// Their addresses have to fit into a /24.
-  package static let mostRealNodes = 100
+  package static let maxRealNodes = 100
 
   package var count: Int
   package var runtime = Runtime.simulated

@@ -8,10 +8,10 @@ enum NodesReader {
     var nodes = NodeConfiguration(
       count: table.integer("count", within: NodeConfiguration.counts, &findings) ?? 0)
     nodes.runtime = table.choice("runtime", &findings) ?? nodes.runtime
-    if nodes.runtime == .containerd, nodes.count > NodeConfiguration.mostRealNodes {
+    if nodes.runtime == .containerd, nodes.count > NodeConfiguration.maxRealNodes {
       findings.add(
         .outOfRange, table.path(of: "count"),
-        "is more than the \(NodeConfiguration.mostRealNodes) real nodes of one machine",
+        "is more than the \(NodeConfiguration.maxRealNodes) real nodes of one machine",
         "Lower it, or write runtime = \"simulated\".")
     }
     nodes.ranges.nodes = range("network", prefixes: 16...24, &table, &findings)

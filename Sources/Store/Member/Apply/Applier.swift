@@ -5,7 +5,7 @@ package import Raft
 internal import Synchronization
 
 /// What the consensus loop learns of one applied batch.
-struct AppliedNews: Sendable {
+struct ApplyResult: Sendable {
   var position: StorePosition
   var leaseChanges: [LeaseChange]
   /// nil if the batch has not changed it.
@@ -34,7 +34,7 @@ package final class Applier: Sendable {
   let appliedMembership: Mutex<(membership: Membership, index: LogIndex)>
 
   struct Sinks: Sendable {
-    var applied: @Sendable (AppliedNews) -> Void
+    var applied: @Sendable (ApplyResult) -> Void
     /// Proposals of this size in all have their response.
     var release: @Sendable (Int) -> Void
     var checkpointWanted: @Sendable () -> Void
@@ -158,7 +158,7 @@ package final class Applier: Sendable {
       Failpoints.reach(.applyAnswered)
       let isNewTerm = exchange(&reportedTerm, with: batch.position.appliedTerm) != batch.position.appliedTerm
       sinks.applied(
-        AppliedNews(
+        ApplyResult(
           position: batch.position, leaseChanges: batch.leaseChanges, system: batch.system,
           isUrgent: isNewTerm || changesMembership || batch.system != nil || !batch.leaseChanges.isEmpty))
       // A compaction frees no space before it is checkpointed.

@@ -10,7 +10,7 @@ internal import Synchronization
 
 extension ConsensusLoop {
   /// What the apply thread reports of a batch.
-  func applied(_ news: AppliedNews) {
+  func applied(_ news: ApplyResult) {
     let position = news.position
     appliedIndex = position.appliedIndex
     appliedAt = eventLoop.now

@@ -22,7 +22,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case proposeAtLevel2(PendingProposal)
     case changeMembers(PendingMemberChange)
     case durable(PersistTicket)
-    case applied(AppliedNews)
+    case applied(ApplyResult)
     /// It waits for room on the disk, or goes on.
     case applyBlocked(Bool)
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)

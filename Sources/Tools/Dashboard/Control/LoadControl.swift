@@ -44,7 +44,7 @@ final class LoadControl: Sendable {
         await previous?.value
         if !Task.isCancelled { await load.run() }
       }
-      run = Run(load: load, task: task, endsAt: now + WriteLoad.longestRun.components.seconds * 1000)
+      run = Run(load: load, task: task, endsAt: now + WriteLoad.maxDuration.components.seconds * 1000)
     }
   }
 

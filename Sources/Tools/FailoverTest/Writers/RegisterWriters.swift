@@ -27,7 +27,7 @@ final class RegisterWriters {
   }
 
   static let probePeriod: TimeAmount = .milliseconds(5)
-  static let mostProbes = 2_000
+  static let maxProbes = 2_000
 
   let eventLoop: any EventLoop
   private let prefix: String
@@ -86,7 +86,7 @@ final class RegisterWriters {
   /// The writers may all wait for lost responses; these begin after the fault, each to a register of
   /// its own, until one is acknowledged.
   private func probe(_ fault: NIODeadline, _ number: Int) {
-    guard let observation, observation.began == fault, observation.firstWrite == nil, number < Self.mostProbes
+    guard let observation, observation.began == fault, observation.firstWrite == nil, number < Self.maxProbes
     else { return }
     registers.append(newRegister(registers.count))
     write(registers.count - 1, client: number % clients.count, isProbe: true)

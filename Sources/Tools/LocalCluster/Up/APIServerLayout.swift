@@ -13,7 +13,7 @@ struct APIServerLayout: Sendable {
     (listening, advertised) = (api.replicas, api.replicas)
     guard let plan else { return }
     let port = api.replicas.first(where: \.isLoopback)?.port
-    for (index, replica) in api.replicas.enumerated().prefix(AddressPlan.mostAPIServers) {
+    for (index, replica) in api.replicas.enumerated().prefix(AddressPlan.maxAPIServers) {
       let host = plan.apiServer(index).text
       if let port, replica.isLoopback {
         listening[index] = Address(host: host, port: port)

@@ -11,7 +11,7 @@ enum NodeRuntime: Sendable {
   case containerd(NodeHost, AddressPlan)
 
   /// Whoever raises the example's count further wants a large cluster, not a container runtime for each node.
-  private static let mostAutomaticNodes = 16
+  private static let maxAutomaticNodes = 16
 
   var plan: AddressPlan? { if case .containerd(_, let plan) = self { plan } else { nil } }
 
@@ -29,8 +29,8 @@ enum NodeRuntime: Sendable {
       return .simulated(reason: nil)
     }
     if nodes.runtime == .auto, !host.isActive {
-      if nodes.count > mostAutomaticNodes {
-        return .simulated(reason: "more than \(mostAutomaticNodes) real nodes need runtime = \"containerd\"")
+      if nodes.count > maxAutomaticNodes {
+        return .simulated(reason: "more than \(maxAutomaticNodes) real nodes need runtime = \"containerd\"")
       }
       if let address = configuration.exposedAddress {
         return .simulated(
@@ -65,8 +65,8 @@ enum NodeRuntime: Sendable {
   }
 
   private static func obstacle(_ api: KubernetesConfiguration, on host: NodeHost) -> String? {
-    guard api.replicas.count <= AddressPlan.mostAPIServers else {
-      return "real nodes need a cluster of at most \(AddressPlan.mostAPIServers) API servers"
+    guard api.replicas.count <= AddressPlan.maxAPIServers else {
+      return "real nodes need a cluster of at most \(AddressPlan.maxAPIServers) API servers"
     }
     return host.obstacle()
   }

@@ -15,7 +15,7 @@ struct WorkloadLayout: Sendable {
   static let nodePrefix = "node-"
   /// It has a /24 for each of 16,384 nodes, and does not overlap the default range of Services.
   static let podRange = "10.128.0.0/10"
-  private static let mostSingleNodes = 8
+  private static let maxSingleNodes = 8
   /// A process with several nodes has to watch all pods, so there are only a few of them.
   private static let groups = 4
 
@@ -24,7 +24,7 @@ struct WorkloadLayout: Sendable {
 
   init(_ nodes: NodeConfiguration, withRealNodes: Bool = false) {
     roles = ComponentRole.all(withRealNodes: withRealNodes)
-    guard !withRealNodes, nodes.count > Self.mostSingleNodes else {
+    guard !withRealNodes, nodes.count > Self.maxSingleNodes else {
       nodeProcesses = (0..<nodes.count).map { index in
         NodeProcess(name: "\(Self.nodePrefix)\(index + 1)", numbers: (index + 1)...(index + 1))
       }

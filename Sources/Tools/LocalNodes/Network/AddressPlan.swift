@@ -11,7 +11,7 @@ package struct AddressPlan: Equatable, Sendable {
   package var pods: CIDR
   package var services: CIDR
 
-  package static let mostAPIServers = 9
+  package static let maxAPIServers = 9
   /// The API server's default, which a cluster has if it began without real nodes.
   static let defaultServices = range("10.96.0.0/12")
 
@@ -21,7 +21,7 @@ package struct AddressPlan: Equatable, Sendable {
   package var clusterDNS: IPAddress { services.address(at: 10) }
 
   package func apiServer(_ index: Int) -> IPAddress {
-    precondition(index < Self.mostAPIServers, "the address is not a node's")
+    precondition(index < Self.maxAPIServers, "the address is not a node's")
     return nodes.address(at: 2 + index)
   }
 

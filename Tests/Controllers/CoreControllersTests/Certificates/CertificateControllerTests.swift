@@ -49,7 +49,7 @@ import Testing
     var settings = CoreControllerSettings()
     settings.setSigningAuthority(authority)
     let signer = CertificateSigningController(
-      authorities: settings.signers, longestValidity: Self.year, serialNumberSeed: [1])
+      authorities: settings.signers, maxValidity: Self.year, serialNumberSeed: [1])
     return plan(of: signer, for: csr, after: seconds).requests.first?.body.map {
       CertificateSigningRequest($0)
     }

@@ -14,8 +14,8 @@ struct EndpointPicker: Sendable {
     var client: IPAddress
   }
 
-  private static let mostAttempts = 3
-  private static let mostSessions = 65_535
+  private static let maxAttempts = 3
+  private static let maxSessions = 65_535
 
   private var sessions: [Session: (endpoint: Destination, expiry: Duration)] = [:]
   private var nextSweep = Duration.zero
@@ -36,7 +36,7 @@ struct EndpointPicker: Sendable {
     {
       first = endpoints.firstIndex(of: session.endpoint) ?? first
     }
-    let attempts = 0..<min(Self.mostAttempts, endpoints.count)
+    let attempts = 0..<min(Self.maxAttempts, endpoints.count)
     return .endpoints(attempts.map { endpoints[(first + $0) % endpoints.count] })
   }
 
@@ -48,7 +48,7 @@ struct EndpointPicker: Sendable {
       nextSweep = now + .seconds(60)
     }
     let session = Session(servicePort: affinity.servicePort, client: client)
-    guard sessions.count < Self.mostSessions || sessions[session] != nil else { return }
+    guard sessions.count < Self.maxSessions || sessions[session] != nil else { return }
     sessions[session] = (endpoint, now + .seconds(affinity.timeoutSeconds))
   }
 }

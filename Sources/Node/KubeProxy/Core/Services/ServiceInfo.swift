@@ -11,7 +11,7 @@ struct ServiceInfo: Equatable, Sendable {
   }
 
   private static let defaultAffinitySeconds = 10_800
-  private static let mostAffinitySeconds = 86_400
+  private static let maxAffinitySeconds = 86_400
 
   /// At most one of each family.
   var clusterIPs: [IPAddress]
@@ -44,7 +44,7 @@ struct ServiceInfo: Equatable, Sendable {
     isExternalLocal = spec.externalTrafficPolicy == "Local"
     if spec.sessionAffinity == "ClientIP" {
       let seconds = spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? Self.defaultAffinitySeconds
-      affinitySeconds = min(max(seconds, 1), Self.mostAffinitySeconds)
+      affinitySeconds = min(max(seconds, 1), Self.maxAffinitySeconds)
     }
     if spec.type == "LoadBalancer", isExternalLocal {
       healthCheckPort = UInt16(port: spec.healthCheckNodePort)

@@ -8,7 +8,7 @@ struct ByteArena {
   }
 
   private static let blockBytes = 64 << 10
-  private static let longestPacked = 1 << 10
+  private static let maxPackedBytes = 1 << 10
 
   /// The first one is empty, and holds the empty values.
   private var blocks: ContiguousArray<[UInt8]> = [[]]
@@ -18,7 +18,7 @@ struct ByteArena {
 
   mutating func add(_ value: [UInt8]) -> Location {
     if value.isEmpty { return Location(block: 0, offset: 0, count: 0) }
-    if value.count > Self.longestPacked {
+    if value.count > Self.maxPackedBytes {
       blocks.append(value)
       return Location(block: Int32(blocks.count - 1), offset: 0, count: Int32(value.count))
     }
@@ -43,7 +43,7 @@ struct ByteArena {
   }
 
   func value(_ location: Location) -> [UInt8] {
-    if location.count > Self.longestPacked { return blocks[Int(location.block)] }
+    if location.count > Self.maxPackedBytes { return blocks[Int(location.block)] }
     return withBytes(location) { [UInt8]($0) }
   }
 }

@@ -1,6 +1,6 @@
-import Datagrams
 import NIOCore
 import NIOPosix
+import Sockets
 import Testing
 
 @Suite struct DatagramsTests {
