@@ -6,8 +6,8 @@ import subprocess
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 
-STORE = "Store/* Network/HTTP2 Base/* Tools/MasterProcess"
-COMMANDS = "Commands/* Tools/LocalCluster Tools/ClusterControl Tools/MasterProcess Store/Configuration"
+STORE = "Store/* Network/HTTP2 Base/*"
+COMMANDS = "Commands/* Tools/LocalCluster Tools/ClusterControl Store/MasterProcess Store/Configuration"
 RUNTIME = "Kubernetes/ControllerRuntime Kubernetes/ComponentHost Kubernetes/KubeClient"
 SERVER = "APIServer/APIServer APIServer/Registry"
 # The modules, as Group/Module or Group/*, whose changes each file of Tests/Integration should see.
@@ -41,7 +41,7 @@ SUBJECTS = {
     "test_divergence.py": STORE,
     "test_encryption.py": "APIServer/Encryption APIServer/CCiphers",
     "test_etcd_command.py": f"{COMMANDS} Store/EtcdFlags Store/Member Base/Host",
-    "test_etcd_snapshots.py": f"{STORE} Tools/Backup Commands/StoreCommands",
+    "test_etcd_snapshots.py": f"{STORE} Commands/StoreCommands",
     "test_etcdctl.py": STORE,
     "test_flow_control.py": "APIServer/FlowControl APIServer/APIServer",
     "test_garbage.py": "Network/HTTP2 Store/EtcdServer Store/Member",
@@ -51,7 +51,7 @@ SUBJECTS = {
     "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
     "test_joining.py": "APIServer/* Kubernetes/* Node/* Tools/JoinTokens",
     "test_kill.py": "Store/Raft Store/WriteAheadLog Store/Keyspace Store/LMDB Store/Member",
-    "test_kubeadm.py": "Store/EtcdFlags Tools/MasterProcess Network/TLS",
+    "test_kubeadm.py": "Store/EtcdFlags Store/MasterProcess Network/TLS",
     "test_kubectl.py": "APIServer/KubeDiscovery APIServer/Printers Controllers/*",
     "test_kubelet_api.py": "Node/* Network/* Kubernetes/RemoteCommand APIServer/Forwarding",
     "test_linearizability.py": "",
@@ -81,10 +81,10 @@ SUBJECTS = {
     "test_takeover.py": "Controllers/WorkloadControllers Kubernetes/KubeHelpers Kubernetes/KubeTypes",
     "test_test_scripts.py": "",
     "test_tls.py": f"{STORE} Network/*",
-    "test_top.py": f"{STORE} Commands/* Tools/Top Tools/Console Tools/StoreMonitor Tools/Reporting",
+    "test_top.py": f"{STORE} Commands/* Tools/Top Tools/Console Tools/StoreMonitor",
     "test_unreadable.py": f"{SERVER} APIServer/KubeStorage",
     "test_up_nodes.py": f"{COMMANDS} Node/*",
-    "test_up_tls.py": f"{COMMANDS} Store/EtcdClient Network/TLS APIServer/KubeStorage Tools/Backup",
+    "test_up_tls.py": f"{COMMANDS} Store/EtcdClient Network/TLS APIServer/KubeStorage Store/Backup",
     "test_upgrade.py": "",
     "test_upstream.py": "APIServer/* Kubernetes/KubeObject Kubernetes/KubePatch Kubernetes/KubeSchema",
     "test_watch_ownership.py": "APIServer/WatchCache Kubernetes/ControllerRuntime",

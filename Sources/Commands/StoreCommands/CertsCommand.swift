@@ -1,6 +1,5 @@
 import ArgumentParser
 import ClusterCertificates
-import ClusterControl
 import CommandSupport
 import Configuration
 import Host

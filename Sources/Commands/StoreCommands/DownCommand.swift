@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import Configuration
 
 struct DownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(

@@ -1,4 +1,5 @@
 package import ClusterControl
+package import Configuration
 import EtcdAPI
 package import EtcdClient
 import Host

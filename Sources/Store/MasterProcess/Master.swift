@@ -1,4 +1,3 @@
-package import ClusterControl
 package import Configuration
 import Host
 package import Logging

@@ -1,6 +1,5 @@
 import CCrash
-package import ClusterControl
-import Configuration
+package import Configuration
 import Glibc
 import Host
 import Member

@@ -1,4 +1,3 @@
-package import Configuration
 import Glibc
 package import Host
 

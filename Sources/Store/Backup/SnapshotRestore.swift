@@ -1,5 +1,4 @@
 import Bytes
-package import ClusterControl
 package import Configuration
 import EtcdSnapshot
 package import Host
