@@ -1,5 +1,5 @@
 import ArgumentParser
-package import ClusterControl
+package import Configuration
 
 /// The two options with which every subcommand selects a cluster.
 package struct ClusterOptions: ParsableArguments {

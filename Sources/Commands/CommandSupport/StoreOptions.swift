@@ -1,6 +1,5 @@
 import ArgumentParser
-package import ClusterControl
-import Configuration
+package import Configuration
 package import EtcdClient
 import Glibc
 import Host

@@ -1,6 +1,7 @@
 import ArgumentParser
 import CloudController
 import CommandSupport
+import ComponentSupport
 import ControllerRuntime
 
 struct CloudControllerManagerCommand: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 import APIServer
 import ArgumentParser
 import CommandSupport
+import ComponentSupport
 import Host
 import KubeClient
 import KubeObject
@@ -31,7 +32,7 @@ struct CredentialsCommand: ParsableCommand {
   ]
 
   func run() throws {
-    let servers = try TokenCommand.servers(server, flag: "--server")
+    let servers = try JoinFlags.servers(server, flag: "--server")
     guard servers.count == 1 else { throw ValidationError("--server takes one URL") }
     guard !certDir.isEmpty else { throw ValidationError("--cert-dir must not be empty") }
     try Directories.create(certDir)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
+import Configuration
 import LocalNodes
 
 struct DownCommand: ParsableCommand {

@@ -1,6 +1,6 @@
 package import ArgumentParser
 
-/// The subcommands that depend on Kubernetes.
+/// The subcommands that depend on Kubernetes, apart from those that run on a node.
 package enum KubeCommand {
   package static let up: any ParsableCommand.Type = UpCommand.self
   package static let down: any ParsableCommand.Type = DownCommand.self
@@ -12,11 +12,6 @@ package enum KubeCommand {
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self
   package static let scheduler: any ParsableCommand.Type = SchedulerCommand.self
-  package static let node: any ParsableCommand.Type = NodeCommand.self
-  package static let kubelet: any ParsableCommand.Type = KubeletCommand.self
-  package static let proxy: any ParsableCommand.Type = ProxyCommand.self
-  package static let nodeNetwork: any ParsableCommand.Type = NodeNetworkCommand.self
-  package static let dns: any ParsableCommand.Type = DNSCommand.self
   package static let cloudControllerManager: any ParsableCommand.Type = CloudControllerManagerCommand.self
   package static let token: any ParsableCommand.Type = TokenCommand.self
   package static let credentials: any ParsableCommand.Type = CredentialsCommand.self

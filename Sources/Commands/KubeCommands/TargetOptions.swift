@@ -1,6 +1,6 @@
 import ArgumentParser
-import ClusterControl
 import CommandSupport
+import Configuration
 import EtcdClient
 
 /// The options with which `status`, `top` and `dashboard` choose the cluster to show and identify themselves to it.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import BootstrapTokens
 import CommandSupport
+import ComponentSupport
 import Host
 import JoinTokens
 import KubeClient
@@ -71,8 +72,8 @@ struct TokenCommand: AsyncParsableCommand {
     @OptionGroup var options: Options
 
     func run() async throws {
-      let servers = try servers.map { try TokenCommand.servers($0, flag: "--servers") }
-      try TokenCommand.check(ranges: clusterCidr)
+      let servers = try servers.map { try JoinFlags.servers($0, flag: "--servers") }
+      try JoinFlags.check(ranges: clusterCidr)
       let expiration = ttl.duration > .zero ? Timestamp.now().adding(seconds: Int64(ttl.wholeSeconds)) : nil
       let invitation = try await options.withTokens { tokens in
         let invitation = try await tokens.create(
@@ -127,20 +128,4 @@ struct TokenCommand: AsyncParsableCommand {
   }
 
   /// Never empty. The URLs are printed in a shell command, so they must be plain.
-  static func servers(_ list: String, flag: String) throws -> [ServerAddress] {
-    try list.split(separator: ",", omittingEmptySubsequences: false).map { url in
-      let isPlain = url.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ":/.-_[]".contains($0)) }
-      guard isPlain, let server = ServerAddress(url: String(url)), server.isSecure else {
-        throw ValidationError("\(flag): expected a URL such as https://10.0.0.1:6443, not '\(url)'")
-      }
-      return server
-    }
-  }
-
-  static func check(ranges: String?) throws {
-    for range in ranges?.split(separator: ",", omittingEmptySubsequences: false) ?? []
-    where CIDR(String(range)) == nil {
-      throw ValidationError("--cluster-cidr: expected a range such as 10.244.0.0/16, not '\(range)'")
-    }
-  }
 }

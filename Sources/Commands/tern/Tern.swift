@@ -2,6 +2,7 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import KubeCommands
+import NodeCommands
 import SimulateCommands
 import StoreCommands
 
@@ -21,10 +22,10 @@ struct Tern: RootCommand {
       StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
       KubeCommand.dashboard, KubeCommand.top, KubeCommand.image,
       KubeCommand.nodeMachine, StoreCommand.failover,
-      KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, KubeCommand.node,
-      KubeCommand.kubelet,
-      KubeCommand.proxy,
-      KubeCommand.nodeNetwork, KubeCommand.dns, KubeCommand.cloudControllerManager,
+      KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, NodeSubcommand.node,
+      NodeSubcommand.kubelet,
+      NodeSubcommand.proxy,
+      NodeSubcommand.nodeNetwork, NodeSubcommand.dns, KubeCommand.cloudControllerManager,
       KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
       KubeCommand.benchAPI,
       KubeCommand.benchScheduler,

@@ -2,6 +2,7 @@ import APIServer
 import ArgumentParser
 import CommandSupport
 import ComponentHost
+import ComponentSupport
 import Configuration
 import ControllerRuntime
 import CoreControllers
@@ -209,11 +210,7 @@ struct APIServerCommand: AsyncParsableCommand {
     help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
   var claim: String?
 
-  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
-  var logFormat = LogConfiguration.Format.text
-
-  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
-  var logLevel = LogConfiguration.Level.info
+  @OptionGroup var log: LoggingOptions
 
   @OptionGroup(title: "Authentication and authorization") var access: AccessFlags
   @OptionGroup(title: "Admission") var admission: AdmissionFlags
@@ -229,9 +226,9 @@ struct APIServerCommand: AsyncParsableCommand {
     var options = try options()
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
-    let level = compatibility.verbosity >= 4 ? .debug : logLevel
-    let logger = Logger(
-      label: "tern.apiserver", name: "apiserver", LogConfiguration(level: level, format: logFormat))
+    var log = log
+    if compatibility.verbosity >= 4 { log.logLevel = .debug }
+    let logger = log.logger(name: "apiserver")
     try selectCredentials(&options, logger)
     try await daemon.run(logger: logger) { [options, controllers] in
       try await APIServerInstance.run(options, logger: logger) { loopback in

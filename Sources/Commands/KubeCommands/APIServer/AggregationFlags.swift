@@ -1,5 +1,6 @@
 import APIServer
 import ArgumentParser
+import ComponentSupport
 
 /// The flags of `tern apiserver` for aggregation.
 struct AggregationFlags: ParsableArguments {

@@ -2,6 +2,7 @@ import APIServer
 import ArgumentParser
 import Audit
 import CommandSupport
+import ComponentSupport
 
 extension AuditBackend.Mode: ExpressibleByArgument {}
 extension AuditLog.Format: ExpressibleByArgument {}

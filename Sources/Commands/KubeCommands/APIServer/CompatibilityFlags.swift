@@ -1,5 +1,6 @@
 import APIServer
 import ArgumentParser
+import ComponentSupport
 import TLS
 
 /// Flags of kube-apiserver that kubeadm and hardening guides set. Those for which Tern has only one behaviour

@@ -1,5 +1,6 @@
 import APIServer
 import ArgumentParser
+import ComponentSupport
 
 /// The flags of `tern apiserver` for encryption at rest.
 struct EncryptionFlags: ParsableArguments {

@@ -1,5 +1,5 @@
 import ArgumentParser
-import CommandSupport
+package import CommandSupport
 import ComponentHost
 import Glibc
 import KubeMonitor
@@ -8,44 +8,44 @@ import MachineIdentity
 import PKI
 
 /// Leader election, with upstream's flags.
-struct ElectionOptions: ParsableArguments {
+package struct ElectionOptions: ParsableArguments {
   @Option(
     defaultAsFlag: true, parsing: .next,
     help: ArgumentHelp(
       "Work only while holding a Lease, so that several instances can run. On by default.",
       valueName: "true|false"))
-  var leaderElect: BooleanArgument?
+  package var leaderElect: BooleanArgument?
 
   @Option(
     name: .customLong("leader-elect-lease-duration"),
     help: ArgumentHelp(
       "Time after the last renewal at which a standby takes over. Rounded up to seconds.",
       valueName: "duration"))
-  var leaseDuration: DurationArgument = 2
+  package var leaseDuration: DurationArgument = 2
 
   @Option(
     name: .customLong("leader-elect-renew-deadline"),
     help: ArgumentHelp(
       "Time without a renewal after which the leader stands by. Defaults to 90% of the duration.",
       valueName: "duration"))
-  var renewDeadline: DurationArgument?
+  package var renewDeadline: DurationArgument?
 
   @Option(
     name: .customLong("leader-elect-retry-period"),
     help: ArgumentHelp(
       "Interval between renewals. Defaults to a quarter of the duration, and at most 2s.",
       valueName: "duration"))
-  var retryPeriod: DurationArgument?
+  package var retryPeriod: DurationArgument?
 
   @Option(
     name: .customLong("leader-elect-resource-name"),
     help: ArgumentHelp("Name of the Lease. Defaults to upstream's.", valueName: "name"))
-  var resourceName: String?
+  package var resourceName: String?
 
   @Option(
     name: .customLong("leader-elect-resource-namespace"),
     help: ArgumentHelp("Namespace of the Lease.", valueName: "name"))
-  var resourceNamespace = "kube-system"
+  package var resourceNamespace = "kube-system"
 
   @Option(
     name: .customLong("leader-elect-resource-lock"),
@@ -64,12 +64,14 @@ struct ElectionOptions: ParsableArguments {
       """)
   var instanceLease = false
 
-  var isEnabled: Bool {
+  package init() {}
+
+  package var isEnabled: Bool {
     get { leaderElect?.isTrue ?? true }
     set { leaderElect = BooleanArgument(booleanLiteral: newValue) }
   }
 
-  func validate() throws { try leaderElect?.validate("--leader-elect") }
+  package func validate() throws { try leaderElect?.validate("--leader-elect") }
 
   /// Returns nil if there is no election.
   func settings(defaultName: String) throws -> LeaderElection.Settings? {
@@ -106,7 +108,7 @@ struct ElectionOptions: ParsableArguments {
   }
 
   /// Upstream's form, a host name and a UUID, with the process ID between them.
-  static func identity(of instanceName: String?) -> String {
+  package static func identity(of instanceName: String?) -> String {
     "\(instanceName ?? MachineIdentity.hostName)_\(getpid())_\(SecureRandom.uuid())"
   }
 }

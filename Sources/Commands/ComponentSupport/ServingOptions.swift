@@ -1,7 +1,6 @@
 import ArgumentParser
-import CommandSupport
+package import CommandSupport
 import ComponentHost
-import Configuration
 import Host
 import KubeClient
 import KubeObject
@@ -9,13 +8,13 @@ import PKI
 import TLS
 
 /// A component's health and metrics endpoints, and its log.
-struct ServingOptions: ParsableArguments {
+package struct ServingOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       "Port for /healthz, /livez, /readyz and /metrics over HTTPS, or 0 for none. Defaults to the port of "
         + "upstream's component, if there is one.",
       valueName: "port"))
-  var securePort: Int?
+  package var securePort: Int?
 
   @Option(
     help: ArgumentHelp(
@@ -26,20 +25,18 @@ struct ServingOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp("Serving certificate. Defaults to a self-signed one.", valueName: "file"),
     completion: .file())
-  var tlsCertFile: String?
+  package var tlsCertFile: String?
 
   @Option(help: ArgumentHelp("Private key for --tls-cert-file.", valueName: "file"), completion: .file())
   var tlsPrivateKeyFile: String?
 
   @Option(
     help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
-  var claim: String?
+  package var claim: String?
 
-  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
-  var logFormat = LogConfiguration.Format.text
+  @OptionGroup package var log: LoggingOptions
 
-  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
-  var logLevel = LogConfiguration.Level.info
+  package init() {}
 
   /// Returns nil if nothing is served.
   func serving(defaultPort: Int) throws -> ComponentHost.Serving? {

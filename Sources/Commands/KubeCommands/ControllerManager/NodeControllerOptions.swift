@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import ComponentSupport
 import KubeObject
 import NodeControllers
 

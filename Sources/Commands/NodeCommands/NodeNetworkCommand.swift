@@ -1,4 +1,5 @@
 import ArgumentParser
+import ComponentSupport
 import Host
 import NodeNetwork
 

@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import ComponentHost
-import Configuration
+import ComponentSupport
 import Host
 import KubeClient
 import KubeObject
@@ -69,19 +69,13 @@ struct ProxyCommand: AsyncParsableCommand {
     )
     var metricsBindAddress = "127.0.0.1:10249"
 
-    @Option(help: ArgumentHelp("Log format.", valueName: "format"))
-    var logFormat = LogConfiguration.Format.text
-
-    @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
-    var logLevel = LogConfiguration.Level.info
+    @OptionGroup var log: LoggingOptions
   }
 
   func run() async throws {
     guard !cleanup else { return try Self.cleanUp() }
     let daemon = Daemon()
-    let logger = Logger(
-      label: "tern.proxy", name: "proxy", LogConfiguration(level: serving.logLevel, format: serving.logFormat)
-    )
+    let logger = serving.log.logger(name: "proxy")
     let process = try process(logger: logger)
     var options: ComponentHost.Options
     do {

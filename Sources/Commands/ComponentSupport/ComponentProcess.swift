@@ -1,26 +1,25 @@
 import ArgumentParser
 import CommandSupport
-import ComponentHost
-import Configuration
-import ControllerRuntime
+package import ComponentHost
+package import ControllerRuntime
 import Host
 import KubeClient
 import KubeMonitor
-import Logging
+package import Logging
 
 /// The process of a subcommand that runs one component until SIGTERM or SIGINT.
-struct ComponentProcess {
+package struct ComponentProcess {
   /// A new seed for a component.
-  static var seed: UInt64 { .random(in: .min ... .max) }
+  package static var seed: UInt64 { .random(in: .min ... .max) }
 
-  var options: ComponentHost.Options
-  let logger: Logger
+  package var options: ComponentHost.Options
+  package let logger: Logger
   private let daemon = Daemon()
   private let claim: String?
   private let instanceLease: InstanceLease?
 
   /// `name` is the user agent and the default name of the Lease. A `defaultPort` of 0 serves nothing.
-  init(
+  package init(
     name: String, connection: ConnectionOptions, election: ElectionOptions?, serving: ServingOptions,
     defaultPort: Int
   ) throws {
@@ -37,17 +36,15 @@ struct ComponentProcess {
     options.serving = endpoints
     claim = serving.claim
     let shortName = name.hasPrefix("kube-") ? String(name.dropFirst(5)) : name
-    logger = Logger(
-      label: "tern.\(shortName)", name: shortName,
-      LogConfiguration(level: serving.logLevel, format: serving.logFormat))
+    logger = serving.log.logger(name: shortName)
   }
 
-  func run(_ component: some Component) async throws {
+  package func run(_ component: some Component) async throws {
     try await run { try await $0.run(component) }
   }
 
   /// `process` carries out the component's effects.
-  func run<Hosted: HostedComponent>(
+  package func run<Hosted: HostedComponent>(
     _ component: Hosted, process: @escaping @Sendable (ComponentLink<Hosted>) async throws -> Void
   ) async throws {
     try await run { try await $0.run(component, process: process) }

@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterDNS
 import CommandSupport
-import Configuration
+import ComponentSupport
 import Host
 import KubeObject
 import Logging
@@ -38,11 +38,7 @@ struct DNSCommand: AsyncParsableCommand {
       "Comma-separated servers to use in place of --resolv-conf's.", valueName: "address[:port]"))
   var upstream: [String] = []
 
-  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
-  var logFormat = LogConfiguration.Format.text
-
-  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
-  var logLevel = LogConfiguration.Level.info
+  @OptionGroup var log: LoggingOptions
 
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
 
@@ -66,7 +62,7 @@ struct DNSCommand: AsyncParsableCommand {
     settings.hasUpstreams = !upstreams.isEmpty
     // --bind-address is the DNS server's here, so there are no health endpoints.
     var serving = try ServingOptions.parse([])
-    (serving.logFormat, serving.logLevel) = (logFormat, logLevel)
+    serving.log = log
     let process = try ComponentProcess(
       name: "dns", connection: connection, election: nil, serving: serving, defaultPort: 0)
     let (logger, port) = (process.logger, port)

@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import ComponentHost
+import ComponentSupport
 import Configuration
 import Host
 import KubeObject
@@ -109,16 +110,14 @@ struct NodeCommand: AsyncParsableCommand {
     var plan = try real.plan()
     plan.kubeconfig = connection.kubeconfig ?? ""
     plan.labels = try labels().map { "\($0.key)=\($0.value)" }.sorted()
-    plan.logLevel = serving.logLevel.rawValue
-    plan.logFormat = serving.logFormat.rawValue
+    plan.logLevel = serving.log.logLevel.rawValue
+    plan.logFormat = serving.log.logFormat.rawValue
     var kubeletFlags = maxPods == 110 ? [] : ["--max-pods=\(maxPods)"]
     if let leaseDuration { kubeletFlags.append("--node-lease-duration=\(leaseDuration.seconds)") }
     plan.extraArguments[.kubelet, default: []].insert(contentsOf: kubeletFlags, at: 0)
     let lock = try serving.claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
-    let logger = Logger(
-      label: "tern.node", name: "node", LogConfiguration(level: serving.logLevel, format: serving.logFormat))
-    try await real.run(plan, logger: logger)
+    try await real.run(plan, logger: serving.log.logger(name: "node"))
   }
 
   private func settings(count simulated: Int) throws -> SimulatedNodes.Settings {

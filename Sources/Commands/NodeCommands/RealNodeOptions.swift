@@ -1,6 +1,7 @@
 import ArgumentParser
 import BootstrapTokens
 import CommandSupport
+import ComponentSupport
 import Host
 import Images
 import KubeClient
@@ -125,7 +126,7 @@ struct RealNodeOptions: ParsableArguments {
         throw ValidationError("\(flag): expected an IP address, not '\(text)'")
       }
     }
-    try TokenCommand.check(ranges: clusterCidr)
+    try JoinFlags.check(ranges: clusterCidr)
     plan.nodeName = hostnameOverride
     plan.nodeIP = nodeIP
     plan.clusterDNS = clusterDNS
@@ -178,7 +179,7 @@ struct RealNodeOptions: ParsableArguments {
     join: ClusterJoin, token: BootstrapToken?
   )? {
     guard let join else { return nil }
-    let servers = try TokenCommand.servers(join, flag: "--join")
+    let servers = try JoinFlags.servers(join, flag: "--join")
     let pins = (caHash ?? "").lowercased().split(separator: ",").map(String.init)
     guard !pins.isEmpty, pins.allSatisfy(ClusterInfo.isPin) else {
       throw ValidationError("--join needs --ca-hash with sha256: and 64 hexadecimal digits")

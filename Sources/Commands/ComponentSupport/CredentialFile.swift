@@ -1,10 +1,10 @@
-import Host
-import PKI
+package import Host
+package import PKI
 
 /// Reads the certificates and keys that flags name. A failure names the flag.
-enum CredentialFile {
+package enum CredentialFile {
   /// Never empty.
-  static func certificates(_ path: String, flag: String) throws(CommandFailure) -> [Certificate] {
+  package static func certificates(_ path: String, flag: String) throws(CommandFailure) -> [Certificate] {
     let certificates = try read(path, flag) { try Certificate.all(pem: $0) }
     guard !certificates.isEmpty else {
       throw CommandFailure("\(flag): \(path) contains no certificate in PEM")
@@ -12,7 +12,8 @@ enum CredentialFile {
     return certificates
   }
 
-  static func key(_ path: String, flag: String, of certificate: Certificate? = nil) throws(CommandFailure)
+  package static func key(_ path: String, flag: String, of certificate: Certificate? = nil)
+    throws(CommandFailure)
     -> PrivateKey
   {
     let key = try read(path, flag) { try PrivateKey(pem: $0) }
@@ -23,7 +24,7 @@ enum CredentialFile {
   }
 
   /// The text of a file that holds at least one certificate.
-  static func bundle(_ path: String, flag: String) throws(CommandFailure) -> String {
+  package static func bundle(_ path: String, flag: String) throws(CommandFailure) -> String {
     _ = try certificates(path, flag: flag)
     return try read(path, flag) { String(decoding: $0, as: UTF8.self) }
   }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import CommandSupport
+import ComponentSupport
 import KubeObject
 
 /// A flag of `tern kubelet` as the setting of `KubeletConfiguration` that it stands for.

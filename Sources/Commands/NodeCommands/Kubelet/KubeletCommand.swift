@@ -1,7 +1,6 @@
 import ArgumentParser
 import CommandSupport
 import ComponentConfig
-import Configuration
 import Host
 import KubeObject
 import KubeletHost
@@ -38,16 +37,11 @@ struct KubeletCommand: AsyncParsableCommand {
   @OptionGroup(title: "Pods") var pods: KubeletPodOptions
   @OptionGroup(title: "API and certificates") var serving: KubeletServingOptions
 
-  @Option(help: ArgumentHelp("Log format.", valueName: "format"))
-  var logFormat = LogConfiguration.Format.text
-
-  @Option(help: ArgumentHelp("Minimum log level.", valueName: "level"))
-  var logLevel = LogConfiguration.Level.info
+  @OptionGroup var log: LoggingOptions
 
   func run() async throws {
     let daemon = Daemon()
-    let logger = Logger(
-      label: "tern.kubelet", name: "kubelet", LogConfiguration(level: logLevel, format: logFormat))
+    let logger = log.logger(name: "kubelet")
     let configuration = try readConfiguration()
     if !configuration.ignoredKeys.isEmpty {
       logger.warning(

@@ -1,30 +1,32 @@
 import ArgumentParser
-import KubeClient
+package import KubeClient
 
 /// How a component reaches the API servers.
-struct ConnectionOptions: ParsableArguments {
+package struct ConnectionOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
       "Kubeconfig with the server and credentials. Defaults to KUBECONFIG, ~/.kube/config or the pod's own.",
       valueName: "file"), completion: .file())
-  var kubeconfig: String?
+  package var kubeconfig: String?
 
   @Option(
     help: ArgumentHelp(
       "Comma-separated URLs of API servers, in place of the kubeconfig's.", valueName: "urls"))
-  var master: String?
+  package var master: String?
 
   @Option(
     name: .customLong("kube-api-qps"),
     help: ArgumentHelp("Requests a second, apart from watches. 0 or less is no limit.", valueName: "rate"))
-  var qps = 0.0
+  package var qps = 0.0
 
   @Option(
     name: .customLong("kube-api-burst"),
     help: ArgumentHelp("Requests at once with --kube-api-qps.", valueName: "count"))
-  var burst = 100
+  package var burst = 100
 
-  func config() throws -> KubeConfig {
+  package init() {}
+
+  package func config() throws -> KubeConfig {
     let servers = try master?.split(separator: ",").map { url in
       guard let server = ServerAddress(url: String(url)) else {
         throw ValidationError("--master: expected a URL such as https://127.0.0.1:6443, not '\(url)'")
@@ -36,7 +38,7 @@ struct ConnectionOptions: ParsableArguments {
     return config
   }
 
-  func rateLimit() throws -> (rate: Double, burst: Int)? {
+  package func rateLimit() throws -> (rate: Double, burst: Int)? {
     guard qps <= 0 || (0.001...1e9).contains(qps) else {
       throw ValidationError("--kube-api-qps must be at least 0.001, or 0 for no limit, not \(qps)")
     }

@@ -2,6 +2,7 @@ import ArgumentParser
 import BatchControllers
 import CommandSupport
 import ComponentHost
+import ComponentSupport
 import ControllerRuntime
 import ControllerSet
 import CoreControllers
