@@ -1,6 +1,7 @@
 internal import Glibc
 internal import Subprocess
 internal import SystemPackage
+import Timing
 
 /// Another program of this machine, such as `nft`. It is run without a shell, so arguments stay text.
 package struct Program: Sendable {
@@ -31,14 +32,9 @@ package struct Program: Sendable {
     guard let path else { throw Failure(description: "\(name) is not installed, or not on the PATH") }
     let command = ([name] + arguments).joined(separator: " ")
     do {
-      return try await withThrowingTaskGroup { group in
-        group.addTask { try await Self.run(path, arguments, input: input) }
-        group.addTask {
-          try await Task.sleep(for: timeout)
-          throw Failure(description: "it did not finish within \(timeout)")
-        }
-        defer { group.cancelAll() }
-        return try await group.next() ?? ""
+      let timeoutError = Failure(description: "it did not finish within \(timeout)")
+      return try await withTimeout(timeout, throwing: timeoutError) {
+        try await Self.run(path, arguments, input: input)
       }
     } catch {
       throw Failure(description: "`\(command)` failed: \(error)")

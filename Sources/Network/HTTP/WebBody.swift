@@ -135,7 +135,7 @@ package final class WebBody: @unchecked Sendable {
   }
 
   /// Who stops in the middle of a body must not hold for ever what was set aside for the request.
-  private static let patience = TimeAmount.seconds(60)
+  private static let stallTimeout = TimeAmount.seconds(60)
 
   /// All of it, at most `limit` bytes. Throws when it isn't whole within a minute.
   package func collect(upTo limit: Int) async throws -> [UInt8] {
@@ -146,7 +146,7 @@ package final class WebBody: @unchecked Sendable {
     }
     var timer: Scheduled<Void>?
     if let loop, !loop.inEventLoop || end == nil {
-      timer = loop.scheduleTask(in: Self.patience) { self.fail(.timeout) }
+      timer = loop.scheduleTask(in: Self.stallTimeout) { self.fail(.timeout) }
     }
     defer { timer?.cancel() }
     var bytes: [UInt8] = []

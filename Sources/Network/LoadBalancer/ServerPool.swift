@@ -1,4 +1,5 @@
 package import NIOCore
+import Timing
 
 /// Which server takes the next connection. Opens nothing itself; its owner tells it what became of each.
 ///
@@ -21,7 +22,7 @@ package struct ServerPool: Sendable {
     var failedProbes = 0
   }
 
-  private static let maxRest: TimeAmount = .seconds(5)
+  private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
   /// One may be lost on a busy machine.
   private static let probesToFail = 2
 
@@ -57,8 +58,7 @@ package struct ServerPool: Sendable {
 
   package mutating func refused(_ server: Int, at now: NIODeadline) {
     servers[server].refusals += 1
-    let rest = min(100 << min(servers[server].refusals, 10), Self.maxRest.nanoseconds / 1_000_000)
-    servers[server].restsUntil = now + .milliseconds(rest)
+    servers[server].restsUntil = now + TimeAmount(Self.backoff.delay(afterFailures: servers[server].refusals))
   }
 
   /// Returns whether the server's connections should be closed. They are when it becomes unhealthy. Those that

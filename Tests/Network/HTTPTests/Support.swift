@@ -124,12 +124,12 @@ private let blockingThreads = {
 }()
 
 /// Writes to a server's socket and gives what came until it closed or was silent for `milliseconds`.
-func talk(_ port: Int, _ bytes: [UInt8], patience milliseconds: Int = 10_000) async -> String {
+func talk(_ port: Int, _ bytes: [UInt8], timeout milliseconds: Int = 10_000) async -> String {
   await blocking { exchange(port, bytes, milliseconds) }
 }
 
 private func exchange(_ port: Int, _ bytes: [UInt8], _ milliseconds: Int) -> String {
-  let socket = RawSocket(port, patience: milliseconds)
+  let socket = RawSocket(port, timeout: milliseconds)
   socket.send(bytes)
   return text(socket.receiveAll().bytes)
 }
@@ -139,7 +139,7 @@ final class RawSocket: Sendable {
   private let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
 
   /// - Parameter milliseconds: How long a read waits.
-  init(_ port: Int, patience milliseconds: Int = 20_000) {
+  init(_ port: Int, timeout milliseconds: Int = 20_000) {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
     address.sin_port = in_port_t(port).bigEndian

@@ -265,7 +265,7 @@ import Testing
     }
     for _ in 0..<30 {
       _ = await talk(
-        server.port, Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + SecureRandom.bytes(200), patience: 500)
+        server.port, Array("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".utf8) + SecureRandom.bytes(200), timeout: 500)
     }
     let pipelined = "GET /1 HTTP/1.1\r\nHost: a\r\n\r\nGET /2 HTTP/1.0\r\n\r\n"
     #expect(await talk(server.port, Array(pipelined.utf8)).contains("GET /2"))
@@ -290,8 +290,8 @@ import Testing
     let server = try await serve(trust)
     for length in [0, 1, 5, 100, 20_000] {
       _ = await talk(
-        server.port, [0x16, 0x03, 0x01, 0x02, 0x00, 0x01] + SecureRandom.bytes(length), patience: 20)
-      _ = await talk(server.port, SecureRandom.bytes(length), patience: 20)
+        server.port, [0x16, 0x03, 0x01, 0x02, 0x00, 0x01] + SecureRandom.bytes(length), timeout: 20)
+      _ = await talk(server.port, SecureRandom.bytes(length), timeout: 20)
     }
     let client = try client(trust)
     #expect(try await client.send(request(server, "/")).status == 200)

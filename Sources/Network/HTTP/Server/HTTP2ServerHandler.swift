@@ -296,7 +296,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     scheduleFlush()
     _ = context.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(500)) {
       self.session.goAway()
-      self.resetLeftovers(now: .now(), patience: .zero)
+      self.resetLeftovers(now: .now(), gracePeriod: .zero)
       self.flush()
     }
   }
@@ -326,7 +326,7 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
     if session.streamCount == 0, context.channel.unsentBytes == 0 { info.slot?.markIdle() }
     guard !isClosing else { return }
     if session.streamCount > 0 { lastBusy = now }
-    resetLeftovers(now: now, patience: info.checkInterval)
+    resetLeftovers(now: now, gracePeriod: info.checkInterval)
     if now - lastBusy > timeout {
       session.stop()
       flush()
@@ -342,13 +342,13 @@ final class HTTP2ServerHandler: ChannelDuplexHandler, ExchangeSink {
   /// Resets the streams whose client does not take its response, or goes on with a request that has one.
   ///
   /// RFC 9113 §8.1 allows the latter reset at once, but curl then drops the response that came with it.
-  private func resetLeftovers(now: NIODeadline, patience: TimeAmount) {
+  private func resetLeftovers(now: NIODeadline, gracePeriod: TimeAmount) {
     let earlier = leftovers
     leftovers = [:]
     for owner in session.owners where owner.user == nil {
       let queued = session.queuedBytes(owner)
       let since = earlier[owner.id].flatMap { $0.queuedBytes == queued ? $0.since : nil } ?? now
-      if now - since >= (queued == 0 ? patience : info.limits.idleTimeout) {
+      if now - since >= (queued == 0 ? gracePeriod : info.limits.idleTimeout) {
         session.reset(owner, queued == 0 ? .noError : .cancel)
       } else {
         leftovers[owner.id] = (queued, since)

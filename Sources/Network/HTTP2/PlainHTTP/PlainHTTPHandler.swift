@@ -107,7 +107,7 @@ final class PlainHTTPHandler: ChannelDuplexHandler {
     case ShutdownEvent.announce:
       isShuttingDown = true
       exchange?.keepsAlive = false
-      if case .awaitingRequest = state { close(after: ShutdownEvent.patience) }
+      if case .awaitingRequest = state { close(after: ShutdownEvent.gracePeriod) }
     case ShutdownEvent.closeNow: context.close(promise: nil)
     case ChannelEvent.inputClosed:
       // A page is still sent. For any other request, this is how an HTTP/1.1 client cancels.

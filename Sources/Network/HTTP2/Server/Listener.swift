@@ -70,7 +70,7 @@ enum ShutdownEvent: Sendable {
   case closeNow
 
   /// How long a connection may take to say what was on its way when it was told of the shutdown.
-  static let patience = TimeAmount.milliseconds(100)
+  static let gracePeriod = TimeAmount.milliseconds(100)
 }
 
 /// The open connections of a listener, which its loops add to and its shutdown takes.

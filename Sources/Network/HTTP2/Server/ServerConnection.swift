@@ -430,7 +430,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     http2.stop(ConnectionError(.noError, status.message))
   }
 
-  /// What is on its way to this server is still taken, until the client knows or `patience` is over.
+  /// What is on its way to this server is still taken, until the client knows or `shutdownTimeout` is over.
   private func beginShutdown() {
     guard !isClosing else { return }
     http2.beginShutdown()

@@ -42,7 +42,7 @@ package struct ServerLimits: Sendable {
   /// How long a new connection may go without a call. gRPC clients reconnect when they have one.
   package var firstCallTimeout: TimeAmount = .seconds(30)
   /// How long a connection may take, at a shutdown, to say what was on its way when it was told.
-  package var shutdownTimeout = ShutdownEvent.patience
+  package var shutdownTimeout = ShutdownEvent.gracePeriod
 
   package init() {}
 }

@@ -16,7 +16,7 @@ final class TLSAdmission: ChannelInboundHandler {
   private static let maxHeldBytes = 256 << 10
   /// How long a handshake may go on once the server has asked its connections to end. The client may think it
   /// complete, and have sent requests already.
-  private static let patience = TimeAmount.milliseconds(250)
+  private static let gracePeriod = TimeAmount.milliseconds(250)
 
   private let server: ServerTLS
   private var serve: (() throws -> Void)?
@@ -65,7 +65,9 @@ final class TLSAdmission: ChannelInboundHandler {
     heldEvents.append(event)
     guard heldEvents.count == 1 else { return }
     timer?.cancel()
-    timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) { self.reject(context, nil) }
+    timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.gracePeriod) {
+      self.reject(context, nil)
+    }
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {

@@ -38,8 +38,7 @@ struct BoltMeta {
     }
   }
 
-  /// 64-bit FNV-1a.
   static func checksum(_ bytes: ArraySlice<UInt8>) -> UInt64 {
-    bytes.reduce(0xCBF2_9CE4_8422_2325) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
+    FNV1a.hash64(bytes)
   }
 }

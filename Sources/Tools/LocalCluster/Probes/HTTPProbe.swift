@@ -3,6 +3,7 @@ import HTTP
 import NIOCore
 import NIOPosix
 import TLS
+import Timing
 
 /// Sends requests that a paused or frozen server cannot hold up for long.
 struct HTTPProbe: Sendable {
@@ -33,20 +34,11 @@ struct HTTPProbe: Sendable {
       method: method, host: address.isWildcard ? "localhost" : address.host, port: address.port,
       secure: isSecure, path: path,
       timeout: timeout)
-    return try await withThrowingTaskGroup(of: Response.self) { group in
-      defer { group.cancelAll() }
-      group.addTask {
-        let response = try await client.send(request)
-        let body = try await response.body.collect(upTo: 8 << 20)
-        return Response(status: response.status, text: String(decoding: body, as: UTF8.self))
-      }
-      group.addTask {
-        // The request's own timeout ends with the response head.
-        try await Task.sleep(for: Duration(timeout) + .seconds(1))
-        throw WebError.timeout
-      }
-      guard let response = try await group.next() else { throw WebError.timeout }
-      return response
+    // The request's own timeout ends with the response head.
+    return try await withTimeout(Duration(timeout) + .seconds(1), throwing: WebError.timeout) {
+      let response = try await client.send(request)
+      let body = try await response.body.collect(upTo: 8 << 20)
+      return Response(status: response.status, text: String(decoding: body, as: UTF8.self))
     }
   }
 

@@ -81,8 +81,3 @@ struct WorkloadProbe {
     } while !token.isEmpty
   }
 }
-
-extension Timestamp {
-  /// The time of this machine, which is also that of the components of `tern up`.
-  static var current: Timestamp { Timestamp.now() }
-}

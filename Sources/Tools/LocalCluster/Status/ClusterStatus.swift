@@ -1,9 +1,10 @@
 import APIServer
 package import ClusterControl
-import Configuration
+package import Configuration
 package import EtcdClient
 import Glibc
 import Host
+import KubeClient
 import KubeMonitor
 import KubeObject
 import LocalNodes
@@ -28,7 +29,7 @@ package enum ClusterStatus {
     let addresses = APIServerLayout(api, plan: plan).listening
     report.apiServers = await apiServers(at: addresses, probe)
     if configuration.nodes != nil {
-      let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .current)
+      let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .now())
       report.components = components(
         ComponentRole.all(withRealNodes: plan != nil), in: directory, sample)
       // The shorter name first, so that node-2 comes before node-10.

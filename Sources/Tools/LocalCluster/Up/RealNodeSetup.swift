@@ -2,6 +2,7 @@ import APIServer
 import Configuration
 import Glibc
 import Host
+import KubeClient
 import KubeObject
 import LocalNodes
 import PKI
@@ -31,7 +32,7 @@ struct RealNodeSetup {
     let key =
       try SmallFile.readIfPresent(keyFile).map { try PrivateKey(pem: $0) } ?? PrivateKey.generateP256()
     try SmallFile.replace(keyFile, with: Array(key.pem.utf8), mode: 0o600)
-    let now = Timestamp.current.seconds
+    let now = Timestamp.now().seconds
     let template = CertificateTemplate(
       subject: DistinguishedName(commonName: "system:node:" + node.name, organizations: ["system:nodes"]),
       alternativeNames: AlternativeNames(dns: [node.name], addresses: [plan.node(node.number).bytes]),

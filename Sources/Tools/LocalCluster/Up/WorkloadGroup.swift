@@ -3,6 +3,7 @@ import ClusterControl
 import Configuration
 import Glibc
 import Host
+import KubeClient
 import KubeMonitor
 import KubeObject
 import LocalNodes
@@ -17,7 +18,7 @@ final class WorkloadGroup: Sendable {
   private let runtime: NodeRuntime
   private let apiServers: [Address]
   private let credentials: ClusterCredentials
-  private let startTime = Timestamp.current
+  private let startTime = Timestamp.now()
   private let newest = Mutex<WorkloadSample?>(nil)
 
   /// Creates the components' and the nodes' credentials where they are missing. The CA must exist.
@@ -88,7 +89,7 @@ final class WorkloadGroup: Sendable {
           if !canStart { await removeSimulatedNodes(probe) }
           let sample = await WorkloadProbe.sample(
             probe, from: apiServers, countsPods: forLiveView, readsHeartbeats: runtime.plan != nil,
-            now: .current)
+            now: .now())
           newest.withLock { $0 = sample }
         }
         let hasResponded = newest.withLock { $0 != nil }

@@ -2,6 +2,7 @@ import APIServer
 import ClusterControl
 import Configuration
 import Host
+import KubeClient
 import KubeMonitor
 import KubeObject
 import LocalNodes
@@ -91,7 +92,7 @@ struct WorkloadServers {
     do {
       let client = try credentials.ensureClient(
         name, user: user, groups: groups, server: "https://" + (server ?? "\(api)"),
-        now: Timestamp.current.seconds)
+        now: Timestamp.now().seconds)
       for warning in client.warnings { StandardError.print("warning: \(warning)") }
       return client.kubeconfigFile
     } catch {
