@@ -3,6 +3,7 @@ import Testing
 @Suite struct PurityTests {
   /// Code that takes time and input as arguments, so that a seed can replay it.
   private static let pure = [
+    "Base/Timing/Backoff.swift", "Base/Timing/TimerQueue.swift",
     "Store/Raft", "Store/Member/Consensus", "Store/Member/Apply", "Store/Member/Membership",
     "Store/Auth", "Store/MemberTable", "Store/Monitoring", "Store/Reconfiguration", "Store/EtcdFlags",
     "Store/Keyspace/System",
@@ -23,26 +24,60 @@ import Testing
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
   ]
 
-  @Test("Code that decides uses no clock, randomness, file, socket or thread", arguments: pure)
-  func pureIsPure(folder: String) throws {
-    let forbidden = [
-      "clock_gettime", "ContinuousClock", "SuspendingClock", "DispatchTime", "NIODeadline.now", "Date(",
-      "SystemRandomNumberGenerator", ".random(in", ".randomElement(", ".shuffled()", "arc4random",
-      "socket(", "fopen(", "pwrite(", "fsync(", "fdatasync(",
-      "Task {", "Task.detached", "pthread_", "Thread(", "DispatchQueue", "import Dispatch",
-    ]
-    for file in try Repository.swiftFiles(under: "Sources/\(folder)") {
-      for (number, line) in file.code {
-        for word in forbidden where line.contains(word) {
-          // A call, not the end of a longer name: `webSocket(` is no `socket(`.
-          guard let range = line.firstRange(of: word) else { continue }
-          let before = range.lowerBound == line.startIndex ? " " : line[line.index(before: range.lowerBound)]
-          let isCall =
-            word.first == "." || !(before.isLetter || before.isNumber || before == "_" || before == ".")
-          #expect(!isCall, "\(file.path):\(number) uses \(word)")
-        }
+  private static let forbidden = [
+    "clock_gettime", "ContinuousClock", "SuspendingClock", "DispatchTime", "NIODeadline.now", "Date(",
+    ".now()", "Clocks.", "TestDelay",
+    "SystemRandomNumberGenerator", ".random(in", ".randomElement(", ".shuffled()", "arc4random",
+    "socket(", "fopen(", "pwrite(", "fsync(", "fdatasync(",
+    "open(", "openat(", "opendir(", "access(", "mkdir(", "rename(", "unlink(",
+    "SmallFile", "DurableFile", "ChecksummedFile", "FileManager",
+    "Task {", "Task.detached", "pthread_", "Thread(", "DispatchQueue", "import Dispatch",
+  ]
+
+  /// Returns each use of a forbidden word in the lines of one file.
+  private static func violations(in code: [(number: Int, line: String)]) -> [String] {
+    var found: [String] = []
+    for word in forbidden {
+      let matching = code.filter { $0.line.contains(word) }
+      // A file that declares its own `open(` calls that one, unless it names the module.
+      let isShadowed = matching.contains { $0.line.contains("func " + word) }
+      for (number, line) in matching where uses(word, in: line, isShadowed: isShadowed) {
+        found.append("line \(number) uses \(word)")
       }
     }
+    return found
+  }
+
+  private static func uses(_ word: String, in line: String, isShadowed: Bool) -> Bool {
+    line.ranges(of: word).contains { range in
+      let prefix = line[..<range.lowerBound]
+      if word.hasPrefix(".") || prefix.hasSuffix("Glibc.") || prefix.hasSuffix("Host.") { return true }
+      // The end of a longer name or a method does not count: `webSocket(` and `stream.open(` are pure.
+      let before: Character = prefix.last ?? " "
+      return !(isShadowed || before.isLetter || before.isNumber || before == "_" || before == ".")
+    }
+  }
+
+  @Test("Code that decides uses no clock, randomness, file, socket or thread", arguments: pure)
+  func pureIsPure(folder: String) throws {
+    for file in try Repository.swiftFiles(under: "Sources/\(folder)") {
+      let found = Self.violations(in: file.code)
+      #expect(found.isEmpty, "\(file.path): \(found)")
+    }
+  }
+
+  @Test(arguments: [
+    "try SmallFile.replace(path, with: bytes)", "try Host.SmallFile.read(path)",
+    "let file = open(path, O_RDONLY)", "func open() { Glibc.open(path, O_RDONLY) }",
+    "reopen(open(path, O_RDONLY))", "let deadline: NIODeadline = .now() + timeout",
+  ])
+  func `a use of a file or the clock is found`(line: String) {
+    #expect(Self.violations(in: [(number: 1, line: line)]).count == 1)
+  }
+
+  @Test(arguments: ["stream.open(headers)", "reopen(stream)", "func open() { open() }", "eventLoop.now"])
+  func `a name that only resembles a forbidden one passes`(line: String) {
+    #expect(Self.violations(in: [(number: 1, line: line)]).isEmpty)
   }
 
   @Test(arguments: ["Sources/Missing", "Sources/Missing.swift", "scripts/generate-etcd-api/missing", ".ci"])

@@ -120,7 +120,7 @@ package final class Member: ServingMember {
       revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision)
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
-    try SmallFile.makeFolder(snapshotFolder)
+    try DurableFile.createDirectory(snapshotFolder)
     let fatal = OnceFatal { error in
       guard Quarantine.isCorruption(error) else { return options.onFatal(error) }
       // A check would find nothing wrong with a log that has lost its end.
@@ -192,7 +192,8 @@ package final class Member: ServingMember {
           SnapshotSource(
             keyspace: opened.keyspace, chunkBytes: configuration.limits.snapshotChunkBytes,
             logger: options.logger)),
-        snapshotFolder: snapshotFolder,
+        snapshotFolder: snapshotFolder, cachedTable: TableCopy.read(in: options.dataDirectory),
+        hasDowngradeMarker: DowngradeMarker.exists(in: snapshotFolder),
         inspectSnapshot: options.inspectSnapshot,
         logSize: { [log = opened.log] in log.sizeInUse },
         checkpointIndex: { [store = opened.keyspace.store] in store.checkpointPosition.appliedIndex },

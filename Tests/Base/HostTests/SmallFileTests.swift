@@ -22,6 +22,26 @@ import Testing
         == "it is larger than 2 bytes")
   }
 
+  @Test func `a failed sync of the directory is an error`() {
+    let error = #expect(throws: FileError.self) { try replaceFile(failingDirectorySyncWith: EIO) }
+
+    #expect(error?.description == "cannot sync directory \(directory): Input/output error (errno 5)")
+  }
+
+  @Test(arguments: [EINVAL, EOPNOTSUPP, EACCES])
+  func `a directory that can never be synced is tolerated`(code: Int32) throws {
+    try replaceFile(failingDirectorySyncWith: code)
+
+    #expect(try SmallFile.read(file) == [1])
+  }
+
+  private func replaceFile(failingDirectorySyncWith code: Int32) throws {
+    try SmallFile.replace(file, with: [1], mode: 0o600) { _ in
+      errno = code
+      return -1
+    }
+  }
+
   @Test func `only a file that does not exist is absent`() throws {
     #expect(try SmallFile.readIfPresent(file) == nil)
 

@@ -1,4 +1,5 @@
 import Foundation
+import Host
 import Logging
 import Raft
 import Testing

@@ -1,4 +1,5 @@
 import Foundation
+import Host
 import Raft
 import Synchronization
 import Testing

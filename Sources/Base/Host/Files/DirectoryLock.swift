@@ -52,7 +52,7 @@ package final class DirectoryLock: Sendable {
     let path = file(in: directory)
     guard access(path, R_OK) != 0, errno != ENOENT else { return }
     throw CommandFailure(
-      "\(FileError(.read, path, code: errno)). Run the command as the user who owns the data directory.")
+      "\(FileError("read", path, code: errno)). Run the command as the user who owns the data directory.")
   }
 
   /// `holder` takes a free lock for a moment, shared, and that must not count as use of the directory. So this

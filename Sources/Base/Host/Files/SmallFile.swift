@@ -1,46 +1,18 @@
 import Glibc
 
-/// A file could not be read or written. The description names the file and the cause.
-package struct FileError: Error, Hashable, CustomStringConvertible {
-  package enum Operation: String, Sendable {
-    case read, write
-  }
-
-  package var operation: Operation
-  package var path: String
-  /// For example `Permission denied`.
-  package var cause: String
-  /// The value of `errno`, or 0 if no system call failed.
-  package var code: Int32
-
-  package var description: String { "cannot \(operation.rawValue) \(path): \(cause)" }
-
-  init(_ operation: Operation, _ path: String, code: Int32 = 0, cause: String? = nil) {
-    self.operation = operation
-    self.path = path
-    self.code = code
-    self.cause = cause ?? String(cString: strerror(code))
-  }
-}
-
 /// Reads and writes files that fit in memory, such as configuration, keys and certificates.
 package enum SmallFile {
   /// Reads the whole file. The limit turns a mistaken path, such as a database or /dev/zero, into an error.
   package static func read(_ path: String, limit: Int = 16 << 20) throws(FileError) -> [UInt8] {
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw FileError(.read, path, code: errno) }
+    guard descriptor >= 0 else { throw FileError("read", path, code: errno) }
     defer { close(descriptor) }
-    var bytes: [UInt8] = []
-    var buffer = [UInt8](repeating: 0, count: 16_384)
-    while bytes.count <= limit {
-      let count = Glibc.read(descriptor, &buffer, buffer.count)
-      if count < 0, errno == EINTR { continue }
-      guard count >= 0 else { throw FileError(.read, path, code: errno) }
-      if count == 0 { return bytes }
-      bytes += buffer[..<count]
+    guard let bytes = readAll(from: descriptor, limit: limit) else {
+      throw FileError("read", path, code: errno)
     }
+    if bytes.count <= limit { return bytes }
     let size = limit.isMultiple(of: 1 << 20) ? "\(limit >> 20) MiB" : "\(limit) bytes"
-    throw FileError(.read, path, cause: "it is larger than \(size)")
+    throw FileError("read", path, cause: "it is larger than \(size)")
   }
 
   /// Returns nil only if nothing exists at the path. A dangling symbolic link is an error.
@@ -54,7 +26,7 @@ package enum SmallFile {
   /// The byte order mark is removed.
   package static func readText(_ path: String, limit: Int = 16 << 20) throws(FileError) -> String {
     guard let text = text(of: try read(path, limit: limit)) else {
-      throw FileError(.read, path, cause: "it is not UTF-8 text")
+      throw FileError("read", path, cause: "it is not UTF-8 text")
     }
     return text
   }
@@ -75,25 +47,54 @@ package enum SmallFile {
   }
 
   /// Replaces the file atomically and durably, by way of `PATH.new`. Writers must exclude each other.
+  ///
+  /// If the final sync of the directory fails, this throws although the file has its new content. A directory
+  /// that can never be synced is no error: see `unsyncableDirectoryCodes`.
   package static func replace(_ path: String, with bytes: [UInt8], mode: UInt32 = 0o644) throws(FileError) {
+    try replace(path, with: bytes, mode: mode, syncDirectory: { fsync($0) })
+  }
+
+  /// `syncDirectory` is fsync(2), except in tests.
+  static func replace(
+    _ path: String, with bytes: [UInt8], mode: UInt32, syncDirectory: (Int32) -> Int32
+  ) throws(FileError) {
     let temporary = path + ".new"
     unlink(temporary)
     let descriptor = open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode)
-    guard descriptor >= 0 else { throw FileError(.write, path, code: errno) }
+    guard descriptor >= 0 else { throw FileError("write", path, code: errno) }
     defer { close(descriptor) }
     guard writeAll(bytes, to: descriptor), fsync(descriptor) == 0, rename(temporary, path) == 0 else {
-      let error = FileError(.write, path, code: errno)
+      let error = FileError("write", path, code: errno)
       unlink(temporary)
       throw error
     }
-    let parent = path.lastIndex(of: "/").map { String(path[...$0]) } ?? "."
-    let directory = open(parent, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-    guard directory >= 0 else { return }
-    fsync(directory)
-    close(directory)
+    do throws(FileError) {
+      try DurableFile.syncDirectory(of: path, using: syncDirectory)
+    } catch {
+      guard unsyncableDirectoryCodes.contains(error.code) else { throw error }
+    }
   }
 
-  private static func writeAll(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
+  /// The first two mean that we may write to the directory but not read it, so it cannot be opened. With the
+  /// others, file systems report that they do not sync directories.
+  private static let unsyncableDirectoryCodes: [Int32] = [EACCES, EPERM, EINVAL, EOPNOTSUPP, ENOSYS, EBADF]
+
+  /// Reads to the end of the file, or until it has more than `limit` bytes. Returns nil with `errno` set.
+  static func readAll(from descriptor: Int32, limit: Int) -> [UInt8]? {
+    var bytes: [UInt8] = []
+    var buffer = [UInt8](repeating: 0, count: 16_384)
+    while bytes.count <= limit {
+      let count = Glibc.read(descriptor, &buffer, buffer.count)
+      if count < 0, errno == EINTR { continue }
+      guard count >= 0 else { return nil }
+      if count == 0 { break }
+      bytes += buffer[..<count]
+    }
+    return bytes
+  }
+
+  /// Returns false with `errno` set.
+  static func writeAll(_ bytes: [UInt8], to descriptor: Int32) -> Bool {
     var rest = bytes[...]
     while !rest.isEmpty {
       let count = rest.withUnsafeBytes { write(descriptor, $0.baseAddress, $0.count) }

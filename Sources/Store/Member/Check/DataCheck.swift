@@ -1,3 +1,4 @@
+internal import Host
 internal import Keyspace
 package import Raft
 internal import WriteAheadLog
@@ -22,7 +23,7 @@ package enum DataCheck {
   /// own lock is not taken.
   package static func run(directory: String, isHeld: Bool = false) throws -> CheckedData {
     var checked = CheckedData()
-    _ = try SmallFile.read(directory + "/identity")
+    _ = try ChecksummedFile.read(directory + "/identity")
     let store = try VersionStore.check(directory: directory + "/keyspace")
     if let store {
       checked.records = store.records
@@ -82,12 +83,12 @@ package enum Suspicion {
   /// Durable on return. A disk that refuses it leaves the member no worse than without it.
   package static func write(_ reason: String, in directory: String) {
     // Empty it says enough.
-    try? SmallFile.write(Array((reason + "\n").utf8), to: "\(directory)/\(fileName)")
-    try? SmallFile.syncFolder(of: "\(directory)/\(fileName)")
+    try? DurableFile.write(Array((reason + "\n").utf8), to: "\(directory)/\(fileName)")
+    try? DurableFile.syncDirectory(of: "\(directory)/\(fileName)")
   }
 
   package static func remove(in directory: String) throws {
-    try SmallFile.remove("\(directory)/\(fileName)")
-    try SmallFile.syncFolder(of: "\(directory)/\(fileName)")
+    try DurableFile.remove("\(directory)/\(fileName)")
+    try DurableFile.syncDirectory(of: "\(directory)/\(fileName)")
   }
 }

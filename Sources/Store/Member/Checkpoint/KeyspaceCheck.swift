@@ -6,7 +6,7 @@ internal import NIOCore
 /// written. A small store is checked before it is served; the rest of a large one meanwhile, slowly.
 final class KeyspaceCheck: Sendable {
   /// How long a start may wait for it.
-  private static let patience = TimeAmount.milliseconds(200)
+  private static let startupTimeout = TimeAmount.milliseconds(200)
   /// Between two steps, which makes at most some 60 MiB/s and a twentieth of a processor.
   private static let stepPause = 4
 
@@ -15,7 +15,7 @@ final class KeyspaceCheck: Sendable {
   /// What a start waits for; whether it is all.
   static func begin(_ store: VersionStore, on platform: any Platform) throws(StoreError) -> Bool {
     let started = platform.eventLoop.now
-    while platform.eventLoop.now - started < patience {
+    while platform.eventLoop.now - started < startupTimeout {
       if try store.verifyStep() { return true }
     }
     return false

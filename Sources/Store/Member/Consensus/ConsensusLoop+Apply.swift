@@ -55,10 +55,37 @@ extension ConsensusLoop {
   /// What stands behind a snapshot under way must stay, or the follower that gets it would need another one at
   /// once. A log of four times its usual size is no longer held back for anybody.
   private var snapshotPin: LogIndex? {
-    let now = eventLoop.now
-    snapshotPins = snapshotPins.filter { $0.value.until.map { $0 > now } ?? true }
+    snapshots.removeExpiredPins(now: eventLoop.now)
     guard parts.logSize() < 4 * parts.configuration.limits.logKeepBytes else { return nil }
-    return snapshotPins.values.map(\.index).min()
+    return snapshots.lowestPin
+  }
+
+  // MARK: The delay for tests
+
+  /// The index up to which entries are not delayed: all of them on a leader or while a request waits for the
+  /// applied state, and otherwise those that a linearizable read needs.
+  var awaitedIndex: LogIndex {
+    if status.role == .leader || !waiters.isEmpty { return .max }
+    // A proposal that was lost with its leader is retried only once an entry of the new term is applied.
+    if appliedTerm < status.term, parts.pending.count > 0 { return .max }
+    return reads.unapplied.last?.index ?? 0
+  }
+
+  /// Holds a batch back. The end of each turn releases the batches that are due or awaited.
+  func delayApply(of entries: [Entry]) {
+    let (myself, now) = (myself, eventLoop.now)
+    guard let due = delayedEntries?.add(entries, myself: myself, now: now) else { return }
+    eventLoop.scheduleTask(deadline: due) {
+      if !self.hasStopped { self.drain() }
+    }
+  }
+
+  func releaseDelayedEntries(through awaited: LogIndex) {
+    guard delayedEntries != nil else { return }
+    let now = eventLoop.now
+    while let entries = delayedEntries?.takeNext(now: now, awaited: awaited) {
+      parts.applier.submit(.entries(entries))
+    }
   }
 
   // MARK: Snapshots
@@ -68,7 +95,7 @@ extension ConsensusLoop {
       return step(.snapshotStreamEnded(to: peer, delivered: false))
     }
     let applier = parts.applier
-    snapshotPins[peer] = (parts.checkpointIndex(), nil)
+    snapshots.pinLog(at: parts.checkpointIndex(), for: peer)
     parts.snapshots.send(
       SnapshotOrder(
         target: target.address, usesTLS: target.usesTLS, hello: hello(to: peer, .snapshot),
@@ -78,19 +105,17 @@ extension ConsensusLoop {
   }
 
   func receiveSnapshot(over connection: PeerListener.Connection, from peer: MemberID) {
-    snapshotReceiver?.take(connection, from: peer)
+    snapshots.receiver?.take(connection, from: peer)
   }
 
   func snapshotStreamEnded(to peer: MemberID, delivered: Bool) {
-    // Time to install it and to fetch what came meanwhile.
-    if let pin = snapshotPins[peer] { snapshotPins[peer] = (pin.index, eventLoop.now + .seconds(60)) }
+    snapshots.streamEnded(to: peer, now: eventLoop.now)
     step(.snapshotStreamEnded(to: peer, delivered: delivered))
   }
 
   func received(_ snapshot: ReceivedSnapshot, from leader: MemberID) {
-    // One that can't be removed is when the next process begins.
-    if let unwanted = pendingInstall { try? SmallFile.remove(unwanted.path) }
-    pendingInstall = snapshot
+    snapshots.pendingInstall?.discard()
+    snapshots.pendingInstall = snapshot
     step(.snapshotReceived(snapshot.descriptor, from: leader, term: snapshot.term))
     // To be installed, if so, before another one takes its place.
     endTurn()
@@ -99,11 +124,13 @@ extension ConsensusLoop {
   /// Puts the snapshot in the keyspace's place first and resets the log after it: a crash between leaves a
   /// checkpoint ahead of the log, which the start knows how to take.
   func install(_ descriptor: SnapshotDescriptor) {
-    guard let snapshot = pendingInstall, snapshot.descriptor == descriptor else {
+    guard let snapshot = snapshots.pendingInstall, snapshot.descriptor == descriptor else {
       return parts.onFatal(InternalFault("the snapshot to install has not been received"))
     }
-    pendingInstall = nil
+    snapshots.pendingInstall = nil
     Failpoints.reach(.snapshotBeforeInstall)
+    // Older entries must not reach the applier after the snapshot.
+    releaseDelayedEntries(through: .max)
     handedToApply = max(handedToApply, descriptor.position.index)
     let logWriter = parts.logWriter
     parts.applier.submit(

@@ -1,4 +1,5 @@
 internal import Configuration
+internal import Host
 internal import Keyspace
 internal import Logging
 internal import MemberTable

@@ -101,7 +101,7 @@ extension ConsensusLoop {
   func proposeOwn(_ command: Command) {
     do {
       let bytes = try encode(command, by: .system)
-      gathered.append(
+      proposals.gathered.append(
         Proposal(
           id: newRequestID(),
           payload: CommandEnvelope.encode(origin: MemberID(0), id: 0, command: bytes)))

@@ -9,7 +9,7 @@ internal import Reconfiguration
 internal import Synchronization
 
 /// The state of the work that keeps the level, the member table and Raft's membership in line.
-struct Reconciler {
+struct ReconfigurationState {
   var housekeeping = Housekeeping()
   /// Only a leader measures its learners.
   var catchUp = CatchUp()
@@ -50,15 +50,15 @@ extension ConsensusLoop {
       save { [folder = parts.snapshotFolder] in try DowngradeMarker.write(in: folder) }
     }
     let membershipIndex = parts.applier.appliedMembership.withLock { $0.index }
-    if hasChanged || membershipIndex != reconciler.publishedMembership { viewChanged() }
+    if hasChanged || membershipIndex != reconfiguration.publishedMembership { viewChanged() }
   }
 
   func viewChanged() {
     guard !hasStopped else { return }
     let (known, index) = (view.known, view.index)
-    let cached = reconciler.cached ?? TableCopy(clusterID: known.clusterID)
+    let cached = reconfiguration.cached ?? TableCopy(clusterID: known.clusterID)
     if known.table != cached.table || known.clusterID != cached.clusterID {
-      reconciler.cached = known
+      reconfiguration.cached = known
       save { [directory = parts.dataDirectory] in try known.save(in: directory) }
     }
     peers.guests.removeAll { $0.tableIndex <= index }
@@ -68,8 +68,8 @@ extension ConsensusLoop {
     noteLeaving()
     reconcile()
     settleWaiters()
-    if known.table.wasRemoved(myself.rawValue), !isBlank, !reconciler.isRemoved {
-      reconciler.isRemoved = true
+    if known.table.wasRemoved(myself.rawValue), !isBlank, !reconfiguration.isRemoved {
+      reconfiguration.isRemoved = true
       let removal = RemovedMember(name: parts.member.name, id: myself)
       eventLoop.scheduleTask(in: Self.removalGrace) { [weak self] in
         if self?.hasStopped == false { self?.parts.onFatal(removal) }
@@ -78,8 +78,8 @@ extension ConsensusLoop {
   }
 
   private func noteLeaving() {
-    let before = reconciler.leavingSince
-    reconciler.leavingSince = view.known.table.leaving.map { record in
+    let before = reconfiguration.leavingSince
+    reconfiguration.leavingSince = view.known.table.leaving.map { record in
       if let known = before.first(where: { record.holds($0.id) }) { return known }
       if record.holds(myself) { parts.onLeaving() }
       return (MemberID(record.id), eventLoop.now)
@@ -99,7 +99,7 @@ extension ConsensusLoop {
   }
 
   func publishMembers() {
-    reconciler.publishedMembership = parts.applier.appliedMembership.withLock { $0.index }
+    reconfiguration.publishedMembership = parts.applier.appliedMembership.withLock { $0.index }
     let members = listedMembers
     published.withLock { $0.members = members }
   }
@@ -117,10 +117,10 @@ extension ConsensusLoop {
   /// Retries what was lost, and measures round trips.
   func scheduleTick() {
     guard !hasStopped else { return }
-    reconciler.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
+    reconfiguration.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
       self.peers.broadcast(.ping(self.now.nanoseconds))
-      self.reconciler.ticks += 1
-      if self.reconciler.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }
+      self.reconfiguration.ticks += 1
+      if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }
       self.reconcile()
       self.endTurn()
       self.scheduleTick()
@@ -133,7 +133,7 @@ extension ConsensusLoop {
       // The applied state includes all earlier leaders' changes once it includes an entry of this term.
       if raft.role == .leader, raft.term == appliedTerm { advanceLevel() }
       if raft.term == parts.keyspace.position.appliedTerm, appliedMembership.contains(myself),
-        let change = reconciler.housekeeping.publication(
+        let change = reconfiguration.housekeeping.publication(
           of: parts.member, as: myself, in: view.system.members,
           includesPeerURLs: !parts.configuration.isOnlyInitial)
       {
@@ -146,7 +146,7 @@ extension ConsensusLoop {
 
   func proposeHousekeeping(_ command: Command) {
     guard let raft = core?.raft.status, raft.leader != nil, command.requiredLevel <= view.system.level,
-      reconciler.housekeeping.mayPropose(command, at: now)
+      reconfiguration.housekeeping.mayPropose(command, at: now)
     else { return }
     if raft.role == .leader { proposeOwn(command) } else { proposeAsSystem(command) }
   }
@@ -169,14 +169,14 @@ extension ConsensusLoop {
 
   private func advanceMembership() {
     guard let core, core.raft.status.role == .leader, !hasStopped else {
-      reconciler.catchUp = CatchUp()
+      reconfiguration.catchUp = CatchUp()
       return
     }
     let planner = observe(core.raft)
     guard !planner.isSettled else { return }
-    if reconciler.planTimer == nil {
-      reconciler.planTimer = eventLoop.scheduleTask(in: Self.planInterval) {
-        self.reconciler.planTimer = nil
+    if reconfiguration.planTimer == nil {
+      reconfiguration.planTimer = eventLoop.scheduleTask(in: Self.planInterval) {
+        self.reconfiguration.planTimer = nil
         self.reconcile()
         self.endTurn()
       }
@@ -200,15 +200,16 @@ extension ConsensusLoop {
     let learners = progress.filter {
       membership.learners.contains($0.id) && present.contains($0.id) && $0.mode == .replicate
     }
-    reconciler.catchUp.observe(
+    reconfiguration.catchUp.observe(
       learners.map { ($0.id, $0.match) }, lastIndex: raft.lastIndex, at: now,
       limit: max(timeout, 10 * UInt64(Self.planInterval.nanoseconds)))
     let heard = progress.filter { now.nanoseconds &- $0.lastHeard.nanoseconds < 2 &* timeout }.map(\.id)
     var planner = MembershipPlanner(
       membership: membership, table: view.system.members, present: present, heard: heard + [myself])
     planner.isCommitted = membership == appliedMembership
-    planner.caughtUp = reconciler.catchUp.caughtUp.filter(heard.contains)
-    planner.draining = reconciler.leavingSince.filter { eventLoop.now - $0.at < Self.drainTime }.map(\.id)
+    planner.caughtUp = reconfiguration.catchUp.caughtUp.filter(heard.contains)
+    planner.draining = reconfiguration.leavingSince.filter { eventLoop.now - $0.at < Self.drainTime }.map(
+      \.id)
     planner.protectsQuorum = parts.configuration.checksReconfigurationStrictly
     return planner
   }

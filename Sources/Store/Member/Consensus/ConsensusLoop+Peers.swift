@@ -15,7 +15,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       eventLoop: eventLoop, logger: logger, owner: self, traffic: parts.traffic,
       speaksVersion4: speaksVersion4)
     peers.listener = listener
-    snapshotReceiver = SnapshotReceiver(
+    snapshots.receiver = SnapshotReceiver(
       folder: parts.snapshotFolder, platform: parts.platform, logger: logger,
       inspect: parts.inspectSnapshot, onFailure: parts.onFatal,
       onReceived: { [weak self] in self?.post(.snapshotReceived($0, from: $1)) })
@@ -73,7 +73,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       peerURLs: listed ?? parts.member.peerURLs.map(\.description),
       tableIndex: record == nil ? 0 : view.known.index)
     announcement.hasRunPreviousRelease = view.hasRunPreviousRelease
-    announcement.caughtUp = reconciler.catchUp.caughtUp
+    announcement.caughtUp = reconfiguration.catchUp.caughtUp
     return announcement
   }
 
@@ -194,7 +194,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
     case .consensus:
       peers.announcements[hello.from] = nil
       if peers.processes.updateValue(hello.process, forKey: hello.from) != hello.process {
-        lastForwarded[hello.from] = nil
+        proposals.lastForwarded[hello.from] = nil
       }
       let link = peers.link(toSlotOf: hello.from)
       // A connection to the directory before this one may be dead and not known to be: nothing is sent over it that

@@ -50,28 +50,28 @@ extension ConsensusLoop {
     inbox.withLock { $0.release(proposalBytes: bytes) }
   }
 
-  func propose(_ proposals: [PendingProposal]) {
+  func propose(_ batch: [PendingProposal]) {
     // The core's own word: `status` may lag behind within a turn, and a try must bear its entry's term.
     guard let now = core?.raft.status, let leader = now.leader else {
-      waitingProposals.append(contentsOf: proposals)
+      proposals.waiting.append(contentsOf: batch)
       return
     }
     let (term, myself) = (now.term, myself)
     let link = leader == myself ? nil : link(to: leader)
     guard leader == myself || link != nil else {
-      waitingProposals.append(contentsOf: proposals)
+      proposals.waiting.append(contentsOf: batch)
       return
     }
     let first = nextRequestID + 1
-    nextRequestID += RequestID(proposals.count)
-    parts.pending.add(proposals, from: first, term: term)
-    for (id, proposal) in zip(first..., proposals) {
+    nextRequestID += RequestID(batch.count)
+    parts.pending.add(batch, from: first, term: term)
+    for (id, proposal) in zip(first..., batch) {
       if let link {
         // A closed link swallows it; it is sent again when the link opens (`resendForwarded`).
         link.send(.forward(term: term, id: id, payload: proposal.command))
         Failpoints.reach(.forwardSent)
       } else {
-        gathered.append(
+        proposals.gathered.append(
           Proposal(id: id, payload: CommandEnvelope.encode(origin: myself, id: id, command: proposal.command))
         )
       }
@@ -84,14 +84,12 @@ extension ConsensusLoop {
       // The sender sees the new term's entries in time and proposes again; a word from us would be no news.
       return
     }
-    if let last = lastForwarded[peer], last.term == term, id <= last.id, !Planted.has(.takesForwardsTwice) {
-      return
-    }
-    lastForwarded[peer] = (term, id)
+    if proposals.isDuplicate(id, term: term, from: peer), !Planted.has(.takesForwardsTwice) { return }
+    proposals.lastForwarded[peer] = (term, id)
     let local = newRequestID()
-    forwarded[local] = (peer, id)
+    proposals.forwarded[local] = (peer, id)
     Failpoints.reach(.forwardTaken)
-    gathered.append(
+    proposals.gathered.append(
       Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, command: payload)))
   }
 
@@ -104,13 +102,13 @@ extension ConsensusLoop {
   }
 
   func refused(_ id: RequestID, _ refusal: ProposalRefusal) {
-    if let (origin, theirs) = forwarded.removeValue(forKey: id) {
+    if let (origin, theirs) = proposals.forwarded.removeValue(forKey: id) {
       link(to: origin)?.send(.forwardRefused(id: theirs, isOverload: refusal == .overloaded))
       return
     }
     guard let proposal = parts.pending.take(id) else { return }
     switch refusal {
-    case .notLeader, .transferring, .notReady: waitingProposals.append(proposal)
+    case .notLeader, .transferring, .notReady: proposals.waiting.append(proposal)
     case .overloaded: fail(proposal, .overloaded)
     case .tooLarge(let bytes, let limit): fail(proposal, .tooLarge(bytes: bytes, limit: limit))
     case .invalid: fail(proposal, .overloaded)
@@ -119,14 +117,12 @@ extension ConsensusLoop {
 
   func forwardRefused(_ id: RequestID, isOverload: Bool) {
     guard let proposal = parts.pending.take(id) else { return }
-    if isOverload { fail(proposal, .overloaded) } else { waitingProposals.append(proposal) }
+    if isOverload { fail(proposal, .overloaded) } else { proposals.waiting.append(proposal) }
   }
 
   func retryWaiting() {
-    guard status.leader != nil, !waitingProposals.isEmpty else { return }
-    let waiting = waitingProposals
-    waitingProposals = []
-    propose(waiting)
+    guard status.leader != nil, !proposals.waiting.isEmpty else { return }
+    propose(proposals.takeWaiting())
   }
 
   /// Proposes again what an applied entry of a later term has made void.
@@ -136,7 +132,7 @@ extension ConsensusLoop {
     logger.info(
       "retrying proposals lost in a leader change",
       metadata: MemberEvent.proposalsRetried.metadata(["count": "\(void.count)"]))
-    waitingProposals.append(
+    proposals.waiting.append(
       contentsOf: void.map {
         var proposal = $0
         proposal.sawLeaderLost = true
@@ -152,7 +148,7 @@ extension ConsensusLoop {
   }
 
   func fail(_ proposal: PendingProposal, _ error: RequestError, into completions: inout CompletionBatch) {
-    failedProposals += 1
+    proposals.failedCount += 1
     release(proposalBytes: proposal.size)
     proposal.fail(error, into: &completions)
   }
@@ -170,9 +166,7 @@ extension ConsensusLoop {
     for proposal in parts.pending.takeExpired(now: now) {
       fail(proposal, proposal.sawLeaderLost ? .timedOutLeaderLost : .timedOut, into: &completions)
     }
-    let (expired, kept) = waitingProposals.partitioned { $0.deadline <= now }
-    waitingProposals = kept
-    for proposal in expired {
+    for proposal in proposals.takeExpired(now: now) {
       let error: RequestError =
         proposal.sawLeaderLost ? .timedOutLeaderLost : status.leader == nil ? .noLeader : .timedOut
       fail(proposal, error, into: &completions)

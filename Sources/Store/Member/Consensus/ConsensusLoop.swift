@@ -55,6 +55,9 @@ final class ConsensusLoop: @unchecked Sendable {
     var platform: any Platform
     var snapshots: any SnapshotSender
     var snapshotFolder: String
+    /// The contents of the file `members`, and whether the `DowngradeMarker` exists, as of the start.
+    var cachedTable: TableCopy?
+    var hasDowngradeMarker: Bool
     var inspectSnapshot: SnapshotInspection
     /// Bytes of the log's segments in use, and the index of the last durable checkpoint.
     var logSize: @Sendable () -> Int
@@ -84,7 +87,7 @@ final class ConsensusLoop: @unchecked Sendable {
   var admission = AdmissionState()
   let peers = PeerSet()
   var view: MemberView
-  var reconciler: Reconciler
+  var reconfiguration: ReconfigurationState
   var monitor: (any MemberMonitor)?
   var status: Status
   var leaderChanges: UInt64 = 0
@@ -95,27 +98,20 @@ final class ConsensusLoop: @unchecked Sendable {
   /// When apply last got something done, or something to do after having nothing.
   var appliedAt: NIODeadline
   var nextRequestID: RequestID
-  var waitingProposals: [PendingProposal] = []
-  /// Proposals of this turn, stepped together at its end so that they share a write and a message.
-  var gathered: [Proposal] = []
-  var forwarded: [RequestID: (origin: MemberID, id: RequestID)] = [:]
-  var lastForwarded: [MemberID: (term: Term, id: RequestID)] = [:]
+  var proposals = ProposalState()
   var reads = ReadRounds()
   /// What the inbox was last told.
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
   var waiters: [Waiter] = []
   var leases: LeaseManager
-  var snapshotReceiver: SnapshotReceiver?
-  /// Received and offered to the core, which has not said yet whether it wants it.
-  var pendingInstall: ReceivedSnapshot?
-  /// Where snapshots under way (nil) or just delivered end; the log behind is kept for their receivers.
-  var snapshotPins: [MemberID: (index: LogIndex, until: NIODeadline?)] = [:]
+  var snapshots = SnapshotState()
+  /// Nil except in tests: see `Platform.applyDelay`.
+  var delayedEntries: DelayedEntries?
   var timer: Scheduled<Void>?
   var timerDue: UInt64 = .max
   /// Set while something waits for an answer.
   var sweeper: Scheduled<Void>?
-  var failedProposals: UInt64 = 0
   var hasStopped = false
   /// Since when there has been no leader, and when that was last told (`warnIfNoLeader`).
   var leaderless: (since: NIODeadline, told: NIODeadline?)?
@@ -135,14 +131,15 @@ final class ConsensusLoop: @unchecked Sendable {
     appliedIndex = parts.restored.applied
     appliedTerm = 0
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
-    let cached = TableCopy.read(in: parts.dataDirectory)
-    reconciler = Reconciler(cached: cached)
+    let cached = parts.cachedTable
+    reconfiguration = ReconfigurationState(cached: cached)
     view = MemberView(
       configuration: parts.configuration, own: parts.member, identity: parts.identity,
       system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,
-      hasDowngradeMarker: DowngradeMarker.exists(in: parts.snapshotFolder))
+      hasDowngradeMarker: parts.hasDowngradeMarker)
     appliedAt = eventLoop.now
     nextRequestID = parts.seed
+    delayedEntries = parts.platform.applyDelay.map { DelayedEntries(delay: $0) }
     leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
     published = Mutex(
       MemberStatus(
@@ -212,13 +209,14 @@ final class ConsensusLoop: @unchecked Sendable {
 
   /// Ends timers and connections; what still waits, in the inbox too, is told so.
   func stop() {
+    releaseDelayedEntries(through: .max)
     let unseen = close()
     peers.stop()
     settleWaiters()
     parts.snapshots.stop()
-    snapshotReceiver?.stop()
+    snapshots.receiver?.stop()
     var completions = CompletionBatch()
-    waitingProposals += unseen.proposals
+    proposals.waiting += unseen.proposals
     reads.queued += unseen.reads
     for event in unseen.events {
       switch event {
@@ -230,10 +228,9 @@ final class ConsensusLoop: @unchecked Sendable {
       default: break
       }
     }
-    for proposal in parts.pending.takeAll() + waitingProposals {
+    for proposal in parts.pending.takeAll() + proposals.takeWaiting() {
       fail(proposal, .stopping, into: &completions)
     }
-    waitingProposals = []
     for read in reads.takeAll() {
       completions.add(read.eventLoop) { read.completion(.failure(.stopping)) }
     }
@@ -252,8 +249,9 @@ final class ConsensusLoop: @unchecked Sendable {
     _ = close()
     peers.abandon()
     waiters = []
-    snapshotReceiver = nil
-    waitingProposals = []
+    snapshots.receiver = nil
+    delayedEntries = nil
+    proposals.waiting = []
     reads = ReadRounds()
     leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
     transfers = []
@@ -266,8 +264,8 @@ final class ConsensusLoop: @unchecked Sendable {
     hasStopped = true
     timer?.cancel()
     sweeper?.cancel()
-    reconciler.planTimer?.cancel()
-    reconciler.tickTimer?.cancel()
+    reconfiguration.planTimer?.cancel()
+    reconfiguration.tickTimer?.cancel()
     monitor?.stop()
     monitor = nil
     noLeaderTimer?.cancel()
@@ -294,9 +292,10 @@ final class ConsensusLoop: @unchecked Sendable {
       stepGathered()
       startReadRound()
     }
+    if delayedEntries != nil { releaseDelayedEntries(through: awaitedIndex) }
     peers.flush()
     schedule()
-    let pendingCount = parts.pending.count + waitingProposals.count
+    let pendingCount = parts.pending.count + proposals.waiting.count
     scheduleSweep(pendingCount)
     publish(pendingCount)
     let awaits = !reads.unapplied.isEmpty
@@ -306,10 +305,8 @@ final class ConsensusLoop: @unchecked Sendable {
   }
 
   private func stepGathered() {
-    guard !gathered.isEmpty else { return }
-    let proposals = gathered
-    gathered = []
-    step(.propose(proposals))
+    guard !proposals.gathered.isEmpty else { return }
+    step(.propose(proposals.takeGathered()))
   }
 
   private func schedule() {
@@ -359,7 +356,7 @@ final class ConsensusLoop: @unchecked Sendable {
       published.lastLogIndex = summary.lastIndex
       published.leaderChanges = leaderChanges
       published.proposalsPending = pendingCount
-      published.proposalsFailed = failedProposals
+      published.proposalsFailed = proposals.failedCount
     }
   }
 
@@ -374,7 +371,7 @@ final class ConsensusLoop: @unchecked Sendable {
       parts.platform.sends(message, to: peer)
       peers.send(message, to: peer)
     case .committed(let index): handToApply(upTo: index)
-    case .proposalAccepted(let id, _): forwarded[id] = nil
+    case .proposalAccepted(let id, _): proposals.forwarded[id] = nil
     case .proposalRefused(let id, let refusal): refused(id, refusal)
     case .readReady(let ids, let index): readReady(ids, at: index)
     case .readRefused(let ids, _): readRefused(ids)
@@ -409,7 +406,7 @@ final class ConsensusLoop: @unchecked Sendable {
       }
       precondition(entries[0].index == from, "gap in the entries passed to the applier")
       handedToApply = from + UInt64(entries.count) - 1
-      parts.applier.submit(.entries(entries))
+      if delayedEntries == nil { parts.applier.submit(.entries(entries)) } else { delayApply(of: entries) }
     }
   }
 
@@ -427,7 +424,7 @@ final class ConsensusLoop: @unchecked Sendable {
     }
     if old.role == .leader && new.role != .leader {
       leases.demote()
-      reconciler.catchUp = CatchUp()
+      reconfiguration.catchUp = CatchUp()
     }
     if Failpoints.isPossible { reachFailpoint(between: old, new) }
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }

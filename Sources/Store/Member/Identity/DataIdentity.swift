@@ -1,5 +1,6 @@
 internal import Bytes
 internal import Failpoints
+internal import Host
 package import Raft
 internal import Reconfiguration
 
@@ -48,7 +49,7 @@ package struct DataIdentity: Sendable {
   static func create(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws -> DataIdentity {
-    try SmallFile.makeFolder(directory)
+    try DurableFile.createDirectory(directory)
     let slot = MemberSlot(initialID: memberID)
     let identity = DataIdentity(
       clusterID: clusterID, slot: slot, memberID: memberID, incarnation: incarnation, isAdmitted: false,
@@ -74,7 +75,7 @@ package struct DataIdentity: Sendable {
   package static func replace(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws {
-    try SmallFile.makeFolder(directory)
+    try DurableFile.createDirectory(directory)
     let slot = MemberSlot(initialID: memberID)
     try DataIdentity(
       clusterID: clusterID, slot: slot, memberID: slot.id(ofDirectory: incarnation), incarnation: incarnation,
@@ -88,9 +89,9 @@ package struct DataIdentity: Sendable {
     directory: String, clusterID: UInt64, slot: MemberSlot, name: String? = nil, isTrusted: Bool = false
   ) throws -> DataIdentity? {
     let path = path(in: directory)
-    guard let body = try SmallFile.read(path) else { return nil }
+    guard let body = try ChecksummedFile.read(path) else { return nil }
     // The process may have died between renaming the file and making that durable.
-    try SmallFile.syncFolder(of: path)
+    try DurableFile.syncDirectory(of: path)
     var identity = try DataIdentity(decoding: body, slot: slot, path: path)
     if isTrusted, !identity.fitsSlot {
       // Only a directory under the initial ID needs to know the lower bits of that ID.
@@ -264,7 +265,7 @@ package struct DataIdentity: Sendable {
       writer.prefixed(addedName.utf8)
     }
     try FileError.reach(.identityBeforeReplace, "create", path)
-    try SmallFile.replace(path, with: writer.bytes)
+    try ChecksummedFile.replace(path, with: writer.bytes)
     Failpoints.reach(.identityReplaced)
   }
 }

@@ -4,6 +4,7 @@ internal import Logging
 internal import Metrics
 internal import NIOCore
 internal import Raft
+internal import Timing
 
 /// This member's sending connection to whoever holds a slot: dials, greets, sends, and dials again. A frame handed
 /// to an open link is delivered in order or the link closes; what waits when it closes is gone.
@@ -42,11 +43,14 @@ final class PeerLink {
   private var owner: (any PeerLinkOwner)?
   private var state = State.idle
   private var outgoing = ByteBuffer()
-  private var failures = 0
+  /// The last delay before a redial, or zero after a successful handshake.
+  private var redialDelay = Duration.zero
   /// Bytes written to the connection that have not left this process.
   private var inFlight = 0
   private static let inFlightLimit = 256 << 20
   private static let handshakeTimeout = TimeAmount.seconds(2)
+  /// A peer that restarts need not wait for this: it dials this member, which then dials back at once.
+  private static let backoff = Backoff(initial: .milliseconds(5), maximum: .milliseconds(200))
 
   init(
     slot: MemberSlot, traffic: PeerTraffic, network: any PeerNetwork, eventLoop: any EventLoop,
@@ -192,7 +196,7 @@ final class PeerLink {
     guard owner.isWelcome(peer, membershipState, incarnation: incarnation, over: self) else {
       return connection.close()
     }
-    failures = 0
+    redialDelay = .zero
     inFlight = 0
     outgoing.clear()
     peerState = membershipState
@@ -212,7 +216,6 @@ final class PeerLink {
     }
   }
 
-  /// 5 ms at first, doubling to 200 ms: a peer that returns dials us too, and that makes us dial at once.
   private func redial() {
     // A URL that has just worked is tried again first.
     if peer == nil, target == targets.dropFirst(nextTarget).first, !targets.isEmpty {
@@ -220,10 +223,9 @@ final class PeerLink {
     }
     counters.sendFailures.add()
     state = .idle
-    failures = min(failures + 1, 7)
-    let delay = min(Int64(5) << Int64(failures - 1), 200)
+    redialDelay = Self.backoff.delay(after: redialDelay)
     let bound = NIOLoopBound(self, eventLoop: eventLoop)
-    eventLoop.scheduleTask(in: .milliseconds(delay)) { bound.value.dial() }
+    eventLoop.scheduleTask(in: TimeAmount(redialDelay)) { bound.value.dial() }
   }
 }
 

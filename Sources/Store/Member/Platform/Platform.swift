@@ -9,6 +9,9 @@ package protocol Platform: Sendable {
   /// The consensus loop's own. Its `now` is the member's clock: monotonic, in the member's own time.
   var eventLoop: any EventLoop { get }
   var network: any PeerNetwork { get }
+  /// For tests: how much later a member that is not the leader applies committed entries, unless one of its own
+  /// clients waits for them. The default is nil, for no delay.
+  var applyDelay: Duration? { get }
 
   /// Starts a worker. `handle` runs apart from the event loop, one call at a time, with the jobs that have
   /// been gathered since the last call, in the order of their submission.
@@ -34,6 +37,10 @@ package protocol Platform: Sendable {
 
   /// Ends what it started; workers have been stopped before.
   func shutDown() async
+}
+
+extension Platform {
+  package var applyDelay: Duration? { nil }
 }
 
 /// When a worker's handler wants to be called again, with what came meanwhile or with nothing.

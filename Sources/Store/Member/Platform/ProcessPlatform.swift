@@ -1,4 +1,5 @@
 internal import CScheduling
+internal import Host
 package import Keyspace
 package import Logging
 package import NIOCore
@@ -13,10 +14,13 @@ package final class ProcessPlatform: Platform {
   private let snapshotPool = NIOThreadPool(numberOfThreads: 2)
   package let eventLoop: any EventLoop
   package let network: any PeerNetwork
+  package let applyDelay: Duration?
   private let peerTLS: PeerTLS?
 
-  /// `logger` hears of peers that cannot be dialed because only one side uses TLS.
-  package init(peerTLS: PeerTLS? = nil, logger: Logger? = nil) {
+  /// `logger` hears of peers that cannot be dialed because only one side uses TLS. Without an
+  /// `applyDelay`, that of `TestDelay` is used.
+  package init(peerTLS: PeerTLS? = nil, logger: Logger? = nil, applyDelay: Duration? = nil) {
+    self.applyDelay = applyDelay ?? TestDelay.duration
     self.peerTLS = peerTLS
     network = SocketNetwork(tls: peerTLS, logger: logger)
     eventLoop = group.next()

@@ -1,5 +1,6 @@
 internal import Auth
 internal import Configuration
+internal import Host
 internal import Keyspace
 internal import Logging
 internal import MemberTable
@@ -23,8 +24,8 @@ enum ForcedCluster {
     switch (options.forcesNewCluster, access(marker, F_OK) == 0) {
     case (false, false): break
     case (false, true):
-      try SmallFile.remove(marker)
-      try SmallFile.syncFolder(of: marker)
+      try DurableFile.remove(marker)
+      try DurableFile.syncDirectory(of: marker)
     case (true, true):
       options.logger.warning(
         """
@@ -33,8 +34,8 @@ enum ForcedCluster {
         """, metadata: ["marker": "\(marker)"])
     case (true, false):
       try force(options, on: platform)
-      try SmallFile.write([], to: marker)
-      try SmallFile.syncFolder(of: marker)
+      try DurableFile.write([], to: marker)
+      try DurableFile.syncDirectory(of: marker)
     }
   }
 

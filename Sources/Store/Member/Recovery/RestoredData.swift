@@ -1,4 +1,5 @@
 package import Configuration
+internal import Host
 internal import Keyspace
 internal import Raft
 internal import WriteAheadLog
@@ -68,12 +69,12 @@ package struct RestoredData {
   /// written.
   package func begin() throws -> String {
     try checkVacant()
-    try SmallFile.write([], to: marker)
-    try SmallFile.syncFolder(of: marker)
+    try DurableFile.write([], to: marker)
+    try DurableFile.syncDirectory(of: marker)
     // The directory itself may be new.
-    try SmallFile.syncFolder(of: directory + "/../.")
+    try DurableFile.syncDirectory(of: directory + "/../.")
     try removeData()
-    try SmallFile.makeFolder(directory + "/keyspace")
+    try DurableFile.createDirectory(directory + "/keyspace")
     return directory + "/keyspace/data.mdb"
   }
 
@@ -93,7 +94,7 @@ package struct RestoredData {
     try log.reset(to: position, hardState: HardState(term: position.term))
     try log.close()
     // A --force-new-cluster that was left on would split this member from the other restored ones.
-    try SmallFile.write([], to: "\(directory)/\(ForcedCluster.markerName)")
+    try DurableFile.write([], to: "\(directory)/\(ForcedCluster.markerName)")
     try DataIdentity.createRestored(
       directory: directory, clusterID: cluster.id, slot: configuration.slot(of: member),
       incarnation: incarnation, initialVoters: voters,
@@ -104,15 +105,15 @@ package struct RestoredData {
   }
 
   package func commit() throws {
-    try SmallFile.remove(marker)
-    try SmallFile.syncFolder(of: marker)
+    try DurableFile.remove(marker)
+    try DurableFile.syncDirectory(of: marker)
   }
 
   /// Removes what this restore has written, unless it is committed.
   package func rollBack() throws {
     guard access(marker, F_OK) == 0 else { return }
     try removeData()
-    try SmallFile.syncFolder(of: marker)
+    try DurableFile.syncDirectory(of: marker)
     try commit()
   }
 
@@ -139,13 +140,13 @@ package struct RestoredData {
     for name in Self.subdirectories {
       let path = "\(directory)/\(name)"
       guard access(path, F_OK) == 0 else { continue }
-      for file in try contents(of: path) { try SmallFile.remove("\(path)/\(file)") }
+      for file in try contents(of: path) { try DurableFile.remove("\(path)/\(file)") }
       // A mount point stays.
       rmdir(path)
     }
-    try SmallFile.remove("\(directory)/\(ForcedCluster.markerName)")
-    try SmallFile.remove(directory + "/identity")
-    try SmallFile.remove(directory + "/identity.new")
+    try DurableFile.remove("\(directory)/\(ForcedCluster.markerName)")
+    try DurableFile.remove(directory + "/identity")
+    try DurableFile.remove(directory + "/identity.new")
   }
 
   private func contents(of path: String) throws -> [String] {

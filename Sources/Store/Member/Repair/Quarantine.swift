@@ -1,4 +1,5 @@
 internal import Failpoints
+internal import Host
 internal import Keyspace
 internal import Logging
 internal import Raft
@@ -39,7 +40,7 @@ package enum Quarantine {
   /// Writes down durably, for the next start, that this directory's data is damaged: for damage that is found
   /// while its files are in use, and that opening them might not show.
   package static func note(_ reason: String, in directory: String) throws {
-    try SmallFile.replace("\(directory)/\(noteName)", with: Array(reason.utf8))
+    try ChecksummedFile.replace("\(directory)/\(noteName)", with: Array(reason.utf8))
   }
 
   /// For who is about to end because of it. Where there is no room for the note, an empty file in its place may still
@@ -52,8 +53,8 @@ package enum Quarantine {
         "failed to write the corruption marker for the next start", metadata: ["error": "\(error)"])
       let path = "\(directory)/\(noteName)"
       do {
-        try SmallFile.write([], to: path)
-        try SmallFile.syncFolder(of: path)
+        try DurableFile.write([], to: path)
+        try DurableFile.syncDirectory(of: path)
       } catch {
         Suspicion.write(reason, in: directory)
       }
@@ -64,7 +65,7 @@ package enum Quarantine {
   static func checkNote(in directory: String) throws {
     let path = "\(directory)/\(noteName)"
     do {
-      guard let reason = try SmallFile.read(path) else { return }
+      guard let reason = try ChecksummedFile.read(path) else { return }
       throw RecordedCorruption(reason: String(decoding: reason, as: UTF8.self))
     } catch is CorruptFile {
       // Whatever it said, it was written for one reason only.
@@ -97,15 +98,15 @@ package enum Quarantine {
       try move("\(directory)/\(name)", to: "\(folder)/\(name)")
     }
     Failpoints.reach(.setAsideFilesMoved)
-    try SmallFile.copy("\(directory)/identity", to: "\(folder)/identity")
-    try SmallFile.syncFolder(of: folder + "/log")
-    try SmallFile.syncFolder(of: folder)
+    try DurableFile.copy("\(directory)/identity", to: "\(folder)/identity")
+    try DurableFile.syncDirectory(of: folder + "/log")
+    try DurableFile.syncDirectory(of: folder)
     Failpoints.reach(.setAsideIdentityCopied)
     try replaceIdentity()
     Failpoints.reach(.setAsideIdentityReplaced)
-    try SmallFile.remove("\(directory)/\(noteName)")
+    try DurableFile.remove("\(directory)/\(noteName)")
     Failpoints.reach(.setAsideNoteRemoved)
-    try SmallFile.syncFolder(of: folder)
+    try DurableFile.syncDirectory(of: folder)
     return folder
   }
 
@@ -168,7 +169,7 @@ package enum Quarantine {
       count += 1
       path = "\(base)-\(count)"
     }
-    try SmallFile.syncFolder(of: path)
+    try DurableFile.syncDirectory(of: path)
     return path
   }
 

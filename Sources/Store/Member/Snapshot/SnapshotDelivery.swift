@@ -36,7 +36,7 @@ package struct SnapshotDelivery {
   package static let window: UInt64 = 8 << 20
   private static let attempts = 20
   /// How long a snapshot is kept for a peer that acknowledges none of it: it holds up the reuse of pages.
-  private static let patience = TimeAmount.seconds(60)
+  private static let stallTimeout = TimeAmount.seconds(60)
 
   private let hello: Hello
   private let offer: SnapshotOffer
@@ -117,7 +117,7 @@ package struct SnapshotDelivery {
   package mutating func interrupted(now: NIODeadline) -> Bool {
     state = .handshake
     attempt += 1
-    return !isHopeless && attempt <= Self.attempts && now - lastProgress < Self.patience
+    return !isHopeless && attempt <= Self.attempts && now - lastProgress < Self.stallTimeout
   }
 
   private mutating func takeChunk() throws -> SnapshotChunk? {

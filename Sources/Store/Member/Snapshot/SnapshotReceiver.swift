@@ -1,3 +1,4 @@
+internal import Host
 internal import Keyspace
 internal import Logging
 internal import NIOCore
@@ -35,7 +36,7 @@ final class SnapshotReceiver {
   private var connections: [MemberID: (stream: PeerListener.Connection, name: UInt64?)] = [:]
   /// Files so far: the one before may wait to be installed, even if it is of the same name.
   private var files = 0
-  /// Between two signs of life while a snapshot is looked through, which may take longer than its sender's patience.
+  /// Between two signs of life while a snapshot is looked through, which may take longer than its sender's timeout.
   private static let reassurance = TimeAmount.seconds(5)
   private let worker: any Worker<SnapshotWriting.Job>
   private var onReceived: ((ReceivedSnapshot, MemberID) -> Void)?

@@ -1,4 +1,5 @@
 internal import Failpoints
+internal import Host
 internal import Keyspace
 package import Raft
 
@@ -45,7 +46,19 @@ final class SnapshotWriting {
   ) {
     self.inspect = inspect
     self.sync = sync
-    SmallFile.removeFiles(in: folder)
+    Self.removeFiles(in: folder)
+  }
+
+  /// Leaves the `DowngradeMarker`, and any file that cannot be removed.
+  private static func removeFiles(in folder: String) {
+    guard let entries = opendir(folder) else { return }
+    defer { closedir(entries) }
+    while let entry = readdir(entries) {
+      let name = withUnsafeBytes(of: entry.pointee.d_name) { bytes in
+        String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self)
+      }
+      if name != "." && name != ".." && name != DowngradeMarker.name { unlink(folder + "/" + name) }
+    }
   }
 
   /// After a `FileError` for want of space, what is left is tried again by the next call.

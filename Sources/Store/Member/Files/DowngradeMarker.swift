@@ -1,3 +1,5 @@
+internal import Host
+
 #if canImport(Glibc)
   internal import Glibc
 #endif
@@ -8,8 +10,8 @@ enum DowngradeMarker {
   static let name = "downgrade"
 
   static func write(in snapshotFolder: String) throws {
-    try SmallFile.write([], to: "\(snapshotFolder)/\(name)")
-    try SmallFile.syncFolder(of: "\(snapshotFolder)/\(name)")
+    try DurableFile.write([], to: "\(snapshotFolder)/\(name)")
+    try DurableFile.syncDirectory(of: "\(snapshotFolder)/\(name)")
   }
 
   static func exists(in snapshotFolder: String) -> Bool {
