@@ -1,6 +1,7 @@
 package import Authentication
 package import Configuration
 package import HTTP2
+import Host
 package import Logging
 package import Member
 package import Metrics
@@ -41,12 +42,13 @@ package struct EtcdServerConfiguration: Sendable {
   package var gateway = GatewayConfiguration()
   package var transport = ServerLimits()
   package var descriptors = DescriptorBudget.current
-  package var authenticator = Authenticator()
+  package var authenticator = StoreAuthenticator()
 
   package init(clients: [Address], metrics: [Address] = []) {
     precondition(!clients.isEmpty)
     self.clients = clients
     self.metrics = metrics
+    limits.watchDelay = TestDelay.duration.map { TimeAmount($0) }
   }
 }
 

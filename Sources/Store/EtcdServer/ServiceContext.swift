@@ -19,7 +19,7 @@ package final class ServiceContext: Sendable {
   /// As `Status` and `/version` tell it.
   package let version: String
   package let pools: WorkerPools
-  let authenticator: Authenticator
+  let authenticator: StoreAuthenticator
   let quota: Quota
   let passwords = PasswordQueue()
   let streams = OpenStreams()
@@ -28,7 +28,7 @@ package final class ServiceContext: Sendable {
 
   package init(
     member: any ServingMember, limits: ServiceLimits, metrics: ServerMetrics, logger: Logger, version: String,
-    pools: WorkerPools, authenticator: Authenticator = Authenticator()
+    pools: WorkerPools, authenticator: StoreAuthenticator = StoreAuthenticator()
   ) {
     self.member = member
     self.limits = limits

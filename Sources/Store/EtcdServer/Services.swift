@@ -20,7 +20,7 @@ package final class Services: CallRouter {
   package init(
     member: any ServingMember, loops: any EventLoopGroup, limits: ServiceLimits = ServiceLimits(),
     logger: Logger, version: String = "3.7.0", pools: WorkerPools,
-    registry: MetricsRegistry = MetricsRegistry(), authenticator: Authenticator = Authenticator()
+    registry: MetricsRegistry = MetricsRegistry(), authenticator: StoreAuthenticator = StoreAuthenticator()
   ) {
     let metrics = ServerMetrics(registry)
     let context = ServiceContext(

@@ -8,16 +8,16 @@ private let ca = Result {
 }
 
 /// Simple tokens, and JSON Web Tokens with a secret and with a key pair. Each call makes new keys.
-private func authenticators() throws -> [Authenticator] {
+private func authenticators() throws -> [StoreAuthenticator] {
   let pem = try PrivateKey.generateP256().pem
   let keys = try ["HS256", "ES256"].map {
     try JWTKey(method: $0, privateKey: Array(pem.utf8), publicKey: nil)
   }
   return ([nil] + keys).map { key in
-    var options = Authenticator.Options()
+    var options = StoreAuthenticator.Options()
     options.jwt = key
     options.now = { 10 }
-    return Authenticator(options)
+    return StoreAuthenticator(options)
   }
 }
 
@@ -39,12 +39,12 @@ extension FuzzTarget {
     let (text, state) = (String(decoding: bytes, as: UTF8.self), try authState.get())
     for verifier in try verifiers.get() {
       try checkEqual(
-        verifier.caller(for: .token(text), in: state), Authenticator.invalidCaller, "a forged token")
+        verifier.caller(for: .token(text), in: state), StoreAuthenticator.invalidCaller, "a forged token")
       guard let key = verifier.options.jwt else { continue }
       let signed = try key.sign(claims: bytes)
       try checkEqual(key.verifiedClaims(of: signed.utf8), bytes, "the claims of a signed token")
       // A new one, so that the cache of verified tokens does not grow.
-      _ = Authenticator(verifier.options).caller(for: .token(signed), in: state)
+      _ = StoreAuthenticator(verifier.options).caller(for: .token(signed), in: state)
     }
   } seeds: {
     var state = try sampleSystemState().auth

@@ -40,16 +40,16 @@ private final class Cluster: Sendable {
   let time = Atomic<Int64>(1_000_000)
   let state = Mutex(AuthState(isEnabled: true, revision: 7, users: [:], roles: [:]))
 
-  func member(jwt: JWTKey? = nil) -> Authenticator {
-    var options = Authenticator.Options()
+  func member(jwt: JWTKey? = nil) -> StoreAuthenticator {
+    var options = StoreAuthenticator.Options()
     options.jwt = jwt
     options.now = { self.time.load(ordering: .relaxed) }
-    return Authenticator(options)
+    return StoreAuthenticator(options)
   }
 
   func wait(_ seconds: Int64) { time.add(seconds, ordering: .relaxed) }
 
-  func login(at member: Authenticator) throws -> String {
+  func login(at member: StoreAuthenticator) throws -> String {
     switch member.issueToken(for: "a\"n", revision: 7, in: state.withLock { $0 }) {
     case .token(let token): return token
     case .verifiesOnly: return "none"
@@ -59,7 +59,7 @@ private final class Cluster: Sendable {
     }
   }
 
-  func accepts(_ token: String, at member: Authenticator) -> Bool {
+  func accepts(_ token: String, at member: StoreAuthenticator) -> Bool {
     member.caller(for: .token(token), in: state.withLock { $0 }) == .user("a\"n", revision: 7)
   }
 }
@@ -72,7 +72,7 @@ struct TokenTests {
     let (used, idle) = (cluster.member(), cluster.member())
     let token = try cluster.login(at: idle)
     var accepted: [Bool] = []
-    for (seconds, member): (Int64, Authenticator) in [
+    for (seconds, member): (Int64, StoreAuthenticator) in [
       (300, used), (300, used), (0, idle), (301, used), (0, used),
     ] {
       cluster.wait(seconds)
@@ -145,7 +145,7 @@ struct TokenTests {
   @Test("a JSON Web Token needs the right key, and expires even while it is used")
   func jwt() throws {
     let key = try PrivateKey.generateP256()
-    func member(private: PrivateKey?, public: PublicKey?) throws -> Authenticator {
+    func member(private: PrivateKey?, public: PublicKey?) throws -> StoreAuthenticator {
       let files = [`private`?.pem, `public`?.pem].map { $0.map { Array($0.utf8) } }
       return cluster.member(jwt: try JWTKey(method: "ES256", privateKey: files[0], publicKey: files[1]))
     }
@@ -176,9 +176,9 @@ struct TokenTests {
 
   @Test("a common name counts only where that is configured")
   func commonName() {
-    var options = Authenticator.Options()
+    var options = StoreAuthenticator.Options()
     options.acceptsCommonNames = true
-    let callers = [cluster.member(), Authenticator(options)].map { member in
+    let callers = [cluster.member(), StoreAuthenticator(options)].map { member in
       member.caller(for: .commonName("ann"), in: cluster.state.withLock { $0 })
     }
     #expect(callers == [.anonymous, .certificate("ann")])

@@ -29,7 +29,9 @@ struct LaggingAuthTests {
   private static func token(after commands: [AuthCommand]) throws -> Headers {
     var state = AuthState()
     for command in commands { try state.apply(command, by: .system) }
-    guard case .token(let token) = Authenticator().issueToken(for: "ann", revision: state.revision, in: state)
+    guard
+      case .token(let token) = StoreAuthenticator().issueToken(
+        for: "ann", revision: state.revision, in: state)
     else {
       throw AuthError.invalidToken
     }

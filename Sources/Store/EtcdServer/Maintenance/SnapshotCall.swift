@@ -25,7 +25,7 @@ final class SnapshotCall: CallHandler {
   /// Whether it counts among the snapshots at the same time.
   private var hasPlace = false
   /// Rings when the client has been waited for too long.
-  private var patience: Scheduled<Void>?
+  private var stallTimer: Scheduled<Void>?
 
   init(
     _ call: any ServerCall, _ context: ServiceContext, _ counters: MethodCounters,
@@ -108,8 +108,8 @@ final class SnapshotCall: CallHandler {
 
   /// Lets go of the stream, on the pool, as that may have to wait for a piece that is being read.
   private func release() {
-    patience?.cancel()
-    patience = nil
+    stallTimer?.cancel()
+    stallTimer = nil
     if let source {
       self.source = nil
       context.pools.snapshots.submit { _ in source.stream.cancel() }
@@ -123,8 +123,8 @@ final class SnapshotCall: CallHandler {
   private func readOn() {
     guard let call, let source, !isReading else { return }
     guard call.bufferedBytes < context.limits.watchBufferBytes else { return awaitClient(call) }
-    patience?.cancel()
-    patience = nil
+    stallTimer?.cancel()
+    stallTimer = nil
     isReading = true
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
     let loop = call.eventLoop
@@ -137,9 +137,9 @@ final class SnapshotCall: CallHandler {
 
   /// `writable` ends the wait: it comes when about half of what stands there has been taken.
   private func awaitClient(_ call: any ServerCall) {
-    guard patience == nil else { return }
+    guard stallTimer == nil else { return }
     let bound = NIOLoopBound(self, eventLoop: call.eventLoop)
-    patience = call.eventLoop.scheduleTask(in: context.limits.snapshotStallTimeout) {
+    stallTimer = call.eventLoop.scheduleTask(in: context.limits.snapshotStallTimeout) {
       bound.value.end(EtcdError.snapshotNotTaken)
     }
   }

@@ -3,7 +3,7 @@ import Configuration
 import Host
 import PKI
 
-extension Authenticator {
+extension StoreAuthenticator {
   /// Reads the key files, so that a mistake in them stops the member before it joins its cluster.
   convenience init(_ cluster: ClusterConfiguration) throws {
     var options = Options()

@@ -29,7 +29,7 @@ extension EtcdServerConfiguration {
     transport.maxConcurrentStreams = UInt32(clamping: cluster.limits.maxConcurrentStreams)
     transport.maxMessageBytes = cluster.limits.maxRequestBytes + (512 << 10)
     do {
-      authenticator = try Authenticator(cluster)
+      authenticator = try StoreAuthenticator(cluster)
     } catch {
       throw CommandFailure("\(error)", status: .configuration)
     }

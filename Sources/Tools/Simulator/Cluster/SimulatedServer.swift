@@ -21,14 +21,14 @@ final class SimulatedServer {
     limits.minLeaseTTL = 1
     limits.progressInterval = .seconds(1)
     limits.watchBufferBytes = host.world.options.watchBufferBytes
-    var authentication = Authenticator.Options()
+    var authentication = StoreAuthenticator.Options()
     authentication.passwords = PlainPasswords()
     authentication.tokenTTL = .seconds(20)
     authentication.now = { Int64(pool.process.world.now / 1_000_000_000) }
     authentication.randomBytes = { count in (0..<count).map { _ in UInt8(pool.random.below(256)) } }
     services = Services(
       member: member, loops: member.eventLoop, limits: limits, logger: options.logger,
-      pools: WorkerPools(all: pool), registry: registry, authenticator: Authenticator(authentication))
+      pools: WorkerPools(all: pool), registry: registry, authenticator: StoreAuthenticator(authentication))
     _ = services.start()
   }
 

@@ -20,7 +20,7 @@ package enum CallCredentials: Sendable {
 
 /// Issues tokens, and turns credentials into callers. Whether a caller's user still exists, and what it may do, is
 /// for `AuthState` to say. Any thread may use it.
-package final class Authenticator: Sendable {
+package final class StoreAuthenticator: Sendable {
   package struct Options: Sendable {
     /// Nil selects simple tokens.
     package var jwt: JWTKey?
