@@ -1,9 +1,6 @@
 /// Mistakes that are easy to make in a controller, one switch each. `tern simulate --cluster --planted` switches one
 /// on, and the cluster simulator must then find it.
-///
-/// The switches exist in debug builds and in builds with `-DPLANTED_BUGS`. In every other build `isPlanted` is
-/// constantly false, and nothing of them is left.
-public enum PlantedControllerBug: String, CaseIterable, Sendable {
+public enum PlantedControllerBug: String, CaseIterable, ClusterBugSwitch {
   // The controller runtime.
   /// A key is reconciled again before the cache shows what it wrote.
   case ignoresOwnWrites = "ignores-own-writes"
@@ -55,22 +52,4 @@ public enum PlantedControllerBug: String, CaseIterable, Sendable {
   case schedulerForgetsAssumedPod = "scheduler-forgets-assumed-pod"
   /// The resources of a deleted pod are never given back to its node.
   case schedulerLeaksDeletedPod = "scheduler-leaks-deleted-pod"
-
-  #if DEBUG || PLANTED_BUGS
-    /// Set once, before any simulation starts.
-    nonisolated(unsafe) private static var planted: PlantedControllerBug?
-
-    public static let canBePlanted = true
-
-    public func plant() { Self.planted = self }
-
-    public var isPlanted: Bool { Self.planted == self }
-  #else
-    public static let canBePlanted = false
-
-    public func plant() {}
-
-    @inlinable @inline(__always)
-    public var isPlanted: Bool { false }
-  #endif
 }

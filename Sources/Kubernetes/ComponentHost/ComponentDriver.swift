@@ -70,19 +70,19 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   }
 
   /// Delivers no more inputs and starts no more requests, and gives those in flight a moment to finish.
-  func stop(waitingUpTo patience: Duration) async {
+  func stop(waitingUpTo timeout: Duration) async {
     isRunning = false
     timer.take()?.task.cancel()
     _ = sender.dropPending()
-    await executor.wait(upTo: patience) { sender.inFlight == 0 }
+    await executor.wait(upTo: timeout) { sender.inFlight == 0 }
   }
 
   /// Ends the watches and closes the connections, after a moment for the last events.
-  func close(waitingUpTo patience: Duration) async {
+  func close(waitingUpTo timeout: Duration) async {
     tokenRenewal.take()?.cancel()
     for reflector in reflectors.values { reflector.stop() }
     reflectors = [:]
-    await executor.wait(upTo: patience) { events.isIdle }
+    await executor.wait(upTo: timeout) { events.isIdle }
     events.dropPending()
     clients.close()
   }

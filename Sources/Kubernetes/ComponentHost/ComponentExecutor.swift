@@ -29,8 +29,8 @@ struct ComponentExecutor: Sendable {
   }
 
   /// Polls, which is good enough for a shutdown.
-  func wait(upTo patience: Duration, until condition: () -> Bool) async {
-    let deadline = uptime + patience
+  func wait(upTo timeout: Duration, until condition: () -> Bool) async {
+    let deadline = uptime + timeout
     while !condition(), uptime < deadline { try? await Task.sleep(for: .milliseconds(2)) }
   }
 

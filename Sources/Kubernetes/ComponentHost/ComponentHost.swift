@@ -150,9 +150,9 @@ package struct ComponentHost: Sendable {
 
   private static func resign(_ election: ComponentDriver<LeaderElection>) async {
     // A standby has nothing to release, and need not wait for a server to say so.
-    let patience = election.component.term > 0 ? releaseTime : drainTime
+    let stopTimeout = election.component.term > 0 ? releaseTime : drainTime
     election.modify { $0.resign() }
-    await election.executor.wait(upTo: patience) { election.component.hasResigned }
+    await election.executor.wait(upTo: stopTimeout) { election.component.hasResigned }
     await election.stop(waitingUpTo: .zero)
     await election.close(waitingUpTo: .zero)
   }

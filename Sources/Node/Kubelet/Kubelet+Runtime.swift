@@ -1,6 +1,7 @@
 internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
+internal import PlantedBugs
 
 extension Kubelet {
   mutating func observe(_ status: RuntimeStatus, at time: ComponentTime, _ effects: inout KubeletEffects) {

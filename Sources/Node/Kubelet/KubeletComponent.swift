@@ -1,9 +1,9 @@
 package import ControllerRuntime
 internal import DequeModule
-internal import HeapModule
 internal import KubeObject
 internal import KubeTypes
 package import Metrics
+internal import Timing
 
 /// One kubelet with its watches, requests and timers. What it wants of the container runtime leaves as effects.
 package struct KubeletComponent: HostedComponent {
@@ -12,24 +12,13 @@ package struct KubeletComponent: HostedComponent {
     case reclaimImages
   }
 
-  private struct Timer: Comparable, Sendable {
-    var uptime: Duration
-    /// Keeps timers of the same time in the order in which they were set.
-    var sequence: Int
-    var task: KubeletTask
-
-    static func < (one: Self, other: Self) -> Bool {
-      (one.uptime, one.sequence) < (other.uptime, other.sequence)
-    }
-  }
-
   static let nodeWatch = SubscriptionID(0)
   static let podWatch = SubscriptionID(1)
   /// Renewals of the Lease neither count nor wait.
   static let maxRequestsInFlight = 16
 
   package private(set) var kubelet: Kubelet
-  private var timers = Heap<Timer>()
+  private var timers = TimerQueue<KubeletTask>()
   private var queue = Deque<KubeletTask>()
   private var requests: [RequestID: KubeletTask] = [:]
   private var sequence = 0
@@ -38,7 +27,7 @@ package struct KubeletComponent: HostedComponent {
 
   package init(_ kubelet: Kubelet) { self.kubelet = kubelet }
 
-  package var deadline: Duration? { timers.min?.uptime }
+  package var deadline: Duration? { timers.nextDeadline }
 
   package mutating func takeEffects() -> [Effect] { exchange(&effects, with: []) }
 
@@ -60,7 +49,7 @@ package struct KubeletComponent: HostedComponent {
       return deliver(.response(task, response), at: time)
     case .timer:
       var due: [KubeletTask] = []
-      while let timer = timers.min, timer.uptime <= time.uptime { due.append(timers.removeMin().task) }
+      while let timer = timers.popDue(at: time.uptime) { due.append(timer.value) }
       return due.flatMap { deliver(.timer($0), at: time) }
     case .becameLeader, .lostLeadership:
       return []
@@ -72,10 +61,7 @@ package struct KubeletComponent: HostedComponent {
     var decided = KubeletEffects()
     kubelet.handle(input, at: time, &decided)
     effects += decided.calls.map { .call($0) } + (decided.reclaimImages ? [.reclaimImages] : [])
-    for (task, uptime) in decided.timers {
-      sequence += 1
-      timers.insert(Timer(uptime: uptime, sequence: sequence, task: task))
-    }
+    for (task, uptime) in decided.timers { timers.insert(task, at: uptime) }
     var outputs: [ComponentOutput] = decided.events.map { .event($0) }
     outputs += decided.logs.map { .log($0.level, $0.message) }
     for task in decided.readyTasks {

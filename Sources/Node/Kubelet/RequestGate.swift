@@ -1,5 +1,6 @@
 internal import ControllerRuntime
 internal import KubeObject
+internal import Timing
 
 /// Lets one task have one request at a time, each based on an object that shows the task's last write.
 struct RequestGate: Sendable {
@@ -64,7 +65,7 @@ struct RequestGate: Sendable {
     failures = outcome == .failed ? failures + 1 : 0
     switch outcome {
     case .failed:
-      let retryTime = uptime + .milliseconds(250 << min(failures - 1, 4))
+      let retryTime = uptime + Backoff.request.delay(afterFailures: failures)
       state = .backingOff(until: retryTime)
       effects.timers.append((task, retryTime))
     case .superseded where !hasSeenChange:

@@ -8,7 +8,7 @@ package import PKI
 /// A certificate that a node wants, and the CertificateSigningRequest by which it gets it (KEP-266, KEP-267).
 package struct CertificateOrder: Sendable {
   /// After this long without an answer, the caller starts over with a new request.
-  private static let patience = Duration.seconds(15 * 60)
+  private static let approvalTimeout = Duration.seconds(15 * 60)
 
   let signerName: String
   let usages: [String]
@@ -64,7 +64,7 @@ package struct CertificateOrder: Sendable {
     logger.info(
       "waiting for the CertificateSigningRequest \(csr.name) to be approved and signed",
       metadata: ["signer": "\(signerName)"])
-    let deadline = ContinuousClock.now + Self.patience
+    let deadline = ContinuousClock.now + Self.approvalTimeout
     while ContinuousClock.now < deadline {
       if let chain = try Self.issuedChain(of: csr) { return try KeyPair(chain: chain, key: key) }
       do throws(APIStatus) {

@@ -5,6 +5,7 @@ package import Logging
 package import NIOCore
 internal import PKI
 package import TLS
+internal import Timing
 
 /// A kubelet's client and serving certificates: bootstrapped, rotated and reloaded without a restart.
 ///
@@ -143,8 +144,8 @@ package struct NodeCredentials: Sendable {
       } catch {
         guard !Task.isCancelled else { return }
         // A failure without a server leaves no request behind, so it can be repeated sooner.
-        let longest: Duration = (error as? APIStatus)?.isUnreachable == true ? .seconds(5) : .seconds(300)
-        backOff = min(max(backOff * 2, .milliseconds(500)), longest)
+        let maximum: Duration = (error as? APIStatus)?.isUnreachable == true ? .seconds(5) : .seconds(300)
+        backOff = Backoff(initial: .milliseconds(500), maximum: maximum).delay(after: backOff)
         logger.warning("cannot \(purpose): \((error as? APIStatus)?.message ?? "\(error)")")
         try? await Task.sleep(for: backOff)
       }

@@ -4,6 +4,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Logging
+internal import Timing
 
 extension PodEnvironment {
   private var uptime: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
@@ -24,8 +25,9 @@ extension PodEnvironment {
   )
     async throws(PodEnvironmentError) -> Value
   {
-    let deadline = uptime + patience
-    var pause = Duration.milliseconds(5)
+    let deadline = uptime + timeout
+    let backoff = Backoff(initial: .milliseconds(5), maximum: timeout)
+    var pause = backoff.initial
     while true {
       do { return try await send() } catch {
         guard error.code == 403 || error.isNotFound, uptime + pause < deadline, !Task.isCancelled else {
@@ -33,7 +35,7 @@ extension PodEnvironment {
         }
       }
       try? await Task.sleep(for: pause)
-      pause *= 2
+      pause = backoff.delay(after: pause)
     }
   }
 
@@ -73,8 +75,9 @@ extension PodEnvironment {
           logger.warning(
             "cannot renew a token; will retry", metadata: ["pod": "\(pod.key)", "error": "\(error)"])
         }
-        pause = patience * (1 << min(failures, 3)) * Double.random(in: 0.5...1)
         failures += 1
+        let backoff = Backoff(initial: timeout, maximum: timeout * 8)
+        pause = backoff.delay(afterFailures: failures) * Double.random(in: 0.5...1)
       }
       try? await Task.sleep(for: pause)
     }

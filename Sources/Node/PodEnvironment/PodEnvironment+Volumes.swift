@@ -108,7 +108,7 @@ extension PodEnvironment {
       logger.warning("cannot update a volume; will retry", metadata: ["pod": "\(uid)", "error": "\(error)"])
       guard pods[uid]?.isRefreshQueued == false else { return }
       pods[uid]?.isRefreshQueued = true
-      try? await Task.sleep(for: patience)
+      try? await Task.sleep(for: timeout)
       pods[uid]?.isRefreshQueued = false
       queueRefresh(uid)
     }

@@ -29,7 +29,7 @@ package actor PodEnvironment {
   let source: any ObjectSource
   let logger: Logger
   /// How long a call waits for a watch, or for the node authorizer to learn of a new pod.
-  let patience: Duration
+  let timeout: Duration
   var pods: [String: TrackedPod] = [:]
   private(set) var cache = SourceCache()
 
@@ -44,15 +44,15 @@ package actor PodEnvironment {
   package init(settings: Settings, client: KubeClient?, on loop: any EventLoop, logger: Logger) {
     self.init(
       settings: settings, source: APIObjectSource(client: client, loop: loop), mounter: LinuxMounter(),
-      patience: .seconds(2), logger: logger)
+      timeout: .seconds(2), logger: logger)
   }
 
-  init(settings: Settings, source: any ObjectSource, mounter: any Mounter, patience: Duration, logger: Logger)
+  init(settings: Settings, source: any ObjectSource, mounter: any Mounter, timeout: Duration, logger: Logger)
   {
     self.settings = settings
     self.source = source
     self.mounter = mounter
-    self.patience = patience
+    self.timeout = timeout
     self.logger = logger
   }
 
@@ -108,7 +108,7 @@ package actor PodEnvironment {
     }
   }
 
-  /// Repeats the attempt at each update of the cache while it lacks an object, for as long as `patience` allows.
+  /// Repeats the attempt at each update of the cache while it lacks an object, for as long as `timeout` allows.
   func waitingForWatches<Value>(_ attempt: () throws(PodEnvironmentError) -> Value)
     async throws(PodEnvironmentError) -> Value
   {
@@ -117,8 +117,8 @@ package actor PodEnvironment {
     lastWaiter += 1
     let id = lastWaiter
     cacheWaiters[id] = waiter
-    let timer = Task { [patience] in
-      try? await Task.sleep(for: patience)
+    let timer = Task { [timeout] in
+      try? await Task.sleep(for: timeout)
       waiter.finish()
     }
     defer {

@@ -1,11 +1,11 @@
 package import ControllerRuntime
 internal import DequeModule
-internal import HeapModule
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Kubelet
 package import Metrics
+internal import Timing
 
 /// Many simulated nodes in one process, which share their watches, timers and a limit on requests.
 ///
@@ -20,21 +20,9 @@ package struct SimulatedNodes: Component {
     case provisioner(SimulatedProvisioner.Task)
   }
 
-  private struct Timer: Comparable, Sendable {
-    enum Target {
-      case task(Task)
-      case runtime(node: Int, podUID: String)
-    }
-
-    var uptime: Duration
-    /// Keeps timers of the same time in the order in which they were set.
-    var sequence: Int
-    var target: Target
-
-    static func == (one: Self, other: Self) -> Bool { one.sequence == other.sequence }
-    static func < (one: Self, other: Self) -> Bool {
-      (one.uptime, one.sequence) < (other.uptime, other.sequence)
-    }
+  private enum TimerTarget: Sendable {
+    case task(Task)
+    case runtime(node: Int, podUID: String)
   }
 
   private static let nodeWatch = SubscriptionID(0)
@@ -57,7 +45,7 @@ package struct SimulatedNodes: Component {
   private var earlyPods: [String: Pod]? = [:]
   private var hasListedNodes = false
   private var hasListedPods = false
-  private var timers = Heap<Timer>()
+  private var timers = TimerQueue<TimerTarget>()
   private var queue = Deque<Task>()
   private var requests: [RequestID: Task] = [:]
   private var limitedRequests = 0
@@ -74,7 +62,7 @@ package struct SimulatedNodes: Component {
     for (index, node) in nodes.enumerated() { nodeIndexes[node.kubelet.name] = index }
   }
 
-  package var deadline: Duration? { timers.min?.uptime }
+  package var deadline: Duration? { timers.nextDeadline }
 
   package var unreadyReasons: [String] {
     let missing = nodes.count { !$0.kubelet.isRegistered }
@@ -217,8 +205,12 @@ package struct SimulatedNodes: Component {
         queue.append(.kubelet(node: index, task))
       }
     }
-    for (task, uptime) in effects.kubelet.timers { setTimer(.task(.kubelet(node: index, task)), at: uptime) }
-    for (uid, uptime) in effects.runtimeTimers { setTimer(.runtime(node: index, podUID: uid), at: uptime) }
+    for (task, uptime) in effects.kubelet.timers {
+      timers.insert(.task(.kubelet(node: index, task)), at: uptime)
+    }
+    for (uid, uptime) in effects.runtimeTimers {
+      timers.insert(.runtime(node: index, podUID: uid), at: uptime)
+    }
     outputs += effects.kubelet.events.map { .event($0) }
     outputs += effects.kubelet.logs.map { .log($0.level, "\(nodes[index].kubelet.name): \($0.message)") }
   }
@@ -254,22 +246,16 @@ package struct SimulatedNodes: Component {
         queuedProvisions.insert(task).inserted
       else { return }
       outputs.append(.log(.warning, "the volume provisioner will retry a request: \(status.message)"))
-      setTimer(.task(.provisioner(task)), at: time.uptime + .seconds(2))
+      timers.insert(.task(.provisioner(task)), at: time.uptime + .seconds(2))
     case nil:
       assertionFailure("a response without a request")
     }
   }
 
-  private mutating func setTimer(_ target: Timer.Target, at uptime: Duration) {
-    sequence += 1
-    timers.insert(Timer(uptime: uptime, sequence: sequence, target: target))
-  }
-
   private mutating func fireTimers(at time: ComponentTime) {
     for _ in 0..<Self.maxTimersAtOnce {
-      guard let timer = timers.min, timer.uptime <= time.uptime else { return }
-      timers.removeMin()
-      switch timer.target {
+      guard let timer = timers.popDue(at: time.uptime) else { return }
+      switch timer.value {
       case .task(.kubelet(let index, let task)): deliver(.timer(task), to: index, at: time)
       case .task(let task): queue.append(task)
       case .runtime(let index, let uid):

@@ -9,7 +9,7 @@ package final class ClusterSimulation {
   /// A cluster is at rest when it has reached its goals and has sent no write but of Leases for this long.
   private static let restPeriod = Duration.seconds(130)
   /// Longer than any back-off and any timer that the workloads lead to.
-  private static let patience = Duration.seconds(400)
+  private static let progressTimeout = Duration.seconds(400)
   private static let timeLimit = Duration.seconds(1500)
 
   private let scenario: Scenario
@@ -85,12 +85,12 @@ package final class ClusterSimulation {
       let silence = cluster.uptime - auditor.lastWrite.uptime
       if let unmet = checked.unmet.first {
         unmetAt = cluster.uptime
-        if silence >= Self.patience || cluster.uptime - began >= Self.timeLimit {
+        if silence >= Self.progressTimeout || cluster.uptime - began >= Self.timeLimit {
           return world.violate(unmet)
         }
       } else if silence >= Self.restPeriod {
         return
-      } else if cluster.uptime - unmetAt >= Self.patience {
+      } else if cluster.uptime - unmetAt >= Self.progressTimeout {
         let write = auditor.lastWrite
         return world.violate(
           .rest, "all goals are met, but writes go on, such as `\(write.text)`", about: write.name)

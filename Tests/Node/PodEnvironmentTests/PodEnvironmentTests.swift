@@ -17,7 +17,7 @@ struct PodEnvironmentTests {
   private let tokenVolume = "projected: {sources: [{serviceAccountToken: {path: token}}]}"
 
   /// Runs the body with one run of the kubelet.
-  private func running(patience: Duration = .seconds(30), _ body: (PodEnvironment) async throws -> Void)
+  private func running(timeout: Duration = .seconds(30), _ body: (PodEnvironment) async throws -> Void)
     async throws
   {
     var settings = PodEnvironment.Settings(nodeName: "n1")
@@ -25,7 +25,7 @@ struct PodEnvironmentTests {
     var logger = Logger(label: "test")
     logger.logLevel = .critical
     let environment = PodEnvironment(
-      settings: settings, source: api, mounter: mounter, patience: patience, logger: logger)
+      settings: settings, source: api, mounter: mounter, timeout: timeout, logger: logger)
     let task = Task { await environment.run() }
     defer { task.cancel() }
     try await body(environment)
@@ -48,7 +48,7 @@ struct PodEnvironmentTests {
   }
 
   @Test func aMissingConfigMapFailsTheSetUp() async throws {
-    try await running(patience: .milliseconds(1)) { environment in
+    try await running(timeout: .milliseconds(1)) { environment in
       let pod = try makePod(volume: "configMap: {name: config}")
       let error = await #expect(throws: PodEnvironmentError.self) {
         try await environment.setUpVolumes(of: pod)

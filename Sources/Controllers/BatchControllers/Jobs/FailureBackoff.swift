@@ -1,16 +1,19 @@
 internal import KubeObject
 internal import KubeTypes
+internal import Timing
 
 /// The delay before a Job replaces a failed pod: 10 s, doubled with each failure since the last success, up to
 /// 10 minutes.
 struct FailureBackoff {
+  private static let backoff = Backoff(initial: .seconds(10), maximum: .seconds(600))
+
   private var failures = 0
   private var lastFailure = Timestamp(seconds: 0)
   /// The ended pods that were recorded and still have their finalizer. Nil before the first call of `record`.
   private var recorded: Set<String>?
 
   static func end(after failures: Int, lastAt time: Timestamp) -> Timestamp {
-    time.adding(seconds: min(10 << Int64(min(failures - 1, 6)), 600))
+    time.adding(seconds: backoff.delay(afterFailures: failures).components.seconds)
   }
 
   /// The time before which no pod is created.

@@ -4,6 +4,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import PlantedBugs
+internal import Timing
 
 /// What is known about an owner before the API server is asked.
 enum OwnerLookup: Sendable {
@@ -72,7 +73,8 @@ extension GarbageCollector {
     let count = polls.removeValue(forKey: location) ?? 0
     if hasUnwatchedOwner {
       polls[location] = count + 1
-      plan.requeue(after: .milliseconds(100 << min(count, 12)))
+      let backoff = Backoff(initial: .milliseconds(100), maximum: .milliseconds(409_600))
+      plan.requeue(after: backoff.delay(afterFailures: count + 1))
     }
     return plan
   }

@@ -3,6 +3,7 @@ internal import KubeClient
 internal import KubeObject
 internal import KubeTypes
 internal import PlantedBugs
+internal import Timing
 
 /// Deletes the contents of a terminating namespace, and then removes the finalizer that keeps it.
 struct NamespaceController: Reconciler {
@@ -106,15 +107,17 @@ struct NamespaceController: Reconciler {
     var plan = ReconcilePlan<Step>()
     let passes = deletions[namespace.key]?.passes ?? 0
     deletions[namespace.key]?.passes += 1
+    let backoff = Backoff(initial: .milliseconds(100), maximum: .milliseconds(51_200))
+    let delay = backoff.delay(afterFailures: passes + 1)
     if remains.hasFailed {
       // The conditions tell users what is wrong.
-      plan.requeue(after: .milliseconds(100 << min(passes, 9)))
+      plan.requeue(after: delay)
     } else if remains.isEmpty || PlantedControllerBug.namespaceFinalizesEarly.isPlanted {
       let finalized = namespace.with { $0.spec.finalizers.removeAll { $0 == Self.finalizer } }
       plan.send(.update(finalized, subresource: "finalize"), ignoring: { $0.isNotFound })
     } else {
       // Most finalizers run within a moment, so the first passes come soon and only later ones at upstream's pace.
-      plan.requeue(after: passes < 6 ? .milliseconds(100 << passes) : .seconds(remains.seconds / 2 + 1))
+      plan.requeue(after: passes < 6 ? delay : .seconds(remains.seconds / 2 + 1))
     }
     return plan
   }

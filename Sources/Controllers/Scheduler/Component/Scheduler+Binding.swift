@@ -3,6 +3,7 @@ import KubeClient
 import KubeObject
 import KubeTypes
 import PlantedBugs
+internal import Timing
 
 /// Carries out the algorithm's decisions. A placed pod is assumed at once, so the next need not wait for it.
 extension Scheduler {
@@ -41,13 +42,14 @@ extension Scheduler {
   }
 
   func backoffEnd(after failures: Int) -> Duration {
-    time.uptime
-      + min(configuration.initialBackoff * (1 << min(max(failures - 1, 0), 20)), configuration.maxBackoff)
+    let backoff = Backoff(initial: configuration.initialBackoff, maximum: configuration.maxBackoff)
+    return time.uptime + backoff.delay(afterFailures: max(failures, 1))
   }
 
   /// Returns when to send a request again that failed on its way or for a moment.
   func resendTime(after failures: Int) -> Duration {
-    time.uptime + min(.milliseconds(100) * (1 << min(failures, 10)), .seconds(5))
+    time.uptime
+      + Backoff(initial: .milliseconds(100), maximum: .seconds(5)).delay(afterFailures: failures + 1)
   }
 
   // MARK: Bindings

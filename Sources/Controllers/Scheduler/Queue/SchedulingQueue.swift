@@ -31,11 +31,13 @@ struct SchedulingQueue: Sendable {
     }
   }
 
-  private struct Backoff: Comparable {
+  private struct BackoffEntry: Comparable {
     var end: Duration
     var turn: Turn
 
-    static func < (one: Backoff, other: Backoff) -> Bool { (one.end, one.turn) < (other.end, other.turn) }
+    static func < (one: BackoffEntry, other: BackoffEntry) -> Bool {
+      (one.end, one.turn) < (other.end, other.turn)
+    }
   }
 
   /// Attempts during a back-off are limited, so that a busy cluster does not keep the scheduler busy with pods
@@ -45,7 +47,7 @@ struct SchedulingQueue: Sendable {
 
   private var entries: [ObjectKey: Entry] = [:]
   private var active = Heap<Turn>()
-  private var backoffs = Heap<Backoff>()
+  private var backoffs = Heap<BackoffEntry>()
   private var early = Heap<Turn>()
   private var unschedulable: [ClusterChanges: Set<ObjectKey>] = [:]
   private var nextTicket = 0
@@ -142,7 +144,7 @@ struct SchedulingQueue: Sendable {
       active.insert(entry.turn)
     case .backingOff:
       backoffCount += 1
-      backoffs.insert(Backoff(end: entry.backoffEnd, turn: entry.turn))
+      backoffs.insert(BackoffEntry(end: entry.backoffEnd, turn: entry.turn))
     case .unschedulable(let changes): unschedulable[changes, default: []].insert(entry.turn.key)
     }
   }

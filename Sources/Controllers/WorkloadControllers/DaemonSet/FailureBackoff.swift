@@ -1,8 +1,9 @@
+internal import Timing
+
 /// Slows down the replacement of a DaemonSet's failed pods, node by node. A kubelet that rejects the pod
 /// would otherwise get new ones without end.
 struct FailureBackoff: Sendable {
-  private static let initialDelay: Duration = .seconds(1)
-  private static let maxDelay: Duration = .seconds(15 * 60)
+  private static let backoff = Backoff(initial: .seconds(1), maximum: .seconds(15 * 60))
 
   /// The DaemonSet's UID and generation. A changed spec deserves a fresh start.
   let version: String
@@ -17,12 +18,12 @@ struct FailureBackoff: Sendable {
   mutating func wait(on node: String, at uptime: Duration) -> Duration? {
     let entry = entries[node]
     if let entry, entry.since + entry.delay > uptime { return entry.since + entry.delay - uptime }
-    entries[node] = (uptime, entry.map { min($0.delay * 2, Self.maxDelay) } ?? Self.initialDelay)
+    entries[node] = (uptime, Self.backoff.delay(after: entry?.delay ?? .zero))
     return nil
   }
 
   /// Forgets the nodes that have had no failure for a long time.
   mutating func expire(at uptime: Duration) {
-    entries = entries.filter { uptime - $0.value.since <= Self.maxDelay * 2 }
+    entries = entries.filter { uptime - $0.value.since <= Self.backoff.maximum * 2 }
   }
 }

@@ -1,3 +1,4 @@
+internal import Bytes
 internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
@@ -35,8 +36,7 @@ struct PodNames {
   }
 
   private static func suffix(_ text: String) -> String {
-    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-    for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
+    var hash = FNV1a.hash64(text.utf8)
     // FNV mixes its last byte poorly, and only the last bytes differ here.
     hash = (hash ^ (hash >> 32)) &* 0x9E37_79B9_7F4A_7C15
     hash >>= 16

@@ -2,6 +2,7 @@ internal import Bytes
 internal import ControllerRuntime
 internal import KubeClient
 internal import KubeObject
+internal import Timing
 
 /// Decides how one subscription is kept current: when to list, where to resume and how long to pause. `Reflector`
 /// does the I/O.
@@ -14,7 +15,7 @@ struct ReflectorState: Sendable {
     case watch(from: String, catchesUp: Bool)
   }
 
-  private static let shortestPause = Duration.milliseconds(25)
+  private static let initialPause = Duration.milliseconds(25)
   /// A server that is back is noticed within a second. One that refuses is asked less often.
   private static let maxPause = (unavailable: Duration.milliseconds(500), refused: Duration.seconds(15))
   /// Barriers can't make a subscription relist more often than this.
@@ -54,8 +55,8 @@ struct ReflectorState: Sendable {
     // Another server takes over at once.
     guard failures > 1 else { return .zero }
     let isUnavailable = failure.isUnreachable || failure.code == 503
-    let longest = isUnavailable ? Self.maxPause.unavailable : Self.maxPause.refused
-    return min(Self.shortestPause * (1 << min(failures - 2, 12)), longest)
+    let maximum = isUnavailable ? Self.maxPause.unavailable : Self.maxPause.refused
+    return Backoff(initial: Self.initialPause, maximum: maximum).delay(afterFailures: failures - 1)
       * Double.random(in: 1...2, using: &random)
   }
 

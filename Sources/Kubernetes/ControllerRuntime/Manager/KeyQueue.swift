@@ -1,29 +1,19 @@
 internal import DequeModule
-internal import HeapModule
 internal import KubeObject
+internal import Timing
 
 /// The work queue of one controller. It merges duplicates and hands a key out only once until it is done.
 ///
 /// Invariant: `ready` holds exactly the keys of `addedAt` that are not `taken`, each once.
 struct KeyQueue: Sendable {
-  private struct Timer: Comparable, Sendable {
-    var at: Duration
-    var key: ObjectKey
-
-    static func < (one: Timer, other: Timer) -> Bool {
-      one.at == other.at ? one.key < other.key : one.at < other.at
-    }
-  }
-
-  private static let firstBackoff = Duration.milliseconds(5)
   /// Upstream waits up to 1,000 seconds, which is long for a user who has just raised a quota.
-  private static let maxBackoff = Duration.seconds(60)
+  private static let backoff = Backoff(initial: .milliseconds(5), maximum: .seconds(60))
 
   private var ready = Deque<ObjectKey>()
   private var addedAt: [ObjectKey: Duration] = [:]
   private var taken: Set<ObjectKey> = []
   /// A timer that differs from `dueAt` was replaced by an earlier one.
-  private var timers = Heap<Timer>()
+  private var timers = TimerQueue<ObjectKey>()
   private var dueAt: [ObjectKey: Duration] = [:]
   private var failures: [ObjectKey: Int] = [:]
   private(set) var addCount = 0
@@ -31,7 +21,7 @@ struct KeyQueue: Sendable {
 
   var depth: Int { addedAt.count }
   var hasReadyKey: Bool { !ready.isEmpty }
-  var nextTimer: Duration? { timers.min?.at }
+  var nextTimer: Duration? { timers.nextDeadline }
 
   mutating func add(_ key: ObjectKey, at now: Duration) {
     guard addedAt[key] == nil else { return }
@@ -47,26 +37,28 @@ struct KeyQueue: Sendable {
     let due = now + min(delay, .seconds(1 << 32))
     if let earlier = dueAt[key], earlier <= due { return }
     dueAt[key] = due
-    timers.insert(Timer(at: due, key: key))
+    timers.insert(key, at: due)
   }
 
   /// Adds the key after a delay that doubles with each failure in a row, and returns their number.
   mutating func retry(_ key: ObjectKey, at now: Duration) -> Int {
-    let count = failures[key, default: 0]
-    failures[key] = count + 1
+    let count = failures[key, default: 0] + 1
+    failures[key] = count
     retryCount += 1
-    add(key, after: min(Self.firstBackoff * (1 << min(count, 20)), Self.maxBackoff), at: now)
-    return count + 1
+    add(key, after: Self.backoff.delay(afterFailures: count), at: now)
+    return count
   }
 
   mutating func forgetFailures(of key: ObjectKey) { failures[key] = nil }
 
+  /// Adds the keys that are due. Those with the same deadline are added in the order of the keys.
   mutating func fireTimers(at now: Duration) {
-    while let timer = timers.min, timer.at <= now {
-      _ = timers.popMin()
-      guard dueAt[timer.key] == timer.at else { continue }
-      dueAt[timer.key] = nil
-      add(timer.key, at: now)
+    var due: [(deadline: Duration, value: ObjectKey)] = []
+    while let timer = timers.popDue(at: now) { due.append(timer) }
+    due.sort { $0.deadline == $1.deadline ? $0.value < $1.value : $0.deadline < $1.deadline }
+    for (deadline, key) in due where dueAt[key] == deadline {
+      dueAt[key] = nil
+      add(key, at: now)
     }
   }
 

@@ -1,3 +1,5 @@
+internal import Timing
+
 /// Decides which API server takes the next request. One that failed is avoided for a time that doubles with
 /// each failure in a row; time comes in from outside.
 struct ServerChoice: Sendable {
@@ -6,8 +8,7 @@ struct ServerChoice: Sendable {
     var avoidedUntil: ContinuousClock.Instant?
   }
 
-  private static let shortest = Duration.seconds(1)
-  private static let longest = Duration.seconds(60)
+  private static let backoff = Backoff(initial: .seconds(1), maximum: .seconds(60))
 
   private var health: [Health]
   /// Where the search begins.
@@ -42,8 +43,8 @@ struct ServerChoice: Sendable {
 
   /// `retryAfter`: what the server itself said, in seconds.
   mutating func failed(_ index: Int, _ now: ContinuousClock.Instant, retryAfter: Int = 0) {
-    let doubled = Self.shortest * (1 << min(health[index].failures, 6))
     health[index].failures += 1
-    health[index].avoidedUntil = now + min(max(doubled, .seconds(retryAfter)), Self.longest)
+    let delay = Self.backoff.delay(afterFailures: health[index].failures)
+    health[index].avoidedUntil = now + min(max(delay, .seconds(retryAfter)), Self.backoff.maximum)
   }
 }

@@ -1,5 +1,6 @@
 internal import Host
 internal import KubeObject
+internal import Timing
 
 struct TimeoutError: Error, CustomStringConvertible {
   var timeout: Duration
@@ -7,21 +8,12 @@ struct TimeoutError: Error, CustomStringConvertible {
   var description: String { "timed out after \(timeout.secondsRoundedUp)s" }
 }
 
-/// Cancels `body` when the time is over, and then throws `TimeoutError`.
+/// Cancels `body` when the time is over, and then throws `TimeoutError`. Nil means no limit.
 func withTimeout<Value: Sendable>(
   _ timeout: Duration?, _ body: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
   guard let timeout else { return try await body() }
-  return try await withThrowingTaskGroup(of: Value.self) { group in
-    group.addTask(operation: body)
-    group.addTask {
-      try await Task.sleep(for: .seconds(bounded: timeout))
-      throw TimeoutError(timeout: timeout)
-    }
-    defer { group.cancelAll() }
-    guard let value = try await group.next() else { throw CancellationError() }
-    return value
-  }
+  return try await withTimeout(timeout, throwing: TimeoutError(timeout: timeout), body)
 }
 
 /// Runs `body`, then waits for the interval, until the task is cancelled.

@@ -22,7 +22,7 @@ actor UsageMeter {
     memoryBytes: Int
   ) {
     self.client = client
-    volumes = VolumeMeter(patience: .seconds(1)) { uid in
+    volumes = VolumeMeter(timeout: .seconds(1)) { uid in
       var disks: VolumeMeter.Volumes = [:]
       for volume in await environment.volumeUsage(podUID: uid) {
         disks[volume.name] = ResourceUsage.Disk(bytes: Int(volume.usedBytes), inodes: Int(volume.usedInodes))

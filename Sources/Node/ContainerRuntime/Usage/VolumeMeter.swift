@@ -5,21 +5,21 @@ internal import Kubelet
 actor VolumeMeter {
   typealias Volumes = [String: ResourceUsage.Disk]
 
-  private let patience: Duration
+  private let timeout: Duration
   private let measure: @Sendable (_ podUID: String) async -> Volumes
   private var latest: [String: Volumes] = [:]
-  /// Set while a round of measurements runs. It ends with the round, or after `patience`.
+  /// Set while a round of measurements runs. It ends with the round, or after `timeout`.
   private var wait: Task<Void, Never>?
 
-  init(patience: Duration, measure: @escaping @Sendable (_ podUID: String) async -> Volumes) {
-    self.patience = patience
+  init(timeout: Duration, measure: @escaping @Sendable (_ podUID: String) async -> Volumes) {
+    self.timeout = timeout
     self.measure = measure
   }
 
   /// By pod. A pod that has not been measured in time has its earlier figures, if any.
   func usage(of podUIDs: [String]) async -> [String: Volumes] {
     if wait == nil {
-      wait = Task { [patience] in try? await Task.sleep(for: patience) }
+      wait = Task { [timeout] in try? await Task.sleep(for: timeout) }
       Task { await measureAll(podUIDs) }
     }
     await wait?.value

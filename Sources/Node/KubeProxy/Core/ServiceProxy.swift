@@ -3,6 +3,7 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import Metrics
+internal import Timing
 
 /// Decides what a node does with connections to Services. The work for a change depends only on its own Service.
 ///
@@ -22,9 +23,10 @@ struct ServiceProxy: HostedComponent {
 
   private static let proxyNameSelector = "!service.kubernetes.io/service-proxy-name"
   /// The proxy is unhealthy once a change has waited this long, as upstream's is by default.
-  private static let patience = Duration.seconds(60)
+  private static let healthTimeout = Duration.seconds(60)
   /// After this long without a failure, the next one is repaired at once.
   private static let calmPeriod = Duration.seconds(10)
+  private static let repairBackoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
 
   private let settings: ProxySettings
   private var directory: ServiceDirectory
@@ -56,7 +58,9 @@ struct ServiceProxy: HostedComponent {
     return until
   }
 
-  func isHealthy(at uptime: Duration) -> Bool { pendingSince.map { uptime - $0 < Self.patience } ?? true }
+  func isHealthy(at uptime: Duration) -> Bool {
+    pendingSince.map { uptime - $0 < Self.healthTimeout } ?? true
+  }
 
   // MARK: Inputs
 
@@ -105,7 +109,7 @@ struct ServiceProxy: HostedComponent {
   private mutating func backOff() {
     let count = failures.map { uptime - $0.lastAt < Self.calmPeriod ? $0.count + 1 : 0 } ?? 0
     failures = (count, uptime)
-    let delay = min(Duration.milliseconds(100 << min(count, 6)), .seconds(5))
+    let delay = Self.repairBackoff.delay(afterFailures: count)
     phase = count == 0 ? .idle : .backingOff(until: uptime + delay)
   }
 

@@ -1,6 +1,8 @@
 internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
+internal import PlantedBugs
+internal import Timing
 
 /// Drives one container of a pod: its image, its instances and their restarts, probes, hooks and its stop.
 ///
@@ -13,7 +15,7 @@ struct ContainerWorker: Sendable {
   }
 
   private enum PostStart: Sendable {
-    /// The hook runs as soon as the instance is seen to run.
+    /// The hook runs once the start has returned, even with an error, and the instance is seen to run.
     case due
     case running
     case failed
@@ -214,8 +216,8 @@ struct ContainerWorker: Sendable {
       actions.event(.warning, "Failed", "Error: \(error)", about: container)
       // The image may have been collected in the meantime.
       if result.errorReason != .createContainerConfigError { fetch = nil }
-      pause = .seconds(min(1 << min(failedCreations, 4), 10))
       failedCreations += 1
+      pause = Backoff.containerCreation.delay(afterFailures: failedCreations)
     case .startContainer:
       run.hasUnconfirmedStart = true
       wait(Waiting(reason: "RunContainerError", message: error), &actions)
@@ -293,16 +295,15 @@ struct ContainerWorker: Sendable {
   private mutating func hasServedBackoff(_ pod: Pod, _ actions: inout PodActions) -> Bool {
     guard let current, let exit = current.exit, failedCreations == 0 else { return true }
     let time = actions.time
-    let finished = run.exitTime ?? min(time.uptime(at: exit.finishedAt), time.uptime)
+    let finished = run.exitTime ?? time.uptime(ofPastEvent: exit.finishedAt)
     run.exitTime = finished
     let runTime = time.uptime(at: exit.finishedAt) - time.uptime(at: current.startedAt ?? exit.finishedAt)
     if runTime >= Self.stableRunTime || run.isOutdated || current.image != container.spec.image {
       recentRestarts = 0
     }
-    let delay = Duration.backoff(afterFailures: recentRestarts)
+    let delay = Backoff.restart.delay(afterFailures: recentRestarts)
     if delay == .zero || actions.hasReached(finished + delay) { return true }
-    let seconds = delay.components.seconds
-    let text = seconds < 60 ? "\(seconds)s" : "\(seconds / 60)m\(seconds % 60)s"
+    let text = GoDuration.text(delay.components.seconds * 1_000_000_000)
     let podName = "\(pod.name)_\(pod.namespace)(\(pod.uid))"
     let message = "back-off \(text) restarting failed container=\(container.name) pod=\(podName)"
     if wait(Waiting(reason: "CrashLoopBackOff", message: message), &actions) {

@@ -1,6 +1,7 @@
 internal import ControllerRuntime
 internal import KubeObject
 internal import KubeTypes
+internal import Timing
 
 /// Makes one image present for the next instance of a container, as its pull policy says.
 struct ImageFetch: Sendable {
@@ -28,7 +29,9 @@ struct ImageFetch: Sendable {
     let policy = container.spec.imagePullPolicy
     if policy != "Always", !isKnownMissing || policy == "Never" {
       if actions.hasReached(lookupTime) { call(.findImage(container.spec), container, &actions) }
-    } else if failedPulls == 0 || actions.hasReached(failureTime + .backoff(afterFailures: failedPulls)) {
+    } else if failedPulls == 0
+      || actions.hasReached(failureTime + Backoff.imagePull.delay(afterFailures: failedPulls))
+    {
       actions.event(.normal, "Pulling", "Pulling image \"\(image)\"", about: container)
       call(.pullImage(container.spec), container, &actions)
     } else if waiting?.reason != "ImagePullBackOff", waiting?.reason != "InvalidImageName",

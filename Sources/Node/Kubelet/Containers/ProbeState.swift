@@ -29,7 +29,7 @@ struct ProbeState: Sendable {
   {
     guard !isInFlight else { return false }
     let now = actions.time.uptime
-    let start = startTime ?? min(actions.time.uptime(at: containerStart), now)
+    let start = startTime ?? actions.time.uptime(ofPastEvent: containerStart)
     startTime = start
     let period = Duration.period(seconds: max(probe.periodSeconds, 1))
     let first = start + .period(seconds: probe.initialDelaySeconds)

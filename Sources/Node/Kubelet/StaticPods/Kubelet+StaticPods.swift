@@ -4,6 +4,7 @@ internal import KubeHelpers
 internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import PlantedBugs
 
 /// The place of one static pod in the API. It is kept while there is a manifest, a mirror pod or a request.
 struct MirrorSlot: Sendable {

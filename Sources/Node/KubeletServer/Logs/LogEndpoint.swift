@@ -5,14 +5,15 @@ internal import NIOCore
 internal import NIOPosix
 internal import Synchronization
 internal import SystemPackage
+internal import Timing
 
 /// `/containerLogs`.
 struct LogEndpoint: Sendable {
   /// How often a follower asks whether its container still runs. It starts again from the shortest interval when
   /// the log is closed, since the runtime reports the exit a little later.
-  private static let checkInterval = (shortest: TimeAmount.milliseconds(20), longest: TimeAmount.seconds(5))
+  private static let checkInterval = Backoff(initial: .milliseconds(20), maximum: .seconds(5))
   /// How often a follower reads its file if it cannot be watched.
-  private static let pollInterval = TimeAmount.milliseconds(250)
+  private static let pollInterval = Duration.milliseconds(250)
 
   let backend: any KubeletBackend
   let files: NIOThreadPool
@@ -62,23 +63,24 @@ struct LogEndpoint: Sendable {
       wakeup.yield()
     }
     defer { if let subscription { watcher?.cancel(subscription) } }
-    let longest = subscription == nil ? Self.pollInterval : Self.checkInterval.longest
-    var interval = Self.checkInterval.shortest
+    let maximum = subscription == nil ? Self.pollInterval : Self.checkInterval.maximum
+    let backoff = Backoff(initial: Self.checkInterval.initial, maximum: maximum)
+    var interval = backoff.initial
     var nextCheck = NIODeadline.distantPast
     var iterator = wakeups.makeAsyncIterator()
     while true {
       try await copy(reader, to: writer)
       if reader.isFinished { return }
       if wasClosed.exchange(false, ordering: .relaxed) {
-        (interval, nextCheck) = (Self.checkInterval.shortest, .distantPast)
+        (interval, nextCheck) = (backoff.initial, .distantPast)
       }
       if nextCheck <= .now() {
         // Containers run on while the runtime restarts, so an error doesn't end the log.
         if (try? await backend.isRunning(containerID: containerID)) == false {
           return try await copy(reader, to: writer)
         }
-        nextCheck = .now() + interval
-        interval = min(interval * 2, longest)
+        nextCheck = .now() + TimeAmount(interval)
+        interval = backoff.delay(after: interval)
       }
       let timer = loop.scheduleTask(deadline: nextCheck) { _ = wakeup.yield() }
       await iterator.next()

@@ -4,6 +4,7 @@ internal import KubeClient
 package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import Timing
 
 /// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
 ///
@@ -116,7 +117,7 @@ package struct NodeNetworkAgent: HostedComponent {
     if outcome.problems.isEmpty {
       backoff = .zero
     } else {
-      backoff = min(max(backoff * 2, .milliseconds(250)), Self.resyncPeriod)
+      backoff = Backoff(initial: .milliseconds(250), maximum: Self.resyncPeriod).delay(after: backoff)
       schedule(at: time.uptime + backoff)
     }
     if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }

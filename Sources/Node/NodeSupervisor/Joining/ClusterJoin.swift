@@ -10,6 +10,7 @@ internal import NIOCore
 internal import NIOPosix
 internal import NodeCredentials
 internal import PKI
+internal import Timing
 
 /// Joins a machine to a cluster: finds the CA by its pin, and exchanges the token for a client certificate.
 ///
@@ -35,17 +36,10 @@ package struct ClusterJoin: Sendable {
     do {
       if state.hasJoined, state.hasValidCertificate { return try state.storeKubeconfig(servers: servers) }
       guard let token else { throw CommandFailure("--token is needed: get one with `tern token create`") }
-      try await withThrowingTaskGroup { tasks in
-        tasks.addTask { try await join(token, plan) }
-        tasks.addTask {
-          try await Task.sleep(for: timeout)
-          throw CommandFailure(
-            "joining did not finish within \(timeout). If the node is waiting for its certificate, check that a "
-              + "controller manager runs with --cluster-signing-cert-file and --cluster-signing-key-file.")
-        }
-        defer { tasks.cancelAll() }
-        try await tasks.next()
-      }
+      let timeoutMessage =
+        "joining did not finish within \(timeout). If the node is waiting for its certificate, check that a "
+        + "controller manager runs with --cluster-signing-cert-file and --cluster-signing-key-file."
+      try await withTimeout(timeout, throwing: CommandFailure(timeoutMessage)) { try await join(token, plan) }
     } catch let failure as CommandFailure {
       throw failure
     } catch let status as APIStatus where status.code == 401 {

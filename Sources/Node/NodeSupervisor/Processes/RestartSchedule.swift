@@ -1,3 +1,5 @@
+internal import Timing
+
 /// Decides when each component is started. Times are on a monotonic clock.
 struct RestartSchedule {
   private enum State {
@@ -11,8 +13,7 @@ struct RestartSchedule {
     var delay = Duration.zero
   }
 
-  private static let shortestDelay = Duration.milliseconds(100)
-  private static let maxDelay = Duration.seconds(5)
+  private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(5))
   /// A process that ran this long was not in a crash loop.
   private static let stableTime = Duration.seconds(10)
 
@@ -43,8 +44,8 @@ struct RestartSchedule {
   mutating func exited(_ process: Int32, at now: Duration) -> (component: NodeComponent, delay: Duration)? {
     for index in entries.indices {
       guard case .running(process, let since) = entries[index].state else { continue }
-      let doubled = now - since < Self.stableTime ? entries[index].delay * 2 : .zero
-      let delay = min(max(doubled, Self.shortestDelay), Self.maxDelay)
+      let previous = now - since < Self.stableTime ? entries[index].delay : .zero
+      let delay = Self.backoff.delay(after: previous)
       entries[index].delay = delay
       entries[index].state = .waiting(until: now + delay)
       return (entries[index].component, delay)

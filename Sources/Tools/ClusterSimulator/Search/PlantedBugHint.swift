@@ -1,4 +1,3 @@
-internal import Kubelet
 internal import PlantedBugs
 
 /// Where the search for a planted bug begins. The search needs no hint, but a debug build would take minutes

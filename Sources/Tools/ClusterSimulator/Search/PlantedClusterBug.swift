@@ -1,14 +1,13 @@
-internal import Kubelet
 internal import PlantedBugs
 
 /// A planted bug of a controller or of the kubelet.
 package struct PlantedClusterBug: Sendable {
-  package static let all =
-    PlantedControllerBug.allCases.map {
-      Self(name: $0.rawValue, hint: PlantedBugHint(for: $0), plant: $0.plant)
+  package static let all: [PlantedClusterBug] =
+    PlantedControllerBug.allCases.map { bug in
+      Self(name: bug.rawValue, hint: PlantedBugHint(for: bug), plant: { bug.plant() })
     }
-    + PlantedKubeletBug.allCases.map {
-      Self(name: $0.rawValue, hint: PlantedBugHint(for: $0), plant: $0.plant)
+    + PlantedKubeletBug.allCases.map { bug in
+      Self(name: bug.rawValue, hint: PlantedBugHint(for: bug), plant: { bug.plant() })
     }
 
   /// Whether this build has the switches.

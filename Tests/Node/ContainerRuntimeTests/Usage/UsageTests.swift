@@ -22,7 +22,7 @@ import Testing
   @Test func `volumes that are slow to measure hold nothing up`() async {
     let (release, releaser) = AsyncStream<Void>.makeStream()
     let figures = ["v": ResourceUsage.Disk(bytes: 1, inodes: 1)]
-    let meter = VolumeMeter(patience: .milliseconds(1)) { _ in
+    let meter = VolumeMeter(timeout: .milliseconds(1)) { _ in
       for await _ in release {}
       return figures
     }

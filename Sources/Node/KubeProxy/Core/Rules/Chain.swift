@@ -1,3 +1,4 @@
+internal import Bytes
 internal import KubeObject
 
 /// A chain of the table. It is never changed: a route that needs other rules is given another chain.
@@ -122,9 +123,6 @@ extension Route.Affinity {
   /// An FNV-1a hash, so that a restarted proxy can keep the kernel's entries. A collision only makes a client
   /// prefer one of its Service's endpoints.
   func tag(of endpoint: Destination) -> UInt32 {
-    let hash = "\(servicePort) \(endpoint)".utf8.reduce(2_166_136_261 as UInt32) {
-      ($0 ^ UInt32($1)) &* 16_777_619
-    }
-    return hash >> 1
+    FNV1a.hash32("\(servicePort) \(endpoint)".utf8) >> 1
   }
 }

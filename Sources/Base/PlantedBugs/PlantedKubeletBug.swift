@@ -1,7 +1,6 @@
 /// Mistakes that are easy to make in a kubelet, one switch each. `tern simulate --cluster --planted` switches one
-/// on, and the cluster simulator must then find it. Like those of `PlantedControllerBug`, the switches exist only in
-/// debug builds and in builds with `-DPLANTED_BUGS`.
-public enum PlantedKubeletBug: String, CaseIterable, Sendable {
+/// on, and the cluster simulator must then find it.
+public enum PlantedKubeletBug: String, CaseIterable, ClusterBugSwitch {
   // Starting.
   /// A container's replacement is created as soon as its stop has been asked for.
   case replacesBeforeExit = "replaces-before-exit"
@@ -41,18 +40,4 @@ public enum PlantedKubeletBug: String, CaseIterable, Sendable {
   case keepsOrphans = "keeps-orphans"
   /// A probe that the runtime could not run counts as a failure of the container.
   case blamesContainerForRuntime = "blames-container-for-runtime"
-
-  #if DEBUG || PLANTED_BUGS
-    /// Set once, before any simulation starts.
-    nonisolated(unsafe) private static var planted: PlantedKubeletBug?
-
-    public func plant() { Self.planted = self }
-
-    public var isPlanted: Bool { Self.planted == self }
-  #else
-    public func plant() {}
-
-    @inlinable @inline(__always)
-    public var isPlanted: Bool { false }
-  #endif
 }
