@@ -1,5 +1,5 @@
 package import ControllerRuntime
-package import Cron
+package import TimeZones
 
 /// The controllers of Jobs and CronJobs, and those that remove what has finished.
 package enum BatchControllerSet {

@@ -1,4 +1,4 @@
-/// Why a schedule or a time zone cannot be used.
+/// Why a schedule cannot be used.
 package struct CronError: Error, Equatable, CustomStringConvertible {
   package let description: String
 

@@ -1,5 +1,5 @@
 package import CEL
-internal import Cron
+internal import TimeZones
 
 /// The CEL environment of Kubernetes 1.36.
 package enum KubeEnvironment {

@@ -1,5 +1,6 @@
 import KubeObject
 import Testing
+import TimeZones
 
 @testable import Cron
 
@@ -35,7 +36,7 @@ struct CronScheduleTests {
 
   @Test("a skipped local time has no run, and a repeated one has two")
   func daylightSaving() throws {
-    let schedule = try CronSchedule("30 2 * * *", in: zone("CET-1CEST,M3.5.0,M10.5.0/3"))
+    let schedule = try CronSchedule("30 2 * * *", in: TimeZoneDatabase.read().rules(of: "Europe/Paris"))
 
     #expect(schedule.next(after: time("2026-03-28T01:30:00Z"))?.text == "2026-03-30T00:30:00Z")
     #expect(schedule.next(after: time("2026-10-24T12:00:00Z"))?.text == "2026-10-25T00:30:00Z")

@@ -1,6 +1,7 @@
 internal import Cron
 internal import KubeObject
 package import KubeSchema
+internal import TimeZones
 package import ValidationCore
 
 /// Jobs and CronJobs.

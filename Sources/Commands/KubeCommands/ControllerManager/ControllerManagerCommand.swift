@@ -6,13 +6,13 @@ import ComponentSupport
 import ControllerRuntime
 import ControllerSet
 import CoreControllers
-import Cron
 import KubeClient
 import KubeObject
 import Logging
 import NetworkControllers
 import PolicyControllers
 import StorageControllers
+import TimeZones
 import WorkloadControllers
 
 struct ControllerManagerCommand: AsyncParsableCommand {

@@ -1,9 +1,9 @@
 internal import ControllerRuntime
-internal import Cron
 internal import KubeClient
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
+internal import TimeZones
 
 /// Creates the Jobs of each CronJob on its schedule, and deletes the old ones.
 struct CronJobController: Reconciler {

@@ -1,6 +1,7 @@
 internal import Cron
 internal import KubeObject
 internal import KubeTypes
+internal import TimeZones
 
 /// When a CronJob runs.
 struct CronJobTimetable {
@@ -48,7 +49,7 @@ struct CronJobTimetable {
   /// CronJobs from before Kubernetes 1.29 may name their zone in the schedule.
   private static func schedule(
     _ text: String, in zone: TimeZoneRules, _ timeZones: TimeZoneDatabase
-  ) throws(CronError) -> CronSchedule {
+  ) throws -> CronSchedule {
     guard let prefix = ["TZ=", "CRON_TZ="].first(where: text.hasPrefix) else {
       return try CronSchedule(text, in: zone)
     }

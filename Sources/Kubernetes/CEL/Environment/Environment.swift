@@ -1,4 +1,4 @@
-internal import Cron
+internal import TimeZones
 
 /// What an expression may use. It is a value, and extending it with variables is cheap.
 package struct Environment: Sendable {

@@ -1,5 +1,5 @@
-package import Cron
 internal import KubeObject
+package import TimeZones
 
 /// The functions that return a part of a timestamp or a duration.
 enum TimeFunctions {

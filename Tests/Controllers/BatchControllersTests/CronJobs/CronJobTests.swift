@@ -1,9 +1,9 @@
 import ControllerRuntime
-import Cron
 import InMemoryCluster
 import KubeObject
 import KubeTypes
 import Testing
+import TimeZones
 
 @testable import BatchControllers
 

@@ -1,7 +1,8 @@
+import Cron
 import KubeObject
 import Testing
 
-@testable import Cron
+@testable import TimeZones
 
 /// Returns a TZif file of version 2 whose offset is 0 before the transitions.
 func tzif(_ footer: String, transitions: [(time: Int64, offset: Int64)] = []) -> [UInt8] {
@@ -94,6 +95,7 @@ struct TimeZoneTests {
       let numbers = Timestamp(seconds: day * 86_400).text.prefix(10).split(separator: "-").map { Int64($0) }
       #expect(numbers == [date.year, date.month, date.day] && date.daysSinceEpoch == day)
     }
-    #expect(time("2006-01-02T15:04:05Z").rfc1123 == "Mon, 02 Jan 2006 15:04:05 +0000")
   }
 }
+
+func time(_ text: String) -> Timestamp { Timestamp(rfc3339: text)! }

@@ -21,16 +21,16 @@ package struct TimeZoneDatabase: Sendable {
     return TimeZoneDatabase(files: files)
   }
 
-  package func rules(of name: String) throws(CronError) -> TimeZoneRules {
+  package func rules(of name: String) throws(TimeZoneError) -> TimeZoneRules {
     if Self.namesOfUTC.contains(name) { return .utc }
     guard let file = files[name] else {
       let unknown = "unknown time zone \(shortened(name))"
-      if TimeZoneNames.problem(name) != nil { throw CronError(unknown) }
-      throw CronError(
+      if TimeZoneNames.problem(name) != nil { throw TimeZoneError(unknown) }
+      throw TimeZoneError(
         "\(unknown): install or update the tzdata package where the controller manager runs, and restart it")
     }
     guard let rules = TimeZoneRules(tzif: file) else {
-      throw CronError(
+      throw TimeZoneError(
         "the file of time zone \(name) is corrupt: reinstall the tzdata package where the controller manager "
           + "runs, and restart it")
     }

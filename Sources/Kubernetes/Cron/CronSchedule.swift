@@ -1,4 +1,5 @@
 package import KubeObject
+package import TimeZones
 
 /// A CronJob's schedule: five fields as in cron, a name such as `@daily`, or `@every` and a duration.
 ///

@@ -1,5 +1,5 @@
-package import ControllerRuntime
 internal import KubeClient
+internal import KubeHelpers
 package import KubeObject
 package import KubeTypes
 

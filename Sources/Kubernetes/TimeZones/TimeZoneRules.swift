@@ -5,9 +5,9 @@ package import KubeObject
 /// Invariant: the transitions are in strictly increasing order.
 package struct TimeZoneRules: Sendable {
   /// An offset in seconds east of UTC, and the Unix time before which it does not change.
-  struct Period: Equatable {
-    let offset: Int64
-    let end: Int64
+  package struct Period: Equatable {
+    package let offset: Int64
+    package let end: Int64
   }
 
   package static let utc = TimeZoneRules(firstOffset: 0, transitions: [], recurring: nil)
@@ -18,7 +18,7 @@ package struct TimeZoneRules: Sendable {
   /// Applies after the last transition.
   private let recurring: RecurringRule?
 
-  func period(at time: Int64) -> Period {
+  package func period(at time: Int64) -> Period {
     var (low, high) = (0, transitions.count)
     while low < high {
       let middle = (low + high) / 2
