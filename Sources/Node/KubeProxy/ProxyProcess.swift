@@ -86,7 +86,9 @@ package struct ProxyProcess: Sendable {
   }
 
   /// What the other mode has left would get in the way. A process that may not remove it has not made it.
-  private func makeForwarder(_ mode: ProxyMode, _ link: ComponentLink<ServiceProxy>) throws -> any Forwarder {
+  private func makeForwarder(_ mode: ProxyMode, _ link: ComponentLink<ServiceProxy>) throws
+    -> any ServiceForwarder
+  {
     logger.info("forwarding for the node \(settings.nodeName) in the mode \(mode.rawValue)")
     switch mode {
     case .userspace:
@@ -104,7 +106,7 @@ package struct ProxyProcess: Sendable {
   }
 
   private func apply(
-    _ update: ProxyUpdate, with forwarder: any Forwarder, _ link: ComponentLink<ServiceProxy>
+    _ update: ProxyUpdate, with forwarder: any ServiceForwarder, _ link: ComponentLink<ServiceProxy>
   ) async {
     let start = Clocks.monotonicNanoseconds()
     do {

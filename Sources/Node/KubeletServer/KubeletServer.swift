@@ -37,8 +37,9 @@ package struct KubeletServer: Sendable {
     let files = NIOThreadPool(numberOfThreads: 1)
     let reviews = Reviews(client: reviewer)
     let routes = Routes(
-      authenticator: try Authenticator(settings, reviews: reviews, files: files, logger: logger),
-      authorizer: settings.reviewsAccess ? Authorizer(nodeName: settings.nodeName, reviews: reviews) : nil,
+      authenticator: try KubeletAuthenticator(settings, reviews: reviews, files: files, logger: logger),
+      authorizer: settings.reviewsAccess
+        ? KubeletAuthorizer(nodeName: settings.nodeName, reviews: reviews) : nil,
       logs: LogEndpoint(
         backend: backend, files: files, watcher: await LogWatcher.start(on: loop), loop: loop),
       streams: StreamEndpoints(backend: backend, client: WebClient(group: loop, options: .init())),

@@ -5,9 +5,9 @@ internal import Logging
 
 /// Authenticates, authorizes and dispatches each request.
 struct Routes: Sendable {
-  let authenticator: Authenticator
+  let authenticator: KubeletAuthenticator
   /// nil allows everything.
-  let authorizer: Authorizer?
+  let authorizer: KubeletAuthorizer?
   let logs: LogEndpoint
   let streams: StreamEndpoints
   let backend: any KubeletBackend

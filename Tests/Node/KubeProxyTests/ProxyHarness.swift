@@ -49,7 +49,7 @@ struct ProxyHarness {
   private(set) var routes: [String: Route] = [:]
   private(set) var elements: Set<SetElement> = []
   private(set) var chains: Set<String> = []
-  private(set) var lastTransaction = Transaction()
+  private(set) var lastTransaction = TableTransaction()
   private var ruleset = Ruleset(NetworkLayout())
 
   var time: ComponentTime { ComponentTime(now: Timestamp(seconds: 1), uptime: uptime) }
@@ -91,7 +91,7 @@ struct ProxyHarness {
     return update
   }
 
-  private mutating func commit(_ transaction: Transaction) {
+  private mutating func commit(_ transaction: TableTransaction) {
     lastTransaction = transaction
     for chain in transaction.newChains { #expect(chains.insert(chain.name).inserted) }
     for element in transaction.removed { #expect(elements.remove(element) != nil) }

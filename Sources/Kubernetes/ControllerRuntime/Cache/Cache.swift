@@ -8,9 +8,9 @@ internal import Metrics
 /// Every list is sorted by namespace and name. A resource that is not watched reads as empty.
 package struct Cache: Sendable {
   /// The stores that typed reads use.
-  var stores: [GroupVersionResource: ObjectStore] = [:]
+  var stores: [GroupVersionResource: IndexedStore] = [:]
   /// The stores of `ReconcilePlan.subscribe`, for resources that `stores` doesn't have completely.
-  var metadataStores: [GroupVersionResource: ObjectStore] = [:]
+  var metadataStores: [GroupVersionResource: IndexedStore] = [:]
   /// How many objects typed lists have returned: a measure of work that needs no clock.
   let listedObjects = Counter()
 
@@ -162,7 +162,7 @@ package struct Cache: Sendable {
   /// Adds an empty store with the built-in indexes, unless there is one.
   mutating func addStore(_ resource: GroupVersionResource) {
     guard stores.index(forKey: resource) == nil else { return }
-    var store = ObjectStore()
+    var store = IndexedStore()
     for definition in BuiltInIndexes.definitions(for: resource) { store.add(definition) }
     stores[resource] = store
   }
@@ -177,11 +177,11 @@ package struct Cache: Sendable {
 
   // MARK: Lookup
 
-  private func read<Value>(_ resource: GroupVersionResource, _ body: (ObjectStore) -> Value) -> Value? {
+  private func read<Value>(_ resource: GroupVersionResource, _ body: (IndexedStore) -> Value) -> Value? {
     stores.index(forKey: resource).map { body(stores.values[$0]) }
   }
 
-  private func views<Object: ResourceView>(_ select: (ObjectStore) -> ArraySlice<ObjectStore.Slot>)
+  private func views<Object: ResourceView>(_ select: (IndexedStore) -> ArraySlice<IndexedStore.Slot>)
     -> [Object]
   {
     let views = read(Object.resource) { store in select(store).map { Object(store.object(at: $0)) } } ?? []
@@ -189,7 +189,7 @@ package struct Cache: Sendable {
     return views
   }
 
-  private static func slots(_ index: String, _ value: String, in store: ObjectStore) -> [ObjectStore.Slot] {
+  private static func slots(_ index: String, _ value: String, in store: IndexedStore) -> [IndexedStore.Slot] {
     guard let slots = store.slots(index: index, value) else {
       preconditionFailure("the index \(index) is not registered: call Watches.index")
     }

@@ -101,7 +101,7 @@ struct Controller: Sendable {
 
   /// Reports each object of the store as added, or as deleted.
   mutating func replay(
-    _ store: ObjectStore, of resource: GroupVersionResource, asDeleted: Bool = false, isSubscriber: Bool,
+    _ store: IndexedStore, of resource: GroupVersionResource, asDeleted: Bool = false, isSubscriber: Bool,
     in context: ReconcileContext
   ) {
     guard

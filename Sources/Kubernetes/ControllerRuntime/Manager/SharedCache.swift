@@ -81,7 +81,7 @@ struct SharedCache: Sendable {
   }
 
   /// Returns the objects that the controller no longer hears of.
-  mutating func unsubscribe(_ controller: Int, from resource: GroupVersionResource) -> ObjectStore? {
+  mutating func unsubscribe(_ controller: Int, from resource: GroupVersionResource) -> IndexedStore? {
     guard let id = dynamicFeedID(of: resource), var feed = feeds[id], feed.subscribers.contains(controller)
     else { return nil }
     let objects = store(of: feed)
@@ -100,7 +100,7 @@ struct SharedCache: Sendable {
     let (id, resource) = (nextID(), subscription.resource)
     feeds[id] = Feed(subscription, isDynamic: true)
     dynamic[resource] = id
-    if cache.metadataStores[resource] == nil { cache.metadataStores[resource] = ObjectStore() }
+    if cache.metadataStores[resource] == nil { cache.metadataStores[resource] = IndexedStore() }
     outputs.append(.subscribe(id, subscription))
     return id
   }
@@ -119,8 +119,8 @@ struct SharedCache: Sendable {
 
   // MARK: Updates
 
-  func store(of feed: Feed) -> ObjectStore {
-    (feed.isDynamic ? cache.metadataStores : cache.stores)[feed.resource] ?? ObjectStore()
+  func store(of feed: Feed) -> IndexedStore {
+    (feed.isDynamic ? cache.metadataStores : cache.stores)[feed.resource] ?? IndexedStore()
   }
 
   /// Applies the update, and returns the changes that it made.
@@ -160,9 +160,9 @@ struct SharedCache: Sendable {
     return []
   }
 
-  private mutating func change<Value>(_ feed: Feed, _ body: (inout ObjectStore) -> Value) -> Value {
-    if feed.isDynamic { return body(&cache.metadataStores[feed.resource, default: ObjectStore()]) }
-    return body(&cache.stores[feed.resource, default: ObjectStore()])
+  private mutating func change<Value>(_ feed: Feed, _ body: (inout IndexedStore) -> Value) -> Value {
+    if feed.isDynamic { return body(&cache.metadataStores[feed.resource, default: IndexedStore()]) }
+    return body(&cache.stores[feed.resource, default: IndexedStore()])
   }
 
   // MARK: Expectations
@@ -195,7 +195,7 @@ struct StoreChange: Sendable {
   var new: PackedObject?
 }
 
-extension ObjectStore {
+extension IndexedStore {
   /// An object with another UID is a deletion and an add, and one with the same version is no change.
   fileprivate mutating func update(_ object: PackedObject, at key: ObjectKey) -> [StoreChange] {
     guard let old = put(object, at: key) else { return [StoreChange(key: key, old: nil, new: object)] }

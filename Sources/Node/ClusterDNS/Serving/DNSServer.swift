@@ -11,7 +11,7 @@ internal import NIOPosix
 package final class DNSServer: @unchecked Sendable {
   private let link: ComponentLink<NameServer>
   private let port: Int
-  private let forwarder: Forwarder
+  private let forwarder: QueryForwarder
   private let logger: Logger
   private var connections = ClientLimit(total: 256, perClient: 64)
 
@@ -19,7 +19,7 @@ package final class DNSServer: @unchecked Sendable {
     self.link = link
     self.port = port
     self.logger = logger
-    forwarder = Forwarder(upstreams, on: link.loop, logger: logger)
+    forwarder = QueryForwarder(upstreams, on: link.loop, logger: logger)
   }
 
   /// Runs until it is cancelled. Throws if it cannot listen.

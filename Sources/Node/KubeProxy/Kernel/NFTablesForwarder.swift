@@ -5,7 +5,7 @@ internal import Programs
 internal import Synchronization
 
 /// Forwards with nftables. The program nft loads the table and adds chains, and everything else goes by netlink.
-final class NFTablesForwarder: Forwarder {
+final class NFTablesForwarder: ServiceForwarder {
   private static let nft = Program("nft")
 
   private let table: KernelTable
@@ -31,7 +31,7 @@ final class NFTablesForwarder: Forwarder {
 
   /// Throws unless the kernel would take the table from this process. It changes nothing.
   static func checkSupport() async throws {
-    let script = Transaction().replacementScript(NetworkLayout(), affinity: [])
+    let script = TableTransaction().replacementScript(NetworkLayout(), affinity: [])
     try await nft.run(["--check", "-f", "-"], input: Array(script.utf8))
   }
 
@@ -79,7 +79,7 @@ final class NFTablesForwarder: Forwarder {
     }
   }
 
-  private func change(_ transaction: Transaction) async throws {
+  private func change(_ transaction: TableTransaction) async throws {
     if !transaction.newChains.isEmpty {
       try await Self.nft.run(["-f", "-"], input: Array(transaction.chainScript.utf8))
     }

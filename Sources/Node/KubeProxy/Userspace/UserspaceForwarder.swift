@@ -8,7 +8,7 @@ internal import Sockets
 /// Forwards TCP and UDP through sockets of this process. Endpoints see the node as their client.
 ///
 /// `@unchecked Sendable`: the state belongs to `loop`.
-final class UserspaceForwarder: Forwarder, @unchecked Sendable {
+final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   /// How soon a taken port is tried again, and a new address of the node gets the node ports.
   private static let refreshInterval = TimeAmount.seconds(5)
 

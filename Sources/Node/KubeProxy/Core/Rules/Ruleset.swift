@@ -30,8 +30,8 @@ struct Ruleset: Sendable {
   func uses(affinityTag tag: UInt32) -> Bool { references[.affinityTag(tag)] != nil }
 
   /// The old route of each change must be the one that the table has.
-  mutating func apply(_ changes: [RouteChange]) -> Transaction {
-    var transaction = Transaction()
+  mutating func apply(_ changes: [RouteChange]) -> TableTransaction {
+    var transaction = TableTransaction()
     for change in changes {
       let frontend = change.frontend
       let oldChains = ownChains[frontend] ?? OwnChains()
@@ -58,7 +58,7 @@ struct Ruleset: Sendable {
   // MARK: Chains
 
   private mutating func makeChains(
-    for change: RouteChange, keeping old: OwnChains, into transaction: inout Transaction
+    for change: RouteChange, keeping old: OwnChains, into transaction: inout TableTransaction
   ) -> OwnChains {
     guard let route = change.new else { return OwnChains() }
     let frontend = change.frontend
@@ -84,7 +84,7 @@ struct Ruleset: Sendable {
     return chains
   }
 
-  private mutating func addChain(_ prefix: String, _ rules: [String], to transaction: inout Transaction)
+  private mutating func addChain(_ prefix: String, _ rules: [String], to transaction: inout TableTransaction)
     -> String
   {
     chainsMade += 1
@@ -140,12 +140,12 @@ struct Ruleset: Sendable {
     return shared
   }
 
-  private mutating func retain(_ shared: Shared, in transaction: inout Transaction) {
+  private mutating func retain(_ shared: Shared, in transaction: inout TableTransaction) {
     references[shared, default: 0] += 1
     if references[shared] == 1, let element = Self.element(shared) { transaction.added.append(element) }
   }
 
-  private mutating func release(_ shared: Shared, in transaction: inout Transaction) {
+  private mutating func release(_ shared: Shared, in transaction: inout TableTransaction) {
     guard let count = references[shared] else {
       preconditionFailure("a change's old route was never applied")
     }

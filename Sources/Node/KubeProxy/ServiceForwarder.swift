@@ -1,5 +1,5 @@
 /// Puts routes into force. It is used by one task.
-protocol Forwarder: AnyObject {
+protocol ServiceForwarder: AnyObject {
   /// After a failure, the next update replaces everything.
   func apply(_ update: ProxyUpdate) async throws
 

@@ -7,7 +7,7 @@ internal import PKI
 internal import Synchronization
 
 /// Finds a request's user from its client certificate or its bearer token.
-final class Authenticator: Sendable {
+final class KubeletAuthenticator: Sendable {
   private static let maxTokenBytes = 16 << 10
   private static let maxChainLength = 8
   /// Invalid tokens expire sooner, so that a flood of them cannot push valid ones out of the cache.

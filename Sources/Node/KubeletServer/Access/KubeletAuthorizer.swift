@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Synchronization
 
 /// Decides by SubjectAccessReview whether a user may use a subresource of this Node.
-final class Authorizer: Sendable {
+final class KubeletAuthorizer: Sendable {
   /// Upstream's defaults for how long a decision is kept.
   private static let lifetime = (allowed: TimeAmount.minutes(5), denied: TimeAmount.seconds(30))
 

@@ -1,5 +1,5 @@
 /// A change of the table. Its parts are carried out in the order of their declaration.
-struct Transaction: Equatable, Sendable {
+struct TableTransaction: Equatable, Sendable {
   /// These have no effect until an element refers to them.
   var newChains: [Chain] = []
   /// The removals and additions take effect together.

@@ -6,7 +6,7 @@ internal import KubeTypes
 /// An object lives in a numbered slot, so an index costs four bytes for each entry.
 ///
 /// Invariant: `ordered` and every bucket of an index are sorted by key, and no bucket is empty.
-struct ObjectStore: Sendable {
+struct IndexedStore: Sendable {
   typealias Slot = Int32
 
   private struct Index: Sendable {

@@ -7,7 +7,7 @@ internal import NIOPosix
 ///
 /// Each attempt has a socket and an ID of its own, both random, which makes a response hard to forge (RFC 5452).
 /// `@unchecked Sendable`: the state belongs to the loop.
-final class Forwarder: @unchecked Sendable {
+final class QueryForwarder: @unchecked Sendable {
   /// Stub resolvers wait five seconds, in which a third server is still asked.
   private static let timeout = TimeAmount.seconds(2)
   private static let maximumAttempts = 3
