@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from typing import Callable
 
 import stage as s
-from cluster import eventually
 from load import rpc_pb2, wait_for_progress
+from polling import eventually
 
 
 def nothing(stage):

@@ -4,6 +4,7 @@ import contextlib
 import time
 
 from load import grpc, revision, rpc_pb2, rpc_pb2_grpc
+from polling import WaitTimeoutError, eventually
 
 # As small as they may be, so that a second's load changes the log's files, makes checkpoints, and leaves a member
 # that was away for another second in need of a snapshot.
@@ -85,14 +86,13 @@ class Stage:
 
     def wait(self, seconds, until=lambda: False):
         """Less when the member dies or `until` holds."""
-        deadline = time.monotonic() + seconds
-        while time.monotonic() < deadline and not self.has_died and not until():
-            time.sleep(0.01)
+        with contextlib.suppress(WaitTimeoutError):
+            eventually(lambda: self.has_died or until(), seconds, interval=0.01)
 
     def wait_for_writes(self, count):
-        before, deadline = self.load.writes, time.monotonic() + PATIENCE
-        while self.load.writes < before + count and time.monotonic() < deadline:
-            time.sleep(0.02)
+        before = self.load.writes
+        with contextlib.suppress(WaitTimeoutError):
+            eventually(lambda: self.load.writes >= before + count, PATIENCE, interval=0.02)
 
     # What happens to the others.
 
@@ -129,17 +129,18 @@ class Stage:
     def settle(self, timeout=30):
         """Until all members serve and are voters."""
         self.cluster.wait_healthy(timeout=timeout)
-        deadline = time.monotonic() + timeout
-        while True:
-            with contextlib.suppress(grpc.RpcError):
-                answers = [member_list(m) for m in self.cluster.members]
-                own = sorted(a.header.member_id for a in answers)
-                # A learner stands beside the voter whose place it will take.
-                if all(sorted(m.ID for m in a.members) == own for a in answers):
-                    return
+
+        def agree():
+            answers = [member_list(m) for m in self.cluster.members]
+            own = sorted(a.header.member_id for a in answers)
+            # A learner stands beside the voter whose place it will take.
+            return all(sorted(m.ID for m in a.members) == own for a in answers)
+
+        def logs():
             said = "\n".join(f"--- {m.name}\n{m.log_tail(15)}" for m in self.cluster.members)
-            assert time.monotonic() < deadline, f"the members don't agree on who they are:\n{said}"
-            time.sleep(0.05)
+            return f"the members agree on who they are\n{said}"
+
+        eventually(agree, timeout, logs, ignoring=(grpc.RpcError,))
 
 
 # Calls to one member.

@@ -3,7 +3,6 @@ Whichever, nothing that was acknowledged is lost."""
 
 import contextlib
 import errno
-import time
 
 import pytest
 
@@ -12,6 +11,7 @@ import stage
 from load import grpc
 from play import play
 from points import FAILING
+from polling import eventually
 
 # Point, errno, how it is brought there, and whether the member goes on.
 CASES = [
@@ -61,16 +61,20 @@ def test_pause(point, milliseconds, shared, record):
         member.kill()
         gate = record.with_name("gate")
         scene.arm(point, f"pause:{milliseconds}", gate)
-        deadline = time.monotonic() + stage.PATIENCE
         if point == "leader-committed":
             # Reached but once as a leader begins.
             gate.touch()
-        while not scene.has_fired and time.monotonic() < deadline:
+
+        def drive():
             with contextlib.suppress(grpc.RpcError, AssertionError):
                 if scene.lead():
                     gate.touch()
                 scene.wait(0.5, lambda: scene.has_fired)
-        assert scene.has_fired, f"never held up at {point}:\n{member.log_tail()}"
+            return scene.has_fired
+
+        eventually(
+            lambda: scene.has_fired or drive(), stage.PATIENCE,
+            lambda: f"it is held up at {point}\n{member.log_tail()}", interval=0)
         scene.wait(milliseconds / 1000 + 0.5)
         assert member.is_running, f"ended by itself:\n{member.log_tail()}"
         scene.disarm()

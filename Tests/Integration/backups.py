@@ -7,8 +7,9 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-from cluster import Cluster, Member, eventually
+from cluster import Cluster, Member
 from etcdctl import Etcdctl
+from polling import eventually
 
 
 def run_snapshot(cluster: Cluster, *arguments: str | Path) -> subprocess.CompletedProcess[str]:

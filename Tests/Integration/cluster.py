@@ -15,10 +15,10 @@ import socket
 import ssl
 import subprocess
 import tempfile
-import time
 import urllib.request
 
 from etcdctl import Etcdctl
+from polling import eventually
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SYSTEM = os.environ.get("TERN_SUT", "tern")
@@ -47,14 +47,6 @@ next(itertools.islice(PORTS, os.getpid() * 97 % len(OWN_PORTS), None))
 
 # etcd's defaults. With Tern's own 100 ms, a busy machine causes elections in tests that are about something else.
 RELAXED_TIMING = 'heartbeat-interval = "100ms"\nelection-timeout = "1s"'
-
-
-def eventually(condition, timeout=40):
-    deadline = time.monotonic() + timeout
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"not within {timeout} s"
-        time.sleep(0.05)
-    return result
 
 
 def free_ports(count):
@@ -260,27 +252,25 @@ class Cluster:
 
     def wait_healthy(self, members=None, timeout=60):
         members = self.members if members is None else members
-        deadline = time.monotonic() + timeout
-        while True:
-            waiting = [m for m in members if not m.is_healthy()]
-            if not waiting:
-                return
+        waiting = []
+
+        def are_healthy():
+            waiting[:] = [m for m in members if not m.is_healthy()]
             for m in waiting:
                 if not m.is_running:
                     raise AssertionError(f"{m.name} ended ({m.process.returncode}):\n{m.log_tail()}")
-            if time.monotonic() > deadline:
-                logs = "\n".join(f"--- {m.name}\n{m.log_tail()}" for m in waiting)
-                raise AssertionError(f"not healthy after {timeout} s:\n{logs}")
-            time.sleep(0.02)
+            return not waiting
+
+        def logs():
+            return "all members are healthy" + "".join(f"\n--- {m.name}\n{m.log_tail()}" for m in waiting)
+
+        eventually(are_healthy, timeout, logs, interval=0.02)
 
     def leader(self, timeout=30):
-        deadline = time.monotonic() + timeout
-        while time.monotonic() < deadline:
-            for m in self.members:
-                if m.is_running and m.is_leader():
-                    return m
-            time.sleep(0.02)
-        raise AssertionError("no member says that it leads")
+        def find():
+            return next((m for m in self.members if m.is_running and m.is_leader()), None)
+
+        return eventually(find, timeout, "a member says that it leads", interval=0.02)
 
     def close(self, keep=False):
         for m in self.members:

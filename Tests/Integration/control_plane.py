@@ -11,6 +11,7 @@ import time
 
 from cluster import Cluster, Member, free_ports, tern_binary
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary, real_apiserver
 
 LEASES = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
@@ -20,12 +21,8 @@ PATIENT_NODES = ["--lease-duration=40s"]
 
 
 def until(condition, what, timeout=90, period=0.1):
-    """Returns the condition's first true result. `what` may be a function that describes the last state."""
-    deadline = time.monotonic() + timeout
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"not within {timeout} s: {what() if callable(what) else what}"
-        time.sleep(period)
-    return result
+    """`eventually` with the arguments that Benchmarks/compare gives it."""
+    return eventually(condition, timeout, what, interval=period)
 
 
 def has_condition(item, type, status="True"):
@@ -166,7 +163,7 @@ class ControlPlane:
             nodes = self.items("/api/v1/nodes")
             return sum(has_condition(n, "Ready") and not n["spec"].get("taints") for n in nodes) >= count
 
-        until(are_usable, f"{count} nodes are ready and untainted")
+        eventually(are_usable, 90, f"{count} nodes are ready and untainted")
 
     def check(self):
         for process in self.processes:
@@ -199,4 +196,4 @@ class ControlPlane:
             holder = self.holder(name) or ""
             return next((p for p in self.processes if p.is_running and f"_{p.process.pid}_" in holder), None)
 
-        return until(find, f"a running process holds the Lease {name}", period=0.02)
+        return eventually(find, 90, f"a running process holds the Lease {name}", interval=0.02)

@@ -5,7 +5,8 @@ import json
 import os
 import subprocess
 import threading
-import time
+
+from polling import eventually
 
 ENVIRONMENT = {**os.environ, "ETCDCTL_API": "3"}
 
@@ -86,10 +87,8 @@ class Background:
         self.lines.clear()
 
     def wait(self, count, timeout=40):
-        deadline = time.monotonic() + timeout
-        while len(self.lines) < count and time.monotonic() < deadline:
-            time.sleep(0.01)
-        assert len(self.lines) >= count, f"only {self.lines}"
+        eventually(
+            lambda: len(self.lines) >= count, timeout, lambda: f"{count} lines, not only {self.lines}", interval=0.01)
 
     def __enter__(self):
         return self

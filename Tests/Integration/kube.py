@@ -8,11 +8,11 @@ import pathlib
 import ssl
 import subprocess
 import sys
-import time
 import urllib.error
 import urllib.request
 
-from cluster import ROOT, Cluster, Member, eventually, free_ports, tern_binary
+from cluster import ROOT, Cluster, Member, free_ports, tern_binary
+from polling import eventually
 
 KUBECTL = os.environ.get("KUBECTL", str(pathlib.Path(sys.executable).parent / "kubectl"))
 # Many releases older: it checks manifests itself by OpenAPI v2, and knows no aggregated discovery.
@@ -84,13 +84,12 @@ class Kube:
         return self
 
     def wait_ready(self, replica, timeout=60):
-        deadline = time.monotonic() + timeout
-        while not (self.kubeconfig.exists() and replica.is_ready()):
+        def is_ready():
             if not replica.is_running:
                 raise AssertionError(f"{replica.name} ended ({replica.process.returncode}):\n{replica.log_tail()}")
-            if time.monotonic() > deadline:
-                raise AssertionError(f"{replica.name} is not ready after {timeout} s:\n{replica.log_tail()}")
-            time.sleep(0.05)
+            return self.kubeconfig.exists() and replica.is_ready()
+
+        eventually(is_ready, timeout, lambda: f"{replica.name} is ready\n{replica.log_tail()}")
 
     def close(self):
         for replica in self.replicas:

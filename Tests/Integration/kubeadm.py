@@ -13,7 +13,8 @@ from pathlib import Path
 
 import yaml
 
-from cluster import eventually, tern_binary
+from cluster import tern_binary
+from polling import eventually
 from upstream import binary
 
 PKI = "/etc/kubernetes/pki"

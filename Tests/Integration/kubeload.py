@@ -11,8 +11,8 @@ import subprocess
 import threading
 import time
 
-from cluster import eventually
 from kube import administrator
+from polling import eventually
 
 
 class Gone(Exception):

@@ -20,6 +20,7 @@ import pytest
 
 import history
 from linearizability import FOREVER, Operation, is_linearizable
+from polling import eventually
 
 grpc = pytest.importorskip("grpc", reason="needs `pip install -r requirements.txt`")
 pytest.importorskip("etcd3")
@@ -440,13 +441,10 @@ def revision_of(member):
 
 def revision(cluster, timeout=20):
     """The newest, from any member that knows it."""
-    client, deadline = Client(cluster, 0), time.monotonic() + timeout
+    client, request = Client(cluster, 0), rpc_pb2.RangeRequest(key=b"x")
     try:
-        while True:
-            answer = client.call("Range", rpc_pb2.RangeRequest(key=b"x"))
-            if answer is not None:
-                return answer.header.revision
-            assert time.monotonic() < deadline, "no member answers a read"
+        answer = eventually(lambda: client.call("Range", request), timeout, "a member responds to a read", interval=0)
+        return answer.header.revision
     finally:
         client.close()
 
@@ -477,7 +475,7 @@ def key_values(member, start=b"\0", end=b"\0", serializable=False, at=0):
 def wait_for_progress(load, timeout=15, writes=ENOUGH_WRITES // 2):
     """Until writes are acknowledged again; how many seconds that took."""
     before, start = load.writes, time.monotonic()
-    while load.writes < before + writes:
-        assert time.monotonic() < start + timeout, "no write was acknowledged for too long"
-        time.sleep(0.02)
+    eventually(
+        lambda: load.writes >= before + writes, timeout,
+        lambda: f"{writes} writes are acknowledged, not only {load.writes - before}", interval=0.02)
     return time.monotonic() - start

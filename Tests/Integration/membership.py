@@ -5,7 +5,8 @@ import re
 import subprocess
 from typing import Any
 
-from cluster import Cluster, Member, eventually, free_ports
+from cluster import Cluster, Member, free_ports
+from polling import eventually
 
 
 def run_member(cluster: Cluster, *arguments: str) -> subprocess.CompletedProcess[str]:

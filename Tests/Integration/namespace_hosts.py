@@ -10,13 +10,13 @@ import shutil
 import subprocess
 import sys
 import tempfile
-import time
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
 from cluster import ROOT, tern_binary
 from kube import KUBECTL
+from polling import eventually
 
 UNPACKED = ROOT / ".build-tools/usr"
 TOOLS = Path(__file__).with_name("host_tools.py")
@@ -68,15 +68,13 @@ def hierarchies() -> list[tuple[Path, str, Path]]:
 
 def remove_cgroup(cgroup: Path) -> None:
     """Processes that were killed take a moment to leave."""
-    deadline = time.monotonic() + 30
-    for directory, _, _ in os.walk(cgroup, topdown=False):
-        while os.path.exists(directory):
-            try:
-                os.rmdir(directory)
-            except OSError:
-                if time.monotonic() > deadline:
-                    raise
-                time.sleep(0.1)
+
+    def remove() -> bool:
+        for directory, _, _ in os.walk(cgroup, topdown=False):
+            os.rmdir(directory)
+        return True
+
+    eventually(remove, 30, f"{cgroup} is removed", interval=0.1, ignoring=(OSError,))
 
 
 class Hosts:

@@ -17,8 +17,9 @@ import subprocess
 import threading
 
 from cluster import tern_binary
-from control_plane import Process, until
+from control_plane import Process
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary
 
 LIBC, CLONE_NEWNET = ctypes.CDLL(None, use_errno=True), 0x40000000
@@ -339,7 +340,7 @@ class ProxyNode:
             assert self.proxy.is_running, self.proxy.log_tail()
             return condition()
 
-        return until(is_met, lambda: f"{what}\n{self.proxy.log_tail()}", timeout, period=0.01)
+        return eventually(is_met, timeout, lambda: f"{what}\n{self.proxy.log_tail()}", interval=0.01)
 
     # Services
 

@@ -21,15 +21,15 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import urllib.parse
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from cluster import RELAXED_TIMING, ROOT, tern_binary
 from kube import KUBECTL, administrator
 from node_images import Image, Registry
+from polling import eventually
 
 DEMO = "localhost/tern-demo"
 TOOLS = ROOT / ".build-tools"
@@ -49,7 +49,10 @@ signal.signal(signal.SIGCHLD, signal.SIG_DFL)
 subprocess.run([sys.argv[1], "down"], stdout=subprocess.DEVNULL)
 """
 
-Value = TypeVar("Value")
+# `eventually` for real nodes, where a command or a connection fails until a pod or a Service is there.
+wait_for = functools.partial(
+    eventually, timeout=60, interval=0.1, ignoring=(AssertionError, OSError, http.client.HTTPException)
+)
 
 
 @functools.cache
@@ -59,20 +62,6 @@ def obstacle() -> str | None:
         return "real nodes need root"
     probe = subprocess.run(["unshare", "-n", "-m", "-p", "-f", "true"], capture_output=True, text=True)
     return f"cannot create namespaces: {probe.stderr}" if probe.returncode else None
-
-
-def wait_for(condition: Callable[[], Value | None], timeout: float = 60, interval: float = 0.1) -> Value:
-    """The first true result. Until the timeout, a failed assertion or connection counts as false."""
-    deadline = time.monotonic() + timeout
-    while True:
-        try:
-            result = condition()
-            assert result, f"still {result!r} after {timeout} s"
-            return result
-        except (AssertionError, OSError, http.client.HTTPException):
-            if time.monotonic() > deadline:
-                raise
-        time.sleep(interval)
 
 
 def is_ready(resource: Mapping[str, Any]) -> bool:
@@ -310,7 +299,7 @@ class RealCluster:
             assert is_ready(found), json.dumps(found["status"], indent=1)
             return found
 
-        return wait_for(ready, timeout)
+        return wait_for(ready, timeout=timeout)
 
     # Network
 

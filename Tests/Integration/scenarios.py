@@ -8,8 +8,9 @@ import time
 
 import yaml
 
-from control_plane import has_condition, until
+from control_plane import has_condition
 from pending_work import pending_work
+from polling import eventually
 from upstream import binary
 
 RESOURCES = {
@@ -79,7 +80,7 @@ class Namespace:
         self.plane, self.name, self.records = plane, name, {}
         plane.api.create("/api/v1/namespaces", name)
         account = f"/api/v1/namespaces/{name}/serviceaccounts/default"
-        until(lambda: plane.api.send("GET", account)["code"] == 200, "the default service account")
+        eventually(lambda: plane.api.send("GET", account)["code"] == 200, 90, "the default service account")
 
     def kubectl(self, command, *arguments, input=None):
         words = [f"--namespace={self.name}", *command.split(), *arguments]
@@ -98,7 +99,7 @@ class Namespace:
             states = {item["metadata"]["name"]: item.get("status") for item in self.items(resource)}
             return f"{resource} of {self.name}: {states}"
 
-        until(lambda: condition(self.items(resource)), describe, period=0.25)
+        eventually(lambda: condition(self.items(resource)), 90, describe, interval=0.25)
 
     def wait_for_pods(self, ready, pending=0):
         def are_there(pods):
@@ -125,7 +126,9 @@ class Namespace:
             time.sleep(1.5)
             return before if read() == before else None
 
-        state = until(at_rest, lambda: f"{self.name} comes to rest; out of date: {pending_work(read())}")
+        state = eventually(
+            at_rest, 90, lambda: f"{self.name} comes to rest; out of date: {pending_work(read())}"
+        )
         self.records[name] = {
             resource: sorted(map(normal, state[resource]), key=lambda item: json.dumps(item, sort_keys=True))
             for resource in resources.split()

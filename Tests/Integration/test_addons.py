@@ -12,8 +12,9 @@ import pathlib
 import pytest
 import yaml
 
-from cluster import ROOT, eventually
+from cluster import ROOT
 from kube import Kube
+from polling import eventually
 from schema_samples import Samples
 from upstream import Client, binary, real_apiserver
 

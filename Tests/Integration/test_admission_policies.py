@@ -5,8 +5,8 @@ import pathlib
 import pytest
 import yaml
 
-from cluster import eventually
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary, differences, named, real_apiserver
 
 CASES = yaml.safe_load(pathlib.Path(__file__).with_name("admission_policies.yaml").read_text())

@@ -15,8 +15,9 @@ import time
 import pytest
 import yaml
 
-from cluster import eventually, free_ports, tern_binary
+from cluster import free_ports, tern_binary
 from kube import Kube, Replica
+from polling import eventually
 from upstream import APPLY, Client, binary, named, real_apiserver
 from webhook_server import WebhookServer
 

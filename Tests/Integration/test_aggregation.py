@@ -5,9 +5,9 @@ import json
 import pytest
 
 from aggregated_server import API_VERSION, ROOT, AggregatedServer
-from cluster import eventually
 from isolation import own
 from kube import Kube
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

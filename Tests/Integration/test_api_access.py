@@ -13,6 +13,7 @@ from cluster import tern_binary
 from identity_provider import SigningKey, encoded, openssl
 from isolation import own
 from kube import Kube, trusting
+from polling import eventually
 from upstream import Client, binary, real_apiserver
 from webhook_server import WebhookServer
 
@@ -176,7 +177,7 @@ class World:
                 kube.wait_ready(real, timeout=180)
                 self.kube, self.tern, self.real = kube, kube.replicas[0], real
                 # Upstream rejects an issuer's tokens until it has read the discovery document.
-                wait_for(lambda: self.send(real, self.token(), "GET", "/version")["code"] != 401)
+                eventually(lambda: self.send(real, self.token(), "GET", "/version")["code"] != 401, 60)
                 yield self
 
     def send(self, server, token, method, path, body=None, certificate=(), headers=()):
@@ -214,13 +215,6 @@ class World:
 
     def metrics(self):
         return Client(self.tern).read("/metrics").decode()
-
-
-def wait_for(condition):
-    deadline = time.monotonic() + 60
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
 
 
 @pytest.fixture(scope="module")
@@ -347,7 +341,7 @@ def test_authorizers_decide_in_order(world):
         role = {"kind": "ClusterRole", "name": "cluster-admin"}
         subjects = [{"kind": "User", "name": name} for name in ("foe", "unlucky", "trusted")]
         Client(server).create(f"{RBAC}/clusterrolebindings", "users", roleRef=role, subjects=subjects)
-        wait_for(lambda: world.send(server, "user-trusted", "GET", MAPS)["code"] == 200)  # noqa: B023
+        eventually(lambda: world.send(server, "user-trusted", "GET", MAPS)["code"] == 200, 60)  # noqa: B023
     # The first webhook is asked about the namespace default, and its condition fails for other paths.
     paths = (MAPS, "/api/v1/nodes", "/version")
     expected = {
@@ -428,12 +422,12 @@ def test_files_are_reloaded_unless_they_are_bad(world):
     authentication["jwt"][0]["claimMappings"]["username"]["prefix"] = "new:"
     world.write("authentication", authentication)
     world.write("authorization", world.authorization(world.webhook("first")))
-    wait_for(lambda: reloads("success") == 2)
+    eventually(lambda: reloads("success") == 2, 60)
     assert state() == ("new:ann", 403)
     authentication["jwt"][0]["issuer"]["discoveryURL"] = f"{world.server.url}/typo"
     world.write("authentication", authentication)
     world.write("authorization", world.authorization(world.webhook("first", timeout="soon")))
-    wait_for(lambda: reloads("failure") == 2)
+    eventually(lambda: reloads("failure") == 2, 60)
     assert state() == ("new:ann", 403)
     assert f"{world.directory}/authorization: authorizers[0].webhook.timeout" in world.tern.log_tail()
     assert (

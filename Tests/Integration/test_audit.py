@@ -6,9 +6,9 @@ import json
 import pytest
 import yaml
 
-from cluster import eventually
 from isolation import own
 from kube import Kube, trusting
+from polling import eventually
 from upstream import APPLY, JSON_PATCH, PROTOBUF, Client, binary, differences, named, normal, real_apiserver
 from webhook_server import WebhookServer
 

@@ -6,8 +6,9 @@ import re
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary, real_apiserver
 
 pytestmark = [

@@ -4,9 +4,9 @@ import contextlib
 
 import pytest
 
-from cluster import eventually
 from etcd_rpc import Client, Failure
 from isolation import own
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

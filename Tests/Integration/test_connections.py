@@ -8,8 +8,9 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports, tern_binary
+from cluster import Cluster, free_ports, tern_binary
 from kube import Kube, administrator
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

@@ -6,7 +6,8 @@ import time
 
 import pytest
 
-from control_plane import CONTROLLER_MANAGER, SCHEDULER, ControlPlane, has_condition, until
+from control_plane import CONTROLLER_MANAGER, SCHEDULER, ControlPlane, has_condition
+from polling import eventually
 from rollouts import PodHistory
 from scenarios import Namespace, template, workload
 
@@ -96,10 +97,11 @@ def test_an_outage_of_all_masters_evicts_nothing(seconds):
         plane.masters.start()
         plane.kube.wait_ready(plane.kube.replicas[0])
         space.create(workload("Deployment", "after", replicas=1))
-        until(
+        eventually(
             lambda: [
                 pod for pod in space.items("pods", "labelSelector=app=after") if has_condition(pod, "Ready")
             ],
+            90,
             "work",
         )
         # Twice the nodes' Leases, for a wrong verdict to show.

@@ -8,7 +8,8 @@ import urllib.request
 import pytest
 
 from cluster import free_ports, tern_binary
-from control_plane import CONTROLLER_MANAGER, ControlPlane, until
+from control_plane import CONTROLLER_MANAGER, ControlPlane
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 
@@ -51,13 +52,13 @@ def test_a_manager_serves_health_and_metrics_and_releases_its_lease():
         port = free_ports(1)[0]
         manager = plane.start_controller_manager("tern", f"--secure-port={port}", "--bind-address=127.0.0.1")
 
-        until(lambda: get(port, "/readyz") == (200, "ok"), "the manager is ready")
+        eventually(lambda: get(port, "/readyz") == (200, "ok"), 90, "the manager is ready")
         leads = 'leader_election_master_status{name="kube-controller-manager"} 1'
-        until(lambda: leads in get(port, "/metrics")[1], "the manager leads")
+        eventually(lambda: leads in get(port, "/metrics")[1], 90, "the manager leads")
         assert 'workqueue_depth{name="deployment"} 0' in get(port, "/metrics")[1]
         assert get(port, "/healthz") == (200, "ok")
         account = "/api/v1/namespaces/kube-system/serviceaccounts?fieldSelector=metadata.name=job-controller"
-        until(lambda: plane.items(account), "a controller without work has its service account")
+        eventually(lambda: plane.items(account), 90, "a controller without work has its service account")
 
         manager.process.terminate()
         assert manager.process.wait(30) == 0
@@ -73,12 +74,16 @@ def test_the_api_server_runs_its_controllers_unless_a_manager_does():
         def expect_default_account(namespace):
             plane.api.done("POST", "/api/v1/namespaces", {"metadata": {"name": namespace}})
             path = f"/api/v1/namespaces/{namespace}/serviceaccounts"
-            until(lambda: plane.items(path), f"{namespace} has a default account")
+            eventually(lambda: plane.items(path), 90, f"{namespace} has a default account")
 
         expect_default_account("before")
         manager = plane.start_controller_manager("tern", "--controllers=*,-garbagecollector")
         rest = "starting controllers: garbage-collector-controller\n"
-        until(lambda: rest in server.log_tail(100) + "\n", "the server runs only what the manager leaves out")
+        eventually(
+            lambda: rest in server.log_tail(100) + "\n",
+            90,
+            "the server runs only what the manager leaves out",
+        )
         expect_default_account("during")
         manager.kill()
         expect_default_account("after")

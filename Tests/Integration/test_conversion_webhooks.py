@@ -6,8 +6,8 @@ import json
 
 import pytest
 
-from cluster import eventually
 from kube import Kube
+from polling import eventually
 from upstream import APPLY, JSON_PATCH, TABLE, Client, binary, real_apiserver
 from webhook_server import WebhookServer
 

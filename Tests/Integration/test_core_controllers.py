@@ -7,8 +7,9 @@ import subprocess
 import pytest
 import yaml
 
-from control_plane import ControlPlane, has_condition, until
+from control_plane import ControlPlane, has_condition
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary
 
 pytestmark = pytest.mark.tern
@@ -45,7 +46,7 @@ def test_a_token_secret_authenticates_its_account_and_goes_with_it(server, api):
         "POST", f"{DEFAULT}/secrets", {"metadata": metadata, "type": "kubernetes.io/service-account-token"}
     )
 
-    data = until(lambda: api.read(f"{DEFAULT}/secrets/robot").get("data"), "the Secret is filled")
+    data = eventually(lambda: api.read(f"{DEFAULT}/secrets/robot").get("data"), 90, "the Secret is filled")
 
     headers = {"Authorization": f"Bearer {base64.b64decode(data['token']).decode()}"}
     review = Client(server, trusting(server)).send("POST", REVIEWS, {}, headers=headers)
@@ -53,18 +54,20 @@ def test_a_token_secret_authenticates_its_account_and_goes_with_it(server, api):
     assert base64.b64decode(data["ca.crt"]) == (server.cluster.credentials / "ca.crt").read_bytes()
 
     api.done("DELETE", f"{DEFAULT}/serviceaccounts/robot")
-    until(lambda: not exists(api, f"{DEFAULT}/secrets/robot"), "the Secret is deleted")
+    eventually(lambda: not exists(api, f"{DEFAULT}/secrets/robot"), 90, "the Secret is deleted")
 
 
 def test_a_service_range_in_use_outlasts_its_deletion(api):
     ranges = "/apis/networking.k8s.io/v1/servicecidrs"
     api.create(ranges, "extra", spec={"cidrs": ["10.201.0.0/28"]})
-    until(lambda: has_condition(api.read(f"{ranges}/extra"), "Ready"), "the range is ready")
+    eventually(lambda: has_condition(api.read(f"{ranges}/extra"), "Ready"), 90, "the range is ready")
     api.create(f"{DEFAULT}/services", "shop", spec={"clusterIP": "10.201.0.5", "ports": [{"port": 80}]})
 
     api.done("DELETE", f"{ranges}/extra")
 
-    until(lambda: has_condition(api.read(f"{ranges}/extra"), "Ready", "False"), "the range is terminating")
+    eventually(
+        lambda: has_condition(api.read(f"{ranges}/extra"), "Ready", "False"), 90, "the range is terminating"
+    )
 
 
 def test_custom_resources_are_collected_and_go_with_their_namespace(api):
@@ -77,7 +80,7 @@ def test_custom_resources_are_collected_and_go_with_their_namespace(api):
         "/apis/example.com/v1/namespaces/factory/widgets",
         {"apiVersion": "example.com/v1", "kind": "Widget"},
     )
-    until(lambda: exists(api, widgets), "widgets are served")
+    eventually(lambda: exists(api, widgets), 90, "widgets are served")
     owner = api.create(widgets, "owner", **kind)
     reference = kind | {"name": "owner", "uid": owner["metadata"]["uid"]}
     api.done("POST", widgets, kind | {"metadata": {"name": "part", "ownerReferences": [reference]}})
@@ -85,10 +88,10 @@ def test_custom_resources_are_collected_and_go_with_their_namespace(api):
 
     api.done("DELETE", f"{widgets}/owner")
     # Well before the periodic discovery.
-    until(lambda: not exists(api, f"{widgets}/part"), "the dependent is deleted", timeout=15)
+    eventually(lambda: not exists(api, f"{widgets}/part"), 15, "the dependent is deleted")
 
     api.done("DELETE", "/api/v1/namespaces/factory")
-    until(lambda: not exists(api, "/api/v1/namespaces/factory"), "the namespace is deleted")
+    eventually(lambda: not exists(api, "/api/v1/namespaces/factory"), 90, "the namespace is deleted")
     assert api.read(widgets)["items"] == []
 
 
@@ -109,7 +112,9 @@ def test_a_kubelet_gets_a_certificate_that_the_api_server_accepts(tmp_path):
         plane.start_controller_manager("tern")
         plane.api.create(CSRS, "node", spec=spec)
 
-        issued = until(lambda: plane.api.read(f"{CSRS}/node")["status"].get("certificate"), "it is issued")
+        issued = eventually(
+            lambda: plane.api.read(f"{CSRS}/node")["status"].get("certificate"), 90, "it is issued"
+        )
 
         certificate.write_bytes(base64.b64decode(issued))
         server = plane.kube.replicas[0]
@@ -198,13 +203,15 @@ def test_endpoints_are_as_upstreams_and_are_taken_over_without_a_write():
         create_services(plane.api, "first")
         upstream = plane.start_controller_manager("upstream", *flags)
         # One of each for each Service, and a second slice for the second number of the named port.
-        until(lambda: len(endpoints(plane, "first")) == 2 * len(SERVICES) + 1, "upstream has written all")
+        eventually(
+            lambda: len(endpoints(plane, "first")) == 2 * len(SERVICES) + 1, 90, "upstream has written all"
+        )
         upstream.kill()
         theirs = endpoints(plane, "first")
 
         create_services(plane.api, "second")
         plane.start_controller_manager("tern", *flags)
 
-        until(lambda: len(endpoints(plane, "second")) >= len(theirs), "Tern has written all")
+        eventually(lambda: len(endpoints(plane, "second")) >= len(theirs), 90, "Tern has written all")
         assert comparable(endpoints(plane, "second")) == comparable(theirs)
         assert endpoints(plane, "first") == theirs

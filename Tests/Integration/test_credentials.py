@@ -10,8 +10,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports, tern_binary
+from cluster import Cluster, free_ports, tern_binary
 from kube import Kube, trusting
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

@@ -9,8 +9,8 @@ import subprocess
 
 import pytest
 
-from cluster import eventually
 from kube import KUBECTL, Kube
+from polling import eventually
 from upstream import APPLY, Client
 
 pytestmark = pytest.mark.tern

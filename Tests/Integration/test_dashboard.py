@@ -17,9 +17,10 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports
+from cluster import Cluster, free_ports
 from isolation import own
 from kube import KUBECTL
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

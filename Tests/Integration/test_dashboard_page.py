@@ -9,8 +9,8 @@ import pytest
 
 import browser
 import up_cluster
-from cluster import eventually
 from isolation import own
+from polling import eventually
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow]
 

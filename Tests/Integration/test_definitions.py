@@ -4,9 +4,10 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
 from kube import Kube
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

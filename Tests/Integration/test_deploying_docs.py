@@ -21,7 +21,7 @@ def blocks():
         yield PLACES[script.split("\n")[0].removeprefix("# On ")], script
 
 
-def eventually(command):
+def repeated(command):
     return f"for _ in $(seq 90); do {command} && exit; sleep 1; done; exit 1"
 
 
@@ -31,7 +31,7 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
 
         # The load balancer, and then the Service's name from inside a pod.
         assert len(re.findall(r"^web-\w+-\w+$", outputs[-1], re.MULTILINE)) == 2, outputs[-1]
-        hosts.run(["master-1"], eventually("kubectl top pods | grep web- && kubectl top node node-2"))
+        hosts.run(["master-1"], repeated("kubectl top pods | grep web- && kubectl top node node-2"))
 
         # The server that the nodes were told first is gone, and they restart without a token.
         hosts.run(
@@ -51,5 +51,5 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
         output = hosts.run(["master-2"], script)
         # The stopped server leaves when its lease expires, which can be after the pods are ready.
         endpoints = "kubectl --kubeconfig /var/lib/tern/kubernetes/admin.conf get endpoints kubernetes"
-        hosts.run(["master-2"], eventually(f"{endpoints} | grep -F ' 10.0.0.12:6443,10.0.0.13:6443 '"))
+        hosts.run(["master-2"], repeated(f"{endpoints} | grep -F ' 10.0.0.12:6443,10.0.0.13:6443 '"))
         assert output.endswith("restarts 0 0 0 0")

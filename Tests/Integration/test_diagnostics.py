@@ -10,9 +10,10 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually, tern_binary
+from cluster import Cluster, tern_binary
 from etcd_rpc import Client, Failure, grpc, reflect
 from isolation import own
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -7,8 +7,9 @@ import time
 import pytest
 
 from backups import snapshot, wait_until_all_vote
-from cluster import Cluster, eventually
+from cluster import Cluster
 from load import Load, check_hashes, wait_for_progress
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -7,8 +7,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
+from polling import eventually
 from upstream import Client, binary, real_apiserver
 
 pytestmark = pytest.mark.tern

@@ -10,8 +10,9 @@ import uuid
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports, tern_binary
+from cluster import Cluster, free_ports, tern_binary
 from etcdctl import Etcdctl
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -6,8 +6,9 @@ import urllib.error
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
+from polling import eventually
 
 grpc = pytest.importorskip("grpc", reason="needs `pip install -r requirements.txt`")
 rpc = pytest.importorskip("etcd3.etcdrpc", reason="needs `pip install -r requirements.txt`")

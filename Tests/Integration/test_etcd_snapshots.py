@@ -15,10 +15,11 @@ import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
 from backups import run_snapshot, snapshot
-from cluster import Cluster, eventually, tern_binary
+from cluster import Cluster, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
 from load import OPTIONS
+from polling import eventually
 from upstream import OBJECTS, Client, binary, real_apiserver
 
 pytestmark = pytest.mark.tern

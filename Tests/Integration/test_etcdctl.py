@@ -4,8 +4,8 @@ import time
 
 import pytest
 
-from cluster import eventually
 from etcdctl import Etcdctl, text
+from polling import eventually
 
 
 @pytest.fixture(scope="module")
@@ -418,9 +418,7 @@ def test_lease_expires(ctl, prefix):
     began = time.monotonic()
     lease = ctl("lease", "grant", "2")[0].split()[1]
     ctl("put", prefix + "a", "v", f"--lease={lease}")
-    while ctl("get", prefix + "a"):
-        assert time.monotonic() - began < 15, "it never expired"
-        time.sleep(0.1)
+    eventually(lambda: not ctl("get", prefix + "a"), 15 - (time.monotonic() - began), "it expires", interval=0.1)
     assert time.monotonic() - began > 2, "it expired too early"
 
 
@@ -490,9 +488,7 @@ def test_move_leader(cluster, ctl):
     target = next(m for m in cluster.members if m is not before)
     assert "bad leader transferee" in ctl.fails("move-leader", "1234")
     ctl("move-leader", format(members[target.name], "x"))
-    deadline = time.monotonic() + 40
-    while cluster.leader() is not target:
-        assert time.monotonic() < deadline
+    eventually(lambda: cluster.leader() is target)
     ctl("put", "after the move", "v")
 
 

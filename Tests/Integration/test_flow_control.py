@@ -12,8 +12,8 @@ import time
 import pytest
 import yaml
 
-from cluster import eventually
 from kube import Kube, administrator
+from polling import eventually
 from upstream import Client, named
 
 API = "/apis/flowcontrol.apiserver.k8s.io/v1"

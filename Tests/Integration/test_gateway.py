@@ -10,8 +10,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcd_rpc import Client
+from polling import eventually
 
 etcd3gw = pytest.importorskip("etcd3gw", reason="needs `pip install -r requirements.txt`")
 pytestmark = pytest.mark.tern

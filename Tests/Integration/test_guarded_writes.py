@@ -5,8 +5,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube, trusting
+from polling import eventually
 from upstream import APPLY, JSON_PATCH, Client, named
 
 pytestmark = pytest.mark.tern

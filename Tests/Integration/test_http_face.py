@@ -14,8 +14,9 @@ import threading
 import pytest
 import websocket
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube, administrator, trusting
+from polling import eventually
 from upstream import PROTOBUF, STRATEGIC, Client
 
 pytestmark = pytest.mark.tern

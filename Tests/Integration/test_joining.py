@@ -16,9 +16,10 @@ import time
 import pytest
 
 from cluster import free_ports, tern_binary
-from control_plane import ControlPlane, until
+from control_plane import ControlPlane
 from etcdctl import Etcdctl
 from kube import Kube, trusting
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern
@@ -84,13 +85,13 @@ def test_a_token_authenticates_and_signs_until_it_expires(plane):
     assert whoami(plane, secret)["username"] == f"system:bootstrap:{id}"
     assert whoami(plane, f"{id}.{'0' * 16}") == 401
     assert [each["description"] for each in token(plane, "list")["tokens"] if each["id"] == id] == ["rack 4"]
-    until(lambda: f"jws-kubeconfig-{id}" in signatures(), "cluster-info is signed")
+    eventually(lambda: f"jws-kubeconfig-{id}" in signatures(), 90, "cluster-info is signed")
 
     soon = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 1))
     change = {"data": {"expiration": base64.b64encode(soon.encode()).decode()}}
     plane.api.done("PATCH", f"{SECRETS}/bootstrap-token-{id}", change)
 
-    until(lambda: f"jws-kubeconfig-{id}" not in signatures(), "the signature is removed")
+    eventually(lambda: f"jws-kubeconfig-{id}" not in signatures(), 90, "the signature is removed")
     assert plane.api.read(f"{SECRETS}/bootstrap-token-{id}")["code"] == 404
     assert whoami(plane, secret) == 401
 
@@ -127,7 +128,7 @@ def test_a_node_joins_restarts_its_components_and_needs_the_token_only_once(plan
                 return None
             return process != other_than and is_alive(process) and process
 
-        return until(started, plane.logs)
+        return eventually(started, 90, plane.logs)
 
     node = plane.run("node", tern_binary(), *command)
     first = dns_server()
@@ -136,7 +137,7 @@ def test_a_node_joins_restarts_its_components_and_needs_the_token_only_once(plan
     os.kill(first, signal.SIGKILL)
     second = dns_server(other_than=first)
     node.kill()
-    until(lambda: not is_alive(second), "the component ends with its supervisor")
+    eventually(lambda: not is_alive(second), 90, "the component ends with its supervisor")
 
     identity = tmp_path / "state/kubelet-client-current.pem"
     as_node = Client(plane.kube.replicas[0], trusting(plane.credentials, identity))
@@ -219,13 +220,13 @@ def test_top_and_the_autoscaler_read_the_kubelets_statistics(plane, kubelet):
         )
     sets = "/apis/apps/v1/namespaces/default/replicasets"
     api.create(sets, "web", spec={"selector": {"matchLabels": {"app": "web"}}, "template": template})
-    (pod,) = until(lambda: plane.items(pods), "the pod is created")
+    (pod,) = eventually(lambda: plane.items(pods), 90, "the pod is created")
     name, kubelet.uid = pod["metadata"]["name"], pod["metadata"]["uid"]
     running = [{"name": "app", "state": {"running": {}}}]
     status = {"phase": "Running", "startTime": long_ago, "conditions": ready, "containerStatuses": running}
     api.done("PATCH", f"{pods}/{name}/status", {"status": status})
 
-    until(lambda: plane.items(f"{METRICS}/pods?labelSelector=app%3Dweb"), "the pod has metrics")
+    eventually(lambda: plane.items(f"{METRICS}/pods?labelSelector=app%3Dweb"), 90, "the pod has metrics")
     assert plane.kube.kubectl("top", "pods", "--no-headers").split() == [name, "250m", "64Mi"]
     assert plane.kube.kubectl("top", "node", "measured", "--no-headers").split() == [
         "measured",
@@ -248,7 +249,7 @@ def test_top_and_the_autoscaler_read_the_kubelets_statistics(plane, kubelet):
     target = {"apiVersion": "apps/v1", "kind": "ReplicaSet", "name": "web"}
     spec = {"scaleTargetRef": target, "maxReplicas": 3, "targetCPUUtilizationPercentage": 50}
     plane.api.create("/apis/autoscaling/v1/namespaces/default/horizontalpodautoscalers", "web", spec=spec)
-    until(lambda: plane.api.read(f"{sets}/web")["spec"]["replicas"] == 3, "the autoscaler adds pods")
+    eventually(lambda: plane.api.read(f"{sets}/web")["spec"]["replicas"] == 3, 90, "the autoscaler adds pods")
 
     (user,) = kubelet.clients
     review = {
@@ -272,18 +273,20 @@ def test_servers_that_share_an_address_have_an_endpoint_each_until_they_die():
             slices = api.read("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices")["items"]
             return [each["ports"][0]["port"] for each in slices]
 
-        until(lambda: ports() == [dying.port, survivor.port], ports)
+        eventually(lambda: ports() == [dying.port, survivor.port], 90, ports)
         dying.kill()
         # It takes 2 s, and would take 15 s with kube-apiserver's leases.
-        until(lambda: ports() == [survivor.port], ports, timeout=10)
+        eventually(lambda: ports() == [survivor.port], 10, ports)
 
 
 def test_a_server_restores_its_key_when_another_with_the_same_address_has_removed_it():
     with Kube(options=["--advertise-address=192.0.2.1", "--no-controllers"]) as kube:
         etcdctl, api = Etcdctl(kube.masters.endpoints), Client(kube.replicas[0])
-        until(lambda: api.read("/api/v1/namespaces/default/endpoints")["items"], "the server is published")
+        eventually(
+            lambda: api.read("/api/v1/namespaces/default/endpoints")["items"], 90, "the server is published"
+        )
         key = f"/registry/masterleases/192.0.2.1_{kube.replicas[0].port}"
 
         assert etcdctl("del", key) == ["1"]
 
-        until(lambda: key in etcdctl("get", key, "--keys-only"), "the key is back")
+        eventually(lambda: key in etcdctl("get", key, "--keys-only"), 90, "the key is back")

@@ -2,8 +2,9 @@
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
+from polling import eventually
 from upstream import Client, named
 
 CORE = "/api/v1/namespaces/default"

@@ -7,7 +7,8 @@ import urllib.request
 import pytest
 
 from cluster import tern_binary
-from control_plane import SCHEDULER, ControlPlane, until
+from control_plane import SCHEDULER, ControlPlane
+from polling import eventually
 from scenarios import Namespace, template, workload
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow]
@@ -25,8 +26,8 @@ def plane():
 def dashboard(plane, user):
     """Starts a dashboard. Returns a function that waits for a view which meets a condition."""
     process = plane.run("dashboard", tern_binary(), "dashboard", f"--kubeconfig={plane.kubeconfigs[user]}")
-    url, token = until(
-        lambda: re.search(r"(http://\S+)#token=(\w+)", process.log_tail()), "its address"
+    url, token = eventually(
+        lambda: re.search(r"(http://\S+)#token=(\w+)", process.log_tail()), 90, "its address"
     ).groups()
     request = urllib.request.Request(f"{url}api/state", headers={"Authorization": f"Bearer {token}"})
 
@@ -34,7 +35,7 @@ def dashboard(plane, user):
         with urllib.request.urlopen(request, timeout=10) as response:
             return json.load(response)["kubernetes"]
 
-    return lambda condition: until(lambda: condition(view := read()) and view, read)
+    return lambda condition: eventually(lambda: condition(view := read()) and view, 90, read)
 
 
 @pytest.fixture(scope="module")

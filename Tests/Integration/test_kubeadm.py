@@ -7,8 +7,9 @@ import shutil
 
 import pytest
 
-from cluster import eventually, tern_binary
+from cluster import tern_binary
 from kubeadm import PKI, Machine, Switch
+from polling import eventually
 from upstream import binary
 
 pytestmark = [

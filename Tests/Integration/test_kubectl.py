@@ -7,9 +7,10 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import DEBIAN_KUBECTL, KUBECTL, Kube
 from manifests import CHART, CONFIG_MAP, DEPLOYMENT, POD, SERVICE
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -8,9 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from cluster import Cluster, eventually, tern_binary
+from cluster import Cluster, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
+from polling import eventually
 from test_definitions import DEFINITIONS
 from upstream import TABLE, Client
 

@@ -2,13 +2,13 @@
 under a new ID: with it, another one may go."""
 
 import shutil
-import time
 
 import pytest
 
 from cluster import Cluster
 from etcdctl import Etcdctl
 from load import Load, wait_for_progress
+from polling import eventually
 
 pytestmark = [pytest.mark.tern, pytest.mark.failover, pytest.mark.timeout(180)]
 
@@ -22,16 +22,19 @@ def member_list(cluster, apart_from=None):
 
 def wait_for_new_id(cluster, name, old, timeout=30):
     """Until the member is a voter again under an ID that it never had, and the list is of all as it was."""
-    deadline = time.monotonic() + timeout
     names = sorted(m.name for m in cluster.members)
-    while True:
+
+    def new_id():
         now = member_list(cluster, apart_from=name)
         ids = {n: i for n, i, learns in now if not learns}
         if sorted(n for n, _, _ in now) == names and ids.get(name) not in (None, *old):
             return ids[name]
+
+    def state():
         said = "\n".join(f"--- {m.name}\n{m.log_tail(15)}" for m in cluster.members)
-        assert time.monotonic() < deadline, f"{now}\n{said}"
-        time.sleep(0.05)
+        return f"{name} has a new ID in {member_list(cluster, apart_from=name)}\n{said}"
+
+    return eventually(new_id, timeout, state)
 
 
 def test_members_lose_their_data_one_after_the_other():

@@ -4,8 +4,9 @@ import urllib.error
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcd_rpc import Client, Failure
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

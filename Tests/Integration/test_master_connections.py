@@ -8,8 +8,9 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
+from polling import eventually
 from test_garbage import PREFACE, call, frame
 
 pytestmark = pytest.mark.tern

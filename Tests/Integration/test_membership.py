@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports
+from cluster import Cluster, free_ports
 from etcd_rpc import Client
 from load import Load, wait_for_progress
 from membership import (
@@ -24,6 +24,7 @@ from membership import (
     run_member,
     tern_member,
 )
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

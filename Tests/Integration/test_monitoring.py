@@ -6,9 +6,10 @@ import subprocess
 
 import pytest
 
-from cluster import ROOT, Cluster, eventually
+from cluster import ROOT, Cluster
 from etcd_rpc import Client
 from isolation import own
+from polling import eventually
 
 yaml = pytest.importorskip("yaml", reason="needs `pip install -r requirements.txt`")
 pytestmark = pytest.mark.tern

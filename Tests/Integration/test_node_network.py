@@ -18,8 +18,9 @@ from pathlib import Path
 import pytest
 
 from cluster import ROOT, tern_binary
-from control_plane import ControlPlane, has_condition, until
+from control_plane import ControlPlane, has_condition
 from isolation import own
+from polling import eventually
 from proxy_node import Namespace
 
 UNPACKED_CNI = ROOT / ".build-tools/usr/lib/cni"
@@ -177,8 +178,9 @@ class Network:
 
     def add_pod(self, node):
         path = f"/api/v1/nodes?fieldSelector=metadata.name={node.name}"
-        until(
+        eventually(
             lambda: has_condition(self.plane.items(path)[0], "NetworkUnavailable", "False"),
+            90,
             "it has a network",
         )
         pod = Host(self.stack, f"pod-{node.name[-1]}")
@@ -208,8 +210,14 @@ class Network:
 def network():
     with contextlib.ExitStack() as stack:
         network = Network(stack)
-        until(lambda: all(routes(node).count("via") == 2 for node in network.nodes), "the nodes have routes")
-        until(lambda: all("serving DNS" in node.dns.log.read_text() for node in network.nodes), "DNS listens")
+        eventually(
+            lambda: all(routes(node).count("via") == 2 for node in network.nodes), 90, "the nodes have routes"
+        )
+        eventually(
+            lambda: all("serving DNS" in node.dns.log.read_text() for node in network.nodes),
+            90,
+            "DNS listens",
+        )
         yield network
         print(network.plane.logs())
 
@@ -243,10 +251,8 @@ def test_a_deleted_route_returns_and_a_stale_one_goes(network):
 
     node.ip("route delete 10.244.2.0/24")
 
-    until(
-        lambda: "10.244.2.0/24" in routes(node) and "10.8.0.0" not in routes(node),
-        "it is repaired",
-        timeout=20,
+    eventually(
+        lambda: "10.244.2.0/24" in routes(node) and "10.8.0.0" not in routes(node), 20, "it is repaired"
     )
     assert "10.9.0.0/24" in node.run("ip", "route")
 
@@ -263,9 +269,7 @@ def test_dns_answers_for_services_and_forwards_only_for_the_cluster(network, tra
         return client.dig(server, transport, *arguments)
 
     alias = f"{name}-alias.default.svc.cluster.local"
-    until(
-        lambda: dig("+short", alias) == "www.example.com.\n203.0.113.7", "the alias is followed", timeout=20
-    )
+    eventually(lambda: dig("+short", alias) == "www.example.com.\n203.0.113.7", 20, "the alias is followed")
     assert dig("+short", f"{name}.default.svc.cluster.local") == address
     assert dig("+short", "-x", address) == f"{name}.default.svc.cluster.local."
     assert dig("+short", f"_http._tcp.{name}.default.svc.cluster.local", "SRV").startswith("0 100 80 ")
@@ -287,7 +291,7 @@ def test_a_client_gets_a_large_answer_over_tcp(network):
             network.pods[1].dig(network.nodes[1].address6, "+short", "many.default.svc.cluster.local").split()
         )
 
-    until(lambda: len(addresses()) == 200, "all addresses arrive", timeout=20)
+    eventually(lambda: len(addresses()) == 200, 20, "all addresses arrive")
 
 
 @needs_root
@@ -299,7 +303,7 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     def holders():
         return [node for node in network.nodes if addresses[1] in node.run("ip", "address")]
 
-    (first,) = until(holders, "a node holds them", timeout=20)
+    (first,) = eventually(holders, 20, "a node holds them")
     (second,) = (node for node in network.nodes if node is not first)
     assert [who_answers(address) for address in addresses] == [first.name] * 2
     assert [who_answers(address, port=22) for address in addresses] == [ConnectionRefusedError] * 2
@@ -307,14 +311,14 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     network.set_ready(first.name, "Unknown")
 
     # Until the first node has released them, it may repeat its own announcements after the second's.
-    until(lambda: holders() == [second], "the first node releases them", timeout=20)
+    eventually(lambda: holders() == [second], 20, "the first node releases them")
 
     # Only the announcements can update the hub's neighbor table, because it sends nothing in the meantime.
     def is_announced():
         hardware = json.loads(second.run("ip", "-json", "link", "show", "eth0"))[0]["address"]
         return all(hardware in network.hub.run("ip", "neighbor", "show", address) for address in addresses)
 
-    until(is_announced, "the neighbors are told", timeout=20)
+    eventually(is_announced, 20, "the neighbors are told")
     assert [who_answers(address) for address in addresses] == [second.name] * 2
 
 
@@ -324,12 +328,14 @@ def test_the_loss_of_the_control_plane_removes_nothing_but_cleanup_does(network)
     node, (one, two) = network.nodes[0], network.pods
     network.set_ready("node-2", "Unknown")
     network.create_service("balanced", type="LoadBalancer")
-    until(lambda: "192.0.2.200" in node.run("ip", "address"), "the node holds the load balancer's address")
+    eventually(
+        lambda: "192.0.2.200" in node.run("ip", "address"), 90, "the node holds the load balancer's address"
+    )
     network.balancer.kill()
     node.agent.process.terminate()
     assert node.agent.process.wait(30) == 0
     agent = network.start(node, "node-network", f"--cni-conf-dir={node.cni}")
-    until(lambda: "cannot watch" in agent.log_tail(), "it has started again")
+    eventually(lambda: "cannot watch" in agent.log_tail(), 90, "it has started again")
 
     assert one.ask(two.address) == f"pod-2 {one.address}"
     assert one.dig(node.address, "+short", "kubernetes.default.svc.cluster.local")

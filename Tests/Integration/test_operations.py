@@ -9,9 +9,10 @@ import time
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from load import BalancedClient, Load, rpc_pb2, rpc_pb2_grpc, wait_for_progress
 from membership import forget, join, new_member, remove, roles, tern_member
+from polling import eventually
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(900)]
 

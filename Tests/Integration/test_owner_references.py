@@ -2,8 +2,8 @@
 
 import pytest
 
-from cluster import eventually
 from kube import Kube
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

@@ -12,7 +12,7 @@ import threading
 import pytest
 
 from cluster import tern_binary
-from control_plane import until
+from polling import eventually
 from proxy_node import (
     ADDRESSES,
     GATEWAY,
@@ -526,7 +526,7 @@ def test_a_failure_of_nft_at_a_restart_leaves_the_table_in_force(net, tmp_path):
     (tmp_path / "nft").chmod(0o755)
     try:
         net.start_proxy("auto", wait=False, wrapper=["env", f"PATH={tmp_path}"])
-        until(lambda: not net.proxy.is_running, lambda: "the proxy gives up", 30)
+        eventually(lambda: not net.proxy.is_running, 30, lambda: "the proxy gives up")
         assert "stays in force" in net.proxy.log.read_text()
         assert net.a.ask(address)[0] == "b"
     finally:

@@ -6,7 +6,6 @@ import json
 import queue
 import subprocess
 import threading
-import time
 import uuid
 
 import kubernetes
@@ -18,6 +17,7 @@ from kubernetes.leaderelection import electionconfig, leaderelection
 from kubernetes.leaderelection.resourcelock.configmaplock import ConfigMapLock
 
 from kube import Kube
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 
@@ -231,10 +231,11 @@ def test_informers_of_every_kind_follow_what_is_done(client):
             resource = dynamic.resources.get(api_version=version, kind=kind)
             act(resource, {"apiVersion": version, "kind": kind, "metadata": {"name": "informed"}, **content},
                 {"namespace": "default"} if resource.namespaced else {})
-        deadline = time.monotonic() + 40
-        while missing := [kind for _, kind in OF_EACH_GROUP if not any(it.endswith(kind) for it in set(seen[event]))]:
-            assert time.monotonic() < deadline, (event, missing, faults)
-            time.sleep(0.05)
+
+        def missing():
+            return [kind for _, kind in OF_EACH_GROUP if not any(it.endswith(kind) for it in set(seen[event]))]
+
+        eventually(lambda: not missing(), what=lambda: (event, missing(), faults))
 
     try:
         each(lambda resource, body, space: resource.create(body=body, **space), ADDED)

@@ -4,8 +4,9 @@ import signal
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

@@ -5,7 +5,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from control_plane import ControlPlane, until
+from control_plane import ControlPlane
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern
@@ -33,7 +34,7 @@ def test_two_api_servers_grant_exactly_the_quota():
             client = Client(servers[number % 2])
             return [client.send("POST", f"{CORE}/pods", POD) for _ in range(5)]
 
-        until(lambda: all(map(is_enforced, servers)), "both API servers know the quota")
+        eventually(lambda: all(map(is_enforced, servers)), 90, "both API servers know the quota")
         # By design it would refund the charge for a pod that it has not seen within 3 s. QuotaTests covers
         # that with a virtual clock.
         manager.kill()
@@ -48,7 +49,7 @@ def test_two_api_servers_grant_exactly_the_quota():
         }
         manager.start()
         plane.api.done("DELETE", f"{CORE}/pods")
-        until(lambda: used() == {"requests.cpu": "0"}, "the quota is free again")
+        eventually(lambda: used() == {"requests.cpu": "0"}, 90, "the quota is free again")
 
 
 def test_admission_follows_each_change_of_the_limit_ranges():
@@ -71,4 +72,4 @@ def test_admission_follows_each_change_of_the_limit_ranges():
             ("DELETE", "/defaults", None),
         ]:
             client.send(method, f"{CORE}/limitranges{name}", cpu and limit_range(cpu))
-            until(lambda cpu=cpu: default_cpu() == cpu, f"pods get the default {cpu}")
+            eventually(lambda cpu=cpu: default_cpu() == cpu, 90, f"pods get the default {cpu}")

@@ -5,10 +5,11 @@ import shutil
 import pytest
 
 from backups import cluster_id, destroy, run_snapshot, snapshot, voters, wait_until_all_vote
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
 from kube import Kube
 from load import Load, check_hashes, everything, wait_for_progress
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -11,8 +11,9 @@ import subprocess
 import pytest
 
 from backups import wait_until_all_vote
-from cluster import ROOT, Cluster, eventually
+from cluster import ROOT, Cluster
 from etcdctl import ENVIRONMENT, Etcdctl
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

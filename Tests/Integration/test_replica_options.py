@@ -7,9 +7,10 @@ import signal
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
 from kube import Kube, trusting
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

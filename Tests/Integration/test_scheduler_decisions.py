@@ -9,7 +9,8 @@ import re
 
 import pytest
 
-from control_plane import ControlPlane, until
+from control_plane import ControlPlane
+from polling import eventually
 from upstream import binary
 
 pytestmark = [
@@ -117,7 +118,7 @@ def decide(plane, name, labels, spec):
             (c["message"] for c in pod["status"].get("conditions", [])), None
         )
 
-    return until(outcome, f"a decision about {name}", period=0.01)
+    return eventually(outcome, 90, f"a decision about {name}", interval=0.01)
 
 
 def wait_for_cache(plane, upstream, name):
@@ -129,7 +130,9 @@ def wait_for_cache(plane, upstream, name):
     spec = {"nodeName": "none", "containers": [{"name": "app", "image": "app:1"}]}
     plane.api.done("POST", PODS, {"metadata": {"name": name}, "spec": spec})
     line = f'"Add event for scheduled pod" pod="default/{name}"'.encode()
-    until(lambda: line in upstream.log.read_bytes(), f"kube-scheduler has seen {name}", period=0.01)
+    eventually(
+        lambda: line in upstream.log.read_bytes(), 90, f"kube-scheduler has seen {name}", interval=0.01
+    )
 
 
 def best_nodes(log, pod):
@@ -143,7 +146,7 @@ def test_both_schedulers_decide_alike(api_server):
     rng = random.Random(api_server)
     with ControlPlane(components=None, api_server=api_server, nodes=0) as plane:
         namespace = "/api/v1/namespaces/default"
-        until(lambda: plane.api.send("GET", namespace)["code"] == 200, "the default namespace")
+        eventually(lambda: plane.api.send("GET", namespace)["code"] == 200, 90, "the default namespace")
         plane.api.done("POST", f"{namespace}/serviceaccounts", {"metadata": {"name": "default"}})
         for app in "ab":
             service = {"metadata": {"name": app}, "spec": {"clusterIP": "None", "selector": {"app": app}}}

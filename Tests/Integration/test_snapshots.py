@@ -15,9 +15,10 @@ import pytest
 from etcd3.etcdrpc import rpc_pb2, rpc_pb2_grpc
 
 from backups import destroy, run_snapshot, snapshot
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
 from load import OPTIONS, Load, wait_for_progress
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -6,7 +6,8 @@ import time
 import pytest
 import yaml
 
-from control_plane import ControlPlane, until
+from control_plane import ControlPlane
+from polling import eventually
 from upstream import binary
 
 pytestmark = pytest.mark.skipif(
@@ -82,7 +83,7 @@ def settle(plane):
         plane.check()
         return all(map(is_settled, WORKLOADS)) and len(plane.items(PODS)) == 11
 
-    until(are_settled, lambda: f"settled workloads:\n{plane.kube.kubectl('get', 'all')}")
+    eventually(are_settled, 90, lambda: f"settled workloads:\n{plane.kube.kubectl('get', 'all')}")
 
 
 def identities(plane, *paths):
@@ -112,7 +113,7 @@ def recreate_latest_revision(plane, workload):
 
     old = latest()
     plane.api.done("DELETE", f"{APPS}/controllerrevisions/{old['metadata']['name']}")
-    until(is_back, f"a new revision of {workload}")
+    eventually(is_back, 90, f"a new revision of {workload}")
     return old, latest()
 
 

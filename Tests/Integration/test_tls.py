@@ -10,10 +10,11 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcdctl import Etcdctl
 from isolation import own
 from load import BalancedClient, Load, wait_for_progress
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

@@ -12,12 +12,12 @@ import struct
 import subprocess
 import termios
 import threading
-import time
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
 from etcd_rpc import Client
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 
@@ -92,14 +92,17 @@ class LiveView:
 
     def wait(self, condition, timeout=40):
         """Returns the newest complete frame once it meets the condition."""
-        deadline = time.monotonic() + timeout
-        while True:
+
+        def newest():
             self.read()
             frames = re.findall(r"\x1b\[H(.*?)\x1b\[J", self.output.decode(errors="replace"), re.DOTALL)
-            frame = frames[-1].replace("\x1b[K", "").replace("\r", "") if frames else ""
-            if frame and condition(frame):
-                return frame
-            assert time.monotonic() < deadline, frame or self.output
+            return frames[-1].replace("\x1b[K", "").replace("\r", "") if frames else ""
+
+        def matching():
+            frame = newest()
+            return frame and condition(frame) and frame
+
+        return eventually(matching, timeout, lambda: newest() or self.output, interval=0)
 
     def assert_exits_and_restores_the_terminal(self):
         assert self.process.wait(30) == 0

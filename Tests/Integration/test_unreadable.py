@@ -6,9 +6,9 @@ import re
 
 import pytest
 
-from cluster import eventually
 from etcdctl import Etcdctl
 from kube import Kube
+from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern

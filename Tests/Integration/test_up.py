@@ -9,7 +9,8 @@ import subprocess
 
 import pytest
 
-from cluster import Cluster, eventually
+from cluster import Cluster
+from polling import eventually
 
 pytestmark = pytest.mark.tern
 

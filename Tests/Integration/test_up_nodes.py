@@ -7,8 +7,9 @@ import signal
 
 import pytest
 
-from cluster import Cluster, eventually, free_ports
+from cluster import Cluster, free_ports
 from kube import KUBECTL
+from polling import eventually
 from up_cluster import UpCluster
 
 pytestmark = pytest.mark.tern

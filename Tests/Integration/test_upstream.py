@@ -13,8 +13,9 @@ import traceback
 import pytest
 
 from accepted_differences import Difference, Ledger, comparable
-from cluster import Cluster, eventually
+from cluster import Cluster
 from kube import Kube
+from polling import eventually
 from upstream import (
     APPLY, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
     mutated, mutations, named, real_apiserver)

@@ -6,9 +6,9 @@ import pathlib
 import shutil
 import struct
 import subprocess
-import time
 
 from network import fails, run
+from polling import eventually
 
 
 def missing_namespaces():
@@ -42,10 +42,8 @@ class Offset:
             "setpriv", "--pdeathsig", "KILL", "unshare", "--time", "--monotonic", str(seconds), "--boottime",
             str(seconds), "sleep", "infinity"])
         self.path = f"/proc/{self.holder.pid}/ns/time_for_children"
-        deadline = time.monotonic() + 5
-        while os.readlink(self.path) == os.readlink("/proc/self/ns/time"):
-            assert time.monotonic() < deadline, "no time namespace was made"
-            time.sleep(0.01)
+        own = os.readlink("/proc/self/ns/time")
+        eventually(lambda: os.readlink(self.path) != own, 5, "a time namespace is made", interval=0.01)
 
     @property
     def wrapper(self):

@@ -8,9 +8,9 @@ import pathlib
 import shutil
 import subprocess
 import tempfile
-import time
 
 from network import run
+from polling import WaitTimeoutError, eventually
 
 # _IOR('X', 125, __u32): EXT4_IOC_SHUTDOWN, XFS_IOC_GOINGDOWN and the like.
 SHUTDOWN = 0x8004587D
@@ -86,11 +86,12 @@ class Disk:
         run("mount", "-o", "loop", str(self.image), str(self.path))
 
     def unmount(self):
-        deadline = time.monotonic() + 10
-        while subprocess.run(["umount", self.path], capture_output=True).returncode != 0:
-            if time.monotonic() > deadline:
-                run("umount", str(self.path))
-            time.sleep(0.02)
+        def is_unmounted():
+            done = subprocess.run(["umount", self.path], capture_output=True, text=True)
+            assert done.returncode == 0, done.stderr
+            return True
+
+        eventually(is_unmounted, 10, interval=0.02, ignoring=(AssertionError,))
 
     def close(self):
         subprocess.run(["umount", "-l", self.path], capture_output=True)
@@ -155,11 +156,8 @@ class Disk:
         finally:
             with contextlib.suppress(OSError):
                 put(f"{root}/cgroup.procs", str(pid))
-            deadline = time.monotonic() + 10
-            while os.path.exists(group) and time.monotonic() < deadline:
-                with contextlib.suppress(OSError):
-                    os.rmdir(group)
-                time.sleep(0.05)
+            with contextlib.suppress(WaitTimeoutError):
+                eventually(lambda: not os.path.exists(group) or os.rmdir(group), 10, ignoring=(OSError,))
 
 
 def put(path, text):

@@ -16,8 +16,8 @@ import shutil
 import socket
 import subprocess
 import sys
-import time
 
+from polling import eventually
 from relay import turn_off_offloads
 
 CLIENTS = "clients"
@@ -143,10 +143,10 @@ class Network:
         The kernel goes on retransmitting after a close. A write that a fault held up would otherwise arrive
         seconds later, in the history of the next test.
         """
-        deadline = time.monotonic() + timeout
-        while closing := run("ss", "-Htn", "state", "fin-wait-1", "state", "closing", "state", "last-ack"):
-            assert time.monotonic() < deadline, f"closed connections still hold data:\n{closing}"
-            time.sleep(0.02)
+        def closing():
+            return run("ss", "-Htn", "state", "fin-wait-1", "state", "closing", "state", "last-ack")
+
+        eventually(lambda: not closing(), timeout, lambda: f"these connections end:\n{closing()}", interval=0.02)
 
     @contextlib.contextmanager
     def filtered(self, rules):

@@ -1,5 +1,6 @@
 """A member that is stopped, damaged and started again, over and over."""
 
+import contextlib
 import shutil
 import time
 import types
@@ -7,6 +8,7 @@ import types
 from load import (
     OPTIONS, Load, Watcher, check_hashes, everything, grpc, revision, rpc_pb2, rpc_pb2_grpc,
     wait_for_progress)
+from polling import WaitTimeoutError, eventually
 
 # What may happen. Anything else is a failure. Repaired: the member set its data aside and came back from the others,
 # with all that they have.
@@ -63,9 +65,8 @@ class Specimen:
         """Starts it as it is now; what came of it, and what it said of it."""
         member, start = self.member, self.member.log.stat().st_size
         member.start()
-        deadline = time.monotonic() + 10
-        while member.is_running and not member.is_healthy() and time.monotonic() < deadline:
-            time.sleep(0.02)
+        with contextlib.suppress(WaitTimeoutError):
+            eventually(lambda: not member.is_running or member.is_healthy(), 10, interval=0.02)
         outcome, said = "never healthy", ""
         if member.is_running and member.is_healthy():
             outcome, said = self.ask()
@@ -89,13 +90,13 @@ class Specimen:
     def is_voter(self):
         """Whether the leader has it as one member, under the ID that it has now: a learner stands beside the one
         whose place it will take."""
-        deadline = time.monotonic() + 20
-        while time.monotonic() < deadline:
+        def is_listed_once():
             own = self.member_list(self.member).header.member_id
             listed = self.member_list(self.world.leader()).members
-            if [m.ID for m in listed if m.name == self.member.name] == [own]:
-                return True
-            time.sleep(0.05)
+            return [m.ID for m in listed if m.name == self.member.name] == [own]
+
+        with contextlib.suppress(WaitTimeoutError):
+            return eventually(is_listed_once, 20)
         return False
 
     @staticmethod

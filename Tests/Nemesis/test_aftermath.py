@@ -1,5 +1,6 @@
 """What damage that wasn't found at once leads to."""
 
+import contextlib
 import random
 import time
 
@@ -7,6 +8,7 @@ import pytest
 
 import damage
 from load import OPTIONS, Load, everything, grpc, revision, rpc_pb2, rpc_pb2_grpc, wait_for_progress
+from polling import WaitTimeoutError, eventually
 from specimen import Specimen, describe, is_right
 from world import ROUNDS, World
 
@@ -36,9 +38,8 @@ def test_a_vote_from_damaged_state(net, tell):
         damage.turn_byte(path, offset, rng)
         absent.start()
         other.start()
-        deadline = time.monotonic() + 5
-        while other.is_running and not other.is_healthy() and time.monotonic() < deadline:
-            time.sleep(0.05)
+        with contextlib.suppress(WaitTimeoutError):
+            eventually(lambda: not other.is_running or other.is_healthy(), 5)
         elected = other.is_running and other.is_healthy()
         found = everything(other).get("own/kept") if elected else None
         leader.start()

@@ -1,13 +1,14 @@
 """Full, slow, hanging, read-only and dead disks: the others go on, and the member loses nothing."""
 
+import contextlib
 import time
 
 import pytest
 
 import disk
-from cluster import eventually
 from checked_load import CheckedLoad
 from load import wait_for_progress
+from polling import WaitTimeoutError, eventually
 from world import World, need
 
 # What a member says when its disk is the reason.
@@ -27,9 +28,8 @@ def choose(world, who):
 
 def wait_for_end(member, timeout=15):
     """Until it has ended, by itself: its exit code; None: it didn't."""
-    deadline = time.monotonic() + timeout
-    while member.is_running and time.monotonic() < deadline:
-        time.sleep(0.05)
+    with contextlib.suppress(WaitTimeoutError):
+        eventually(lambda: not member.is_running, timeout)
     return member.process.poll()
 
 
@@ -92,13 +92,12 @@ def start_while_full(members):
 
 def wait_for_silence(load, timeout=60):
     """Until no write was acknowledged for two seconds."""
-    deadline = time.monotonic() + timeout
-    while True:
+    def is_silent():
         before = load.writes
         time.sleep(2)
-        if load.writes == before:
-            return
-        assert time.monotonic() < deadline, "writes are acknowledged though all disks are full"
+        return load.writes == before
+
+    eventually(is_silent, timeout, "no write is acknowledged while all disks are full", interval=0)
 
 
 @pytest.mark.parametrize("who", ["leader", "follower"])

@@ -189,7 +189,7 @@ def select_tests(root: Path, changed: list[str]) -> Selection:
     ]
     has_compatibility = (
         concerns(COMPATIBILITY_SUBJECTS, changed)
-        or "cluster.py" in names
+        or bool(names & {"barrier.py", "cluster.py", "polling.py"})
         or "Makefile" in changed
         or any(file.startswith("Tests/Compatibility/") for file in changed)
     )
