@@ -4,7 +4,7 @@ package struct YAMLError: Error, Sendable, CustomStringConvertible {
   package var description: String { message }
 }
 
-/// YAML as Kubernetes' tools read and write it: another spelling of JSON. The grammar is Yams' (libyaml's).
+/// YAML as Kubernetes' tools read and write it: another spelling of JSON. The grammar is libyaml's.
 package enum YAML {
   /// libyaml holds each directive against all before it, and copies a directive's prefix for each tag.
   private static let maxDirectiveBytes = 1024

@@ -1,7 +1,9 @@
-internal import CYaml
+internal import CLibYAML
 
-/// Makes a value of libyaml's events. Yams' own tree has no bound on its depth or on what aliases stand for,
-/// and neither can be told from the text without parsing it.
+/// Builds a value from libyaml's events, and limits its depth and the expansion of aliases as they arrive.
+///
+/// libyaml 0.2.5 has no nesting limit of its own, and its time per token grows with the depth. It scans at most
+/// 1,024 characters ahead of the last event, so stopping at `JSONLimits.maxDepth` bounds that cost too.
 ///
 /// Invariant: `weight` is about the length of the JSON that stands for all that was read, aliases written out.
 struct YAMLReader {

@@ -1,42 +1,43 @@
-internal import Yams
-
 extension YAML {
   /// Writes a value as `kubectl get -o yaml` does: with sorted keys, two spaces a level, lists not indented, and
   /// long strings folded after 80 columns.
   package static func write(_ value: JSONValue) throws(YAMLError) -> [UInt8] {
-    do {
-      var text = Array(try Yams.serialize(node: node(value), indent: 2, width: 80, allowUnicode: true).utf8)
-      // libyaml ends the document explicitly after a string with trailing line breaks. Kubernetes does not.
-      if text.suffix(5).elementsEqual("\n...\n".utf8) { text.removeLast(4) }
-      return text
-    } catch {
-      throw YAMLError(message: "error converting JSON to YAML: \(error)")
-    }
+    var text = try YAMLEmitter.document { emitter throws(YAMLError) in try emit(value, to: emitter) }
+    // libyaml ends the document explicitly after a string with trailing line breaks. Kubernetes does not.
+    if text.suffix(5).elementsEqual("\n...\n".utf8) { text.removeLast(4) }
+    return text
   }
 
-  private static func node(_ value: JSONValue) -> Node {
+  private static func emit(_ value: JSONValue, to emitter: YAMLEmitter) throws(YAMLError) {
     switch value {
-    case .null: return Node("null", Tag(.null), .plain)
-    case .bool(let flag): return Node(flag ? "true" : "false", Tag(.bool), .plain)
-    case .number(let number):
-      if let integer = YAMLScalar.integer(number.text) { return Node(integer, Tag(.int), .plain) }
-      guard let value = number.double, value.isFinite else { return Node(number.text, Tag(.float), .plain) }
-      return Node(YAMLScalar.floatText("\(value)"), Tag(.float), .plain)
-    case .string(let text): return string(text)
-    case .array(let items): return Node(items.map(node), Tag(.seq), items.isEmpty ? .flow : .block)
+    case .null: try emitter.scalar("null", style: .plain)
+    case .bool(let flag): try emitter.scalar(flag ? "true" : "false", style: .plain)
+    case .number(let number): try emitter.scalar(numberText(number), style: .plain)
+    case .string(let text): try emitter.scalar(text, style: style(of: text))
+    case .array(let items):
+      try emitter.beginSequence()
+      for item in items { try emit(item, to: emitter) }
+      try emitter.endSequence()
     case .object(let object):
       let members = object.map { (order: sortKey($0.key), member: $0) }
         .sorted { $0.order.lexicographicallyPrecedes($1.order) }
-      return Node(
-        members.map { (string($0.member.key), node($0.member.value)) }, Tag(.map),
-        object.isEmpty ? .flow : .block)
+      try emitter.beginMapping()
+      for (_, member) in members {
+        try emitter.scalar(member.key, style: style(of: member.key))
+        try emit(member.value, to: emitter)
+      }
+      try emitter.endMapping()
     }
   }
 
-  private static func string(_ text: String) -> Node {
-    let style: Node.Scalar.Style =
-      text.utf8.contains(0x0A) ? .literal : YAMLScalar.needsQuotes(text) ? .doubleQuoted : .any
-    return Node(text, Tag(.str), style)
+  private static func numberText(_ number: JSONNumber) -> String {
+    if let integer = YAMLScalar.integer(number.text) { return integer }
+    guard let value = number.double, value.isFinite else { return number.text }
+    return YAMLScalar.floatText("\(value)")
+  }
+
+  private static func style(of text: String) -> YAMLEmitter.ScalarStyle {
+    text.utf8.contains(0x0A) ? .literal : YAMLScalar.needsQuotes(text) ? .doubleQuoted : .automatic
   }
 
   /// Orders keys naturally: punctuation comes before numbers, and those before letters. Numbers compare by

@@ -1,4 +1,4 @@
-internal import CYaml
+internal import CLibYAML
 
 /// Flattens a YAML mapping into its values. It reads libyaml's events, because no tree is needed, and expands no
 /// aliases, so the result is never much larger than the text.
