@@ -1,11 +1,12 @@
 /// One entry of the replicated log.
 package struct Entry: Hashable, Sendable {
   package enum Kind: UInt8, Sendable {
-    /// A leader's first entry of its term (§5.4.2, §8): it carries nothing and lets older entries commit.
+    /// The no-op entry with which a leader begins its term (§5.4.2, §8). Committing it commits all earlier
+    /// entries.
     case empty = 0
-    /// A command for the state machine; the core never looks inside.
+    /// A command for the state machine, which the core does not interpret.
     case command = 1
-    /// A membership, encoded by `Membership.encoded`; in force from when it is appended (§4.1 of the thesis).
+    /// A membership, as `Membership.encoded`. It takes effect when it is appended (§4.1 of the thesis).
     case membership = 2
   }
 
@@ -24,7 +25,8 @@ package struct Entry: Hashable, Sendable {
   package var position: LogPosition { LogPosition(index: index, term: term) }
 }
 
-/// What must be on disk before a message that depends on it leaves (§5.2: one vote a term).
+/// The paper's currentTerm and votedFor. They must be durable before a message that depends on them is sent,
+/// so that a member votes at most once in a term (§5.2).
 package struct HardState: Hashable, Sendable {
   package var term: Term
   package var votedFor: MemberID?
@@ -35,7 +37,7 @@ package struct HardState: Hashable, Sendable {
   }
 }
 
-/// What a checkpoint of the state machine stands for: all entries up to `position`, and the membership then.
+/// Describes a snapshot: it covers all entries up to `position`, where `membership` was in effect.
 package struct SnapshotDescriptor: Hashable, Sendable {
   package var position: LogPosition
   package var membership: Membership

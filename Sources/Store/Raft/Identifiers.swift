@@ -1,4 +1,4 @@
-/// A member's identity, for its whole life: a member that lost its data comes back under a new one.
+/// A member's ID, which never changes. A member that has lost its data rejoins under a new one.
 package struct MemberID: RawRepresentable, Hashable, Comparable, Sendable, CustomStringConvertible {
   package let rawValue: UInt64
 
@@ -20,11 +20,11 @@ package struct MemberID: RawRepresentable, Hashable, Comparable, Sendable, Custo
 
 package typealias Term = UInt64
 
-/// 1 is the first entry's index; 0 stands before the log.
+/// The first entry has index 1. Index 0 is the position before it.
 package typealias LogIndex = UInt64
 
-/// Where an entry stands and who wrote it: two logs that agree on a position agree on all before it
-/// (LogMatching, Raft paper §5.3).
+/// An entry's index and term. Two logs that contain the same position are identical up to it (LogMatching,
+/// §5.3).
 package struct LogPosition: Hashable, Comparable, Sendable {
   package var index: LogIndex
   package var term: Term
@@ -42,7 +42,7 @@ package struct LogPosition: Hashable, Comparable, Sendable {
   }
 }
 
-/// Nanoseconds on a clock that never goes back. Only differences mean anything.
+/// Nanoseconds on a monotonic clock. Only differences are meaningful.
 package struct MonotonicTime: Hashable, Comparable, Sendable {
   package var nanoseconds: UInt64
 
@@ -55,5 +55,5 @@ package struct MonotonicTime: Hashable, Comparable, Sendable {
   }
 }
 
-/// A request's name, chosen by whoever asks; unique among what is under way at this member.
+/// A request's ID. The caller chooses it, and it must be unique among this member's pending requests.
 package typealias RequestID = UInt64

@@ -1,38 +1,38 @@
-/// All that can happen to a `Raft`. Its shell turns sockets, disks and clocks into these, and nothing else.
+/// An event for `Raft` to process. The shell translates all network, disk and timer events into these.
 package enum Input: Sendable {
-  /// Time has passed; due at the latest at `Raft.nextDeadline`.
+  /// Time has passed. A tick is due no later than `Raft.nextDeadline`.
   case tick
   case message(Message, from: MemberID)
-  /// The transport's connection with a peer was closed or reset; a leader that closes is suspected at once.
+  /// The connection to a peer was closed or reset. If that peer is the leader, it is suspected at once.
   case connectionClosed(MemberID)
   case connectionOpened(MemberID)
-  /// Commands to append, in order. Each is answered by `proposalAccepted` or `proposalRefused`.
+  /// Commands to append, in order. Each results in `proposalAccepted` or `proposalRefused`.
   case propose([Proposal])
-  /// Linearizable reads that wait (§6.4 of the thesis). Each is answered by `readReady` or `readRefused`.
+  /// Linearizable reads (§6.4 of the thesis). Each results in `readReady` or `readRefused`.
   case read([RequestID])
   /// All `Persist`s up to and including this ticket are durable.
   case persisted(PersistTicket)
-  /// The state machine has applied everything up to here.
+  /// The state machine has applied all entries up to this index.
   case applied(LogIndex)
-  /// The state machine can't apply anything for want of room on its disk (true), or can again.
+  /// The state machine cannot apply entries for lack of disk space (true), or can apply them again (false).
   case stateMachineBlocked(Bool)
-  /// The entries that `loadEntries` asked for, read from the log's disk; nil when they were cut meanwhile.
+  /// The entries that `loadEntries` requested, read from disk, or nil if they were compacted meanwhile.
   case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
-  /// A durable checkpoint exists at `position`, and the log below may be forgotten.
+  /// A checkpoint is durable at the descriptor's position, so the log may be compacted up to there.
   case logCut(SnapshotDescriptor)
   /// The snapshot stream that `sendSnapshot` asked for has ended.
   case snapshotStreamEnded(to: MemberID, delivered: Bool)
-  /// A whole snapshot of `leader`'s arrived and is verified, but is not installed yet: `installSnapshot` says
-  /// whether it shall be.
+  /// A complete snapshot has arrived from the leader and has been verified. The shell installs it only if the
+  /// core responds with `installSnapshot`.
   case snapshotReceived(SnapshotDescriptor, from: MemberID, term: Term)
-  /// What `installSnapshot` asked for is durable, and the state machine stands at its position.
+  /// The snapshot of `installSnapshot` is durable, and the state machine is at its position.
   case snapshotInstalled(SnapshotDescriptor)
-  /// Hand leadership over, to whom the core finds best when nil (§3.10 of the thesis).
+  /// Transfers leadership (§3.10 of the thesis). If the target is nil, the core chooses one.
   case transferLeadership(to: MemberID?)
   case changeMembership(MembershipChange, id: RequestID)
 }
 
-/// A command on its way into the log.
+/// A command to be appended to the log.
 package struct Proposal: Sendable {
   package var id: RequestID
   package var payload: [UInt8]
@@ -43,5 +43,5 @@ package struct Proposal: Sendable {
   }
 }
 
-/// Tickets grow by one with each `Persist`; the storage completes them in order.
+/// Identifies a `Persist`. Tickets increase by one, and storage completes them in order.
 package typealias PersistTicket = UInt64

@@ -1,4 +1,5 @@
-/// What members say to each other. `term` is the sender's term; only a pre-vote leaves it as it is on both sides.
+/// A message between members. `term` is the sender's current term. A pre-vote request changes neither side's
+/// term.
 package struct Message: Hashable, Sendable {
   package var term: Term
   package var content: Content
@@ -9,32 +10,36 @@ package struct Message: Hashable, Sendable {
   }
 
   package enum Content: Hashable, Sendable {
-    /// Would you vote for me in the term after mine (§9.6 of the thesis)? Changes nothing at the receiver.
+    /// Asks whether the receiver would vote for the sender in the sender's next term (§9.6 of the thesis). It
+    /// changes neither the receiver's term nor its vote.
     case preVote(VoteRequest)
-    /// `term` is the responder's own; `asked` is the candidate's term that it answers.
+    /// `asked` is the term of the request. The message's `term` is the responder's own.
     case preVoteResponse(granted: Bool, asked: Term)
     case vote(VoteRequest)
-    /// A grant leaves only when the vote is durable.
+    /// A granted vote is sent only once it is durable.
     case voteResponse(granted: Bool)
     case append(Append)
     case appendResponse(AppendResponse)
-    /// The entry at this position is committed; whoever has it has all before it (LogMatching). Unanswered.
+    /// The entry at this position is committed. A receiver that has it also has all earlier entries
+    /// (LogMatching), and may commit them. There is no response.
     case committed(LogPosition)
     case heartbeat(Heartbeat)
     case heartbeatResponse(HeartbeatResponse)
-    /// The leader hands over: campaign at once, without a pre-vote (§3.10 of the thesis).
+    /// The leader is transferring leadership: campaign at once, without a pre-vote (§3.10 of the thesis).
     case timeoutNow
-    /// A follower's waiting reads, all as one; `context` is the follower's name for them.
+    /// Requests one read index for all of a follower's waiting reads. `context` identifies the request.
     case readIndex(context: UInt64)
-    /// Whoever has applied `index` may serve them; nil when the receiver does not lead.
+    /// The follower may serve the reads once it has applied `index`, which is nil if the responder does not
+    /// lead.
     case readIndexResponse(context: UInt64, index: LogIndex?)
   }
 }
 
 package struct VoteRequest: Hashable, Sendable {
-  /// The end of the candidate's log; for a vote (not a pre-vote) all of it is durable.
+  /// The last position of the candidate's log. In a vote request, unlike a pre-vote, the log is durable up to
+  /// there.
   package var lastPosition: LogPosition
-  /// The leader itself asked for this election, so nobody protects it.
+  /// Whether the leader asked for this election. If so, even members that still hear the leader may vote.
   package var isTransfer: Bool
 
   package init(lastPosition: LogPosition, isTransfer: Bool) {
@@ -43,7 +48,8 @@ package struct VoteRequest: Hashable, Sendable {
   }
 }
 
-/// AppendEntries of §5.3. `entries` follow `previous` without a gap, and their terms never fall.
+/// The AppendEntries request (§5.3). `entries` follow `previous` without a gap, and their terms never
+/// decrease.
 package struct Append: Hashable, Sendable {
   package var previous: LogPosition
   package var entries: [Entry]
@@ -57,19 +63,22 @@ package struct Append: Hashable, Sendable {
 }
 
 package enum AppendResponse: Hashable, Sendable {
-  /// The log agrees with the leader's up to `agreed`, and is durable up to `durable`: only that counts.
+  /// The log matches the leader's up to `agreed`, and is durable up to `durable`. Only `durable` counts for
+  /// commits.
   case accepted(agreed: LogIndex, durable: LogIndex)
-  /// The log does not hold what should come before the entries, at index `previous`. No position of it after
-  /// `hint` can agree with the leader's.
+  /// The consistency check failed at index `previous`. No position after `hint` can match the leader's log.
   case rejected(previous: LogIndex, hint: LogPosition)
 }
 
 package struct Heartbeat: Hashable, Sendable {
-  /// min(match, commit): what the receiver certainly holds.
+  /// The lower of the receiver's match index and the commit index, so the receiver is known to have this
+  /// entry.
   package var commit: LogIndex
-  /// The last index that the leader has sent to the receiver; echoed, so that a lost append shows.
+  /// The last index that the leader has sent to the receiver. The response echoes it, which reveals a lost
+  /// append.
   package var sent: LogIndex
-  /// The leader's newest round of reads; echoed as the proof that it led when the round began.
+  /// The leader's latest read round. The response echoes it, to confirm that the sender led when the round
+  /// began.
   package var round: UInt64
 
   package init(commit: LogIndex, sent: LogIndex, round: UInt64) {
@@ -80,7 +89,7 @@ package struct Heartbeat: Hashable, Sendable {
 }
 
 package struct HeartbeatResponse: Hashable, Sendable {
-  /// Up to where the follower's log is known to agree with the leader's, on disk or not.
+  /// The last index at which the follower's log is known to match the leader's, whether durable or not.
   package var agreed: LogIndex
   package var sent: LogIndex
   package var round: UInt64

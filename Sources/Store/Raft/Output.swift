@@ -1,43 +1,45 @@
-/// All that a `Raft` can ask of its shell, in the order in which it must be done. The shell interprets these in
-/// one place.
+/// An action that `Raft` requires of its shell. The shell performs them in order, in one place.
 package enum Output: Sendable {
-  /// Make durable, then answer `Input.persisted(ticket)`. Never blocks what comes after it in the list.
+  /// Make this durable, then report `Input.persisted(ticket)`. Later outputs must not wait for the write.
   case persist(Persist)
-  /// Messages to one peer keep their order; any may be lost.
+  /// Send a message. Messages to one peer must keep their order, but any may be lost.
   case send(Message, to: MemberID)
-  /// Everything up to here is final, is to be applied in order, and never changes (StateMachineSafety).
-  /// It may run ahead of this member's own disk.
+  /// Apply the entries up to this index, in order. They are committed and never change (StateMachineSafety),
+  /// but may not be on this member's own disk yet.
   case committed(upTo: LogIndex)
-  /// The proposal stands in this leader's log at this position. It is decided when an entry is applied there:
-  /// done if the terms agree, void if they differ.
+  /// The leader has appended the proposal at this position. Its outcome is known when an entry is applied at
+  /// that index: the proposal was committed if the terms are equal, and was overwritten otherwise.
   case proposalAccepted(RequestID, at: LogPosition)
   case proposalRefused(RequestID, ProposalRefusal)
   /// The reads may be served as soon as the state machine has applied `index`.
   case readReady([RequestID], at: LogIndex)
   case readRefused([RequestID], ProposalRefusal)
-  /// Role, term or known leader changed; the last one in a list holds.
+  /// The role, the term or the known leader has changed. If there are several, the last one is current.
   case statusChanged(Status)
-  /// Read entries from `from` on, at most `maxBytes` of payload (at least one entry), for this peer.
+  /// Read entries for this peer from disk, starting at `from`: up to `maxBytes` of payload, but at least one
+  /// entry.
   case loadEntries(for: MemberID, from: LogIndex, maxBytes: Int)
-  /// The peer needs what the log no longer holds: stream it a checkpoint. `Input.snapshotStreamEnded` ends it.
+  /// Send the peer a snapshot, because it needs compacted entries. Then report `Input.snapshotStreamEnded`.
   case sendSnapshot(to: MemberID)
-  /// Put the received snapshot in the state machine's place, then answer `Input.snapshotInstalled`. All entries
-  /// of the log are to be forgotten: it ends before the snapshot or disagrees with it.
+  /// Replace the state machine with the received snapshot, then report `Input.snapshotInstalled`. Discard the
+  /// whole log, which ends before the snapshot or conflicts with it.
   case installSnapshot(SnapshotDescriptor)
   case membershipChanged(Membership)
   case membershipRefused(RequestID, ProposalRefusal)
-  /// The leader counts on entries up to `promised`, which this member has acknowledged as durable to it, and the
-  /// log ends at `last`: the disk has lost them. The member is to end here, and its data must not vote again.
+  /// The disk has lost entries: this member acknowledged those up to `promised` as durable, and the leader
+  /// relies on them, but the log ends at `last`. The member must stop, and must never vote with this data
+  /// again.
   case lostEntries(last: LogIndex, promised: LogIndex)
 }
 
-/// One write of the log. A first entry at or below the log's last index replaces all from there on.
+/// One write to the log. If the first entry's index is already in the log, the log is truncated there first.
 package struct Persist: Sendable {
   package var ticket: PersistTicket
-  /// nil when term and vote are as they were.
+  /// The new term and vote, or nil if they are unchanged.
   package var hardState: HardState?
   package var entries: [Entry]
-  /// What is known to be committed; a hint that lets a restart apply sooner, and needs no sync of its own.
+  /// The commit index. It is only a hint that lets a restarted member apply entries sooner, so it needs no
+  /// sync.
   package var commit: LogIndex
 
   package init(ticket: PersistTicket, hardState: HardState?, entries: [Entry], commit: LogIndex) {
@@ -47,20 +49,21 @@ package struct Persist: Sendable {
     self.commit = commit
   }
 
-  /// Whether anything waits for it to be durable.
+  /// Whether the write must be synced, because the protocol waits for it.
   package var needsSync: Bool { hardState != nil || !entries.isEmpty }
 }
 
 package enum ProposalRefusal: Error, Hashable, Sendable {
-  /// Not the leader; the leader, where one is known, is the one to ask.
+  /// This member is not the leader. Retry at `leader`, if it is known.
   case notLeader(leader: MemberID?, term: Term)
-  /// Leadership is being handed over: ask again after the next change of leader.
+  /// Leadership is being transferred. Retry after the next change of leader.
   case transferring
-  /// More bytes are uncommitted than the limit allows; ask again when some are committed.
+  /// The uncommitted entries have reached their size limit. Retry when some have been committed.
   case overloaded
-  /// The payload is over the limit and will never be taken.
+  /// The payload exceeds the limit and will never be accepted.
   case tooLarge(bytes: Int, limit: Int)
-  /// This leader has not committed an entry of its own term yet, or another change is under way.
+  /// The leader has not committed an entry of its own term yet, another membership change is in progress, or
+  /// the learner to promote has not caught up.
   case notReady
   case invalid(String)
 }

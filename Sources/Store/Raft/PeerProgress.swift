@@ -1,4 +1,4 @@
-/// What a leader knows of one peer, for metrics and tests.
+/// A leader's view of one peer, for metrics and tests.
 package struct PeerProgress: Hashable, Sendable {
   package enum Mode: Hashable, Sendable {
     case probe, replicate, snapshot
@@ -6,7 +6,7 @@ package struct PeerProgress: Hashable, Sendable {
 
   package var id: MemberID
   package var mode: Mode
-  /// Durable on the peer up to here.
+  /// The last index that is known to be durable on the peer.
   package var match: LogIndex
   /// The next entry to send.
   package var next: LogIndex

@@ -1,18 +1,26 @@
 internal import PlantedBugs
 
-/// The consensus core, a value: everything that happens comes in through `step`, everything it wants comes out
-/// of `takeOutputs`. After the Raft paper (Ongaro, Ousterhout 2014) and Ongaro's thesis, with pre-vote,
-/// check-quorum, suspicion by closed connection and asynchronous storage.
+/// The Raft state machine, as a value without I/O. Inputs enter through `step`, and the actions that they
+/// require leave through `takeOutputs`. The code that drives it and performs those actions is called the
+/// shell.
 ///
-/// Invariants, and the gateways that check them:
-/// - ElectionSafety: at most one leader a term. `lead` runs only for a quorum of votes in this term.
-/// - OneDurableVotePerTerm: within a term `votedFor` changes only from nil (`change(term:vote:)`), and a grant
-///   leaves only when it is durable (`sendWhenDurable`); a candidate counts its own vote by the same rule.
-/// - LeaderAppendOnly: a leader never truncates (`truncate`).
-/// - LogMatching: an append is taken only behind a position that agrees (`handleAppend`); `EntryLog` has no gaps.
-/// - LeaderCompleteness: votes go to logs that are at least as good (`handleVote`), what is acknowledged is durable
-///   (`acknowledge`), and a leader counts only entries of its own term (`advanceCommit`).
-/// - StateMachineSafety: commit never falls and is never truncated (`commit(to:)`, `truncate`).
+/// "The paper" is "In Search of an Understandable Consensus Algorithm (Extended Version)" by Ongaro and
+/// Ousterhout, and a section number alone refers to it. "The thesis" is Ongaro's dissertation, "Consensus:
+/// Bridging Theory and Practice". This implementation has pre-vote, check-quorum, failure detection by closed
+/// connections and asynchronous storage.
+///
+/// These are the invariants, with the functions that enforce them:
+/// - ElectionSafety: a term has at most one leader. `lead` requires a quorum of votes in the current term.
+/// - OneDurableVotePerTerm: within a term, `votedFor` changes only from nil (`change(term:vote:)`). A vote is
+///   sent only once it is durable (`sendWhenDurable`), and a candidate counts its own vote by the same rule.
+/// - LeaderAppendOnly: a leader never truncates its log (`truncate`).
+/// - LogMatching: entries are appended only after a matching position (`handleAppend`), and `EntryLog` has no
+///   gaps.
+/// - LeaderCompleteness: a vote goes only to a log that is at least as up to date (`handleVote`),
+///   acknowledged entries are durable (`acknowledge`), and a leader counts replicas only for entries of its
+///   own term (`advanceCommit`).
+/// - StateMachineSafety: the commit index never decreases, and committed entries are never truncated
+///   (`commit(to:)`, `truncate`).
 package struct Raft: Sendable {
   private(set) var configuration: RaftConfiguration
   var now: MonotonicTime
@@ -22,20 +30,21 @@ package struct Raft: Sendable {
   var durability: Durability
   private(set) var committed: LogIndex
   var applied: LogIndex
-  /// Since when the state machine waits for room on its disk; nil while it doesn't.
+  /// When the state machine began to wait for disk space, or nil if it is not waiting.
   var blockedSince: MonotonicTime?
   var state: State
-  /// A snapshot on its way into the state machine; until it is there, entries are not taken.
+  /// The snapshot that is being installed. Appends are ignored until that has finished.
   var installing: SnapshotDescriptor?
   /// Peers whose connection is known to be closed.
   var closed: Set<MemberID> = []
-  /// Responses that wait for the disk, oldest first.
+  /// Responses that wait for a write to become durable, oldest first.
   var deferred: [Deferred] = []
-  /// Names that are never used twice, in whichever term or try.
+  /// The last IDs of a read round and of a forwarded read. They start at random values and only increase, so
+  /// that no ID is reused in another term, in a retry or after a restart.
   var lastRound: UInt64
   var lastContext: UInt64
   var outputs: [Output] = []
-  /// As of the last `takeOutputs`.
+  /// The summary as of the last call to `takeOutputs`.
   package private(set) var summary = Summary()
   private var announcedStatus: Status
   var announcedCommit: LogIndex
@@ -55,8 +64,8 @@ package struct Raft: Sendable {
     precondition(
       restored.applied >= log.cut.index && restored.applied <= log.lastIndex,
       "the applied index is outside the log")
-    // A checkpoint may come from a term whose hard state was not durable yet. Then no vote of that term can
-    // have left this member, and entering it without one is safe.
+    // A checkpoint may contain a term that had not reached the durable hard state. In that case this member
+    // cannot have sent a vote in that term, so it is safe to enter the term without one.
     hardState =
       restored.hardState.term >= log.lastTerm
       ? restored.hardState : HardState(term: log.lastTerm, votedFor: nil)
@@ -74,11 +83,12 @@ package struct Raft: Sendable {
     if isSoleVoter { startCampaign(isTransfer: false) }
   }
 
-  // MARK: In
+  // MARK: Inputs
 
-  /// Takes one input. Several may be stepped before `takeOutputs`: they then share a write and messages.
-  /// When several wait, messages go before a tick, so that a member that was paused doesn't mistake its own
-  /// pause for the leader's.
+  /// Processes one input. Inputs that are processed before the same `takeOutputs` share a write and messages.
+  ///
+  /// Pass waiting messages before a tick, so that a member that was paused does not mistake its own pause for
+  /// the leader's silence.
   package mutating func step(_ input: Input, at time: MonotonicTime) {
     now = max(now, time)
     switch input {
@@ -122,9 +132,9 @@ package struct Raft: Sendable {
     }
   }
 
-  // MARK: Out
+  // MARK: Outputs
 
-  /// What there is to do, in order. To be called after every step or batch of steps.
+  /// Returns the actions to perform, in order. Call it after every step or batch of steps.
   package mutating func takeOutputs() -> [Output] {
     advanceCommit()
     startReadRound()
@@ -134,7 +144,7 @@ package struct Raft: Sendable {
     acknowledge()
     var result: [Output] = []
     result.reserveCapacity(outputs.count + 3)
-    // The disk is the slowest, so it is asked first; nothing behind it waits for it.
+    // The write comes first because the disk is slowest. The outputs after it do not wait for it.
     if batchDeadline == nil, let persist = nextPersist() { result.append(.persist(persist)) }
     result.append(contentsOf: outputs)
     outputs.removeAll(keepingCapacity: true)
@@ -151,7 +161,7 @@ package struct Raft: Sendable {
     return result
   }
 
-  /// What a shell asks for after each turn, in one small value.
+  /// The values that the shell reads after each turn, gathered so that they are cheap to copy.
   package struct Summary: Sendable {
     package var nextDeadline: MonotonicTime = .distantFuture
     package var commitIndex: LogIndex = 0
@@ -160,8 +170,8 @@ package struct Raft: Sendable {
 
   private mutating func nextPersist() -> Persist? {
     let idle = durability.isIdle && now.since(lastPersistAt) >= configuration.heartbeatInterval
-    // While a snapshot is being installed the disk still holds the log that it replaces, which may differ from
-    // it: a hint of the snapshot's commit would make a restart apply that.
+    // While a snapshot is being installed, the disk still holds the old log, which may conflict with the
+    // snapshot. Storing the snapshot's commit index now would make a restart apply those conflicting entries.
     let hint = installing == nil ? committed : durability.handedCommit
     let persist = durability.nextPersist(
       log: log, hardState: hardState, commit: hint, writesCommitAlone: idle && installing == nil, at: now
@@ -174,7 +184,7 @@ package struct Raft: Sendable {
     outputs.append(.send(Message(term: hardState.term, content: content), to: peer))
   }
 
-  /// Holds the message back until all that stands in term, vote and log now is durable.
+  /// Sends the message once the current term and vote are durable.
   mutating func sendWhenDurable(_ content: Message.Content, to peer: MemberID) {
     guard hardState != durability.hardState, !Planted.has(.votesBeforeDurable) else {
       return send(content, to: peer)
@@ -183,9 +193,9 @@ package struct Raft: Sendable {
     deferred.append(Deferred(ticket: durability.ticket(of: hardState), message: message, to: peer))
   }
 
-  // MARK: Gateways
+  // MARK: Changes that check invariants
 
-  /// OneDurableVotePerTerm: terms rise, and a vote is given once.
+  /// OneDurableVotePerTerm: the term never decreases, and a member votes at most once in a term.
   mutating func change(term: Term, vote: MemberID?) {
     precondition(term >= hardState.term, "the term must not decrease")
     if term == hardState.term {
@@ -196,7 +206,7 @@ package struct Raft: Sendable {
     hardState = HardState(term: term, votedFor: vote)
   }
 
-  /// StateMachineSafety: commit only rises, within the log.
+  /// StateMachineSafety: the commit index only increases, and stays within the log.
   mutating func commit(to index: LogIndex) {
     precondition(
       index > committed && index <= log.lastIndex, "the commit index must increase and stay within the log")
@@ -221,9 +231,9 @@ package struct Raft: Sendable {
     }
   }
 
-  // MARK: What it knows
+  // MARK: Queries
 
-  /// When a `tick` is due at the latest; changes with every step.
+  /// The latest time for the next `tick`. Any step may change it.
   package var nextDeadline: MonotonicTime {
     switch state {
     case .follower(let follower):
@@ -250,24 +260,25 @@ package struct Raft: Sendable {
   package var membership: Membership { log.membership }
   package var commitIndex: LogIndex { committed }
   package var lastIndex: LogIndex { log.lastIndex }
-  /// The first entry that the log still holds; `lastIndex + 1` when it holds none.
+  /// The index of the first entry that the log still holds, or `lastIndex + 1` if it holds none.
   package var firstIndex: LogIndex { log.firstIndex }
 
-  /// The entries of `from...through`, as many as fit `maxBytes` of payload but at least one; nil when the first
-  /// of them has left the memory, and is to be read from the log's disk.
+  /// Returns the entries of `from...through` whose payloads fit in `maxBytes`, but at least one. Returns nil
+  /// if the first is no longer in memory and must be read from disk.
   package func cachedEntries(from: LogIndex, through: LogIndex, maxBytes: Int) -> [Entry]? {
     log.cached(from: from, through: through, maxBytes: maxBytes)
   }
 
-  /// nil below the cut and behind the end of the log.
+  /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
+  /// log.
   package func term(at index: LogIndex) -> Term? { log.term(at: index) }
 
-  /// When this member last heard from the leader that it follows; nil if it follows none.
+  /// When this member last heard from its leader, or nil if it follows none.
   package var leaderLastHeard: MonotonicTime? {
     if case .heard(_, let time, _)? = state.follower?.contact { time } else { nil }
   }
 
-  /// Empty unless this member leads.
+  /// The replication progress of each peer. It is empty unless this member leads.
   package var progress: [PeerProgress] {
     (state.leader?.peers ?? []).map(PeerProgress.init)
   }

@@ -1,33 +1,38 @@
-/// What a `Raft` is told once. Durations are in nanoseconds, sizes in bytes of payload.
+/// The settings of a `Raft`. Durations are in nanoseconds, and sizes in bytes of payload.
 package struct RaftConfiguration: Sendable {
   package var id: MemberID
-  /// How often a leader is heard from, with or without work.
+  /// How often a leader sends heartbeats, whether or not it has entries to send.
   package var heartbeatInterval: UInt64
-  /// For how long a silent leader is believed in; an election starts one to two of these after its last sign.
+  /// How long a follower trusts a silent leader. It campaigns one to two timeouts after the leader's last
+  /// message.
   package var electionTimeout: UInt64
-  /// How far apart the survivors of a leader whose connections closed begin their campaigns.
+  /// The interval between the campaigns of successive followers after the leader's connections have closed.
   package var suspicionStagger: UInt64
-  /// A leader whose disk has not answered for so long steps down.
+  /// A leader steps down if a log write, or a state machine that lacks disk space, has been stuck for this
+  /// long.
   package var diskStallTimeout: UInt64
-  /// The longest that a leader holds new entries back for a larger batch, counted from when the last batch left.
+  /// The longest that a leader delays new entries to form a larger batch, counted from the release of the
+  /// last one.
   package var maxBatchDelay: UInt64
-  /// Appends under way to one peer that it has not made durable yet.
+  /// The limit on appends that have been sent to one peer and are not yet durable there.
   package var maxInflightMessages: Int
   package var maxInflightBytes: Int
-  /// One append's payloads; a single entry may be larger.
+  /// The limit on the payloads of one append. A single entry may exceed it.
   package var maxMessageBytes: Int
-  /// Payloads that the leader has taken and not committed; beyond it proposals are refused as `.overloaded`.
+  /// The limit on a leader's uncommitted payloads. Further proposals are refused as `.overloaded`.
   package var maxUncommittedBytes: Int
-  /// One proposal's payload; beyond it the proposal is refused as `.tooLarge`.
+  /// The limit on one proposal's payload. A larger one is refused as `.tooLarge`.
   package var maxEntryBytes: Int
-  /// Payloads kept in memory for peers that lag; what is uncommitted or not applied stays beyond it. A
-  /// sixteenth of it is kept even if no peer lags, for the first appends after a change of leader.
+  /// The limit on payloads cached for peers that lag. Entries that are not yet committed and applied stay
+  /// cached regardless. A sixteenth of it is kept even if no peer lags, for the first appends after a change
+  /// of leader.
   package var maxCachedBytes: Int
-  /// Who shall rather lead: a member of higher priority campaigns sooner. 0 where none is given.
+  /// The election priorities. A member with a higher priority campaigns sooner. The default is 0.
   package var priorities: [MemberID: Int]
-  /// IDs that agree in these bits are of one configured member, and share its priority.
+  /// IDs that are equal in these bits belong to the same configured member, and share its priority.
   package var slotMask: UInt64
-  /// For the core's own generator. Must differ at each start of a member, or names of reads could repeat.
+  /// Seeds the core's random numbers. It must differ at each start of a member, or the IDs of reads could
+  /// repeat.
   package var seed: UInt64
 
   package init(

@@ -1,4 +1,5 @@
-/// SplitMix64: enough to spread timers, and the same on every machine for the same seed.
+/// The SplitMix64 generator. It is good enough to randomize timeouts, and a seed gives the same numbers
+/// everywhere.
 struct Random: Sendable {
   private var state: UInt64
 
@@ -14,7 +15,7 @@ struct Random: Sendable {
     return mixed ^ (mixed >> 31)
   }
 
-  /// Below `bound`; 0 when `bound` is 0.
+  /// Returns a number below `bound`, or 0 if `bound` is 0.
   mutating func below(_ bound: UInt64) -> UInt64 {
     bound == 0 ? 0 : next() % bound
   }
@@ -23,13 +24,13 @@ struct Random: Sendable {
 extension MonotonicTime {
   static let distantFuture = MonotonicTime(nanoseconds: .max)
 
-  /// Saturates, so that the distant future stays there.
+  /// Adds with saturation, so that `distantFuture` does not overflow.
   func advanced(by nanoseconds: UInt64) -> MonotonicTime {
     let (sum, overflow) = self.nanoseconds.addingReportingOverflow(nanoseconds)
     return overflow ? .distantFuture : MonotonicTime(nanoseconds: sum)
   }
 
-  /// 0 when `earlier` is later.
+  /// Returns the nanoseconds since `earlier`, or 0 if that is in the future.
   func since(_ earlier: MonotonicTime) -> UInt64 {
     earlier < self ? nanoseconds - earlier.nanoseconds : 0
   }

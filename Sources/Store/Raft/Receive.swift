@@ -1,5 +1,5 @@
 extension Raft {
-  /// Sorts a message by its term (§5.1) and hands it on.
+  /// Compares the message's term with the current one (§5.1), and passes the message to its handler.
   mutating func receive(_ message: Message, from sender: MemberID) {
     guard sender != id, message.term < .max else { return }
     heard(from: sender)
@@ -46,7 +46,8 @@ extension Raft {
     if case .follower(let follower) = state { follower.leader } else { nil }
   }
 
-  /// Lets a stale leader or candidate see the newer term, so that it steps down. The rest is void.
+  /// Responds to a request from an older term, so that its sender learns the current term and steps down.
+  /// Other stale messages are ignored.
   private mutating func respondToStale(_ message: Message, from sender: MemberID) {
     switch message.content {
     case .append, .heartbeat, .committed:
@@ -61,7 +62,7 @@ extension Raft {
     }
   }
 
-  /// Whatever a peer says, it lives and its connection works.
+  /// Any message, even a stale one, shows that the peer is alive and its connection works.
   private mutating func heard(from sender: MemberID) {
     closed.remove(sender)
     guard let at = state.position(of: sender) else { return }
@@ -71,7 +72,7 @@ extension Raft {
 }
 
 extension Message.Content {
-  /// Only this term's leader says these.
+  /// Whether only the leader of the message's term sends this kind of message.
   var comesFromLeader: Bool {
     switch self {
     case .append, .committed, .heartbeat, .timeoutNow: true

@@ -1,24 +1,24 @@
-/// What a member's disk holds when it starts.
+/// The state that a member reads from its disk when it starts.
 ///
-/// A checkpoint may stand ahead of the log, since commit may run ahead of a member's own disk. Then the shell
-/// passes the checkpoint as `snapshot` with an empty log behind it (`lastIndex == snapshot.position.index`), and
-/// forgets the log's entries.
+/// A checkpoint may be ahead of the log, because entries can be committed and applied before the member's own
+/// disk has them. The shell then discards the log's entries, and passes the checkpoint as `snapshot` with an
+/// empty log (`lastIndex == snapshot.position.index`).
 package struct RestoredState: Sendable {
   package var hardState: HardState
-  /// The last commit index that was written; only a hint.
+  /// The last commit index that was written. It is only a hint, and may be out of date.
   package var commit: LogIndex
-  /// Where the log was cut and the membership there. For a member's very first start: the origin and the
-  /// membership that the cluster is founded with.
+  /// The log's compaction point and the membership there. At a member's first start, these are the origin and
+  /// the cluster's initial membership.
   package var snapshot: SnapshotDescriptor
-  /// The terms of all entries behind `snapshot`, oldest first.
+  /// The terms of all entries after `snapshot`, oldest first.
   package var termRuns: [TermRun]
-  /// `snapshot.position.index` when the log is empty.
+  /// The index of the last entry, or `snapshot.position.index` if the log is empty.
   package var lastIndex: LogIndex
-  /// All memberships that stand in the log behind `snapshot`, oldest first.
+  /// All membership entries after `snapshot`, oldest first.
   package var memberships: [MembershipEntry]
-  /// The log's last entries up to `lastIndex` without gaps, as many as fit the cache; may be empty.
+  /// The log's last entries up to `lastIndex`, without gaps and as many as fit in the cache. It may be empty.
   package var cachedTail: [Entry]
-  /// What the state machine's durable checkpoint holds; never below `snapshot`.
+  /// The applied index of the state machine's durable checkpoint. It is never below `snapshot`.
   package var applied: LogIndex
 
   package init(
@@ -35,7 +35,7 @@ package struct RestoredState: Sendable {
     self.applied = applied
   }
 
-  /// A member that starts for the first time in a cluster founded with `membership`.
+  /// Creates the state for the first start of a member, in a cluster that is bootstrapped with `membership`.
   package init(initialMembership membership: Membership) {
     self.init(
       hardState: HardState(), commit: 0,
@@ -44,7 +44,7 @@ package struct RestoredState: Sendable {
   }
 }
 
-/// Entries from `firstIndex` on, up to the next run or the end of the log, are of `term`.
+/// Consecutive entries of one term, from `firstIndex` up to the next run or the end of the log.
 package struct TermRun: Hashable, Sendable {
   package var firstIndex: LogIndex
   package var term: Term
@@ -55,7 +55,7 @@ package struct TermRun: Hashable, Sendable {
   }
 }
 
-/// A membership and the index of the entry that brought it.
+/// A membership and the index of the entry that holds it.
 package struct MembershipEntry: Hashable, Sendable {
   package var index: LogIndex
   package var membership: Membership

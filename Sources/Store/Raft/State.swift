@@ -1,4 +1,4 @@
-/// What a member is, with only what belongs to it (§5.1).
+/// A member's role (§5.1), with the state that exists only in that role.
 enum State: Sendable {
   case follower(Follower)
   case preCandidate(PreCandidate)
@@ -9,21 +9,23 @@ enum State: Sendable {
 struct Follower: Sendable {
   enum Contact: Sendable {
     case none
-    /// `wakesAt`: when to look whether this member is held up (`excuseLateness`).
+    /// The leader was last heard `at` this time. At `wakesAt`, `excuseLateness` checks whether this member
+    /// was paused.
     case heard(MemberID, at: MonotonicTime, wakesAt: MonotonicTime)
-    /// Its connection closed: it is most likely dead.
+    /// The connection to this leader has closed, so it is probably dead.
     case suspected(MemberID)
   }
 
   var contact: Contact
   /// When to campaign.
   var deadline: MonotonicTime
-  /// The log is known to agree with this term's leader's up to here.
+  /// The last index at which the log is known to match that of the current term's leader.
   var agreed: LogIndex
-  /// What the leader was last told to be durable; nil before the first append of the term was accepted.
+  /// The durable index that was last reported to the leader, or nil until an append is accepted in this term.
   var reported: LogIndex?
   var reads = ForwardedReads()
-  /// A pre-vote that was refused for the leader's sake; granted after all when the leader is suspected.
+  /// The last pre-vote that was rejected because the leader seemed alive. It is reconsidered if the leader's
+  /// connection closes soon after, because the candidate may just have noticed the failure first.
   var declined: DeclinedPreVote?
 
   /// When a tick is due.
@@ -65,7 +67,7 @@ struct Candidate: Sendable {
   var since: MonotonicTime
   var deadline: MonotonicTime
   var isTransfer: Bool
-  /// Requests go out once the log that they tell of is durable.
+  /// Whether the vote requests have been sent. They wait until the candidate's log is durable.
   var hasAsked = false
 }
 
@@ -73,7 +75,7 @@ struct Votes: Sendable {
   private(set) var granted: [MemberID] = []
   private(set) var refused: [MemberID] = []
 
-  /// A grant stands; a refusal may be followed by a grant.
+  /// Records a response. A grant is final, but a refusal may be followed by a grant.
   mutating func record(_ member: MemberID, granted isGranted: Bool) {
     if isGranted {
       refused.removeAll { $0 == member }
@@ -93,9 +95,9 @@ struct Votes: Sendable {
 }
 
 struct Leader: Sendable {
-  /// The first entry of the leader's own term; committing it commits what is before it.
+  /// The index of the first entry of the leader's own term. Committing it commits all earlier entries.
   let termStart: LogIndex
-  /// In the order of their IDs.
+  /// The other members, sorted by ID.
   var peers: [Peer]
   var heartbeatDeadline: MonotonicTime
   var uncommittedBytes = 0
@@ -115,13 +117,13 @@ struct Transfer: Sendable {
 }
 
 extension State {
-  /// Where the leader has the peer; nil in other roles. Holds no copy of the peers, so that they can be changed
-  /// in place.
+  /// Returns the peer's position in the leader's `peers`, or nil in other roles. It keeps no reference to the
+  /// array, so the caller can change a peer without copying it.
   func position(of peer: MemberID) -> Int? {
     if case .leader(let leader) = self { leader.position(of: peer) } else { nil }
   }
 
-  /// The leader's state, changed in place; nil and unchangeable in other roles.
+  /// The leader's state, which can be changed in place. In other roles it is nil and must not be set.
   var leader: Leader? {
     get {
       if case .leader(let leader) = self { leader } else { nil }
@@ -129,7 +131,7 @@ extension State {
     _modify {
       var taken: Leader?
       if case .leader(let leader) = self { taken = leader }
-      // The payload must be held once only, or each change would copy the peers.
+      // Drop the enum's reference to the state, or each change would copy the array of peers.
       if taken != nil { self = .candidate(.placeholder) }
       defer { if let taken { self = .leader(taken) } }
       yield &taken
@@ -151,7 +153,7 @@ extension State {
 }
 
 extension Candidate {
-  /// Stands for a payload that is being changed.
+  /// A cheap value that occupies `State` while the real payload is moved out to be changed in place.
   static let placeholder = Candidate(
     since: .distantFuture, deadline: .distantFuture, isTransfer: false)
 }

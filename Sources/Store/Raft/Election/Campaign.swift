@@ -1,4 +1,4 @@
-// Elections: §5.2 and §5.4.1 of the paper, pre-vote after §9.6 of the thesis.
+// The candidate's side of elections (§5.2 and §5.4.1 of the paper), with pre-vote (§9.6 of the thesis).
 
 internal import PlantedBugs
 
@@ -8,25 +8,36 @@ extension Raft {
       && !durability.hasStalled(for: configuration.diskStallTimeout, at: now)
   }
 
-  /// Such a member may be the only one with the entry that removes it, while the others still need its vote. So it
-  /// campaigns, without counting itself (§4.2.2 of the thesis).
+  /// Whether the entry that removes this member is in its log but not known to be committed.
+  ///
+  /// The member may be the only one with that entry. The others then still need its vote, and it refuses them
+  /// because its log is longer. So it must campaign, without counting its own vote (§4.2.2 of the thesis).
   private var isRemovalUncommitted: Bool {
     log.membershipIndex > committed && log.previousMembership.isVoter(id)
   }
 
-  /// Its disk has been keeping it from going on for so long that another is to lead: a log that is not written
-  /// commits nothing with it, and entries that are not applied answer nobody.
+  /// Whether this member's disk has prevented progress for `diskStallTimeout`, so that another member should
+  /// lead.
+  ///
+  /// There are two causes. If a log write does not complete, this member's copy helps to commit nothing. If
+  /// the state machine is blocked, entries are committed but not applied, so their clients get no response.
   var hasStalled: Bool {
     durability.hasStalled(for: configuration.diskStallTimeout, at: now) || isBlocked
   }
 
-  /// Its state machine has waited for room too long. It leads only when nobody else comes to: its log still commits,
-  /// and brings those up to date that can lead better.
+  /// Whether the state machine has been unable to apply entries for `diskStallTimeout`, for lack of disk
+  /// space.
+  ///
+  /// Such a member campaigns four election timeouts later than the others, so it leads only if nobody else
+  /// wins. It must not stop campaigning altogether. Suppose that A is blocked, B is down, and C lacks A's
+  /// last entry. A refuses to vote for C, so only A can win. Its log still works, so it brings C up to date,
+  /// and can then transfer leadership to C.
   private var isBlocked: Bool {
     blockedSince.map { now.since($0) >= configuration.diskStallTimeout } == true
   }
 
-  /// One to two election timeouts from now; later where other voters have priority.
+  /// Returns when to campaign: at a random time between one and two election timeouts from now (§5.2). Each
+  /// voter of higher priority adds a quarter of a timeout, and a blocked state machine adds four timeouts.
   mutating func electionDeadline() -> MonotonicTime {
     let timeout = configuration.electionTimeout
     var preferred = 0
@@ -34,12 +45,13 @@ extension Raft {
       let own = configuration.priority(of: id)
       preferred = log.membership.voters.count { configuration.priority(of: $0) > own }
     }
-    let patience = isBlocked ? 4 * timeout : 0
+    let blockedDelay = isBlocked ? 4 * timeout : 0
     return now.advanced(
-      by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + patience)
+      by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + blockedDelay)
   }
 
-  /// Asks whether an election would be won, without disturbing anyone.
+  /// Asks the voters whether this member would win an election. No term changes, so a leader is not
+  /// disrupted.
   mutating func startPreVote() {
     guard canCampaign else { return becomeFollower(of: nil, until: electionDeadline()) }
     guard !isSoleVoter else { return startCampaign(isTransfer: false) }
@@ -51,7 +63,7 @@ extension Raft {
     for voter in log.membership.all where voter != id { requestVote(of: voter) }
   }
 
-  /// Enters a new term and votes for itself (§5.2). Its own vote counts when it is durable.
+  /// Increments the term and votes for itself (§5.2). That vote counts only once it is durable.
   mutating func startCampaign(isTransfer: Bool) {
     guard canCampaign, !(isTransfer && isBlocked) else { return }
     leaveRole()
@@ -64,9 +76,14 @@ extension Raft {
     continueCampaign()
   }
 
-  /// Requests may leave before the candidate's own vote is durable: they promise nothing about it. But the log
-  /// that they tell of must be durable. Otherwise a candidate could crash, come back with a shorter log, campaign
-  /// in the same term, and be elected by a grant that was meant for the longer one.
+  /// Sends the vote requests once the log is durable, and counts the candidate's own vote once that is
+  /// durable.
+  ///
+  /// The requests need not wait for the vote, because they promise nothing about it. They must wait for the
+  /// log whose last position they state. Suppose that a candidate asks for votes in term 5 with a log that
+  /// ends at index 10, and crashes before term 5 and index 10 reach its disk. It restarts in term 4 with a
+  /// log that ends at 9, and campaigns for term 5 again. A delayed vote for the longer log could now elect it
+  /// without entry 10, which may be committed.
   mutating func continueCampaign() {
     guard case .candidate(var candidate) = state else { return }
     if !candidate.hasAsked,
@@ -83,7 +100,7 @@ extension Raft {
     countVotes()
   }
 
-  /// (Again) to one voter, according to what this member is.
+  /// Returns the pre-vote or vote request to send, or resend, to `voter`. Returns nil if none is due.
   func voteRequest(to voter: MemberID) -> Message.Content? {
     guard log.membership.isVoter(voter) else { return nil }
     switch state {
@@ -113,7 +130,7 @@ extension Raft {
     }
   }
 
-  /// ElectionSafety: only a quorum of this term's votes makes a leader.
+  /// Becomes the leader. ElectionSafety: this requires a quorum of votes in the current term.
   private mutating func lead() {
     guard case .candidate(let candidate) = state, candidate.votes.hasWon(in: log.membership) else {
       preconditionFailure("cannot become leader without a quorum of votes")
@@ -121,7 +138,7 @@ extension Raft {
     precondition(
       hardState.votedFor == id && durability.hardState.term <= hardState.term,
       "cannot become leader without its own vote")
-    // It is given its time again before it looks for an heir.
+    // A blocked member gets a full `diskStallTimeout` as leader before it transfers leadership again.
     if blockedSince != nil { blockedSince = now }
     let next = log.lastIndex + 1
     let peers = log.membership.all.filter { $0 != id }.map {
@@ -135,7 +152,7 @@ extension Raft {
 
   // MARK: Following
 
-  /// A new term is seen (§5.1).
+  /// Moves to a higher term that a message carried, and becomes a follower (§5.1).
   mutating func adopt(_ term: Term) {
     precondition(term > hardState.term, "the new term must be higher than the current term")
     change(term: term, vote: nil)
@@ -146,11 +163,11 @@ extension Raft {
     }
   }
 
-  /// A message of this term's leader arrived: whatever it says, the leader lives.
+  /// Resets the election timer. Any message from the current term's leader counts as a heartbeat.
   mutating func hear(leader: MemberID) {
     let deadline = electionDeadline()
     if case .follower = state {
-      // There is one leader a term, so what is known of its log stays true.
+      // A term has one leader, so what the follower knows about that leader's log remains valid.
       let contact = Follower.Contact.heard(leader, at: now, wakesAt: wakeTime)
       state.follower?.hear(contact, until: deadline)
     } else {
@@ -167,8 +184,10 @@ extension Raft {
     state = .follower(follower)
   }
 
-  /// Settles what only the role that is being left could have answered. Reads that wait at a follower go to the
-  /// next leader, where there is one; gives them.
+  /// Refuses the reads that only the current role could have served.
+  ///
+  /// A follower's reads are not refused if it is about to follow `leader`. They are returned instead, to be
+  /// forwarded to that leader.
   @discardableResult
   mutating func leaveRole(toFollow leader: MemberID? = nil) -> [RequestID] {
     switch state {
@@ -185,11 +204,12 @@ extension Raft {
     }
   }
 
-  /// Gives up leadership within the term.
+  /// Becomes a follower in the same term. With `handingOver`, it tells the best successor to campaign at
+  /// once.
   mutating func stepDown(handingOver: Bool) {
     guard case .leader(let leader) = state else { return }
     if handingOver {
-      // This member would not vote for an heir that lacks the entries that still wait here.
+      // Send the waiting entries first, because this member would not vote for a successor that lacks them.
       releaseBatch(isLast: true)
       replicate()
       if let heir = bestHeir(of: leader) { send(.timeoutNow, to: heir) }

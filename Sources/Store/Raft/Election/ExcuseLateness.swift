@@ -1,14 +1,19 @@
-// A member that is held up, most often with its whole machine, hears nobody meanwhile. It sees that by a tick that
-// comes late, and counts that time neither as a peer's silence nor as its disk's: everything that waits for either is
-// put off by it. So after a pause that held up all members alike nobody campaigns and nobody steps down, and a member
-// that is always late counts at least the time between its ticks. This departs from the paper, and touches no
-// promise: all that it changes is when a campaign begins.
+// Compensation for pauses of this member.
+//
+// A member that is paused, usually with its whole machine, hears from nobody meanwhile. It detects the pause
+// when a tick arrives late. That time counts neither as a peer's silence nor as a stall of the disk, so the
+// timeouts for both are postponed by it. For example, if a host freezes all members for 400 ms, each finds
+// its tick about 400 ms late. No follower campaigns, and the leader does not step down. A member whose ticks
+// are always late still counts their scheduled intervals, so it does detect a dead peer in the end.
+//
+// The paper has no such rule. It changes only the timing of elections, on which safety does not depend.
 
 extension Raft {
-  /// When a follower looks again whether it was held up: often enough to see most of a pause as one.
+  /// When a follower next checks whether it was paused. The interval is short, so that most of a pause is
+  /// detected.
   var wakeTime: MonotonicTime { now.advanced(by: configuration.heartbeatInterval * 2) }
 
-  /// To be called at each tick, before anything is judged by the time.
+  /// Postpones the timeouts by as much as this tick is late. Each tick calls it before checking any timeout.
   mutating func excuseLateness() {
     switch state {
     case .follower(let follower):

@@ -1,7 +1,12 @@
-// A process that dies has its connections closed by its kernel, long before a timeout would show it. This departs
-// from the paper: a closed connection of the leader's ends the belief in it at once, but only here. A member that
-// still hears the leader refuses the pre-vote, so a single broken connection disturbs nobody. It also means that
-// leases by clock would not be safe, and none are used.
+// Failure detection by closed connections, which the paper does not have.
+//
+// When a process dies, the kernel closes its connections long before an election timeout would expire. A
+// follower whose connection to the leader closes therefore suspects the leader, and starts a pre-vote without
+// waiting for the timeout. Members that still hear the leader reject the pre-vote, so one broken connection
+// disrupts nothing.
+//
+// An election can thus start at any time. Leader leases, which assume that it cannot, would be unsafe and are
+// not used.
 
 extension Raft {
   mutating func connectionClosed(to peer: MemberID) {
@@ -30,7 +35,8 @@ extension Raft {
     }
   }
 
-  /// What was in flight is lost with the old connection.
+  /// Resumes replication to the peer at position `at` by probing, because messages in flight were lost with
+  /// the old connection.
   mutating func reopen(_ at: Int) {
     guard var peer = state.leader?.peers[at] else { return }
     peer.isOpen = true
@@ -54,8 +60,10 @@ extension Raft {
     if case .follower(let follower) = state, now >= follower.deadline { startPreVote() }
   }
 
-  /// A member's turn among those who could follow a lost leader: by priority, and among equals by an order that
-  /// turns with each term, so that one bad candidate isn't first for ever.
+  /// Returns the member's place, from 0, in the order in which voters campaign after losing `leader`.
+  ///
+  /// Higher priorities come first. The order among equals rotates with each term, so that a candidate that
+  /// cannot win is not always first.
   func rank(of member: MemberID, without leader: MemberID? = nil) -> Int {
     let voters = log.membership.voters.filter { $0 != leader }
     guard let own = voters.firstIndex(of: member) else { return voters.count }

@@ -1,9 +1,10 @@
-// Voting: §5.2, §5.4.1; who still hears a leader protects it (§4.2.3 of the thesis).
+// The voter's side of elections (§5.2 and §5.4.1 of the paper). A member that has recently heard from a
+// leader grants no vote, so that other members cannot disrupt that leader (§4.2.3 of the thesis).
 
 internal import PlantedBugs
 
 extension Raft {
-  /// Whether there is a leader that a candidate would only disturb.
+  /// Whether this member leads, or has heard from the leader within the last election timeout.
   private var protectsLeader: Bool {
     switch state {
     case .leader: true
@@ -42,13 +43,16 @@ extension Raft {
     send(.preVoteResponse(granted: granted, asked: term), to: candidate)
   }
 
-  /// Whether this member has just begun a campaign of its own that is to be preferred; only for a moment, so that
-  /// one who cannot be heard stops nobody.
+  /// Whether this member has just started a campaign that takes precedence over that of `other`.
+  ///
+  /// This avoids split votes. Precedence lasts only briefly, so that a member whose requests reach nobody
+  /// cannot block an election.
   private func outranks(_ other: MemberID, with last: LogPosition) -> Bool {
     let moment = configuration.suspicionStagger &* 4
     switch state {
     case .preCandidate(let own):
-      // One with a longer log would never grant back: two that wait for each other elect nobody.
+      // A member with a more up-to-date log would never grant our pre-vote. If we rejected its pre-vote too,
+      // neither could win before a timeout.
       return now.since(own.since) < moment && last <= log.lastPosition && rank(of: id) < rank(of: other)
     case .candidate(let own):
       return now.since(own.since) < moment
@@ -57,7 +61,7 @@ extension Raft {
     }
   }
 
-  /// Leaves the one who was granted a pre-vote some time before campaigning too.
+  /// Delays this member's own campaign, so that the member whose pre-vote it granted has time to win.
   private mutating func giveWay() {
     let stagger = configuration.suspicionStagger
     let moment = now.advanced(by: stagger * 4 + random.below(stagger * 4))
@@ -79,11 +83,12 @@ extension Raft {
     countVotes()
   }
 
-  /// `term` is not below this member's.
+  /// Handles a RequestVote. The caller ensures that `term` is at least the current term.
   mutating func handleVote(_ request: VoteRequest, term: Term, from candidate: MemberID) {
     if term > hardState.term {
-      // A stale member that is to be heard gets appends, answers them with its higher term, and so ends this
-      // leader's; one that gets none is no longer of the cluster and must not disturb it.
+      // While there is a leader, ignore the request and its higher term. If the candidate is still a member,
+      // it rejects the leader's next append with that term, and the leader steps down then. If it gets no
+      // appends, it has been removed and must not disrupt the cluster.
       guard request.isTransfer || !protectsLeader else { return }
       adopt(term)
     }

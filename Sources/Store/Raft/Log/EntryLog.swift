@@ -1,11 +1,11 @@
 internal import DequeModule
 
-/// The log as the core sees it: where it was cut, the term of every entry behind the cut, the memberships in it,
-/// and the newest entries themselves.
+/// The core's view of the log: its compaction point (`cut`), the term of every later entry, the membership
+/// entries, and a cache of the newest entries.
 ///
-/// Invariants: indexes are without gaps from `cut.index + 1` to `lastIndex`; terms never fall; `cache` ends at
-/// `lastIndex` or is empty; LeaderAppendOnly and "what is committed is never truncated" are checked by `Raft`,
-/// which alone knows role and commit.
+/// Invariants: indexes run without gaps from `cut.index + 1` to `lastIndex`, terms never decrease, and
+/// `cache` is empty or ends at `lastIndex`. `Raft` checks LeaderAppendOnly and that no committed entry is
+/// truncated, because only it knows the role and the commit index.
 struct EntryLog: Sendable {
   private(set) var cut: LogPosition
   private(set) var lastIndex: LogIndex
@@ -15,7 +15,7 @@ struct EntryLog: Sendable {
   private var cutMembership: Membership
   private var memberships: [MembershipEntry]
 
-  /// What an entry takes beside its payload, roughly.
+  /// The approximate bytes of memory that an entry takes in addition to its payload.
   private static let entryOverhead = 64
 
   init(restoring restored: RestoredState) {
@@ -48,14 +48,15 @@ struct EntryLog: Sendable {
   var lastTerm: Term { runs.last?.term ?? cut.term }
   var lastPosition: LogPosition { LogPosition(index: lastIndex, term: lastTerm) }
 
-  /// The membership in force: the last one appended, committed or not (§4.1 of the thesis).
+  /// The membership in effect, which is the last one appended, committed or not (§4.1 of the thesis).
   var membership: Membership { memberships.last?.membership ?? cutMembership }
-  /// The one before `membership`, or the one at the cut.
+  /// The membership before `membership`, or the one at the compaction point.
   var previousMembership: Membership { memberships.dropLast().last?.membership ?? cutMembership }
-  /// The entry that brought `membership`, or the cut.
+  /// The index of the entry that holds `membership`, or of the compaction point.
   var membershipIndex: LogIndex { memberships.last?.index ?? cut.index }
 
-  /// nil below the cut and behind the end.
+  /// Returns the term of the entry at `index`, or nil before the compaction point and after the end of the
+  /// log.
   func term(at index: LogIndex) -> Term? {
     guard index >= cut.index, index <= lastIndex else { return nil }
     for run in runs.reversed() where run.firstIndex <= index { return run.term }
@@ -66,8 +67,11 @@ struct EntryLog: Sendable {
     term(at: position.index) == position.term
   }
 
-  /// The last position at or before `index` whose term is at most `term`: nothing between can agree with a log
-  /// that has `term` at `index` (§5.3, the last paragraph). nil when that is below the cut.
+  /// Returns the last position at or before `index` whose term is at most `term`, or nil if it has been
+  /// compacted.
+  ///
+  /// The entries that this skips cannot match a log that has `term` at `index`, because terms never decrease.
+  /// This is a variant of the optimization at the end of §5.3.
   func lastPosition(notAfter index: LogIndex, termAtMost term: Term) -> LogPosition? {
     var end = min(index, lastIndex)
     for run in runs.reversed() where run.firstIndex <= end {
@@ -79,7 +83,7 @@ struct EntryLog: Sendable {
 
   // MARK: Changing
 
-  /// `membership` is the payload's, decoded, of an entry of that kind.
+  /// Appends an entry. For a membership entry, and no other, `membership` is its decoded payload.
   mutating func append(_ entry: Entry, membership: Membership? = nil) {
     precondition(entry.index == lastIndex + 1, "gap in the log")
     precondition(entry.term >= lastTerm, "terms must not decrease in the log")
@@ -93,7 +97,7 @@ struct EntryLog: Sendable {
     lastIndex = entry.index
   }
 
-  /// Forgets `index` and all behind it.
+  /// Removes the entry at `index` and all later ones.
   mutating func truncate(from index: LogIndex) {
     precondition(index > cut.index, "cannot truncate below the compaction point")
     while let last = cache.last, last.index >= index {
@@ -105,7 +109,7 @@ struct EntryLog: Sendable {
     lastIndex = min(lastIndex, index - 1)
   }
 
-  /// Forgets everything up to the descriptor's position, which is in the log.
+  /// Compacts the log up to and including the descriptor's position, which must be in the log.
   mutating func cut(to descriptor: SnapshotDescriptor) {
     let position = descriptor.position
     precondition(agrees(with: position), "the checkpoint does not match this log")
@@ -124,7 +128,7 @@ struct EntryLog: Sendable {
     while let first = cache.first, first.index <= position.index { evictFirst(first) }
   }
 
-  /// Begins anew behind a snapshot.
+  /// Discards the whole log, which then continues after the snapshot.
   mutating func reset(to descriptor: SnapshotDescriptor) {
     cut = descriptor.position
     lastIndex = cut.index
@@ -137,7 +141,7 @@ struct EntryLog: Sendable {
 
   // MARK: The cache
 
-  /// Drops the oldest entries beyond `maxBytes`, but none above `index`.
+  /// Evicts the oldest entries until the cache fits in `maxBytes`, but none after `index`.
   mutating func evict(beyond maxBytes: Int, upTo index: LogIndex) {
     while cachedBytes > maxBytes, let first = cache.first, first.index <= index { evictFirst(first) }
   }
@@ -147,7 +151,8 @@ struct EntryLog: Sendable {
     cache.removeFirst()
   }
 
-  /// As many as fit `maxBytes`, at least one; nil when `from` isn't cached.
+  /// Returns the entries whose payloads fit in `maxBytes`, but at least one. Returns nil if `from` is not
+  /// cached.
   func cached(from: LogIndex, through: LogIndex, maxBytes: Int) -> [Entry]? {
     let end = min(through, lastIndex)
     guard from >= firstCachedIndex, from <= end else { return nil }

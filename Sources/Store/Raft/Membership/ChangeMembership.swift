@@ -1,9 +1,14 @@
-// Membership changes by joint consensus (§6; §4.3 of the thesis). A membership is in force from when it is
-// appended, and falls back when it is truncated. Changes begin only after an entry of the leader's own term is
-// committed, and one at a time.
+// Membership changes by joint consensus (§6 of the paper, §4.3 of the thesis).
+//
+// A membership takes effect when its entry is appended, and is reverted if that entry is truncated. A leader
+// makes one change at a time, and only after it has committed an entry of its own term.
+//
+// For example, to replace the voter C with D, the leader appends a joint membership with the voters A, B, D
+// and the outgoing voters A, B, C. Elections and commits then need a majority of each. Once that entry is
+// committed, the leader appends the membership A, B, D. A change of learners alone needs no joint step.
 
 extension Raft {
-  /// A learner that lacks more entries than this is not made a voter.
+  /// A learner that lacks more committed entries than this is not promoted.
   private static let promotionLag: UInt64 = 4096
 
   mutating func changeMembership(_ change: MembershipChange, id request: RequestID) {
@@ -67,7 +72,8 @@ extension Raft {
       ? next : Membership(voters: voters, outgoing: old.voters, learners: learners)
   }
 
-  /// A voter that lags would make the cluster lose its quorum instead of gaining one (§4.2.1 of the thesis).
+  /// Refuses to promote a learner that lags. As a voter it would count towards the quorum's size without
+  /// being able to acknowledge new entries, which could stall commits (§4.2.1 of the thesis).
   private func requireCaughtUp(
     _ member: MemberID, _ learners: Set<MemberID>, _ leader: Leader
   ) throws(ProposalRefusal) {
@@ -87,7 +93,8 @@ extension Raft {
       membership: membership)
   }
 
-  /// A leader follows a membership that was just appended: it sends to whom it holds, and to nobody else.
+  /// Updates a leader's peers to the membership that was just appended, so that it replicates to those
+  /// members only.
   mutating func followMembership() {
     guard case .leader(let leader) = state else { return }
     let next = log.lastIndex
@@ -99,8 +106,8 @@ extension Raft {
     state.leader?.peers = peers
   }
 
-  /// Something was committed. A joint membership that is committed is left; a leader that is no voter in what is
-  /// committed goes (§4.2.2 of the thesis).
+  /// Continues a change after the commit index has advanced. A committed joint membership is followed by the
+  /// final one. A leader that is not a voter in the committed membership steps down (§4.2.2 of the thesis).
   mutating func continueMembershipChange() {
     guard case .leader = state, log.membershipIndex <= committed else { return }
     if log.membership.isJoint {

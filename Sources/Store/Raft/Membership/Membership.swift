@@ -1,13 +1,14 @@
-/// Who takes part. While a change is under way the membership is joint (§6, §4.3 of the thesis): decisions need
-/// a majority of `voters` and one of `outgoing`.
+/// The voters and learners of the cluster, which the paper calls its configuration. During a change the
+/// membership is joint (§6 of the paper, §4.3 of the thesis): a decision needs a majority of `voters` and one
+/// of `outgoing`.
 ///
-/// Invariants: each list is sorted and without repeats; no learner is a voter on either side; `voters` is not
-/// empty once the cluster is founded.
+/// Invariants: each list is sorted and has no duplicates. No learner is in `voters` or `outgoing`. `voters`
+/// is not empty once the cluster has been bootstrapped.
 package struct Membership: Hashable, Sendable {
   package private(set) var voters: [MemberID]
-  /// The voters before the change, while it is under way; otherwise empty.
+  /// The voters before the change, in a joint membership. Otherwise it is empty.
   package private(set) var outgoing: [MemberID]
-  /// They receive the log and count for nothing.
+  /// The members that receive the log but count in no quorum.
   package private(set) var learners: [MemberID]
 
   package init(voters: some Sequence<MemberID>, learners: some Sequence<MemberID> = [MemberID]()) {
@@ -23,13 +24,13 @@ package struct Membership: Hashable, Sendable {
     self.learners = Set(learners).subtracting(voting).sorted()
   }
 
-  /// Of a data directory that a cluster is to take in: until the log tells it who takes part, it knows nobody,
-  /// and decides nothing.
+  /// The membership of a member that is joining an existing cluster. Until it receives the real one from the
+  /// leader, it knows no peers and cannot campaign.
   package static let none = Membership(voters: [])
 
   package var isJoint: Bool { !outgoing.isEmpty }
 
-  /// Voters of both sides and learners, each once, in the order of their IDs.
+  /// All voters, outgoing voters and learners, without duplicates and sorted by ID.
   package var all: [MemberID] {
     Set(voters).union(outgoing).union(learners).sorted()
   }
@@ -38,21 +39,21 @@ package struct Membership: Hashable, Sendable {
     isVoter(member) || learners.contains(member)
   }
 
-  /// Whether the member votes on either side.
+  /// Whether the member is in `voters` or in `outgoing`.
   package func isVoter(_ member: MemberID) -> Bool {
     voters.contains(member) || outgoing.contains(member)
   }
 
-  /// What the joint membership becomes when it is left.
+  /// The membership that follows this joint one.
   package var settled: Membership {
     Membership(voters: voters, learners: learners)
   }
 }
 
-// MARK: - Deciding
+// MARK: - Quorums
 
 extension Membership {
-  /// Whether those for whom `agrees` holds are a majority on each side.
+  /// Whether the members for which `agrees` holds are a majority of `voters` and, if joint, of `outgoing`.
   package func hasQuorum(where agrees: (MemberID) -> Bool) -> Bool {
     Self.majority(of: voters, where: agrees)
       && (outgoing.isEmpty || Self.majority(of: outgoing, where: agrees))
@@ -64,13 +65,14 @@ extension Membership {
     return count > members.count / 2
   }
 
-  /// The highest index that a majority on each side has reached.
+  /// Returns the highest index that a majority of `voters` and, if joint, of `outgoing` has reached.
   package func quorumIndex(_ reached: (MemberID) -> LogIndex) -> LogIndex {
     let index = Self.majorityIndex(of: voters, reached)
     return outgoing.isEmpty ? index : min(index, Self.majorityIndex(of: outgoing, reached))
   }
 
-  /// Quadratic and without allocation: there are few voters, and this runs for every acknowledgement.
+  /// This is quadratic so that it need not allocate: there are few voters, and it runs for every
+  /// acknowledgement.
   private static func majorityIndex(of members: [MemberID], _ reached: (MemberID) -> LogIndex) -> LogIndex {
     var best: LogIndex = 0
     for member in members {
@@ -84,7 +86,7 @@ extension Membership {
   }
 }
 
-// MARK: - Bytes
+// MARK: - Encoding
 
 package enum MembershipError: Error, Hashable, Sendable {
   case undecodable(String)
@@ -92,7 +94,7 @@ package enum MembershipError: Error, Hashable, Sendable {
 
 extension Membership {
   private static let version: UInt8 = 1
-  /// More members than this in one list is damage, not a cluster.
+  /// A list with more members than this is taken to be corrupt.
   private static let maxMembers = 1024
 
   /// A version byte, then for each of voters, outgoing and learners its count (2 bytes) and IDs (8 bytes each),

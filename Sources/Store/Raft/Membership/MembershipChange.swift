@@ -1,13 +1,13 @@
-/// One step from a membership to the next. What touches voters goes through a joint membership, which the
-/// leader leaves by itself once it is committed.
+/// A change from one membership to the next. A change of voters goes through a joint membership, which the
+/// leader leaves automatically once it is committed.
 package enum MembershipChange: Hashable, Sendable {
   case addLearner(MemberID)
-  /// Makes a learner a voter; refused as `.notReady` until it has caught up.
+  /// Makes a learner a voter. It is refused as `.notReady` until the learner has caught up.
   case promote(MemberID)
   /// Removes a voter or a learner.
   case remove(MemberID)
-  /// A learner takes a voter's place in one step.
+  /// Removes a voter and promotes a learner in one change.
   case replace(MemberID, with: MemberID)
-  /// Any other set of members, through a joint membership.
+  /// Changes to an arbitrary set of members.
   case set(voters: [MemberID], learners: [MemberID])
 }

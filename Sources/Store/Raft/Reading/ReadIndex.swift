@@ -1,4 +1,7 @@
 // Linearizable reads by ReadIndex (§6.4 of the thesis).
+//
+// The leader notes its commit index, and confirms with a round of heartbeats that it still leads. The read
+// may then be served by any member that has applied that index. A follower asks the leader for the index.
 
 internal import PlantedBugs
 
@@ -27,8 +30,8 @@ extension Raft {
     state.leader?.reads.waiting.append(.forwarded(from: sender, context: context))
   }
 
-  /// Begins a round for all that wait, unless one is under way or nothing of this term is committed yet: before
-  /// that, a leader doesn't know what is committed.
+  /// Starts a round of heartbeats for all waiting reads, unless one is in progress. A new leader first waits
+  /// to commit an entry of its own term, because until then it does not know which entries are committed.
   mutating func startReadRound() {
     guard case .leader(let leader) = state, leader.reads.current == nil, !leader.reads.waiting.isEmpty,
       committed >= leader.termStart || Planted.has(.readsBeforeOwnCommit)
@@ -75,8 +78,8 @@ extension Raft {
 
   // MARK: Following
 
-  /// Sends the reads that gathered while the last batch was under way. A context is never used twice, so an
-  /// answer can't be taken for another, later question's.
+  /// Forwards the reads that were queued while the last request was in flight. A context is never reused, so
+  /// a delayed response cannot be mistaken for that to a later request.
   mutating func forwardReads() {
     guard case .follower(let follower) = state, let leader = follower.leader, follower.reads.underWay == nil,
       !follower.reads.queued.isEmpty
@@ -89,7 +92,8 @@ extension Raft {
     send(.readIndex(context: lastContext), to: leader)
   }
 
-  /// A question or its answer may have been lost: all that wait ask again, under a new name.
+  /// Queues the forwarded reads again if their request or its response may have been lost. They get a new
+  /// context.
   mutating func retryForwardedReads() {
     guard case .follower(let follower) = state, let batch = follower.reads.underWay, now >= batch.retryAt
     else { return }

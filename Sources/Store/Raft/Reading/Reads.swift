@@ -1,11 +1,12 @@
-/// Who waits for a read index.
+/// A request that waits for a read index, from a local client or from a follower.
 enum Reader: Sendable {
   case local(RequestID)
   case forwarded(from: MemberID, context: UInt64)
 }
 
-/// A leader's reads (§6.4 of the thesis). All that wait when a round of heartbeats starts share it; the next round
-/// starts when it has ended, so that rounds grow with the load.
+/// A leader's pending reads (§6.4 of the thesis). All reads that are waiting when a round of heartbeats
+/// starts share that round. Only one round runs at a time, so under load rounds get larger instead of more
+/// frequent.
 struct ReadRounds: Sendable {
   struct Round: Sendable {
     let id: UInt64
@@ -17,7 +18,7 @@ struct ReadRounds: Sendable {
   var current: Round?
 }
 
-/// A follower's reads, on their way through the leader: one message at a time.
+/// A follower's reads that wait for a read index from the leader. At most one request is in flight.
 struct ForwardedReads: Sendable {
   struct Batch: Sendable {
     let context: UInt64
@@ -30,7 +31,7 @@ struct ForwardedReads: Sendable {
 
   var isEmpty: Bool { queued.isEmpty && underWay == nil }
 
-  /// All of them, to be refused or sent again under a new name.
+  /// Removes and returns all reads, to be refused or forwarded again with a new context.
   mutating func takeAll() -> [RequestID] {
     defer { self = ForwardedReads() }
     return (underWay?.requests ?? []) + queued

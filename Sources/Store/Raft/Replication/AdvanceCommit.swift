@@ -1,8 +1,11 @@
 internal import PlantedBugs
 
 extension Raft {
-  /// Commits what a quorum holds durably, once that includes an entry of this term: older ones are committed by it
-  /// and never by counting (§5.4.2). The leader's own disk counts like any other, so commit may run ahead of it.
+  /// Commits the entries that are durable on a quorum, provided that the last of them is of the current term.
+  ///
+  /// Entries of earlier terms are committed only indirectly, never by counting replicas (§5.4.2). The
+  /// leader's disk counts like any other, so followers can commit an entry before the leader has written it
+  /// (§10.2.1 of the thesis).
   mutating func advanceCommit() {
     guard case .leader(let leader) = state else { return }
     let own = durability.index

@@ -1,4 +1,4 @@
-// The follower's half of §5.3.
+// The follower's side of log replication (§5.3).
 
 internal import PlantedBugs
 
@@ -8,7 +8,8 @@ extension Raft {
     guard var entries = wellFormed(append) else { return }
     var previous = append.previous
     if previous.index < committed {
-      // What is committed agrees with every leader's log, and its terms may be forgotten here already.
+      // Committed entries match every leader's log, and their terms may have been compacted away here. So
+      // skip them, and check consistency at the commit index instead.
       guard let term = log.term(at: committed) else {
         preconditionFailure("the last committed entry is missing from the log")
       }
@@ -24,7 +25,7 @@ extension Raft {
     respondToAppend(to: leader, wroteNothing: entries.isEmpty)
   }
 
-  /// nil when a peer sends what no leader would.
+  /// Returns the entries, or nil if their indexes or terms are such that no correct leader would send them.
   private func wellFormed(_ append: Append) -> ArraySlice<Entry>? {
     var last = append.previous
     for entry in append.entries {
@@ -34,7 +35,8 @@ extension Raft {
     return last.term <= hardState.term ? append.entries[...] : nil
   }
 
-  /// Truncates at the first entry that differs and appends from there; false when an entry makes no sense.
+  /// Appends the entries that the log lacks, after truncating it at the first conflict. Returns false, and
+  /// changes nothing, if a membership entry does not decode.
   private mutating func take(_ entries: ArraySlice<Entry>) -> Bool {
     let new = entries.drop {
       log.term(at: $0.index) == $0.term
@@ -52,11 +54,15 @@ extension Raft {
     return true
   }
 
-  /// The hint skips all that can't agree: a leader backs off by whole terms, not by entries.
+  /// Rejects an append, with a hint that lets the leader back off by whole terms instead of single entries.
+  ///
+  /// Suppose that the terms in this log are 1 1 4 4 4, and `previous` is index 5 in term 3. The leader's
+  /// entries up to index 5 have terms of at most 3, so no entry of term 4 can match. The hint is index 2 in
+  /// term 1.
   private mutating func reject(_ previous: LogPosition, from leader: MemberID) {
     let found = log.lastPosition(
       notAfter: previous.index == 0 ? 0 : previous.index - 1, termAtMost: previous.term)
-    // What is committed always agrees, so there is no need to look below it.
+    // Committed entries always match, so the hint need not be below the commit index.
     var hint = found ?? log.cut
     if hint.index < committed, let term = log.term(at: committed) {
       hint = LogPosition(index: committed, term: term)
@@ -64,8 +70,9 @@ extension Raft {
     send(.appendResponse(.rejected(previous: previous.index, hint: hint)), to: leader)
   }
 
-  /// An acknowledgement waits for the disk and is then one for all that became durable (`acknowledge`). At once
-  /// come the first of a term, so that the leader sees that the logs meet, and those with nothing to wait for.
+  /// Responds at once if this is the term's first accepted append, which ends the leader's probing, or if
+  /// there is no write to wait for. Otherwise `acknowledge` sends one response for all entries that have
+  /// become durable.
   private mutating func respondToAppend(to leader: MemberID, wroteNothing: Bool) {
     guard let follower = state.follower else { return }
     let durable = durableAgreement
@@ -74,15 +81,17 @@ extension Raft {
     send(.appendResponse(.accepted(agreed: follower.agreed, durable: durable)), to: leader)
   }
 
-  /// What this member promises its leader to keep. Nothing before the term itself is durable: after a crash it
-  /// could otherwise be back in an older term and give way to that one's leader.
+  /// The last index that this member may acknowledge: it matches the leader's log and is durable.
+  ///
+  /// It is 0 until the current term is durable too. Otherwise the member could restart in an older term, and
+  /// let that term's leader overwrite entries that it had acknowledged.
   private var durableAgreement: LogIndex {
     guard durability.hardState.term == hardState.term, installing == nil else { return 0 }
     if Planted.has(.acknowledgesBeforeDurable) { return state.follower?.agreed ?? 0 }
     return min(state.follower?.agreed ?? 0, durability.index)
   }
 
-  /// Tells the leader what became durable since it was told last.
+  /// Acknowledges the entries that have become durable since the last response to the leader.
   mutating func acknowledge() {
     guard case .follower(let follower) = state, let leader = follower.leader, let reported = follower.reported
     else { return }
@@ -109,8 +118,8 @@ extension Raft {
   mutating func handleHeartbeat(_ heartbeat: Heartbeat, from leader: MemberID) {
     guard case .follower(let follower) = state else { return }
     if installing == nil {
-      // A heartbeat names no more than this member has acknowledged in this very term, whatever was on its way
-      // meanwhile: what is missing was there, and durable.
+      // A heartbeat's commit index never exceeds what this member has acknowledged as durable in this term,
+      // however messages were delayed. If the log is shorter than that, the disk has lost entries.
       if heartbeat.commit > log.lastIndex, !Planted.has(.commitsBeyondAgreement) {
         outputs.append(.lostEntries(last: log.lastIndex, promised: heartbeat.commit))
         return
@@ -120,7 +129,8 @@ extension Raft {
     }
     let response = HeartbeatResponse(agreed: follower.agreed, sent: heartbeat.sent, round: heartbeat.round)
     send(.heartbeatResponse(response), to: leader)
-    // The leader may not have heard of it: an acknowledgement that is lost would leave its window closed for ever.
+    // Repeat the last acknowledgement if the leader may have missed it. A lost one could otherwise leave the
+    // leader's in-flight window full for ever.
     let durable = durableAgreement
     if durable > heartbeat.commit, durable == follower.reported {
       send(.appendResponse(.accepted(agreed: follower.agreed, durable: durable)), to: leader)

@@ -24,7 +24,7 @@ extension Raft {
     state.leader?.peers[at] = peer
   }
 
-  /// The logs are known to agree up to `agreed`: enough to replicate?
+  /// Starts pipelined replication to the peer, if a match up to `agreed` ends its probe or snapshot.
   private func meet(_ peer: inout Peer, agreed: LogIndex) {
     switch peer.mode {
     case .probe(let probe) where agreed + 1 >= probe.next: peer.replicate(from: agreed + 1)
@@ -33,7 +33,8 @@ extension Raft {
     }
   }
 
-  /// Backs off to where the logs can agree at the latest, seen from both sides (§5.3).
+  /// Moves the peer's next index back to the last position at which both logs can match (§5.3). The
+  /// follower's hint skips its own conflicting terms, and the leader then skips those in its log.
   private mutating func rejected(previous: LogIndex, hint: LogPosition, at: Int) {
     guard var peer = state.leader?.peers[at], previous > 0 else { return }
     switch peer.mode {
@@ -46,8 +47,9 @@ extension Raft {
       peer.mode = .snapshot
       outputs.append(.sendSnapshot(to: peer.id))
     } else if let meeting = log.lastPosition(notAfter: latest, termAtMost: hint.term) {
-      // Who rejects what it has acknowledged has lost it, or its word is late: it is asked again, but only at the
-      // pace of heartbeats.
+      // If the peer rejects entries that it has acknowledged, it has lost them or the response is stale.
+      // Probe again only after the next heartbeat, or the two would exchange appends and rejections without
+      // pause.
       peer.probe(from: meeting.index + 1, isAwaiting: meeting.index < peer.match)
     } else {
       peer.mode = .snapshot
@@ -67,7 +69,7 @@ extension Raft {
     case .probe(let probe) where probe.isAwaiting && !Planted.has(.staysProbing):
       peer.probe(from: probe.next)
     case .replicate where response.agreed < response.sent:
-      // An append that went out before this heartbeat did not arrive.
+      // An append that was sent before this heartbeat was lost.
       peer.probe(from: response.agreed + 1)
     case .probe, .replicate, .snapshot:
       break

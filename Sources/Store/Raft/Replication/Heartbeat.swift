@@ -12,7 +12,8 @@ extension Raft {
     state.leader?.heartbeatDeadline = next
   }
 
-  /// Check-quorum (§6.2 of the thesis): a leader that nobody hears must not keep its clients waiting.
+  /// Check-quorum (§6.2 of the thesis): whether a quorum has responded within the election timeout. A leader
+  /// that is cut off must step down, so that it does not keep its clients waiting.
   private func hearsQuorum(_ leader: Leader) -> Bool {
     log.membership.hasQuorum { member in
       if member == id { return true }
@@ -33,7 +34,7 @@ extension Raft {
 }
 
 extension Peer {
-  /// What must have arrived before a heartbeat that leaves now.
+  /// The last index that the peer will have received before a heartbeat sent now, unless an append is lost.
   fileprivate var heartbeatSent: LogIndex {
     switch mode {
     case .replicate(let replicate): replicate.next - 1

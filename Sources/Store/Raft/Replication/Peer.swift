@@ -1,22 +1,24 @@
 internal import DequeModule
 
-/// What a leader knows of one peer.
+/// A leader's replication state for one peer. `match` and `next` are the paper's matchIndex and nextIndex.
 ///
-/// Invariants: `match` never falls in a term and is below what is sent next; entries above `match` that were sent
-/// are in flight only in `replicate`.
+/// Invariants: `match` never decreases within a term and is below `next`. Entries in flight are tracked only
+/// in `replicate` mode.
 struct Peer: Sendable {
   enum Mode: Sendable {
-    /// Where the logs agree is unknown: one append at a time.
+    /// The leader does not know where the logs match, and sends one append at a time to find out.
     case probe(Probe)
-    /// The logs agree up to `next - 1`, as far as messages arrive: entries are sent as they come.
+    /// The logs match up to `next - 1` unless a message is lost, so appends are sent without waiting for
+    /// responses.
     case replicate(Replicate)
-    /// The peer needs what the log no longer holds; a stream is under way.
+    /// The peer needs entries that have been compacted, and a snapshot is being sent to it.
     case snapshot
   }
 
   struct Probe: Sendable {
     var next: LogIndex
-    /// The append is out, and is repeated when a heartbeat's answer shows that the peer lives.
+    /// Whether the probe has been sent. It is repeated when a heartbeat response shows that the peer is
+    /// alive.
     var isAwaiting = false
   }
 
@@ -24,7 +26,7 @@ struct Peer: Sendable {
     var next: LogIndex
     var inflight = Inflight()
     var sentCommit: LogIndex = 0
-    /// `loadEntries` is out.
+    /// Whether an `Output.loadEntries` for this peer is outstanding.
     var isLoading = false
   }
 
@@ -33,7 +35,7 @@ struct Peer: Sendable {
   var mode: Mode
   var lastHeard: MonotonicTime
   var isOpen: Bool
-  /// The newest round of reads that the peer has confirmed.
+  /// The latest read round that the peer has confirmed.
   var round: UInt64 = 0
 
   var next: LogIndex {
@@ -52,7 +54,7 @@ struct Peer: Sendable {
     mode = .replicate(Replicate(next: max(next, match + 1)))
   }
 
-  /// Changes what is under way in place, where the peer replicates.
+  /// Changes the state of `replicate` mode in place, without copying it. Does nothing in other modes.
   mutating func whileReplicating(_ change: (inout Replicate) -> Void) {
     guard case .replicate(var replicate) = mode else { return }
     mode = .snapshot
@@ -61,7 +63,8 @@ struct Peer: Sendable {
   }
 }
 
-/// Appends that were sent and are not durable on the peer; bounds what a slow peer can hold of memory and network.
+/// The appends that were sent to a peer and are not yet durable there. Limiting them bounds the memory and
+/// bandwidth that a slow peer can take.
 struct Inflight: Sendable {
   private var appends: Deque<(last: LogIndex, bytes: Int)> = []
   private(set) var bytes = 0

@@ -1,10 +1,12 @@
-// The leader's half of §5.3, pipelined: each `Batch` goes to a peer that replicates at once.
+// The leader's side of log replication (§5.3), with pipelining (§10.2.2 of the thesis): a peer in `replicate`
+// mode is sent each `Batch` at once.
 
 extension Raft {
-  /// Sends each peer what it lacks and can take. Peers that stand at the same entry share one array of entries.
+  /// Sends each peer the entries that it lacks, within its in-flight limits. Peers with the same next index
+  /// share one array of entries.
   mutating func replicate() {
     guard case .leader(var leader) = state else { return }
-    // Taken out, so that the peers are changed in place.
+    // Move the leader's state out of the enum, so that changing a peer does not copy the array.
     state = .candidate(.placeholder)
     var slices = Slices(through: leader.batch.lastIndex)
     for at in leader.peers.indices where leader.peers[at].isOpen {
@@ -32,7 +34,8 @@ extension Raft {
     }
   }
 
-  /// One append, where the logs may or may not meet; entries only if they are at hand.
+  /// Sends one append to test whether the logs match before `probe.next`. It has entries only if they are
+  /// cached.
   private mutating func sendProbe(_ probe: Peer.Probe, to peer: inout Peer, _ slices: inout Slices) {
     guard !probe.isAwaiting else { return }
     guard let term = log.term(at: probe.next - 1) else {
@@ -47,7 +50,8 @@ extension Raft {
     peer.probe(from: probe.next, isAwaiting: true)
   }
 
-  /// Entries up to the limits, or news of the commit if there are none; false when the log was cut past the peer.
+  /// Sends entries up to the in-flight limits, and the commit index if no append has carried it. Returns
+  /// false if the entries that the peer needs have been compacted.
   private mutating func sendEntries(
     _ replicate: inout Peer.Replicate, to peer: MemberID, _ slices: inout Slices
   ) -> Bool {
@@ -73,7 +77,7 @@ extension Raft {
     inflight.messages < configuration.maxInflightMessages && inflight.bytes < configuration.maxInflightBytes
   }
 
-  /// `entries` begin at `replicate.next`, whose predecessor is in the log.
+  /// Sends `entries`, which must begin at `replicate.next`. The entry before them must be in the log.
   private mutating func sendAppend(
     _ entries: [Entry], bytes: Int, _ replicate: inout Peer.Replicate, to peer: MemberID
   ) {
@@ -85,24 +89,27 @@ extension Raft {
     replicate.sentCommit = min(committed, last.index)
   }
 
-  /// What `loadEntries` asked for.
+  /// Sends the entries that the shell has read from disk in response to `Output.loadEntries`.
   mutating func loaded(_ entries: [Entry]?, from: LogIndex, for id: MemberID) {
     guard case .leader(let leader) = state, let at = leader.position(of: id),
       case .replicate(var replicate) = leader.peers[at].mode
     else { return }
     replicate.isLoading = false
     if let read = entries, !read.isEmpty, from == replicate.next, log.term(at: from - 1) != nil {
-      // A read from an earlier term starts with a committed entry, but may end with some that were replaced since.
+      // A read that was requested in an earlier term starts with a committed entry, but may end with entries
+      // that have since been overwritten.
       let entries = Array(read.prefix { log.agrees(with: $0.position) })
       precondition(entries.first?.index == from, "the entries read from disk do not match the log")
       sendAppend(entries, bytes: entries.reduce(0) { $0 + $1.payload.count }, &replicate, to: id)
     }
-    // Cut meanwhile, or moved on: the next round of sending finds what is right now.
+    // If the log was compacted or the next index changed meanwhile, the next `replicate()` decides what to
+    // send.
     state.leader?.peers[at].mode = .replicate(replicate)
   }
 }
 
-/// The last entries that were taken out of the log to be sent, for the next peer that stands where the last stood.
+/// Remembers the entries that were last copied from the log, to reuse them for a peer with the same next
+/// index.
 private struct Slices {
   struct Slice {
     let entries: [Entry]

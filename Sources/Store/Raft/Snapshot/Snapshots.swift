@@ -1,4 +1,5 @@
-// Snapshots (§7). The core only decides who needs one and whether one is taken; streams are the shell's.
+// Snapshots (§7). The core decides only which peer needs a snapshot and whether to install a received one.
+// The shell transfers them.
 
 extension Raft {
   // MARK: Leading
@@ -7,15 +8,15 @@ extension Raft {
     guard case .leader(let leader) = state, let at = leader.position(of: id),
       case .snapshot = leader.peers[at].mode
     else { return }
-    // The peer itself says where it stands when it has installed it. If that is lost, or the stream failed, the
-    // answer to the next heartbeat makes the probe go out.
+    // The peer reports its position when it has installed the snapshot. If that report is lost or the
+    // transfer failed, the next heartbeat response triggers the probe.
     state.leader?.peers[at].probe(from: log.cut.index + 1, isAwaiting: true)
   }
 
   // MARK: Following
 
   mutating func snapshotReceived(_ descriptor: SnapshotDescriptor, from leader: MemberID, term: Term) {
-    // Behind the last index no entry could follow.
+    // Ignore stale and malformed snapshots, including one whose index leaves no room for another entry.
     guard term >= hardState.term, leader != id, descriptor.position.term <= term,
       descriptor.position.index < .max - 1
     else { return }
@@ -25,15 +26,16 @@ extension Raft {
     guard installing == nil else { return }
     let position = descriptor.position
     if position.index > committed, !log.agrees(with: position) { return install(descriptor) }
-    // The log holds all of it: what the snapshot stands for is committed, and nothing needs to be installed.
+    // This member already has every entry that the snapshot covers. The snapshot only proves them committed,
+    // and need not be installed.
     let agreed = max(state.follower?.agreed ?? 0, position.index, committed)
     state.follower?.agreed = agreed
     followCommit(position.index)
     tellPosition()
   }
 
-  /// The log differs from the snapshot at its position or ends before it, so by LogMatching nothing behind that
-  /// position is of use.
+  /// Replaces the whole log with the snapshot. The log ends before the snapshot's position or conflicts with
+  /// it there, so by LogMatching no later entry can match the leader's log.
   private mutating func install(_ descriptor: SnapshotDescriptor) {
     let before = log.membership
     installing = descriptor
@@ -55,10 +57,10 @@ extension Raft {
     tellPosition()
   }
 
-  /// Lets the leader go on behind the snapshot.
+  /// Arranges an acknowledgement, so that the leader resumes replication after the snapshot.
   private mutating func tellPosition() {
     guard case .follower(let follower) = state, follower.leader != nil else { return }
-    // Below what it will be found to be, so that `acknowledge` speaks as soon as the disk allows it.
+    // Any durable index exceeds 0, so `acknowledge` responds as soon as there is one.
     state.follower?.reported = 0
   }
 }

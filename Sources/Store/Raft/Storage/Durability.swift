@@ -1,13 +1,14 @@
 internal import DequeModule
 
-/// What was given to the disk and what it has.
+/// Tracks which writes have been handed to storage, and which of them are durable.
 ///
-/// Invariants: tickets complete in order; `index` is at most the log's last index, and the disk holds the log as
-/// it is now up to there; `hardState` is what the disk holds (OneDurableVotePerTerm rests on it).
+/// Invariants: tickets complete in order. `index` is at most the log's last index, and up to there the disk
+/// holds the same entries as the current log. `hardState` is the one on disk, which OneDurableVotePerTerm
+/// relies on.
 struct Durability: Sendable {
   private struct Pending: Sendable {
     let ticket: PersistTicket
-    /// The log's end as of this write, or what is still true of it after a truncation.
+    /// The log's last index when this write was issued, lowered if the log has been truncated since.
     var lastIndex: LogIndex
     let hardState: HardState
     var since: MonotonicTime
@@ -20,7 +21,7 @@ struct Durability: Sendable {
   private(set) var nextTicket: PersistTicket = 1
   private(set) var handedCommit: LogIndex
   private var handedHardState: HardState
-  /// The first entry that the disk wasn't given yet.
+  /// The first entry that has not been handed to storage yet.
   private(set) var unhanded: LogIndex?
   private var pending: Deque<Pending> = []
 
@@ -31,7 +32,8 @@ struct Durability: Sendable {
     handedCommit = commit
   }
 
-  /// The ticket that makes `hardState`, the member's present one, durable: the last if it was handed over already.
+  /// Returns the ticket whose completion makes `hardState`, the member's current one, durable. That is the
+  /// last ticket if the state has been handed to storage already, and otherwise the next.
   func ticket(of hardState: HardState) -> PersistTicket {
     hardState == handedHardState ? nextTicket - 1 : nextTicket
   }
@@ -43,7 +45,8 @@ struct Durability: Sendable {
     return now.since(oldest.since) >= duration
   }
 
-  /// So long nobody could have heard of the disk.
+  /// Excludes a pause of this member from the age of pending writes, since it could not have seen them
+  /// complete.
   mutating func excuse(_ duration: UInt64) {
     guard duration > 0 else { return }
     for at in pending.indices { pending[at].since = pending[at].since.advanced(by: duration) }
@@ -59,20 +62,20 @@ struct Durability: Sendable {
     for at in pending.indices { pending[at].lastIndex = min(pending[at].lastIndex, first - 1) }
   }
 
-  /// The log was replaced by a snapshot that is not durable yet.
+  /// Records that the log was replaced by a snapshot that is not durable yet.
   mutating func reset() {
     index = 0
     unhanded = nil
     for at in pending.indices { pending[at].lastIndex = 0 }
   }
 
-  /// The snapshot is durable.
+  /// Records that the snapshot is durable.
   mutating func installed(at index: LogIndex) {
     self.index = max(self.index, index)
   }
 
-  /// The next write, or nil when the disk was given all already. A commit alone is worth a write only where
-  /// `writesCommitAlone`.
+  /// Returns the next write, or nil if storage has been handed everything. A new commit index alone causes a
+  /// write only if `writesCommitAlone` is set.
   mutating func nextPersist(
     log: EntryLog, hardState: HardState, commit: LogIndex, writesCommitAlone: Bool, at now: MonotonicTime
   ) -> Persist? {

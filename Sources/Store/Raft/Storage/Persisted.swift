@@ -16,7 +16,7 @@ extension Raft {
   }
 
   mutating func evict() {
-    // What the disk doesn't hold yet could not be read from there.
+    // Keep entries that are not durable yet, because they could not be read back from disk.
     var unneeded = min(applied, committed, durability.index)
     log.evict(beyond: configuration.maxCachedBytes, upTo: unneeded)
     if case .leader(let leader) = state {

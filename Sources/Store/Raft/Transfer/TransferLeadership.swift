@@ -1,4 +1,5 @@
-// Leadership transfer (§3.10 of the thesis): proposals wait, the target catches up, and is told to campaign.
+// Leadership transfer (§3.10 of the thesis). The leader refuses new proposals, brings the target up to date,
+// and then tells it to campaign. It abandons the transfer after one election timeout.
 
 extension Raft {
   mutating func transferLeadership(to target: MemberID?) {
@@ -10,7 +11,8 @@ extension Raft {
     state.leader?.transfer = Transfer(target: heir, deadline: now.advanced(by: configuration.electionTimeout))
   }
 
-  /// The connected voter that has most of the log; among equals the one of highest priority.
+  /// Returns the best successor: the connected voter with the highest match index, and then the highest
+  /// priority.
   func bestHeir(of leader: Leader) -> MemberID? {
     let candidates = leader.peers.filter { $0.isOpen && log.membership.voters.contains($0.id) }
     return candidates.max { left, right in
@@ -20,7 +22,7 @@ extension Raft {
     }?.id
   }
 
-  /// Tells the target as soon as it has all.
+  /// Sends TimeoutNow to the target as soon as it has the whole log.
   mutating func continueTransfer() {
     guard case .leader(let leader) = state, let transfer = leader.transfer, !transfer.hasAsked else { return }
     guard let at = leader.position(of: transfer.target) else {
