@@ -1,3 +1,4 @@
+internal import Bytes
 internal import Keyspace
 internal import Member
 internal import Raft
@@ -223,13 +224,11 @@ final class Invariants {
     }
   }
 
-  /// FNV-1a over what makes the entry.
+  /// Hashes the entry's term, kind and payload. The result is never 0.
   private static func hash(_ entry: Entry) -> UInt64 {
-    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-    func mix(_ byte: UInt8) { hash = (hash ^ UInt64(byte)) &* 0x0000_0100_0000_01B3 }
-    withUnsafeBytes(of: entry.term) { for byte in $0 { mix(byte) } }
-    mix(entry.kind.rawValue)
-    for byte in entry.payload { mix(byte) }
+    var hash = withUnsafeBytes(of: entry.term) { FNV1a.hash64($0) }
+    hash = FNV1a.hash64(CollectionOfOne(entry.kind.rawValue), continuing: hash)
+    hash = FNV1a.hash64(entry.payload, continuing: hash)
     return hash | 1
   }
 }

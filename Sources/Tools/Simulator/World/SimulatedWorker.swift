@@ -12,7 +12,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
   }
 
   /// Nanoseconds until it asks again whether a job may be handled.
-  private static var patience: UInt64 { 20_000_000 }
+  private static var retryInterval: UInt64 { 20_000_000 }
   private let process: SimulatedProcess
   private let life: Int
   private let duration: () -> UInt64
@@ -79,7 +79,7 @@ final class SimulatedWorker<Job: Sendable>: Worker, @unchecked Sendable {
     for (place, job) in batch.enumerated() {
       guard mayHandle(job) else {
         state = .handling(Array(batch[place...]))
-        return plan(after: Self.patience) { $0.finish() }
+        return plan(after: Self.retryInterval) { $0.finish() }
       }
       pause = handle([job])
     }
