@@ -5,6 +5,7 @@ internal import KubeObject
 internal import Metrics
 internal import Synchronization
 internal import TLS
+internal import Timing
 internal import WebhookClient
 
 /// Authorizes requests by sending SubjectAccessReviews to a webhook. Its responses are cached, and its failures
@@ -16,7 +17,7 @@ final class WebhookAuthorizer: ExternalAuthorizer {
   private let metrics: AuthorizerMetrics
   private let failures: RejectionLog
   /// Its times are milliseconds of the monotonic clock.
-  private let cache = Mutex(ExpiringCache<AuthorizationVerdict>(capacity: 4096))
+  private let cache = Mutex(ExpiringCache<Digest, AuthorizationVerdict>(capacity: 4096))
 
   init(
     _ settings: AuthorizationWebhook, at endpoint: WebhookEndpoint, clients: WebhookClients,

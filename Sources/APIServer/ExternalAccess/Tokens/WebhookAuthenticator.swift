@@ -1,6 +1,7 @@
 internal import KubeAccess
 internal import KubeObject
 internal import Synchronization
+internal import Timing
 internal import WebhookClient
 
 /// Authenticates tokens by sending TokenReviews to a webhook. Its responses are cached, and its failures are not.
@@ -9,8 +10,8 @@ final class WebhookAuthenticator: TokenAuthenticator {
 
   private struct State {
     /// Refusals have their own cache, so that a flood of bad tokens does not evict the good ones.
-    var accepted = ExpiringCache<Outcome>(capacity: 4096)
-    var refused = ExpiringCache<Outcome>(capacity: 4096)
+    var accepted = ExpiringCache<Digest, Outcome>(capacity: 4096)
+    var refused = ExpiringCache<Digest, Outcome>(capacity: 4096)
     /// Requests with the same token share one call.
     var calls: [Digest: Task<Outcome, Never>] = [:]
   }

@@ -2,6 +2,7 @@ internal import BootstrapTokens
 package import KubeObject
 package import PKI
 internal import Synchronization
+internal import Timing
 
 /// What a request brings to show who sends it.
 package struct AuthenticationInput: Sendable {
@@ -39,7 +40,7 @@ package final class Authenticator: Sendable {
   private final class Tokens: Sendable {
     let fixed: StaticTokens?
     let external: [any TokenAuthenticator]
-    let known = Mutex(ExpiringCache<TokenIdentity>(capacity: 4096))
+    let known = Mutex(ExpiringCache<Digest, TokenIdentity>(capacity: 4096))
 
     init(_ fixed: StaticTokens?, _ external: [any TokenAuthenticator]) {
       self.fixed = fixed
@@ -119,6 +120,11 @@ package final class Authenticator: Sendable {
   /// Replaces the content of the `TokenKeys` that this authenticator was created with.
   package func reload(keys: [PublicKey]) {
     serviceAccounts.keys.replace(with: keys)
+    forgetVerifiedTokens()
+  }
+
+  /// Makes the next request with each token verify it again.
+  package func forgetVerifiedTokens() {
     tokens.withLock { $0 = Tokens($0.fixed, $0.external) }
   }
 

@@ -1,6 +1,7 @@
 internal import KubeObject
 internal import PKI
 internal import Synchronization
+internal import Timing
 
 /// Users by the certificates whose keys they hold: the common name is theirs, organizations are their groups.
 final class ClientCertificates: Sendable {
@@ -11,7 +12,7 @@ final class ClientCertificates: Sendable {
   private static let uidAttribute = "1.3.6.1.4.1.57683.2"
 
   private let caBundle: [Certificate]
-  private let known = Mutex(ExpiringCache<UserInfo>(capacity: 2048))
+  private let known = Mutex(ExpiringCache<Digest, UserInfo>(capacity: 2048))
 
   init(caBundle: [Certificate]) { self.caBundle = caBundle }
 

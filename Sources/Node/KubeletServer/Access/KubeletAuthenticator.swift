@@ -10,7 +10,6 @@ internal import Synchronization
 final class KubeletAuthenticator: Sendable {
   private static let maxTokenBytes = 16 << 10
   private static let maxChainLength = 8
-  /// Invalid tokens expire sooner, so that a flood of them cannot push valid ones out of the cache.
   private static let tokenLifetime = (valid: TimeAmount.minutes(2), invalid: TimeAmount.seconds(10))
   private static let caLifetime = TimeAmount.minutes(1)
   private static let unauthorized = RequestFailure(401, "Unauthorized")
@@ -56,7 +55,7 @@ final class KubeletAuthenticator: Sendable {
     if let known = tokens.withLock({ $0.value(for: key, now: .now()) }) { return known }
     let user = try await reviews.user(ofToken: token)
     let expiry = NIODeadline.now() + (user == nil ? Self.tokenLifetime.invalid : Self.tokenLifetime.valid)
-    tokens.withLock { $0.insert(user, for: key, until: expiry) }
+    tokens.withLock { $0.insert(user, for: key, isRefusal: user == nil, until: expiry) }
     return user
   }
 

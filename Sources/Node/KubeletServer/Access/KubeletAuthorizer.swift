@@ -48,7 +48,7 @@ final class KubeletAuthorizer: Sendable {
     if let known = decisions.withLock({ $0.value(for: key, now: .now()) }) { return known }
     let isAllowed = try await reviews.allows(spec)
     let expiry = NIODeadline.now() + (isAllowed ? Self.lifetime.allowed : Self.lifetime.denied)
-    decisions.withLock { $0.insert(isAllowed, for: key, until: expiry) }
+    decisions.withLock { $0.insert(isAllowed, for: key, isRefusal: !isAllowed, until: expiry) }
     return isAllowed
   }
 }

@@ -1,24 +1,32 @@
 internal import NIOCore
 internal import PKI
+internal import Timing
 
 /// The results of reviews, each until it expires. Keys are kept as digests, so no token stays in memory.
 ///
-/// Invariant: it has at most `capacity` entries. When it is full, those that expire first are dropped.
+/// Refusals have a cache of their own, so that a flood of them cannot push out the other results.
 struct ReviewCache<Value: Sendable>: Sendable {
-  private let capacity: Int
-  private var entries: [[UInt8]: (value: Value, expiry: NIODeadline)] = [:]
+  private var accepted: ExpiringCache<[UInt8], Value>
+  private var refused: ExpiringCache<[UInt8], Value>
 
-  init(capacity: Int = 512) { self.capacity = capacity }
-
-  func value(for key: [UInt8], now: NIODeadline) -> Value? {
-    entries[SHA256.hash(key)].flatMap { $0.expiry > now ? $0.value : nil }
+  init(capacity: Int = 512) {
+    accepted = ExpiringCache(capacity: capacity)
+    refused = ExpiringCache(capacity: capacity)
   }
 
-  mutating func insert(_ value: Value, for key: [UInt8], until expiry: NIODeadline) {
-    entries[SHA256.hash(key)] = (value, expiry)
-    if entries.count > capacity, let first = entries.min(by: { $0.value.expiry < $1.value.expiry }) {
-      entries[first.key] = nil
+  mutating func value(for key: [UInt8], now: NIODeadline) -> Value? {
+    let (digest, time) = (SHA256.hash(key), Int64(clamping: now.uptimeNanoseconds))
+    if let value = refused.value(digest, now: time) { return value }
+    return accepted.value(digest, now: time)
+  }
+
+  mutating func insert(_ value: Value, for key: [UInt8], isRefusal: Bool, until expiry: NIODeadline) {
+    let (digest, until) = (SHA256.hash(key), Int64(clamping: expiry.uptimeNanoseconds))
+    // The clock is monotonic, so an entry needs no start.
+    if isRefusal {
+      refused.set(digest, value, now: 0, until: until)
+    } else {
+      accepted.set(digest, value, now: 0, until: until)
     }
-    assert(entries.count <= capacity)
   }
 }

@@ -99,13 +99,16 @@ import Testing
     }
   }
 
-  @Test("given a full cache, when more is inserted, then the entry that expires first goes")
+  @Test("given an accepted token, when refusals flood the cache, then it stays until it expires")
   func cache() {
     var cache = ReviewCache<Int>(capacity: 2)
-    for (key, expiry): (UInt8, UInt64) in [(1, 30), (2, 10), (3, 20)] {
-      cache.insert(Int(key), for: [key], until: .uptimeNanoseconds(expiry))
+    for key: UInt8 in 1...9 {
+      cache.insert(Int(key), for: [key], isRefusal: key > 1, until: .uptimeNanoseconds(20))
     }
-    #expect([1, 2, 3].map { cache.value(for: [$0], now: .uptimeNanoseconds(0)) } == [1, nil, 3])
-    #expect(cache.value(for: [3], now: .uptimeNanoseconds(20)) == nil)
+    let keys: [UInt8] = [1, 2, 9]
+    let values = keys.map { cache.value(for: [$0], now: .uptimeNanoseconds(0)) }
+    #expect(values == [1, nil, 9])
+    let expired = cache.value(for: [1], now: .uptimeNanoseconds(20))
+    #expect(expired == nil)
   }
 }
