@@ -3,6 +3,7 @@ internal import HTTP
 internal import KubeClient
 package import KubeObject
 package import NIOCore
+internal import Timing
 
 /// Calls webhooks over pooled connections, in HTTP/2 or HTTP/1.1. Redirects are not followed. A call waits on
 /// nothing that calls to other servers need.
@@ -41,7 +42,9 @@ package final class WebhookClients: Sendable {
   ) async throws(WebhookError) -> JSONValue {
     let response: (status: Int, body: [UInt8])
     do {
-      response = try await Self.within(timeout) { try await self.exchange(endpoint, path, body, limit) }
+      response = try await withTimeout(timeout, throwing: WebError.timeout) {
+        try await self.exchange(endpoint, path, body, limit)
+      }
     } catch {
       let url = (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + path
       throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, limit))")
@@ -79,21 +82,6 @@ package final class WebhookClients: Sendable {
     } catch {
       response.body.abandon()
       throw error
-    }
-  }
-
-  private static func within<Value: Sendable>(
-    _ timeout: Duration, _ body: @escaping @Sendable () async throws -> Value
-  ) async throws -> Value {
-    try await withThrowingTaskGroup(of: Value?.self) { group in
-      group.addTask { try await body() }
-      group.addTask {
-        try await Task.sleep(for: timeout)
-        return nil
-      }
-      defer { group.cancelAll() }
-      guard case let value?? = try await group.next() else { throw WebError.timeout }
-      return value
     }
   }
 

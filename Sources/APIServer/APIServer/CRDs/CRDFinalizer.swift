@@ -7,6 +7,7 @@ internal import KubeSchema
 internal import KubeStorage
 internal import Logging
 internal import Registry
+internal import Timing
 
 /// Deletes the custom resources of a CRD that is being deleted, waits for their finalizers, and lets it go.
 ///
@@ -29,7 +30,8 @@ struct CRDFinalizer: Sendable {
 
   /// Until it is done, or the task is cancelled.
   func run() async {
-    var pause = Duration.milliseconds(20)
+    let backoff = Backoff(initial: .milliseconds(20), maximum: .seconds(2))
+    var pause = backoff.initial
     while !Task.isCancelled {
       do throws(APIStatus) {
         if try await !deleteObjects() { return try await removeFinalizer() }
@@ -40,7 +42,7 @@ struct CRDFinalizer: Sendable {
           metadata: ["name": "\(crd.name)", "error": "\(error.message)"])
       }
       try? await Task.sleep(for: pause)
-      pause = min(pause * 2, .seconds(2))
+      pause = backoff.delay(after: pause)
     }
   }
 

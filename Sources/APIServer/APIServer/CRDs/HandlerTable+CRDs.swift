@@ -3,6 +3,7 @@ internal import CustomResources
 internal import KubeObject
 internal import KubeSchema
 internal import Registry
+internal import Timing
 
 extension HandlerTable {
   /// The handler of a custom resource whose CRD is in the store and on its way to this server: who
@@ -17,7 +18,8 @@ extension HandlerTable {
     let other = current.handler(name.groupResource)
     if let other, other.served.custom == nil { throw .noSuchPath }
     let key = ObjectScope(crdHandler.served, name: "\(name.resource).\(name.group)").key
-    for attempt in 0..<12 where !Task.isCancelled {
+    let backoff = Backoff(initial: .milliseconds(1), maximum: .milliseconds(2048))
+    for attempt in 1...12 where !Task.isCancelled {
       guard let stored = try await crdHandler.registry.storage.get(key) else { throw .noSuchPath }
       let crd = try crdHandler.registry.codec.decode(stored, key: key)
       let conditions = crd.at("status", "conditions")?.array ?? []
@@ -27,7 +29,7 @@ extension HandlerTable {
       {
         throw .noSuchPath
       }
-      try? await Task.sleep(for: .milliseconds(1 << attempt))
+      try? await Task.sleep(for: backoff.delay(afterFailures: attempt))
       if let handler = current[name] { return handler }
     }
     throw .serviceUnavailable(

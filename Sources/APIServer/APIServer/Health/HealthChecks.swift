@@ -10,7 +10,7 @@ final class HealthChecks: Sendable {
     enum Scope: Sendable {
       /// A failure calls for a restart, too.
       case life
-      /// A failure calls for patience: `/livez` excludes it, because a restart would not help.
+      /// `/livez` excludes it, because a restart would not mend a failure.
       case readiness
     }
 

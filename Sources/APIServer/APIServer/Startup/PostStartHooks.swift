@@ -5,6 +5,7 @@ internal import KubeStorage
 internal import Logging
 internal import ServiceAllocation
 internal import Synchronization
+internal import Timing
 
 /// The background tasks of an API server: those of its extensions, the CRD controller, the system objects,
 /// the endpoint reconciler, the repair of allocations, compaction, and the reloading of credentials.
@@ -90,7 +91,8 @@ struct PostStartHooks: Sendable {
   }
 
   private func untilDone(_ what: String, _ body: () async throws(APIStatus) -> Void) async {
-    var pause = Duration.milliseconds(100)
+    let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(5))
+    var pause = backoff.initial
     while !Task.isCancelled {
       do throws(APIStatus) {
         return try await body()
@@ -98,7 +100,7 @@ struct PostStartHooks: Sendable {
         logger.warning("failed to create \(what); retrying", metadata: ["error": "\(error.message)"])
       }
       try? await Task.sleep(for: pause)
-      pause = min(pause * 2, .seconds(5))
+      pause = backoff.delay(after: pause)
     }
   }
 

@@ -6,6 +6,7 @@ internal import NIOCore
 internal import PKI
 internal import Synchronization
 internal import TLS
+internal import Timing
 internal import WebhookClient
 
 /// The connections to the server behind one APIService. A new target or client certificate gets a new instance.
@@ -105,19 +106,10 @@ package final class AggregatedServer: Sendable {
       headers["accept"] = "application/json"
       headers["if-none-match"] = tag
       let request = WebClientRequest(host: backend.host, port: backend.port, path: path, headers: headers)
-      return try await withThrowingTaskGroup { group in
-        group.addTask { () -> Document in
-          let response = try await client.send(request)
-          let body = try await response.body.collect(upTo: maxBytes)
-          return Document(status: response.status, tag: response.headers["etag"], body: body)
-        }
-        group.addTask {
-          try await Task.sleep(for: .seconds(Self.timeout))
-          throw WebError.timeout
-        }
-        defer { group.cancelAll() }
-        guard let document = try await group.next() else { throw WebError.timeout }
-        return document
+      return try await withTimeout(.seconds(Self.timeout), throwing: WebError.timeout) { () -> Document in
+        let response = try await client.send(request)
+        let body = try await response.body.collect(upTo: maxBytes)
+        return Document(status: response.status, tag: response.headers["etag"], body: body)
       }
     } catch {
       throw .failedDiscovery(

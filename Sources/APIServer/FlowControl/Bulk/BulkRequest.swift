@@ -9,7 +9,7 @@ package struct BulkRequest: Sendable {
   /// A write of at least this size goes to the event loop as it is. Smaller ones are joined.
   package static let pieceBytes = BufferedWriter.size / 2
   /// A client that has kept its response waiting for this long in all loses its seats; the response goes on.
-  private static let seatPatience = 2.0
+  private static let seatTimeout = 2.0
   /// A client that takes nothing for this long loses the response, which keeps old objects in memory.
   private static let stallLimit = 60.0
 
@@ -58,7 +58,7 @@ package struct BulkRequest: Sendable {
       group.addTask {
         while timed.waits.current < Self.stallLimit {
           try await Task.sleep(for: .milliseconds(500))
-          if timed.waits.total >= Self.seatPatience { seats?.release() }
+          if timed.waits.total >= Self.seatTimeout { seats?.release() }
         }
         throw WebError.timeout
       }

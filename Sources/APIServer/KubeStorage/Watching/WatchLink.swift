@@ -24,10 +24,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
   private var phase = Phase.running
   private var call: (any ClientCall)?
   private weak var connection: (any ClientConnection)?
-  private var endpoint: Int?
-  private(set) var avoidedEndpoint: Int?
-  /// Streams that ended since anything was heard.
-  private var failures = 0
+  private var reconnection = WatchReconnection()
   private var progress = ProgressRequests()
   private var trust = ProgressTrust.unknown
   /// Came while it wasn't known whether the member can be believed.
@@ -45,6 +42,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
   }
 
   var isSpread: Bool { true }
+  var avoidedEndpoint: Int? { reconnection.avoidedEndpoint }
 
   func start() {
     client.dispatch(self)
@@ -65,7 +63,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
 
   func begin(on connection: any ClientConnection, endpoint: Int) {
     guard case .running = phase else { return }
-    self.endpoint = endpoint
+    reconnection.endpoint = endpoint
     self.connection = connection
     trust = .unknown
     unproven = nil
@@ -94,33 +92,23 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
     if !wasLive, position.isLive, progress.isOpen { askForProgress() }
     switch output {
     case .changes(let changes, let revision):
-      heard()
+      reconnection.recordSuccess()
       if !mailbox.put(changes, revision: revision) { hold() }
     case .progress(let revision, let isAsked): reached(revision, isAsked: isAsked)
     case .compacted(let oldest): finish(.compacted(oldest: oldest))
     case .ended(let reason):
       // Another member may do better, but not for ever.
-      if failures > 4 { finish(.refused(reason)) } else { call?.cancel() }
+      if reconnection.failures > 4 { finish(.refused(reason)) } else { call?.cancel() }
     case nil: break
     }
-  }
-
-  private func heard() {
-    failures = 0
-    avoidedEndpoint = nil
   }
 
   func ended(_ status: GRPCStatus) {
     call = nil
     guard case .running = phase else { return }
-    switch status.code {
-    case .unimplemented, .unauthenticated, .permissionDenied, .invalidArgument:
-      return finish(.refused(status.message))
-    default: break
-    }
-    avoidedEndpoint = endpoint
-    failures += 1
-    let pause = TimeAmount.milliseconds(failures == 1 ? 0 : min(5 << min(failures, 10), 1_000))
+    if WatchReconnection.isFinal(status.code) { return finish(.refused(status.message)) }
+    client.skip(reconnection.endpoint, after: status)
+    let pause = reconnection.recordFailure()
     client.eventLoop.assumeIsolated().scheduleTask(in: pause) {
       if case .running = self.phase { self.client.dispatch(self) }
     }
@@ -185,7 +173,7 @@ final class WatchLink: ConnectionSeeker, CallReceiver {
 
   private func report(_ revision: Int64) {
     guard case .running = phase, position.reached(revision) else { return }
-    heard()
+    reconnection.recordSuccess()
     mailbox.put(progress: revision)
   }
 }

@@ -1,5 +1,6 @@
 internal import Bytes
 package import NIOCore
+internal import Timing
 
 /// Decides which endpoint takes the next call and which is to be connected to. It opens nothing itself: its
 /// owner does what it says and reports back; time and randomness come in.
@@ -8,7 +9,7 @@ package import NIOCore
 /// - there is at least one endpoint, and their number never changes;
 /// - only a `ready` endpoint is chosen for a call;
 /// - after a refused connection an endpoint isn't tried again before its time, which doubles with each refusal
-///   up to `maxBackoff`.
+///   up to a second.
 package struct Balancer: Sendable {
   package enum Strategy: Hashable, Sendable {
     /// Each call goes to the next ready endpoint; all are kept connected.
@@ -37,8 +38,7 @@ package struct Balancer: Sendable {
     case resting(until: NIODeadline, refusals: Int)
   }
 
-  static let minBackoff: TimeAmount = .milliseconds(10)
-  static let maxBackoff: TimeAmount = .seconds(1)
+  private static let backoff = Backoff(initial: .milliseconds(10), maximum: .seconds(1))
 
   let strategy: Strategy
   private(set) var links: [Link]
@@ -113,8 +113,7 @@ package struct Balancer: Sendable {
       case .idle(let count), .connecting(let count), .resting(_, let count): count + 1
       case .ready: 1
       }
-    let doubled = Self.minBackoff.nanoseconds << min(refusals - 1, 20)
-    let backoff = min(doubled, Self.maxBackoff.nanoseconds)
+    let backoff = TimeAmount(Self.backoff.delay(afterFailures: refusals)).nanoseconds
     let jitter = Int64(random.next() % UInt64(backoff / 4 + 1))
     links[index] = .resting(until: now + .nanoseconds(backoff - jitter), refusals: refusals)
   }
@@ -129,7 +128,7 @@ package struct Balancer: Sendable {
   /// Lets a connected endpoint rest, unless all others rest too. Returns whether it does.
   package mutating func skip(_ index: Int, at now: NIODeadline) -> Bool {
     let link = links[index]
-    links[index] = .resting(until: now + Self.maxBackoff, refusals: 0)
+    links[index] = .resting(until: now + TimeAmount(Self.backoff.maximum), refusals: 0)
     guard !isExhausted(at: now) else {
       links[index] = link
       return false

@@ -1,5 +1,6 @@
 package import HTTP2
 package import NIOCore
+internal import Timing
 
 /// What is known of a call that failed.
 package struct CallFailure: Error, Hashable, Sendable, CustomStringConvertible {
@@ -49,9 +50,9 @@ package struct RetryPolicy: Hashable, Sendable {
   package func decide(_ failure: CallFailure, kind: Kind, tries: Int) -> Decision {
     guard tries < maxTries, Self.isTransient(failure.status) else { return .fail }
     guard kind == .read || failure.isSurelyUndone else { return .fail }
-    if tries == 1 { return .retry(after: .zero) }
-    let doubled = firstPause.nanoseconds << min(tries - 2, 20)
-    return .retry(after: .nanoseconds(min(doubled, maxPause.nanoseconds)))
+    let backoff = Backoff(
+      initial: .nanoseconds(firstPause.nanoseconds), maximum: .nanoseconds(maxPause.nanoseconds))
+    return .retry(after: TimeAmount(backoff.delay(afterFailures: tries - 1)))
   }
 
   /// Whether another member, or this one a little later, may well answer differently.

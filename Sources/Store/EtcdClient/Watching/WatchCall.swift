@@ -9,10 +9,9 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
   private var watch: WatchResumption
   private let deliver: (WatchResumption.Output) -> Void
   private var call: (any ClientCall)?
-  private var endpoint: Int?
-  package private(set) var avoidedEndpoint: Int?
-  /// Streams that ended since anything was heard.
-  private var failures = 0
+  private var reconnection = WatchReconnection()
+
+  package var avoidedEndpoint: Int? { reconnection.avoidedEndpoint }
 
   /// `deliver` hears everything on the loop, until `.compacted`, `.cancelled` or `cancel`.
   package init(
@@ -41,14 +40,14 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
 
   package func begin(on connection: any ClientConnection, endpoint: Int) {
     if watch.isEnded { return }
-    self.endpoint = endpoint
+    reconnection.endpoint = endpoint
     call = connection.start(
       path: RPC.Watch.watch.path, metadata: LoopClient.withLeader, timeout: nil, receiver: self)
     send(watch.open())
   }
 
   package func waits(after failure: CallFailure) -> Bool {
-    if client.isShutDown || Self.isFinal(failure.status.code), !watch.isEnded {
+    if client.isShutDown || WatchReconnection.isFinal(failure.status.code), !watch.isEnded {
       watch.end()
       deliver(.cancelled(reason: failure.description))
     }
@@ -60,8 +59,7 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
       call?.cancel()
       return
     }
-    failures = 0
-    avoidedEndpoint = nil
+    reconnection.recordSuccess()
     for output in watch.received(response) { deliver(output) }
     if watch.isEnded { call?.cancel() }
   }
@@ -69,25 +67,15 @@ package final class WatchCall: ConnectionSeeker, CallReceiver {
   package func ended(_ status: GRPCStatus) {
     call = nil
     if watch.isEnded { return }
-    if Self.isFinal(status.code) {
+    if WatchReconnection.isFinal(status.code) {
       watch.end()
       deliver(.cancelled(reason: CallFailure(status, isSurelyUndone: true).description))
       return
     }
-    avoidedEndpoint = endpoint
-    client.skip(endpoint, after: status)
-    failures += 1
-    let pause = TimeAmount.milliseconds(failures == 1 ? 0 : min(5 << min(failures, 10), 1_000))
+    client.skip(reconnection.endpoint, after: status)
+    let pause = reconnection.recordFailure()
     client.eventLoop.assumeIsolated().scheduleTask(in: pause) {
       if !self.watch.isEnded { self.client.dispatch(self) }
-    }
-  }
-
-  /// No other stream would fare better.
-  private static func isFinal(_ code: GRPCStatus.Code) -> Bool {
-    switch code {
-    case .unimplemented, .unauthenticated, .permissionDenied, .invalidArgument: true
-    default: false
     }
   }
 
