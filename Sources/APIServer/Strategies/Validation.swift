@@ -8,15 +8,7 @@ package enum Validation {
   package static func create(
     _ object: JSONValue, isNamespaced: Bool, _ context: StrategyContext
   ) -> [FieldError] {
-    let rules = Strategy.of(context.kind)
-    var errors = FieldErrors()
-    if !isReview(rules) {
-      MetadataValidation.check(
-        object.value(at: "metadata"), rules.nameRule, isNamespaced: isNamespaced, &errors)
-      MetadataValidation.checkFinalizerNames(object.value(at: "metadata"), &errors)
-    }
-    rules.validate(object, &errors, context)
-    return errors.errors
+    Strategy.of(context.kind).creationErrors(of: object, isNamespaced: isNamespaced, context)
   }
 
   package static func update(
@@ -48,11 +40,5 @@ package enum Validation {
     let path = error.path.description
     guard case .invalid = error.kind, path != "spec" else { return nil }
     return ExactText(path.filter { !$0.isNumber } + ": " + error.body)
-  }
-
-  /// Questions that are asked by posting an object have no name and are never stored.
-  private static func isReview(_ rules: Strategy) -> Bool {
-    if case .anything = rules.nameRule { return true }
-    return false
   }
 }
