@@ -1,3 +1,4 @@
+package import APICredentials
 internal import Glibc
 internal import KubeAccess
 internal import KubeObject

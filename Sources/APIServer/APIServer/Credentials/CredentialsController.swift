@@ -1,3 +1,4 @@
+internal import APICredentials
 internal import Aggregation
 internal import Forwarding
 internal import KubeAccess

@@ -1,3 +1,4 @@
+internal import APICredentials
 internal import Host
 internal import KubeAccess
 internal import KubeObject

@@ -1,3 +1,4 @@
+internal import APICredentials
 package import ExternalAccess
 package import KubeAccess
 internal import KubeSchema

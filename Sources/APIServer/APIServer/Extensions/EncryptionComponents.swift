@@ -1,3 +1,4 @@
+internal import APICredentials
 internal import Encryption
 internal import Logging
 internal import Metrics

@@ -1,3 +1,4 @@
+internal import APICredentials
 package import EtcdClient
 internal import ServiceAllocation
 package import TLS

@@ -19,7 +19,7 @@ package struct ClusterCredentials: Sendable {
   /// New certificates start this many seconds in the past, for machines whose clocks are behind.
   private static let clockSkew: Int64 = 300
   /// The common name with which API servers present themselves to aggregated servers.
-  static let frontProxyName = "front-proxy-client"
+  package static let frontProxyName = "front-proxy-client"
   private static let frontProxyCA = "front-proxy-ca"
 
   package init(directory: String) { self.directory = directory }
@@ -33,9 +33,9 @@ package struct ClusterCredentials: Sendable {
   package var accountKeyFile: String { path("sa.key") }
   package var administratorFile: String { path("admin.crt") }
   package var administratorKeyFile: String { path("admin.key") }
-  var frontProxyCAFile: String { path("front-proxy-ca.crt") }
-  var frontProxyClientFile: String { path(Self.frontProxyName + ".crt") }
-  var frontProxyClientKeyFile: String { path(Self.frontProxyName + ".key") }
+  package var frontProxyCAFile: String { path("front-proxy-ca.crt") }
+  package var frontProxyClientFile: String { path(Self.frontProxyName + ".crt") }
+  package var frontProxyClientKeyFile: String { path(Self.frontProxyName + ".key") }
   package var kubeconfigFile: String { path("admin.conf") }
 
   private func path(_ name: String) -> String { directory + "/" + name }
@@ -85,7 +85,7 @@ package struct ClusterCredentials: Sendable {
 
   /// The periodic check of a running server. It creates nothing, because a file may be missing only for the
   /// moment in which an operator replaces it.
-  func renew(hosts: [String], now: Int64) throws -> [String] {
+  package func renew(hosts: [String], now: Int64) throws -> [String] {
     let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { if lock >= 0 { close(lock) } }
     // A paused server may hold the lock for long, and the next check comes soon.

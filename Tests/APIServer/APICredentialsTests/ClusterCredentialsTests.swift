@@ -5,7 +5,7 @@ import PKI
 import TLS
 import Testing
 
-@testable import APIServer
+@testable import APICredentials
 
 @Suite final class ClusterCredentialsTests {
   private static let now: Int64 = 1_800_000_000
