@@ -22,6 +22,8 @@ package struct CacheLimits: Sendable {
   package var loadTimeout: Duration = .seconds(10)
   /// States that are kept for lists read in pages.
   package var pagedLists = 16
+  /// For tests: the time that a delivery takes from the store to the cache, and again to a `CacheConsumer`.
+  package var deliveryDelay: Duration?
 
   package init() {}
 }

@@ -1,5 +1,6 @@
 internal import KubeStorage
 internal import Synchronization
+internal import Timing
 
 /// The one task that brings the store's changes in.
 struct Feed: Sendable {
@@ -15,7 +16,7 @@ struct Feed: Sendable {
 extension StoreCache {
   /// While somebody waits for a revision, the store is asked again after this long.
   static let askAgain: Duration = .milliseconds(100)
-  private static let maxPause: Duration = .seconds(5)
+  private static let backoff = Backoff(initial: .milliseconds(40), maximum: .seconds(5))
 
   /// Begins to fill the cache, if that hasn't begun.
   package func start() {
@@ -66,7 +67,7 @@ extension StoreCache {
         default: break
         }
         failures += 1
-        let pause = min(.milliseconds(20) * (1 << min(failures, 10)), Self.maxPause)
+        let pause = Self.backoff.delay(afterFailures: failures)
         try? await Task.sleep(for: pause * Double.random(in: 0.5...1))
       }
     }
@@ -84,14 +85,23 @@ extension StoreCache {
       for object in page.objects { loaded.append(cached(object, known[object.key])) }
       next = page.nextKey
     } while next != nil
+    state.withLock { state in
+      state.load(loaded)
+      delivered.store(loaded.revision, ordering: .releasing)
+    }
     feed.withLock { $0.mustLoad = false }
-    state.withLock { $0.load(loaded) }
     history.withLock { $0.oldest = 0 }
     gate.reach(loaded.revision)
   }
 
-  private func follow(_ noteSuccess: () -> Void) async throws(StoreFailure) {
+  private func openWatch() async throws(StoreFailure) -> any StoreWatch {
     let watch = try await store.watch(prefix: prefix, after: state.withLock { $0.revision })
+    guard let delay = limits.deliveryDelay else { return watch }
+    return DelayedStoreWatch(watch, by: delay)
+  }
+
+  private func follow(_ noteSuccess: () -> Void) async throws(StoreFailure) {
+    let watch = try await openWatch()
     let mayRun = feed.withLock { feed in
       guard !feed.isStopped, !feed.mustLoad else { return false }
       feed.watch = watch
@@ -130,6 +140,7 @@ extension StoreCache {
     }
     gate.reach(outcome.revision)
     outcome.deliver()
+    delivered.store(outcome.revision, ordering: .releasing)
     if writes.isEmpty {
       feed.withLock { $0.isAsked = false }
       // The report may be from before the revision that somebody waits for. Where it brings nothing new, the

@@ -22,6 +22,9 @@ package final class StoreCache: ResourceCache {
   let gate = RevisionGate()
   /// Keeps one feeding task and its present watch, and that neither outlives `stop`.
   let feed = Mutex(Feed())
+  /// The revision up to which all changes have been offered to the subscribers. It follows `state`.
+  let delivered = Atomic<Int64>(0)
+  let consumers = Mutex<[CacheConsumer]>([])
   let history = Mutex(History())
   let timer = DeadlineTimer()
 

@@ -61,7 +61,7 @@ extension StoreCache {
 /// What a client of the cache holds of its watch; the watch ends with it.
 final class StoreCacheWatcher: CacheWatcher {
   private let cache: StoreCache
-  private let subscriber: Subscriber
+  let subscriber: Subscriber
 
   init(_ cache: StoreCache, _ subscriber: Subscriber) {
     self.cache = cache

@@ -197,16 +197,21 @@ package final class Subscriber: Sendable {
     }
   }
 
-  /// Tells how far all was delivered: `revision`, when all up to there was offered.
-  func offerBookmark(_ revision: Int64) {
-    let waiting = inbox.withLock { inbox -> UnsafeContinuation<Void, Never>? in
-      guard inbox.isLive, revision >= inbox.revision else { return nil }
+  /// Tells how far all was delivered: `revision`, when all up to there was offered. Returns whether the
+  /// bookmark was queued.
+  @discardableResult
+  func offerBookmark(_ revision: Int64) -> Bool {
+    let (isQueued, waiting) = inbox.withLock { inbox -> (Bool, UnsafeContinuation<Void, Never>?) in
+      guard inbox.isLive, revision >= inbox.revision else { return (false, nil) }
       inbox.revision = revision
       inbox.events.append(.bookmark(revision: revision, endsInitialEvents: false))
-      return inbox.waiting.take()?.continuation
+      return (true, inbox.waiting.take()?.continuation)
     }
     waiting?.resume()
+    return isQueued
   }
+
+  var hasEnded: Bool { inbox.withLock { $0.isCancelled || $0.failure != nil } }
 
   /// Ends the watch, after what is queued.
   func fail(_ failure: CacheFailure) {

@@ -20,6 +20,7 @@ final class CRDController: Sendable {
     self.components = components
     self.logger = logger
     hasSynced = ReadyFlag(components.health, "crd-informer-synced")
+    components.context.informerProgress.expect(Self.resource)
   }
 
   private struct Known {
@@ -38,13 +39,17 @@ final class CRDController: Sendable {
 
   /// Until the task is cancelled.
   func run() async {
+    let progress = components.context.informerProgress
     guard let handler = components.handlers.current.handler(Self.resource) else {
+      progress.markStarted(Self.resource)
       components.gate.markCRDsSynced()
       return hasSynced.set()
     }
     let (changes, changed) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     async let reconciling: Void = reconcile(at: changes, again: changed, handler)
-    await CacheInformer(handler: handler).run { _, name, object in
+    var informer = CacheInformer(handler: handler)
+    informer.onStart = { progress.markStarted(Self.resource) }
+    await informer.run { _, name, object in
       let crd = object.flatMap { try? CRD($0) }
       let isReady = self.known.withLock { known in
         if let any = object ?? known.objects[name] { known.dirtyGroups.insert(Self.group(of: any)) }

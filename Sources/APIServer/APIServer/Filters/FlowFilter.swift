@@ -31,11 +31,11 @@ struct FlowFilter: Sendable {
   /// Runs `handler` when the request has its seats. A list keeps them until its body is written, and a watch until
   /// its initial events are. Throws 429.
   func run(
-    _ call: APICall, _ attributes: RequestAttributes, in flow: Flow?, patience: Duration,
+    _ call: APICall, _ attributes: RequestAttributes, in flow: Flow?, timeout: Duration,
     _ handler: () async throws(APIStatus) -> WebResponse
   ) async throws(APIStatus) -> WebResponse {
     let cost = listCost(call, attributes)
-    let seats = try await flow?.takeSeats(cost?.seats ?? 1, for: attributes, timeout: patience)
+    let seats = try await flow?.takeSeats(cost?.seats ?? 1, for: attributes, timeout: timeout)
     let kind: RequestMetrics.Kind? =
       call.info.isLongRunning ? nil : call.info.isReadOnly ? .readOnly : .mutating
     let inFlight = kind.map(metrics.begins) ?? 0

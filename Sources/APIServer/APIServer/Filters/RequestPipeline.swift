@@ -32,6 +32,7 @@ final class RequestPipeline: Sendable {
   private let flows: FlowFilter
   private let authorizer: any Authorizer
   private let router: Router
+  private let barrier: SyncBarrier
   private let metrics: RequestMetrics
   /// The cause of the store's outage, if it has one.
   private let storeOutage: @Sendable () -> String?
@@ -45,6 +46,7 @@ final class RequestPipeline: Sendable {
     flows = FlowFilter(context, flowControl)
     authorizer = access.authorizer
     self.router = router
+    barrier = SyncBarrier(context: context, authenticator: access.authenticator)
     metrics = context.metrics
     storeOutage = { [store = context.store] in store.outage }
   }
@@ -150,8 +152,8 @@ final class RequestPipeline: Sendable {
       }
     }
     // As in kube-apiserver, a request waits for a quarter of its timeout.
-    let patience = Duration.nanoseconds(timeout.nanoseconds / 4)
-    return try await flows.run(call, attributes, in: progress.flow, patience: patience) {
+    let queueTimeout = Duration.nanoseconds(timeout.nanoseconds / 4)
+    return try await flows.run(call, attributes, in: progress.flow, timeout: queueTimeout) {
       () async throws(APIStatus) in try await route(call, attributes)
     }
   }
@@ -212,6 +214,11 @@ final class RequestPipeline: Sendable {
       try await authorize(call, "create")
     }
     if let dump = flows.dump(call) { return dump }
+    if !info.isResource, info.path == SyncBarrier.path {
+      // It gives up before the request expires, so that its own 504, which names what lags, is the response.
+      let timeout = try Self.timeout(call.query)
+      return try await barrier.respond(call, timeout: .nanoseconds(timeout.nanoseconds / 4 * 3))
+    }
     return try await router.respond(call, allows: authorize)
   }
 

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import CustomResources
 internal import Encryption
+internal import Host
 internal import KubeSchema
 internal import KubeStorage
 internal import Logging
@@ -131,14 +132,16 @@ extension HandlerBuilder {
     _ context: ServerContext, environment: RegistryEnvironment, allocator: any ServiceAllocator
   ) {
     let memory = DerivedMemory()
+    var limits = CacheLimits()
+    limits.deliveryDelay = TestDelay.duration
     self.init(
       store: context.objects, storePrefix: context.options.storePrefix, environment: environment,
       allocator: allocator,
       additional: context.options.servesResourceMetrics ? MetricsResources.all : []
-    ) { [store = context.objects, logger = context.logger] prefix, attributes in
+    ) { [store = context.objects, logger = context.logger, limits] prefix, attributes in
       StoreCache(
-        store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, memory: memory,
-        attributes: attributes.read, indexedAttributes: attributes.indexedOnly.read,
+        store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, limits: limits,
+        memory: memory, attributes: attributes.read, indexedAttributes: attributes.indexedOnly.read,
         onRefusal: {
           logger.error("the watch cache of \(prefix) can't follow the store, and keeps trying: \($0)")
         })

@@ -1,6 +1,7 @@
 internal import Catalog
 internal import KubeSchema
 internal import Synchronization
+internal import WatchCache
 
 /// All that is served now. A change of the custom resources puts a new state in the place of the old;
 /// requests under way keep theirs.
@@ -10,6 +11,13 @@ final class HandlerTable: Sendable {
     fileprivate let handlers: [GroupVersionResource: ResourceHandler]
 
     subscript(_ name: GroupVersionResource) -> ResourceHandler? { handlers[name] }
+
+    /// Each cache once, although the versions of a resource share it.
+    var caches: [StoreCache] {
+      var seen: Set<ObjectIdentifier> = []
+      let all = handlers.values.compactMap { $0.cache as? StoreCache }
+      return all.filter { seen.insert(ObjectIdentifier($0)).inserted }
+    }
 
     /// In whichever version it is preferred in.
     func handler(_ name: GroupResource) -> ResourceHandler? {

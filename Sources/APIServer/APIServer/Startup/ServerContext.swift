@@ -40,7 +40,8 @@ final class ServerContext: Sendable {
 
   /// Call this before the server listens: `/readyz` fails until the informer has synced.
   func informer(_ resource: GroupResource) -> ResourceInformer {
-    ResourceInformer(
+    informerProgress.expect(resource)
+    return ResourceInformer(
       resource: resource, handlers: handlers, progress: informerProgress,
       hasSynced: ReadyFlag(health, "informer-sync/\(resource)"))
   }
@@ -61,9 +62,13 @@ struct ResourceInformer: Sendable {
       onSync()
       hasSynced.set()
     }
-    guard let handler = handlers.current.handler(resource) else { return markSynced() }
+    guard let handler = handlers.current.handler(resource) else {
+      progress.markStarted(resource)
+      return markSynced()
+    }
     var informer = CacheInformer(handler: handler)
     informer.requiredField = field
+    informer.onStart = { progress.markStarted(resource) }
     informer.onProgress = { progress.record(resource, $0) }
     await informer.run(change, hasSynced: markSynced)
   }

@@ -1,10 +1,13 @@
 internal import Catalog
 internal import KubeObject
+internal import KubeSchema
 internal import KubeStorage
 internal import Registry
 internal import WatchCache
 
 /// Reports every object of a resource in the watch cache, and then every change, to a callback.
+///
+/// `SyncBarrier` waits for every running informer, so a change must have taken effect when the callback returns.
 struct CacheInformer: Sendable {
   /// nil: it is gone.
   typealias Change = @Sendable (_ namespace: String, _ name: String, _ object: JSONValue?) async -> Void
@@ -14,20 +17,28 @@ struct CacheInformer: Sendable {
   var namespace = ""
   /// Objects in which this selectable field is empty count as absent, and are never decoded.
   var requiredField: String?
+  /// Is called once the cache knows of this informer.
+  var onStart: @Sendable () -> Void = {}
   /// Gets the revision up to which everything has been reported.
   var onProgress: @Sendable (Int64) -> Void = { _ in }
+
+  /// Returns what messages call an informer of this resource.
+  static func name(_ resource: GroupResource) -> String { "the informer of \(resource)" }
 
   /// Until the task is cancelled. `hasSynced` is called once all that was there at the start has been told.
   func run(_ change: Change, hasSynced: @Sendable () -> Void) async {
     /// What was told of, by key: after a break the new state may lack some of it.
     var known: Set<[UInt8]> = []
     var isFirst = true
+    let consumer = CacheConsumer(name: Self.name(handler.served.groupResource), of: handler.cache)
+    defer { consumer.close() }
+    onStart()
     while !Task.isCancelled {
       do throws(CacheFailure) {
         let request = WatchRequest(
           scope: CacheScope(prefix: Array(ObjectScope(handler.served, namespace: namespace).keyPrefix.utf8)),
           start: .state(.any, endBookmark: true), bookmarks: true)
-        let watcher = try await handler.cache.watch(request)
+        let watcher = try await consumer.watch(request)
         defer { watcher.cancel() }
         var fresh: Set<[UInt8]>? = []
         while let events = try await watcher.next() {
@@ -50,7 +61,8 @@ struct CacheInformer: Sendable {
               onProgress(revision)
               if isFirst { hasSynced() }
               isFirst = false
-            case .bookmark: break
+              consumer.recordProcessed(upTo: revision)
+            case .bookmark(let revision, _): consumer.recordProcessed(upTo: revision)
             }
           }
         }

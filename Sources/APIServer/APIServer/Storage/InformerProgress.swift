@@ -5,6 +5,18 @@ internal import WatchCache
 /// The revision up to which the informer of each resource has delivered its changes.
 final class InformerProgress: Sendable {
   private let revisions = Mutex<[GroupResource: Int64]>([:])
+  private let expected = Mutex<[GroupResource]>([])
+
+  /// The resource of each informer that was announced by `expect` and has not started.
+  var unstarted: [GroupResource] { expected.withLock { $0 } }
+
+  func expect(_ resource: GroupResource) { expected.withLock { $0.append(resource) } }
+
+  func markStarted(_ resource: GroupResource) {
+    expected.withLock { expected in
+      if let index = expected.firstIndex(of: resource) { expected.remove(at: index) }
+    }
+  }
 
   func record(_ resource: GroupResource, _ revision: Int64) { revisions.withLock { $0[resource] = revision } }
 
