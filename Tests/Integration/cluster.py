@@ -17,6 +17,7 @@ import subprocess
 import tempfile
 import urllib.request
 
+from barrier import is_listening, wait_for_member
 from etcdctl import Etcdctl
 from polling import eventually
 
@@ -128,6 +129,10 @@ class Member:
             return "\netcd_server_is_leader 1" in self.get("/metrics")
         except OSError:
             return False
+
+    def barrier(self) -> None:
+        metrics = (self.address, self.metrics)
+        wait_for_member(metrics, lambda: self.is_running or is_listening(metrics))
 
     def log_tail(self, lines=30):
         log = self.log.read_text(errors="replace").splitlines()
@@ -265,6 +270,11 @@ class Cluster:
             return "all members are healthy" + "".join(f"\n--- {m.name}\n{m.log_tail()}" for m in waiting)
 
         eventually(are_healthy, timeout, logs, interval=0.02)
+
+    def barrier(self) -> None:
+        """Waits until every running member has applied all that is committed. None may be paused or cut off."""
+        for member in self.members:
+            member.barrier()
 
     def leader(self, timeout=30):
         def find():

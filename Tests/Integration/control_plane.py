@@ -165,6 +165,10 @@ class ControlPlane:
 
         eventually(are_usable, 90, f"{count} nodes are ready and untainted")
 
+    def barrier(self):
+        """Waits for the members and Tern's API servers, but not for the components' own informers."""
+        self.kube.barrier()
+
     def check(self):
         for process in self.processes:
             code = process.process.poll()

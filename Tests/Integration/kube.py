@@ -11,6 +11,7 @@ import sys
 import urllib.error
 import urllib.request
 
+from barrier import wait_for_api_server
 from cluster import ROOT, Cluster, Member, free_ports, tern_binary
 from polling import eventually
 
@@ -35,6 +36,8 @@ def administrator(credentials):
 class Replica(Member):
     """One API server; `Member` gives it start, kill and its log."""
 
+    is_tern = True
+
     def __init__(self, kube, name, port):
         super().__init__(kube, name, port, 0, 0)
         self.port = port
@@ -50,6 +53,12 @@ class Replica(Member):
                 return answer.status == 200
         except (OSError, urllib.error.HTTPError):
             return False
+
+    def barrier(self, may_be_older: bool = False) -> None:
+        """kube-apiserver cannot tell how far its caches have come, so it is not waited for."""
+        if self.is_tern:
+            context = administrator(self.cluster.credentials)
+            wait_for_api_server((self.address, self.port), context, lambda: self.is_running, may_be_older)
 
 
 class Kube:
@@ -81,7 +90,16 @@ class Kube:
             replica.start()
         for replica in self.replicas:
             self.wait_ready(replica)
+        # A server is ready before its informers show the roles and the other objects that it has just created.
+        for replica in self.replicas:
+            replica.barrier(may_be_older=True)
         return self
+
+    def barrier(self) -> None:
+        """Waits until every running member and API server shows all writes that have been acknowledged."""
+        self.masters.barrier()
+        for replica in self.replicas:
+            replica.barrier()
 
     def wait_ready(self, replica, timeout=60):
         def is_ready():
@@ -157,10 +175,11 @@ class Kube:
         return json.loads(self.kubectl("get", *arguments, "-o", "json"))
 
     def wait_until_served(self, crd: str) -> None:
-        """kubectl needs the resource in discovery, which a replica updates shortly after it sees Established."""
+        """kubectl needs the resource in discovery, which has it once the CRD is established."""
         self.kubectl("wait", f"crd/{crd}", "--for=condition=Established", "--timeout=40s")
+        self.barrier()
         for replica in range(len(self.replicas)):
-            eventually(lambda replica=replica: self.run("get", crd, replica=replica).returncode == 0)
+            self.kubectl("get", crd, replica=replica)
 
     def apply(self, manifest, *arguments):
         return self.kubectl("apply", *arguments, "-f", "-", input=manifest)

@@ -26,6 +26,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
+from barrier import is_listening, wait_for_api_server, wait_for_member
 from cluster import RELAXED_TIMING, ROOT, tern_binary
 from kube import KUBECTL, administrator
 from node_images import Image, Registry
@@ -161,6 +162,17 @@ class RealCluster:
     def up(self) -> str:
         """Starts whatever is not running, such as a killed node, and waits until all is ready."""
         return self.tern("up", "--detach")
+
+    def barrier(self) -> None:
+        """Waits until every running member and API server shows all writes that have been acknowledged."""
+        context = administrator(self.credentials)
+        with self.network():
+            for number in range(1, self.masters + 1):
+                metrics = ("127.0.0.1", int(f"{number}2381"))
+                wait_for_member(metrics, functools.partial(is_listening, metrics))
+            for index in range(self.api_servers):
+                server = ("127.0.0.1", 16443 + index)
+                wait_for_api_server(server, context, functools.partial(is_listening, server))
 
     def set_command(self, node: str, script: str) -> None:
         """From its next start, the node runs this with the command line of `tern node` as its arguments."""

@@ -5,8 +5,11 @@ import re
 import subprocess
 import sys
 
+import tomllib
+
+from barrier import is_listening, wait_for_api_server
 from cluster import Cluster, free_ports
-from kube import KUBECTL
+from kube import KUBECTL, administrator
 
 BATCH = 500
 
@@ -43,6 +46,17 @@ class UpCluster:
 
     def kubectl(self, *arguments, stdin=""):
         return self.output(KUBECTL, "--kubeconfig", self.kubeconfig, *arguments, stdin=stdin)
+
+    def barrier(self):
+        """Waits until every running member and API server shows all writes that have been acknowledged."""
+        self.masters.barrier()
+        configuration = tomllib.loads((self.masters.directory / "cluster.conf").read_text())
+        for replica in configuration["kubernetes"]["replicas"]:
+            host, port = replica.split(":")
+            address = (host, int(port))
+            wait_for_api_server(
+                address, administrator(self.kubeconfig.parent), lambda at=address: is_listening(at)
+            )
 
     def add_nodes(self, first, last, lease):
         """Registers them a batch at a time: `tern up` starts all at once, and waits only a minute."""

@@ -11,10 +11,12 @@ import yaml
 
 from cluster import free_ports
 from kube import Replica, administrator
+from polling import eventually
 
 MERGE, STRATEGIC = "application/merge-patch+json", "application/strategic-merge-patch+json"
 JSON_PATCH, APPLY = "application/json-patch+json", "application/apply-patch+yaml"
 PROTOBUF = "application/vnd.kubernetes.protobuf"
+CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io"
 
 # Each with the path of its collection.
@@ -34,6 +36,8 @@ def named(name, body={}, **metadata):
 
 class Component(Replica):
     """One of upstream's programs, in the directory of a Kube."""
+
+    is_tern = False
 
     def __init__(self, kube, name, *arguments, port=0):
         self.directory, self.credentials, self.arguments = kube.directory, kube.credentials, arguments
@@ -70,7 +74,31 @@ class Client:
     def __init__(self, server, context=None):
         context = context or administrator(server.cluster.credentials)
         self.connection = http.client.HTTPSConnection("127.0.0.1", server.port, context=context, timeout=30)
+        self.server = server
         self.answers = {}
+
+    def barrier(self) -> None:
+        """The barrier of the server's cluster. For kube-apiserver it does nothing: see `after_barrier`."""
+        if self.server.is_tern:
+            self.server.cluster.barrier()
+
+    def after_barrier(self, condition, timeout: float = 40):
+        """Returns the result of a condition that depends only on the server's caches, informers or discovery.
+
+        With Tern it must hold right after the barrier. With kube-apiserver it is polled.
+        """
+        self.barrier()
+        return eventually(condition, 0 if self.server.is_tern else timeout, "the condition holds after the barrier")
+
+    def wait_until_served(self, crd: str, *paths: str, timeout: float = 40) -> None:
+        """Waits until the CRD of that name is established and in discovery, and these paths can be read."""
+
+        def is_established():
+            conditions = self.read(f"{CRDS}/{crd}").get("status", {}).get("conditions") or []
+            return any(c["type"] == "Established" and c["status"] == "True" for c in conditions)
+
+        eventually(is_established, timeout, f"{crd} is established")
+        self.after_barrier(lambda: all(self.send("GET", path)["code"] == 200 for path in paths), timeout)
 
     def send(self, method, path, body=None, type=None, accept="application/json", headers={}):
         """Off the record."""
