@@ -57,6 +57,7 @@ def real_namespace(real_cluster, request):
     cluster = real_cluster.in_namespace(f"test-{uuid.uuid4().hex[:8]}")
     cluster.api("POST", "/api/v1/namespaces", {"metadata": {"name": cluster.namespace}})
     wait_for(lambda: cluster.get("serviceaccounts/default") and cluster.get("configmaps/kube-root-ca.crt"))
+    cluster.barrier()
     yield cluster
     if request.node.nodeid in FAILED:
         print(cluster.run(*cluster.kubectl_line("get", "pods,events", "-o", "wide")).stdout, cluster.logs())

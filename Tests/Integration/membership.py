@@ -73,11 +73,13 @@ def promote(member: Member) -> None:
 
     eventually(is_promoted)
     cluster.wait_healthy([member])
+    cluster.barrier()
 
 
 def join(member: Member) -> None:
     """The documented way to add a member: as a learner, which is then promoted."""
     tern_member(member.cluster, "add", member.name, "--peer-urls", peer_url(member), "--learner")
+    member.cluster.barrier()
     configure(member)
     member.start()
     promote(member)
@@ -87,6 +89,7 @@ def remove(member: Member) -> None:
     tern_member(member.cluster, "remove", member.name)
     member.process.wait(40)
     forget(member)
+    member.cluster.barrier()
 
 
 def restart_all(cluster: Cluster) -> None:

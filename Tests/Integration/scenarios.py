@@ -170,6 +170,7 @@ def stuck_rollout(space):
 
 def adoption(space):
     space.create(pod("web"))
+    space.plane.barrier()
     spec = {"replicas": 2, "selector": {"app": "web"}, "template": template("web")}
     space.create(manifest("v1", "ReplicationController", "web", spec))
     space.wait_for_pods(2)

@@ -1,6 +1,7 @@
 """Real add-ons install, and custom resources of their CRDs get the verdicts that a real kube-apiserver gives.
 
-The add-ons are the Lists in ../shared/samples/addons, or in the directory that TERN_ADDONS names.
+The add-ons are the Lists in samples/addons of TERN_REFERENCE_DATA (default: ../shared), or in the directory
+that TERN_ADDONS names.
 TERN_SEED selects other random objects.
 """
 
@@ -14,11 +15,11 @@ import yaml
 
 from cluster import ROOT
 from kube import Kube
-from polling import eventually
 from schema_samples import Samples
 from upstream import Client, binary, real_apiserver
 
-FOLDER = pathlib.Path(os.environ.get("TERN_ADDONS", ROOT.parent / "shared/samples/addons"))
+REFERENCE_DATA = ROOT / (os.environ.get("TERN_REFERENCE_DATA") or "../shared")
+FOLDER = pathlib.Path(os.environ.get("TERN_ADDONS", REFERENCE_DATA / "samples/addons"))
 ADDONS = sorted(file.name.removesuffix(".json.gz") for file in FOLDER.glob("*.json.gz"))
 CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 POLICY_BINDINGS = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings"
@@ -100,9 +101,8 @@ def check_two_applies(kube, api, items):
     first = apply()
     latest = {item["metadata"]["uid"]: item for item in first}
     for crd in filter(is_crd, first):
-        path = f"{CRDS}/{crd['metadata']['name']}"
-        eventually(lambda path=path: is_established(api.read(path)))
-        latest[crd["metadata"]["uid"]] = api.read(path)
+        api.wait_until_served(crd["metadata"]["name"])
+        latest[crd["metadata"]["uid"]] = api.read(f"{CRDS}/{crd['metadata']['name']}")
     second = apply()
 
     assert len(second) == len(items)
@@ -125,7 +125,7 @@ def test_the_policy_of_the_gateway_api_refuses_its_own_crds_alike(kube, real, se
         apply = [f"--server=https://127.0.0.1:{server.port}", "apply", "--server-side", "-f", "-"]
         binding = f"{POLICY_BINDINGS}/{items[-1]['metadata']['name']}"
         kube.kubectl(*apply, input=manifest, timeout=150)
-        eventually(lambda api=api: api.send("PATCH", path, {})["code"] == 422)
+        api.after_barrier(lambda api=api: api.send("PATCH", path, {})["code"] == 422)
 
         second = kube.run(*apply, input=manifest, timeout=150)
 
@@ -133,11 +133,6 @@ def test_the_policy_of_the_gateway_api_refuses_its_own_crds_alike(kube, real, se
         api.done("DELETE", binding)
     assert refusals[1] == refusals[0]
     assert refusals[0][2].count("before v1.5.0 is prohibited") == len(crds("gateway-api"))
-
-
-def is_established(crd):
-    conditions = crd["status"].get("conditions") or []
-    return any(c["type"] == "Established" and c["status"] == "True" for c in conditions)
 
 
 def crd_of(group, schema, subresources=None):
@@ -171,7 +166,7 @@ class Comparison:
         for api in self.servers:
             api.done("POST", CRDS, crd_of(self.group, schema, subresources))
         for api in self.servers:
-            eventually(lambda api=api: api.send("GET", f"/apis/{self.group}/lax/things")["code"] == 200, 60)
+            api.wait_until_served(f"things.{self.group}", f"/apis/{self.group}/lax/things", timeout=60)
 
     def write(self, new, old=None, subresource=""):
         self.count += 1

@@ -36,6 +36,7 @@ def connect(server, mutating_version):
 def make_namespace(api, name, labels):
     api.create(NAMESPACES, name, labels)
     api.done("POST", f"{NAMESPACES}/{name}/serviceaccounts", named("default"), codes=(201, 409))
+    api.barrier()
 
 
 @pytest.fixture(scope="module")
@@ -89,6 +90,7 @@ def install(api, kind, cases):
         policy, binding = policy_and_binding(kind, name, case)
         api.create(api.path(f"{kind}admissionpolicies"), name, spec=policy)
         api.create(api.path(f"{kind}admissionpolicybindings"), name, spec=binding)
+    api.barrier()
 
 
 def selected(case, name="a", **fields):
@@ -127,13 +129,13 @@ def pod_security(api):
     for name, spec in [("a", {}), ("b", {}), ("c", {"hostPID": True})]:
         api.create(f"{late}/pods", name, spec=POD | spec)
     # Tern's warnings are about the pods in its watch cache.
-    eventually(lambda: len(api.read(f"{late}/pods?resourceVersion=0").get("items", [])) == 3)
+    api.after_barrier(lambda: len(api.read(f"{late}/pods?resourceVersion=0").get("items", [])) == 3)
     api(
         "PATCH",
         late,
         {"metadata": {"labels": {LABEL + "enforce": "restricted", LABEL + "enforce-version": "v1.34"}}},
     )
-    eventually(lambda: api.send("POST", f"{late}/pods{DRY}", named("d", {"spec": POD}))["code"] == 403)
+    api.after_barrier(lambda: api.send("POST", f"{late}/pods{DRY}", named("d", {"spec": POD}))["code"] == 403)
     api("PATCH", f"{late}/pods/c", {"metadata": {"labels": {"still": "allowed"}}})
     api(
         "PATCH",
@@ -150,7 +152,7 @@ def pod_security(api):
 
 def validating_policies(api):
     install(api, "validating", CASES["validating"] | {"last": {"validations": [{"expression": "false"}]}})
-    eventually(lambda: api.send("POST", MAPS + DRY, selected("last"))["code"] == 422)
+    api.after_barrier(lambda: api.send("POST", MAPS + DRY, selected("last"))["code"] == 422)
     for name, case in CASES["validating"].items():
         for value in ("ok", "x", "y", "z") if "resource" not in case else ():
             api("POST", MAPS + DRY, selected(name, value, data={"a": value}), why=f"{name} {value}")
@@ -175,7 +177,7 @@ def validating_policies(api):
 
 def mutating_policies(api):
     install(api, "mutating", CASES["mutating"] | {"last": {"apply": "Object{spec: object.missing}"}})
-    eventually(lambda: api.send("POST", PODS + DRY, selected("last", spec=POD))["code"] == 403)
+    api.after_barrier(lambda: api.send("POST", PODS + DRY, selected("last", spec=POD))["code"] == 403)
     for name in CASES["mutating"]:
         api("POST", PODS + DRY, selected(name, spec=POD), why=name)
 
@@ -226,7 +228,7 @@ def test_custom_resources_as_parameters_and_objects(api):
     def create():
         return api.send("POST", MAPS + DRY, selected("limit", "b", data={"a": ""}))
 
-    eventually(
+    api.after_barrier(
         lambda: "failed to find resource referenced by paramKind" in create()["body"].get("message", "")
     )
 
@@ -244,12 +246,13 @@ def test_custom_resources_as_parameters_and_objects(api):
         },
     )
     api.done("POST", "/apis/a.io/v1/limits", selected("raised", apiVersion="a.io/v1", kind="Limit"))
+    api.wait_until_served("limits.a.io")
 
     # Then the policy follows the parameter.
-    eventually(lambda: create()["code"] == 201)
+    api.after_barrier(lambda: create()["code"] == 201)
     api.done("PATCH", "/apis/a.io/v1/limits/a", {"metadata": {"labels": None}})
     api.done("PATCH", "/apis/a.io/v1/limits/a", {"spec": {"keys": 0}})
-    eventually(lambda: "failed expression" in create()["body"].get("message", ""))
+    api.after_barrier(lambda: "failed expression" in create()["body"].get("message", ""))
     assert (
         'apiserver_validating_admission_policy_check_total{enforcement_action="deny",error_type="invalid_error",'
         'policy="limit",policy_binding="limit"}'
@@ -315,7 +318,9 @@ def test_naming_parameters_takes_permission_to_read_them(api):
             "paramRef": {"parameterNotFoundAction": "Deny", **reference},
         }
 
-    eventually(lambda: 'must have "get" permission on all objects' in create("policies", policy("Secret")))
+    api.after_barrier(
+        lambda: 'must have "get" permission on all objects' in create("policies", policy("Secret"))
+    )
     assert "unable to get policy own" in create("policybindings", binding(name="a"))
     assert create("policies", policy("ConfigMap")) == "created"
     assert 'does not have "list" permission' in create("policybindings", binding(selector={}))
@@ -331,6 +336,7 @@ def test_a_claim_is_kept_while_it_is_used_also_without_a_controller_manager(api)
         assert claim["metadata"]["finalizers"] == ["kubernetes.io/pvc-protection"]
     volumes = [{"name": "v", "persistentVolumeClaim": {"claimName": "a-used"}}]
     api.create(PODS, "user", spec=POD | {"nodeName": "n", "volumes": volumes})
+    api.barrier()
 
     def remaining():
         return [claim["metadata"]["name"] for claim in api.read(claims)["items"]]

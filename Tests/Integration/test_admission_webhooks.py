@@ -105,8 +105,7 @@ class Space(Client):
 
     def __init__(self, server, backend):
         super().__init__(server)
-        self.server, self.backend = server, backend
-        self.is_tern = server.name != "kube-apiserver"
+        self.backend = backend
         self.name = f"test-{next(COUNTER)}"
         self.core = f"/api/v1/namespaces/{self.name}"
         self.maps, self.pods = f"{self.core}/configmaps", f"{self.core}/pods"
@@ -138,8 +137,10 @@ class Space(Client):
         self.installed.append(f"{CONFIGURATIONS.format(phase)}/{name}")
         probe = named("marker", labels={"marker": name})
         # Tern responds only when the configuration is in force, unless that takes two seconds.
-        if not self.is_tern or time.monotonic() - began >= 2:
-            eventually(lambda: self.send("POST", f"{self.core}/secrets?dryRun=All", probe)["code"] == 400)
+        if not self.server.is_tern or time.monotonic() - began >= 2:
+            self.after_barrier(
+                lambda: self.send("POST", f"{self.core}/secrets?dryRun=All", probe)["code"] == 400
+            )
 
     def calls(self, name):
         return self.backend.calls(f"/{self.name}-{name}")
@@ -162,7 +163,7 @@ class Space(Client):
         spec = {"group": "example.com", "scope": "Namespaced", "names": names, "versions": listed}
         self.create(CRDS, f"{plural}.example.com", spec=spec)
         path = f"/apis/example.com/{{}}/namespaces/{self.name}/{plural}"
-        eventually(lambda: self.send("GET", path.format("v1"))["code"] == 200)
+        self.wait_until_served(f"{plural}.example.com", path.format("v1"))
         return path
 
 
@@ -506,7 +507,8 @@ def test_a_service_is_reached_by_its_name(tern):
     for name in ("hooks", "other"):
         tern.create(services, name, spec=spec)
     # A webhook's Service is looked up in the watch cache alone.
-    eventually(lambda: tern.send("GET", f"{services}/other?resourceVersion=0")["code"] == 200)
+    tern.barrier()
+    assert tern.send("GET", f"{services}/other?resourceVersion=0")["code"] == 200
 
     def through(name, resource):
         service = {
@@ -558,7 +560,7 @@ def test_an_operator_written_with_kopf_works(kube, tern):
     widgets = tern.define("widgets", {"type": "object", "x-kubernetes-preserve-unknown-fields": True}).format(
         "v1"
     )
-    eventually(lambda: "widgets" in json.dumps(tern.read("/apis/example.com/v1")))
+    assert "widgets" in json.dumps(tern.read("/apis/example.com/v1"))
     # admin.conf names the server that started last.
     config = yaml.safe_load(kube.kubeconfig.read_text())
     config["clusters"][0]["cluster"]["server"] = tern.server.url
@@ -582,6 +584,7 @@ def test_an_operator_written_with_kopf_works(kube, tern):
     with subprocess.Popen(command, env=environment) as operator:
         try:
             eventually(lambda: is_registered("mutating") and is_registered("validating"), timeout=90)
+            tern.barrier()
             eventually(lambda: tern.send("POST", f"{widgets}?dryRun=All", widget(11))["code"] == 422)
             assert tern.refusal("POST", widgets, widget(11)).endswith("the widget is too large")
             created = tern.send("POST", widgets, widget(6))

@@ -28,6 +28,8 @@ def kube():
 
 @pytest.fixture
 def api(kube):
+    # Earlier tests end by deleting their APIServices.
+    kube.barrier()
     return Client(kube.replicas[0])
 
 
@@ -36,6 +38,7 @@ def wardle(kube):
     api = Client(kube.replicas[0])
     with AggregatedServer(kube.credentials / "front-proxy-ca.crt") as server:
         api.create(f"{CORE}/services", "wardle", spec={"type": "ExternalName", "externalName": "localhost"})
+        kube.barrier()
         register(api, WARDLE, "wardle", server.port, caBundle=server.ca_bundle)
         wait_for(kube, "Passed", "Current")
         yield server
@@ -69,6 +72,7 @@ def wait_for(kube, reason, freshness):
     for api in map(Client, kube.replicas):
         eventually(lambda api=api: discovered(api).get("freshness") == freshness)
         eventually(lambda api=api: condition(api, WARDLE).get("reason") == reason)
+    kube.barrier()
 
 
 def code(api, path):
@@ -165,10 +169,12 @@ def test_an_apiservice_takes_the_place_of_the_built_in_metrics(api, wardle):
 
     register(api, name, "wardle", wardle.port, insecureSkipTLSVerify=True)
     eventually(lambda: code(api, echo) == 200)
+    api.barrier()
     assert not discovered(api, "metrics.k8s.io").get("resources")
 
     api.done("DELETE", f"{SERVICES}/{name}")
-    eventually(lambda: code(api, echo) == 404)
+    api.barrier()
+    assert code(api, echo) == 404
     assert len(discovered(api, "metrics.k8s.io")["resources"]) == 2
 
 
@@ -183,6 +189,7 @@ def test_a_list_of_resources_may_be_larger_than_a_request(api, wardle):
 
 def test_a_server_that_cannot_be_found_or_verified_is_unavailable(api, wardle):
     api.create(f"{CORE}/services", "other", spec={"type": "ExternalName", "externalName": "localhost"})
+    api.barrier()
     register(api, "v1.missing.example.com", "missing", 443)
     register(api, "v1.misnamed.example.com", "other", wardle.port, caBundle=wardle.ca_bundle)
 
@@ -190,10 +197,10 @@ def test_a_server_that_cannot_be_found_or_verified_is_unavailable(api, wardle):
         ("missing.example.com", "ServiceNotFound", 'service/missing in "default" is not present'),
         ("misnamed.example.com", "FailedDiscoveryCheck", "tls: "),
     ]:
-        # Either server writes the condition from its own caches. One that has not seen the Service yet
-        # may replace the other's result, so the condition is read only once.
+        # Either server may replace the other's result, so the condition is read only once.
         found = eventually(lambda group=group, cause=cause: condition_naming(api, f"v1.{group}", cause))
         eventually(lambda group=group: discovered(api, group))
+        api.barrier()
         assert (found["status"], found["reason"]) == ("False", reason)
         assert code(api, f"/apis/{group}/v1") == 503
         api.done("DELETE", f"{SERVICES}/v1.{group}")

@@ -340,8 +340,9 @@ def test_authorizers_decide_in_order(world):
     for server in (world.real, world.tern):
         role = {"kind": "ClusterRole", "name": "cluster-admin"}
         subjects = [{"kind": "User", "name": name} for name in ("foe", "unlucky", "trusted")]
-        Client(server).create(f"{RBAC}/clusterrolebindings", "users", roleRef=role, subjects=subjects)
-        eventually(lambda: world.send(server, "user-trusted", "GET", MAPS)["code"] == 200, 60)  # noqa: B023
+        admin = Client(server)
+        admin.create(f"{RBAC}/clusterrolebindings", "users", roleRef=role, subjects=subjects)
+        admin.after_barrier(lambda at=server: world.send(at, "user-trusted", "GET", MAPS)["code"] == 200, 60)
     # The first webhook is asked about the namespace default, and its condition fails for other paths.
     paths = (MAPS, "/api/v1/nodes", "/version")
     expected = {

@@ -3,7 +3,6 @@
 import pytest
 
 from kube import Kube
-from polling import eventually
 from upstream import APPLY, JSON_PATCH, MERGE, Client
 
 pytestmark = pytest.mark.tern
@@ -55,7 +54,7 @@ def api(server):
         "versions": [{"name": "v1", "served": True, "storage": True, "schema": {"openAPIV3Schema": schema}}],
     }
     api.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "jugs.example.com", spec=spec)
-    eventually(lambda: api.send("GET", JUGS)["code"] == 200)
+    api.wait_until_served("jugs.example.com", JUGS)
     return api
 
 

@@ -32,7 +32,7 @@ def kube():
         spec = {"group": "example.com", "scope": "Cluster", "names": names, "versions": [version]}
         api = Client(kube.replicas[0])
         api.create("/apis/apiextensions.k8s.io/v1/customresourcedefinitions", "boxes.example.com", spec=spec)
-        eventually(lambda: api.send("GET", "/apis/example.com/v1")["code"] == 200)
+        api.wait_until_served("boxes.example.com", "/apis/example.com/v1")
         yield kube
 
 

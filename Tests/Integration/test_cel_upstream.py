@@ -8,7 +8,6 @@ import pytest
 
 from cluster import Cluster
 from kube import Kube
-from polling import eventually
 from upstream import Client, binary, real_apiserver
 
 pytestmark = [
@@ -166,11 +165,11 @@ def enforced(api, expressions):
         "cel",
         spec={"policyName": "cel", "validationActions": ["Deny"]},
     )
-    eventually(lambda: failure(api, -1))
+    api.after_barrier(lambda: failure(api, -1))
     yield
     for resource in ["validatingadmissionpolicybindings", "validatingadmissionpolicies"]:
         api.done("DELETE", f"{ADMISSION}/{resource}/cel")
-    eventually(lambda: not failure(api, -1))
+    api.after_barrier(lambda: not failure(api, -1))
 
 
 def results(api, expressions):

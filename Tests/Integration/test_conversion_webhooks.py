@@ -73,7 +73,7 @@ class Things:
         }
         self.crd = f"{CRDS}/things.{self.group}"
         self.api.done("POST", CRDS, {"metadata": {"name": f"things.{self.group}"}, "spec": spec})
-        eventually(lambda: all(self.api.send("GET", path)["code"] == 200 for path in (self.v1, self.v2)), 60)
+        self.api.wait_until_served(f"things.{self.group}", self.v1, self.v2, timeout=60)
 
     def body(self, version, name, spec, **metadata):
         kind = {"apiVersion": f"{self.group}/{version}", "kind": "Thing"}
@@ -215,7 +215,7 @@ def test_objects_stored_in_an_older_version_are_converted_until_they_are_written
     assert specs(things.v1) == [{"colour": "red"}, {"colour": "blue"}]
     assert specs(things.v2) == [{"color": "red"}, {"color": "blue"}]
     # An update that changes nothing migrates the object, as soon as the server has seen the CRD.
-    eventually(lambda: api.done("PATCH", things.v2 + "/a", {})["metadata"] != old["metadata"], 60)
+    api.after_barrier(lambda: api.done("PATCH", things.v2 + "/a", {})["metadata"] != old["metadata"], 60)
     assert api.read(things.v2 + "/a")["metadata"]["generation"] == 1
 
 
@@ -225,7 +225,7 @@ def test_an_object_in_a_version_that_was_removed_keeps_its_fields(tern_things):
     api.done("PATCH", things.crd, {"spec": {"versions": [version(0, 1), version(1, 1)]}})
     api.done("PATCH", things.crd + "/status", {"status": {"storedVersions": ["v2"]}})
     api.done("PATCH", things.crd, {"spec": {"versions": [version(1, 1)]}})
-    eventually(lambda: api.send("GET", things.v1)["code"] == 404, 60)
+    api.after_barrier(lambda: api.send("GET", things.v1)["code"] == 404, 60)
 
     assert api.done("PATCH", things.v2 + "/a", {})["spec"] == {"color": "red"}
 

@@ -47,6 +47,7 @@ def test_a_token_secret_authenticates_its_account_and_goes_with_it(server, api):
     )
 
     data = eventually(lambda: api.read(f"{DEFAULT}/secrets/robot").get("data"), 90, "the Secret is filled")
+    api.barrier()
 
     headers = {"Authorization": f"Bearer {base64.b64decode(data['token']).decode()}"}
     review = Client(server, trusting(server)).send("POST", REVIEWS, {}, headers=headers)
@@ -61,7 +62,9 @@ def test_a_service_range_in_use_outlasts_its_deletion(api):
     ranges = "/apis/networking.k8s.io/v1/servicecidrs"
     api.create(ranges, "extra", spec={"cidrs": ["10.201.0.0/28"]})
     eventually(lambda: has_condition(api.read(f"{ranges}/extra"), "Ready"), 90, "the range is ready")
+    api.barrier()
     api.create(f"{DEFAULT}/services", "shop", spec={"clusterIP": "10.201.0.5", "ports": [{"port": 80}]})
+    api.barrier()
 
     api.done("DELETE", f"{ranges}/extra")
 
@@ -80,7 +83,7 @@ def test_custom_resources_are_collected_and_go_with_their_namespace(api):
         "/apis/example.com/v1/namespaces/factory/widgets",
         {"apiVersion": "example.com/v1", "kind": "Widget"},
     )
-    eventually(lambda: exists(api, widgets), 90, "widgets are served")
+    api.wait_until_served("widgets.example.com", widgets, timeout=90)
     owner = api.create(widgets, "owner", **kind)
     reference = kind | {"name": "owner", "uid": owner["metadata"]["uid"]}
     api.done("POST", widgets, kind | {"metadata": {"name": "part", "ownerReferences": [reference]}})
@@ -165,6 +168,7 @@ def create_services(api, namespace):
         "ports": [{"port": 80}],
     }
     api.create(f"{base}/endpoints", "manual", {"team": "y"}, subsets=[subset])
+    api.barrier()
 
 
 def endpoints(plane, namespace):

@@ -96,9 +96,11 @@ def test_it_is_served_at_once_at_both_replicas(kube, n):
     assert first.send("PATCH", url, moved("second.example.com").encode(), APPLY)["code"] == 201
     assert [client.read(path)["kind"] for client in (second, first)] == ["BrokerList"] * 2
     assert second.send("GET", path.replace("v1", "v9"))["code"] == 404
+    kube.wait_until_served("brokers.second.example.com")
     kube.kubectl("create", "-f", "-", *n, input=BROKER.replace("mq.example", "second.example"), replica=1)
     assert "orders" in kube.kubectl("get", "brokers.second.example.com", *n)
     kube.kubectl("delete", "crd", "brokers.second.example.com")
+    kube.barrier()
 
 
 def test_lists_succeed_while_the_schema_changes(kube):
@@ -123,6 +125,7 @@ def test_lists_succeed_while_the_schema_changes(kube):
 
     assert codes == {200}
     kube.kubectl("delete", "crd", name)
+    kube.barrier()
 
 
 def test_discovery_and_explain(kube):
@@ -293,6 +296,7 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
     broker = BROKER.replace("mq.example.com", group)
     kube.apply(moved(group))
     kube.kubectl("get", "--raw", f"/apis/{group}/v1/brokers")
+    kube.wait_until_served(f"brokers.{group}")
     kube.apply(broker, *n)
     held = broker.replace("name: orders\n", "name: held\n  finalizers: [example.com/wait]\n")
     kube.apply(held, *n)
@@ -308,9 +312,9 @@ def test_deleting_the_definition_takes_its_objects_and_its_api(kube, n):
     assert kube.get(f"brokers.{group}", "held", *n)["metadata"]["deletionTimestamp"]
     kube.kubectl("patch", f"brokers.{group}", "held", "--type=merge", "-p", '{"metadata":{"finalizers":null}}', *n)
     kube.kubectl("wait", f"crd/brokers.{group}", "--for=delete", "--timeout=40s")
+    kube.barrier()
     for replica in (0, 1):
-        eventually(
-            lambda: "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr)
+        assert "(NotFound)" in kube.run("get", "--raw", f"/apis/{group}/v1/brokers", replica=replica).stderr
     # The same again begins with nothing.
     kube.apply(moved(group))
     kube.wait_until_served(f"brokers.{group}")

@@ -235,6 +235,7 @@ def test_on_its_own_it_shows_either_half_and_has_no_actions(cluster):
 def test_it_reads_a_store_with_tls_and_authentication(cluster):
     for step in ("user add root:secret", "user grant-role root root", "auth enable"):
         cluster.etcdctl()(*step.split())
+    cluster.barrier()
     endpoints = ",".join(f"https://{member.endpoint}" for member in cluster.members)
     flags = ["--endpoints", endpoints, *cluster.tls_flags(None), "--user", "root:secret"]
 

@@ -54,6 +54,7 @@ def make_dependent(api, name, owner):
     reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"],
                  "uid": owner["metadata"]["uid"]}
     assert api.send("POST", MAPS, {"metadata": {"name": name, "ownerReferences": [reference]}})["code"] == 201
+    api.barrier()
 
 
 def is_gone(api, path):
@@ -63,12 +64,14 @@ def is_gone(api, path):
 def established(api, name):
     """The condition's status, once that is settled."""
     conditions = eventually(lambda: api.read(f"{DEFINITIONS}/{name}")["status"].get("conditions"))
+    api.barrier()
     return next(condition["status"] for condition in conditions if condition["type"] == "Established")
 
 
 def end(api, name):
     api.send("DELETE", f"{DEFINITIONS}/{name}")
     eventually(lambda: is_gone(api, f"{DEFINITIONS}/{name}"))
+    api.barrier()
 
 
 def stored(kube, prefix):
@@ -111,7 +114,8 @@ def test_objects_go_with_their_definition_though_no_version_is_served(kube, api)
     for number in range(510):
         make(api, path, "Thing", f"thing-{number}")
     api.send("PATCH", f"{DEFINITIONS}/things.unserved.io", {"spec": {"versions": versions(v1=False)}})
-    eventually(lambda: is_gone(api, path))
+    api.barrier()
+    assert is_gone(api, path)
     end(api, "things.unserved.io")
     assert stored(kube, "/registry/unserved.io/") == []
 
@@ -127,7 +131,8 @@ def test_a_replica_that_is_late_leaves_a_successor_s_objects_alone(api):
     time.sleep(1.5)
     # when the definition is ended for them and made again before they look,
     api.send("PATCH", f"{DEFINITIONS}/{name}", {"metadata": {"finalizers": None}})
-    eventually(lambda: is_gone(api, path))
+    api.barrier()
+    assert is_gone(api, path)
     make(api, define(api, name, "Thing"), "Thing", "new")
     time.sleep(2.5)
     assert not is_gone(api, f"{path}/new")
@@ -141,7 +146,8 @@ def test_dependents_outlive_the_version_that_their_owner_is_named_in(kube, api):
     eventually(lambda: is_gone(api, f"{MAPS}/of-nobody"))
     # when an owner that it has not heard of can't be asked for in the version that it knows,
     api.send("PATCH", f"{DEFINITIONS}/things.moving.io", {"spec": {"versions": versions(v1=False)}})
-    eventually(lambda: all(is_gone(Client(replica), path) for replica in kube.replicas))
+    kube.barrier()
+    assert all(is_gone(Client(replica), path) for replica in kube.replicas)
     make_dependent(api, "of-somebody", owner | {"metadata": {"name": "unheard", "uid": "unheard"}})
     time.sleep(2)
     assert not is_gone(api, f"{MAPS}/of-somebody")

@@ -195,6 +195,7 @@ def test_only_the_root_role_gets_the_report(cluster):
         call(member, "UserAdd", name=name, password="password")
     call(member, "UserGrantRole", user="root", role="root")
     call(member, "AuthEnable")
+    cluster.barrier()
     root, other = (
         call(member, "Authenticate", name=n, password="password")["token"] for n in ("root", "other")
     )
@@ -203,6 +204,7 @@ def test_only_the_root_role_gets_the_report(cluster):
     allowed, anonymous, denied = report(member, root), report(member), report(member, other)
     view = top(member, "--user", "root:password")
     call(member, "AuthDisable", root)
+    cluster.barrier()
 
     assert allowed["role"] == LEADER
     assert anonymous == Failure("INVALID_ARGUMENT", "etcdserver: user name is empty")

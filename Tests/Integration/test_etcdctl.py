@@ -20,9 +20,10 @@ def prefix(request):
 
 
 @pytest.fixture(autouse=True)
-def revoke_leases(ctl):
+def revoke_leases(cluster, ctl):
     """The expiry of a lease would be a write in the middle of another test."""
     yield
+    cluster.barrier()
     for lease in ctl("lease", "list")[1:]:
         ctl.run("lease", "revoke", lease)
 
@@ -192,10 +193,9 @@ def test_past_revision(ctl, five):
 def test_serializable_reads_everywhere(cluster, ctl, prefix):
     ctl("put", prefix + "a", "v")
     ctl("get", prefix + "a")
+    cluster.barrier()
     for member in cluster.members:
-        deadline = time.monotonic() + 40
-        while Etcdctl(member.endpoint)("get", prefix + "a", "--consistency=s") != [prefix + "a", "v"]:
-            assert time.monotonic() < deadline, f"{member.name} never saw the write"
+        assert Etcdctl(member.endpoint)("get", prefix + "a", "--consistency=s") == [prefix + "a", "v"]
 
 
 def test_linearizable_reads_everywhere_see_the_last_write(cluster, prefix):
@@ -379,12 +379,13 @@ def test_watch_through_every_member(cluster, ctl, prefix):
 # --- lease
 
 
-def test_lease_grant_and_time_to_live(ctl, prefix):
+def test_lease_grant_and_time_to_live(cluster, ctl, prefix):
     granted = ctl.json("lease", "grant", "100")
     assert granted["TTL"] == 100
     lease = format(granted["ID"], "016x")
     ctl("put", prefix + "b", "1", f"--lease={lease}")
     ctl("put", prefix + "a", "1", f"--lease={lease}")
+    cluster.barrier()
     left = ctl.json("lease", "timetolive", lease, "--keys")
     assert left["id"] == granted["ID"]
     assert left["granted-ttl"] == 100
@@ -393,14 +394,15 @@ def test_lease_grant_and_time_to_live(ctl, prefix):
     assert "attached keys" not in ctl("lease", "timetolive", lease)[0]
 
 
-def test_lease_list(ctl):
+def test_lease_list(cluster, ctl):
     lease = ctl("lease", "grant", "100")[0].split()[1]
+    cluster.barrier()
     listed = ctl("lease", "list")
     assert listed[0] == f"found {len(listed) - 1} leases"
     assert lease in listed[1:]
 
 
-def test_lease_revoke_deletes_its_keys(ctl, prefix):
+def test_lease_revoke_deletes_its_keys(cluster, ctl, prefix):
     lease = ctl("lease", "grant", "100")[0].split()[1]
     for key in "abc":
         ctl("put", prefix + key, "v", f"--lease={lease}")
@@ -411,6 +413,7 @@ def test_lease_revoke_deletes_its_keys(ctl, prefix):
     assert ctl("get", prefix, "--prefix") == []
     assert ctl.revision() == start, "all keys of a lease go in one revision"
     assert "requested lease not found" in ctl.fails("lease", "revoke", lease)
+    cluster.barrier()
     assert ctl("lease", "timetolive", lease) == [f"lease {lease} already expired"]
 
 
@@ -464,9 +467,8 @@ def test_endpoint_health(cluster, ctl):
 
 
 def hashkv(cluster, field, *arguments):
-    """What the members say. Each hashes what it has applied, so a linearizable read brings it up to date first."""
-    for member in cluster.members:
-        Etcdctl(member.endpoint).revision()
+    """What the members say. Each hashes what it has applied."""
+    cluster.barrier()
     return {h["HashKV"][field] for h in Etcdctl(cluster.endpoints).json("endpoint", "hashkv", *arguments)}
 
 
@@ -527,7 +529,7 @@ def test_elect(ctl, prefix):
 # --- compaction
 
 
-def test_compaction(ctl, prefix):
+def test_compaction(cluster, ctl, prefix):
     ctl("put", prefix + "a", "1")
     old = ctl.revision()
     ctl("put", prefix + "a", "2")
@@ -543,6 +545,7 @@ def test_compaction(ctl, prefix):
     assert compacted in ctl.fails("compaction", str(old))
     assert compacted in ctl.fails("compaction", str(now))
     assert "required revision is a future revision" in ctl.fails("compaction", str(now + 1000))
+    cluster.barrier()
     error = ctl.fails("watch", prefix + "a", f"--rev={old}")
     assert compacted in error and "watch is canceled by the server" in error
     (kv,) = ctl.json("get", prefix + "a")["kvs"]

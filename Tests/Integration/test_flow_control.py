@@ -41,6 +41,7 @@ def kube():
             client.create(LARGE, f"s{index:02}", data={"value": "AAAA" * 250_000})
         # The cost of a list comes from the watch cache, which starts with the first read.
         client.read(LARGE + "?labelSelector=none")
+        kube.barrier()
         yield kube
 
 
@@ -110,9 +111,8 @@ def create_level(client, name, response):
 def configure(kube, client, name, response, users):
     level = create_level(client, name, response)
     create_schema(client, name, users)
-    eventually(
-        lambda: get(kube, users[0]).headers["X-Kubernetes-PF-PriorityLevel-UID"] == level["metadata"]["uid"]
-    )
+    kube.barrier()
+    assert get(kube, users[0]).headers["X-Kubernetes-PF-PriorityLevel-UID"] == level["metadata"]["uid"]
 
 
 def test_a_schema_is_in_force_once_its_level_exists(kube, client):
@@ -132,6 +132,7 @@ def test_a_schema_is_in_force_once_its_level_exists(kube, client):
     level = create_level(client, "late", REJECT)
 
     eventually(lambda: dangling() == ["False"])
+    kube.barrier()
     assert classified() == [it["metadata"]["uid"] for it in (schema, level)]
     assert metric(client, "nominal_limit_seats", "late") == 1
 

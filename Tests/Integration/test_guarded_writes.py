@@ -65,7 +65,7 @@ def apply(api):
         "spec": {
             "group": "b.io", "scope": "Namespaced", "names": {"plural": "wares", "kind": "Ware"},
             "versions": [version("v1", older=default), version("v2", newer=default)]}})
-    eventually(lambda: code(api, "GET", "/apis/b.io/v2/wares") == 200)
+    api.wait_until_served("wares.b.io", "/apis/b.io/v2/wares")
 
     def apply(version, name, manager, spec, **metadata):
         body = {"apiVersion": f"b.io/{version}", "kind": "Ware", **named(name, **metadata), "spec": spec}
@@ -138,7 +138,8 @@ def node(kube, api):
         container = {"name": "c", "image": "i", "envFrom": [{"secretRef": {"name": name}}]}
         api.done("POST", f"{CORE}/pods", named(name) | {
             "spec": {"nodeName": name, "serviceAccountName": "runner", "containers": [container]}})
-    eventually(lambda: code(node, "GET", f"{CORE}/secrets/here") == 200)
+    kube.barrier()
+    assert code(node, "GET", f"{CORE}/secrets/here") == 200
     return node
 
 

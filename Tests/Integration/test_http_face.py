@@ -16,7 +16,6 @@ import websocket
 
 from cluster import Cluster
 from kube import Kube, administrator, trusting
-from polling import eventually
 from upstream import PROTOBUF, STRATEGIC, Client
 
 pytestmark = pytest.mark.tern
@@ -109,6 +108,7 @@ def node(api, name, address, port, type="InternalIP"):
         "addresses": [{"type": type, "address": address}],
         "declaredFeatures": ["ExtendWebSocketsToKubelet"],
         "daemonEndpoints": {"kubeletEndpoint": {"Port": port}}})
+    api.barrier()
 
 
 def pod(api, name, node, **status):
@@ -116,6 +116,7 @@ def pod(api, name, node, **status):
     api.create(PODS, name, {"is": name}, spec=spec)
     status |= {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}
     assert api.send("PATCH", f"{PODS}/{name}/status", {"status": status})["code"] == 200
+    api.barrier()
 
 
 def grant(api, user, verbs, *resources):
@@ -127,8 +128,8 @@ def grant(api, user, verbs, *resources):
     resource, _, subresource = resources[0].partition("/")
     question = {"spec": {"user": user, "resourceAttributes": {
         "verb": verbs[0], "resource": resource, "subresource": subresource}}}
-    eventually(lambda: api.send(
-        "POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", question)["body"]["status"]["allowed"])
+    api.barrier()
+    assert api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", question)["body"]["status"]["allowed"]
 
 
 def token(api, account="default", **spec):
@@ -261,7 +262,8 @@ def test_a_token_is_signed_by_a_published_key_and_ends_with_its_pod(kube, api):
         assert account.send("POST", WHO, {}, headers=bearer(wrong))["code"] == 401
     api.send("DELETE", f"{PODS}/bound?gracePeriodSeconds=0")
     # A token that was right is remembered for ten seconds, as upstream: so another, once the cache knows.
-    eventually(lambda: api.send("GET", f"{PODS}/bound?resourceVersion=0")["code"] == 404)
+    api.barrier()
+    assert api.send("GET", f"{PODS}/bound?resourceVersion=0")["code"] == 404
     assert account.send("POST", WHO, {}, headers=bearer(second))["code"] == 401
 
 
@@ -359,8 +361,9 @@ def test_proxies_lead_to_pods_services_and_nodes(api, kubelet):
     api.create("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices", "web",
                {"kubernetes.io/service-name": "web"}, addressType="IPv4", ports=[{"port": port}], endpoints=[
                {"addresses": [address], "targetRef": {"kind": "Pod", "namespace": "default", "name": "web"}}])
+    api.barrier()
     for way in [f"{PODS}/https:web:{port}", f"{CORE}/services/https:web:80", "/api/v1/nodes/far"]:
-        eventually(lambda: api.send("PUT", f"{way}/proxy/a%20b/?c", b"d")["body"] == b"PUT /a%20b/?c d\n")
+        assert api.send("PUT", f"{way}/proxy/a%20b/?c", b"d")["body"] == b"PUT /a%20b/?c d\n"
         assert bool(kubelet.asked.connection.getpeercert()) == ("nodes" in way)
 
 
@@ -386,9 +389,11 @@ def test_an_eviction_takes_from_the_budget_or_waits(api):
         body = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": name, **metadata}}
         return api.send("POST", f"{PODS}/{name}/eviction{query}", body)["code"]
 
-    eventually(lambda: evict("a", "?dryRun=All") == 429)
+    api.barrier()
+    assert evict("a", "?dryRun=All") == 429
     api.send("PATCH", f"{budgets}/one/status", {"status": {"observedGeneration": 1, "disruptionsAllowed": 1}})
-    eventually(lambda: evict("b", "?dryRun=All") == 201)
+    api.barrier()
+    assert evict("b", "?dryRun=All") == 201
     assert [evict("a"), evict("a"), evict("b")] == [201, 201, 429]
     assert list(api.read(f"{budgets}/one")["status"]["disruptedPods"]) == ["a"]
     assert ["deletionTimestamp" in api.read(f"{PODS}/{name}")["metadata"] for name in "ab"] == [True, False]

@@ -46,9 +46,9 @@ def tern(*arguments, code=0):
 
 
 def token(plane, *arguments):
-    return json.loads(
-        tern("token", *arguments, f"--kubeconfig={plane.kubeconfigs['admin']}", "--output=json")
-    )
+    report = tern("token", *arguments, f"--kubeconfig={plane.kubeconfigs['admin']}", "--output=json")
+    plane.barrier()
+    return json.loads(report)
 
 
 def node_options(directory, name):
@@ -93,12 +93,14 @@ def test_a_token_authenticates_and_signs_until_it_expires(plane):
 
     eventually(lambda: f"jws-kubeconfig-{id}" not in signatures(), 90, "the signature is removed")
     assert plane.api.read(f"{SECRETS}/bootstrap-token-{id}")["code"] == 404
+    plane.barrier()
     assert whoami(plane, secret) == 401
 
 
 def test_joining_fails_with_a_reason_and_stores_nothing(plane, tmp_path):
     made = token(plane, "create")
     plane.api.create("/api/v1/nodes", "taken", status={"conditions": [{"type": "Ready", "status": "True"}]})
+    plane.barrier()
 
     def refusal(name="new", secret=made["token"], pin=made["caHash"], options=None, code=1):
         options = options or node_options(tmp_path, name)
@@ -227,6 +229,7 @@ def test_top_and_the_autoscaler_read_the_kubelets_statistics(plane, kubelet):
     api.done("PATCH", f"{pods}/{name}/status", {"status": status})
 
     eventually(lambda: plane.items(f"{METRICS}/pods?labelSelector=app%3Dweb"), 90, "the pod has metrics")
+    plane.barrier()
     assert plane.kube.kubectl("top", "pods", "--no-headers").split() == [name, "250m", "64Mi"]
     assert plane.kube.kubectl("top", "node", "measured", "--no-headers").split() == [
         "measured",

@@ -90,5 +90,6 @@ def test_allocating_a_claim_needs_the_binding_permission_for_the_verb_used(api):
         url, body = f"{claims}/resourceclaims/gpu/status?dryRun=All", claim | {"status": {"allocation": {}}}
         return api.send(method, url, body, headers={"Impersonate-User": "binder"})
 
-    eventually(lambda: allocate("PATCH")["code"] == 200)
+    api.barrier()
+    assert allocate("PATCH")["code"] == 200
     assert 'resource="resourceclaims/binding", verb="update"' in allocate("PUT")["body"]["message"]

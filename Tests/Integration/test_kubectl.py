@@ -29,6 +29,7 @@ def namespace(kube, request):
     name = "t-" + re.sub("[^a-z0-9]+", "-", request.node.name.lower())[-50:].strip("-")
     kube.kubectl("create", "namespace", name)
     eventually(lambda: kube.run("get", "sa/default", "cm/kube-root-ca.crt", "-n", name).returncode == 0)
+    kube.barrier()
     return name
 
 
@@ -342,6 +343,7 @@ def test_what_becomes_of_dependents(kube, namespace, cascade):
              "uid": kube.get("deploy", "web", *n)["metadata"]["uid"]}
     kube.apply(json.dumps(
         {"apiVersion": "v1", "kind": "Secret", "metadata": {"name": "owned", "ownerReferences": [owner]}}), *n)
+    kube.barrier()
     kube.kubectl("delete", "deploy", "web", f"--cascade={cascade}", *n)
     if cascade == "orphan":
         assert "ownerReferences" not in kube.get("secret", "owned", *n)["metadata"]
@@ -363,7 +365,7 @@ def test_can_i_whoami_and_tokens(kube, namespace):
     kube.kubectl("create", "serviceaccount", "reader", *n)
     kube.kubectl("create", "role", "read", "--verb=get,list", "--resource=pods", *n)
     kube.kubectl("create", "rolebinding", "read", "--role=read", f"--serviceaccount={namespace}:reader", *n)
-    eventually(lambda: kube.run("auth", "can-i", "list", "pods", *reader, *n).returncode == 0)
+    kube.barrier()
     assert kube.kubectl("auth", "can-i", "list", "pods", *reader, *n) == "yes\n"
     assert re.search(r"^pods +\[\] +\[\] +\[get list\]$", kube.kubectl("auth", "can-i", "--list", *reader, *n), re.M)
     said = kube.refused("delete", "pod", "p", *reader, *n)
@@ -405,7 +407,8 @@ def test_rights_in_a_namespace_end_there(kube, namespace):
     n = ["-n", namespace]
     kube.kubectl("create", "rolebinding", "all", "--clusterrole=cluster-admin", "--user=jane", *n)
     jane = ["--as=jane"]
-    eventually(lambda: kube.run("get", "cm", *jane, *n).returncode == 0)
+    kube.barrier()
+    kube.kubectl("get", "cm", *jane, *n)
     within = f"/api/v1/namespaces/{namespace}"
     assert f'"name":"{namespace}"' in kube.kubectl("get", "--raw", within, *jane)
     for path in (within + "/namespaces/default", within + "/namespaces", "/api/v1/namespaces/default"):

@@ -264,7 +264,8 @@ def test_the_kubelet_reviews_tokens_and_access(cluster):
     )
     # The kubelet caches a denial, so the binding has to be in force first.
     user = f"--as=system:serviceaccount:{cluster.namespace}:default"
-    wait_for(lambda: cluster.kubectl("auth", "can-i", "get", "nodes", "--subresource=metrics", user))
+    cluster.barrier()
+    cluster.kubectl("auth", "can-i", "get", "nodes", "--subresource=metrics", user)
     token = cluster.kubectl("create", "token", "default").strip()
     assert [status("/metrics/resource", each) for each in [None, "wrong", token]] == [401, 401, 200]
     assert status("/pods", token) == 403

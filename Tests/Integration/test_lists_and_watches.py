@@ -11,7 +11,6 @@ import pytest
 from cluster import Cluster, tern_binary
 from etcdctl import Etcdctl
 from kube import Kube
-from polling import eventually
 from test_definitions import DEFINITIONS
 from upstream import TABLE, Client
 
@@ -182,8 +181,9 @@ def define(kube, group, **fields):
     api, name, path = Client(kube.replicas[0]), f"things.{group}", f"/apis/{group}/v1/things"
     if api.send("PATCH", f"{DEFINITIONS}/{name}", {"spec": spec})["code"] != 200:
         add(api, DEFINITIONS, name, spec=spec)
+    api.wait_until_served(name)
     for api in map(Client, kube.replicas):
-        eventually(lambda: repr(column["name"]) in str(api.read(path, accept=TABLE)))
+        assert repr(column["name"]) in str(api.read(path, accept=TABLE))
     return path
 
 
@@ -234,3 +234,4 @@ def test_replicas_give_out_each_address_and_port_once_and_again_when_it_is_free(
         addresses = sorted(spec["clusterIP"] for spec in with_ports + without)
         assert addresses == [f"10.96.0.{last}" for last in range(2, 7)]
         one("DELETE", f"{path}?labelSelector=a")
+        kube.barrier()

@@ -54,6 +54,7 @@ def test_members_lose_their_data_one_after_the_other():
             other.start()
             cluster.wait_healthy()
             load.next_registers()
+        cluster.barrier()
         lines = Etcdctl(cluster.endpoints)("member", "list")
         assert len(lines) == 3 and all(", started, " in line for line in lines), lines
         load.stop()

@@ -41,6 +41,7 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
     put = {"key": b"large", "value": bytes(256 << 10)}
     assert any(client.call("Put", put) == NO_SPACE for _ in range(40))
 
+    cluster.barrier()
     status = client.call("Status")
     alarm = f"memberID:{status['header']['member_id']} alarm:NOSPACE"
     assert (status["errors"], status["dbSizeQuota"]) == ([alarm], QUOTA)
@@ -49,6 +50,7 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
     # Each member measures its own file, so that put raises a second alarm if the other's is full too.
     with other.channel() as channel:
         second = f"memberID:{Client(channel).call('Status')['header']['member_id']} alarm:NOSPACE"
+    cluster.barrier()
     raised = {line.strip() for line in ctl("alarm", "list")}
     assert raised - {second} == {alarm}
     assert client.call("LeaseGrant", {"TTL": 60}) == NO_SPACE
@@ -57,13 +59,13 @@ def test_the_quota_raises_nospace_until_space_is_freed_and_the_alarm_disarmed(cl
 
     assert ctl("del", "large") == ["1"]
     ctl("compaction", "--physical", str(ctl.revision()))
-    # A member frees only what it has applied, and a linearizable read brings it up to date.
-    for each in cluster.members:
-        cluster.etcdctl(each).revision()
+    # A member frees only what it has applied.
+    cluster.barrier()
     ctl("defrag")
     assert NO_SPACE.message in ctl.fails("put", "small", "v")
     assert {line.strip() for line in ctl("alarm", "disarm")} == raised
 
+    cluster.barrier()
     assert "header" in client.call("Put", put)
     assert client.call("Status")["dbSize"] < QUOTA / 2 and ctl("alarm", "list") == []
 
@@ -82,6 +84,7 @@ def test_a_corrupt_alarm_from_a_client_refuses_writes_and_survives_a_crash(clust
 
     assert client.call("Alarm", {"action": 2, **alarm})["alarms"] == [alarm]
     assert "alarms" not in client.call("Alarm", {"action": 2, **alarm})
+    cluster.barrier()
     cluster.etcdctl(member)("put", "key", "v")
 
 

@@ -74,7 +74,8 @@ def test_etcdctl_adds_promotes_and_removes_a_learner(cluster):
     output = "\n".join(ctl("member", "add", "d", "--learner", "--peer-urls", peer_url(member)))
     assert 'ETCD_INITIAL_CLUSTER_STATE="existing"' in output and f"d={peer_url(member)}" in output
     added = re.match(r"Member +(\w+) added", output)[1]
-    eventually(lambda: f"{added}, unstarted, , {peer_url(member)}, , true" in ctl("member", "list"))
+    cluster.barrier()
+    assert f"{added}, unstarted, , {peer_url(member)}, , true" in ctl("member", "list")
     assert "in sync with leader" in ctl.fails("member", "promote", added)
     assert "too many learner" in ctl.fails(
         "member", "add", "e", "--learner", "--peer-urls", "http://127.0.0.1:1"
@@ -85,7 +86,8 @@ def test_etcdctl_adds_promotes_and_removes_a_learner(cluster):
     member.start()
     own = cluster.etcdctl(member)
     eventually(lambda: roles(cluster, cluster.members[0]).get("d") == "learner")
-    eventually(lambda: own.run("get", "before", "--consistency=s").lines == ["before", "the learner"])
+    cluster.barrier()
+    assert own("get", "before", "--consistency=s") == ["before", "the learner"]
     status = own.json("endpoint", "status")[0]["Status"]
     assert status["isLearner"] and f"{status['header']['member_id']:x}" == added
 
@@ -98,6 +100,7 @@ def test_etcdctl_adds_promotes_and_removes_a_learner(cluster):
     ctl("member", "remove", added)
     member.process.wait(40)
     forget(member)
+    cluster.barrier()
     assert ctl("get", "after", "--print-value-only") == ["the promotion"]
     assert sorted(ids(cluster)) == ["a", "b", "c"]
 
@@ -134,16 +137,18 @@ def test_a_dead_member_is_replaced_by_a_voter_of_another_name(cluster):
     tern_member(cluster, "remove", ids(cluster)[dead.name])
     forget(dead)
 
+    cluster.barrier()
     done = run_member(cluster, "add", "e", "--peer-urls", peer_url(member))
     assert "tern master --name e" in done.stdout and 'ETCD_NAME="e"' in done.stdout, done.stderr
+    cluster.barrier()
     configure(member)
     member.start()
     cluster.wait_healthy()
 
     eventually(lambda: roles(cluster, member) == {"b": "voter", "c": "voter", "e": "voter"})
-    # Another member gives this list, and may apply the new member's name later.
+    cluster.barrier()
     row = re.compile(r"^e +\w+ +started +voter +http", re.MULTILINE)
-    eventually(lambda: row.search(run_member(cluster, "list").stdout))
+    assert row.search(run_member(cluster, "list").stdout)
     restart_all(cluster)
     assert cluster.etcdctl(member)("get", "before", "--print-value-only") == ["the replacement"]
 

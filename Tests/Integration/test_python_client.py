@@ -131,9 +131,10 @@ def test_watch_from_a_compacted_revision(client, prefix):
     assert refused.value.compacted_revision == now
 
 
-def test_lease(client, prefix):
+def test_lease(cluster, client, prefix):
     lease = client.lease(60)
     client.put(prefix + "a", "1", lease=lease)
+    cluster.barrier()
     assert lease.granted_ttl == 60
     assert 55 <= lease.remaining_ttl <= 60
     assert list(lease.keys) == [(prefix + "a").encode()]

@@ -204,7 +204,7 @@ def typed_lists(client):
                     yield getattr(api, method)
 
 
-def test_informers_of_every_kind_follow_what_is_done(client):
+def test_informers_of_every_kind_follow_what_is_done(kube, client):
     """They check what they get by the client's models: a required member that is missing is an error."""
     seen, faults = {ADDED: set(), MODIFIED: set(), DELETED: set()}, []
 
@@ -244,6 +244,8 @@ def test_informers_of_every_kind_follow_what_is_done(client):
             name=name(body), body=patch, content_type="application/merge-patch+json", **space), MODIFIED)
         each(lambda resource, body, space: resource.replace(body=resource.get(name=name(body), **space)), MODIFIED)
         each(lambda resource, body, space: resource.delete(name=name(body), **space), DELETED)
+        # The next test must not discover the deleted CRD and APIService.
+        kube.barrier()
         assert not faults
     finally:
         with concurrent.futures.ThreadPoolExecutor(len(informers)) as pool:

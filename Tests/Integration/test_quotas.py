@@ -72,4 +72,5 @@ def test_admission_follows_each_change_of_the_limit_ranges():
             ("DELETE", "/defaults", None),
         ]:
             client.send(method, f"{CORE}/limitranges{name}", cpu and limit_range(cpu))
-            eventually(lambda cpu=cpu: default_cpu() == cpu, 90, f"pods get the default {cpu}")
+            plane.barrier()
+            assert default_cpu() == cpu

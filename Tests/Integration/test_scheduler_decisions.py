@@ -153,6 +153,7 @@ def test_both_schedulers_decide_alike(api_server):
             plane.api.done("POST", f"{namespace}/services", service)
         for number in range(8):
             add_node(plane, rng, f"n{number}")
+        plane.barrier()
         upstream = start_scheduler(plane, "upstream", "--vmodule=schedule_one=10,eventhandlers=3")
         start_scheduler(plane, "tern")
 

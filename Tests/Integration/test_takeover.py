@@ -93,6 +93,7 @@ def identities(plane, *paths):
 def hand_over(plane, system, history_limit):
     """Replaces the controller manager, and waits until the new one has reconciled every workload."""
     plane.controller_managers[-1].stop()
+    plane.barrier()
     plane.start_controller_manager(system, "--leader-elect=false")
     for workload in WORKLOADS:
         plane.api.done("PATCH", path(workload), {"spec": {"revisionHistoryLimit": history_limit}})

@@ -8,7 +8,6 @@ import pytest
 
 from etcdctl import Etcdctl
 from kube import Kube
-from polling import eventually
 from upstream import Client
 
 pytestmark = pytest.mark.tern
@@ -65,7 +64,8 @@ def test_deleting_it_takes_more_than_the_right_to_delete(kube):
     spoil(kube, "priorityclasses/bad")
     refusal = kube.refused("delete", "priorityclass", "bad")
 
-    eventually(lambda: kube.run("auth", "can-i", "delete", "priorityclasses", "--as=jane").returncode == 0)
+    kube.barrier()
+    kube.kubectl("auth", "can-i", "delete", "priorityclasses", "--as=jane")
     assert "cannot unsafe-delete-ignore-read-errors" in delete_as_told(kube, refusal, "--as=jane").stderr
     assert delete_as_told(kube, refusal).returncode == 0
 

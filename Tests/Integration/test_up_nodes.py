@@ -69,6 +69,7 @@ def up():
 def test_pods_run_and_outlive_a_scheduler_a_controller_manager_and_a_node(up):
     up.kubectl("create", "deployment", "web", "--image=nginx", "--replicas=3")
     up.kubectl("rollout", "status", "deployment/web")
+    up.barrier()
     eventually(lambda: sum(node["pods"] for node in up.status("nodes").values()) == 3)
     logs = up.run(KUBECTL, "--kubeconfig", up.kubeconfig, "logs", "deployment/web")
     assert "is simulated" in logs.stderr

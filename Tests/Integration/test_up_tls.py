@@ -48,6 +48,7 @@ def secured():
             "auth enable",
         ):
             cluster.etcdctl()(*step.split())
+        cluster.barrier()
         yield cluster
     finally:
         tern(cluster, "down")

@@ -17,7 +17,7 @@ from cluster import Cluster
 from kube import Kube
 from polling import eventually
 from upstream import (
-    APPLY, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
+    APPLY, CRDS, JSON_PATCH, MERGE, OBJECTS, PROTOBUF, STRATEGIC, TABLE, Client, Component, binary, differences,
     mutated, mutations, named, real_apiserver)
 
 pytestmark = pytest.mark.skipif(not binary("kube-apiserver"), reason="no kube-apiserver in KUBERNETES_BIN or PATH")
@@ -40,8 +40,10 @@ def creation(api):
     api("POST", "/api/v1/namespaces", named("test"))
     api("POST", f"{CORE}/serviceaccounts", named("default"))
     for path, _, body in each_object():
-        eventually(lambda: api.send("GET", path)["code"] == 200)
+        api.after_barrier(lambda: api.send("GET", path)["code"] == 200)
         api("POST", path, body, why=body["metadata"]["name"])
+        if path == CRDS:
+            api.wait_until_served(body["metadata"]["name"])
 
 
 def every_kind(api):
@@ -383,7 +385,7 @@ def access_and_admission(api):
     api("POST", f"{rbac}/rolebindings", named("admin", {
         "roleRef": {"kind": "ClusterRole", "name": "system:aggregate-to-admin"},
         "subjects": [{"kind": "User", "name": "admin"}]}))
-    eventually(lambda: api.send("GET", f"{rbac}/roles", headers=admin)["code"] == 200)
+    api.after_barrier(lambda: api.send("GET", f"{rbac}/roles", headers=admin)["code"] == 200)
     for resource in ["roles", "rolebindings"]:
         api("POST", f"{rbac}/{resource}", sample(resource, "more"), headers=admin)
     # Names in a rule hold for the request's path, and a POST's has none.
@@ -393,7 +395,7 @@ def access_and_admission(api):
                subjects=[{"kind": "User", "name": "admin"}])
     raised = sample("roles", "raised") | {"apiVersion": "rbac.authorization.k8s.io/v1", "kind": "Role"}
     applied = f"{rbac}/roles/raised?dryRun=All&fieldManager=a"
-    eventually(lambda: api.send("PATCH", applied, raised, APPLY, headers=admin)["code"] == 201)
+    api.after_barrier(lambda: api.send("PATCH", applied, raised, APPLY, headers=admin)["code"] == 201)
     api("POST", f"{rbac}/roles", raised, headers=admin)
     for spec in [{"serviceAccountName": "none"}, {"serviceAccountName": "full"}, {"priorityClassName": "full"},
                  {"runtimeClassName": "full"}, {"resources": {"limits": {"cpu": 1}}}, {"priority": 1}]:
@@ -439,7 +441,7 @@ def limits_and_quotas(api):
     api.create(f"{core}/resourcequotas", "quota", spec={"hard": hard})
     used = {name: 0 for name in hard if name != "secrets"}
     api.done("PATCH", f"{core}/resourcequotas/quota/status", {"status": {"hard": hard, "used": used}})
-    eventually(lambda: api.send("POST", f"{core}/secrets?dryRun=All", named("a"))["code"] == 403)
+    api.after_barrier(lambda: api.send("POST", f"{core}/secrets?dryRun=All", named("a"))["code"] == 403)
     api("POST", f"{core}/secrets", named("a"))
     for number, (request, limit) in enumerate([
             ({}, {}), ({}, {"memory": "512Mi"}), ({"cpu": "50m"}, {"cpu": "50m"}), ({"cpu": "100m"}, {"cpu": "450m"}),
@@ -464,6 +466,7 @@ MODES = ["RBAC", "Node", "AlwaysAllow"]
 def play(scenario, servers, ledger):
     """The differences that aren't accepted."""
     real, tern = clients = [Client(server) for server in servers]
+    tern.barrier()
     with concurrent.futures.ThreadPoolExecutor() as pool:
         list(pool.map(scenario, clients))
     # A request that only one was asked follows from an answer that differs.
@@ -586,6 +589,7 @@ def test_upstream_controllers_and_scheduler_make_pods_on_a_node():
         for path in [DEPLOYMENTS, f"{APPS}/statefulsets", f"{APPS}/daemonsets", "/apis/batch/v1/namespaces/test/jobs"]:
             api("POST", path, sample(path.split("/")[-1], path.split("/")[-1]))
         api("POST", f"{CORE}/services", named("service", {"spec": {"selector": {"a": "b"}, "ports": [{"port": 80}]}}))
+        kube.barrier()
         controllers = Component(
             kube, "kube-controller-manager", config, "--use-service-account-credentials", "--kube-api-qps=500",
             f"--service-account-private-key-file={kube.credentials}/sa.key")
