@@ -1,0 +1,1 @@
+"""Readers of a Kubernetes source checkout, for scripts/derive-reference-data."""
