@@ -11,9 +11,9 @@ package import Raft
 internal import Synchronization
 internal import WriteAheadLog
 
-/// One master: the log, the keyspace and the consensus between them, ready for services to be put on.
+/// One member of the store: its log, its keyspace and Raft, on which the services are built.
 ///
-/// Its threads: the consensus loop (with the peers' connections), the log writer, the apply thread and the
+/// Its threads are the consensus loop (with the peers' connections), the log writer, the apply thread and the
 /// checkpointer. ARCHITECTURE.md draws how a write passes through them.
 package final class Member: ServingMember {
   package struct Options: Sendable {
@@ -21,10 +21,10 @@ package final class Member: ServingMember {
     package var member: MemberConfiguration
     package var dataDirectory: String
     package var logger: Logger
-    /// Differs at each start: drawn from the clock and the system's randomness by who starts the process.
+    /// Must differ at each start. The caller draws it from the clock.
     package var seed: UInt64
     package var diskTiming: DiskTiming
-    /// What a check of the directory has found wrong with it, beforehand.
+    /// The corruption that an earlier check of the directory found, if any.
     package var knownCorruption: String?
     /// See `ForcedCluster`.
     package var forcesNewCluster: Bool
@@ -35,8 +35,8 @@ package final class Member: ServingMember {
     package var onLeaving: @Sendable () -> Void = {}
     /// For snapshots that peers send.
     package var inspectSnapshot: SnapshotInspection
-    /// Called once, on any thread, when the member can no longer keep its promises. The process must end: no
-    /// answer leaves any more.
+    /// Called once, on any thread, after an error from which the member cannot safely continue. The process
+    /// must exit without sending another response.
     package var onFatal: @Sendable (any Error) -> Void
 
     package init(
@@ -78,9 +78,9 @@ package final class Member: ServingMember {
   private let loopReference = Reference<ConsensusLoop>()
   private let applierReference = Reference<Applier>()
 
-  /// Opens the data directory and brings the member up. It listens for its peers when this returns, and takes
-  /// requests; they wait until there is a leader. With damaged data it returns only when enough of the others have
-  /// answered, or the task is cancelled.
+  /// Opens the data directory and starts the member. On return it listens for its peers and accepts requests,
+  /// which wait until there is a leader. With corrupt data it returns only when enough peers have confirmed
+  /// that they have the data, or the task is cancelled.
   package static func start(
     _ options: Options, on platform: any Platform = ProcessPlatform()
   ) async throws -> Member {
@@ -101,8 +101,8 @@ package final class Member: ServingMember {
     return member
   }
 
-  /// Opens the data directory; `startPeers` is to follow. Throws `PendingQuarantine`, to be called with that once a
-  /// `PeerInquiry` has found that others hold data.
+  /// Opens the data directory. Call `startPeers` next. If this throws `PendingQuarantine`, call it again with
+  /// that error once a `PeerInquiry` has found that the peers have the data.
   package init(
     _ options: Options, on platform: any Platform, quarantining corruption: PendingQuarantine? = nil
   ) throws {
@@ -256,8 +256,8 @@ package final class Member: ServingMember {
     await platform.shutDown()
   }
 
-  /// Lets go of all its parts without a word, as a crash does; for platforms that outlive their members. On the
-  /// platform's event loop.
+  /// Releases all parts without shutting them down, as a crash does, for platforms that outlive their
+  /// members. Call it on the platform's event loop.
   package func abandon() {
     loopReference.set(nil)
     applierReference.set(nil)
@@ -287,7 +287,7 @@ package final class Member: ServingMember {
     checkpointer.want()
   }
 
-  /// Whether checkpoints wait for room on the disk.
+  /// Whether checkpoints are waiting for disk space.
   package var lacksSpace: Bool { waitsForSpace.value.load(ordering: .relaxed) }
 
   package var logSizeOnDisk: Int { log.sizeOnDisk }
@@ -414,7 +414,8 @@ package final class Member: ServingMember {
   }
 }
 
-/// A part, for those who are made before it; nil until it is there, and once it is let go of.
+/// A late-bound reference to a part, for the parts that are created before it. It is nil until it is set, and
+/// after `abandon`.
 private final class Reference<Object: AnyObject & Sendable>: Sendable {
   private let box = Mutex<Object?>(nil)
   var object: Object? { box.withLock { $0 } }

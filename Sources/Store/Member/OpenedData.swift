@@ -5,14 +5,14 @@ internal import NIOCore
 internal import Raft
 internal import WriteAheadLog
 
-/// A member's log and keyspace as its directory holds them, made to agree.
+/// A member's log and keyspace, opened from its data directory and reconciled with each other.
 struct OpenedData {
   let log: WriteAheadLog
   let keyspace: Keyspace
   let restored: RestoredState
   /// As of the keyspace's applied index.
   let membership: Membership
-  /// All of the keyspace's file has been read and found whole; else the first part of it.
+  /// Whether the whole keyspace file has been verified, and not only its first part.
   let isChecked: Bool
 
   init(_ options: Member.Options, _ identity: DataIdentity, on platform: any Platform) throws {
@@ -96,7 +96,7 @@ struct OpenedData {
 }
 
 extension Membership {
-  /// What a checkpoint holds; nil when it was written before the log had told of one.
+  /// Decodes a checkpoint's membership. Returns nil if the checkpoint was written before any was known.
   init?(stored bytes: [UInt8]?) throws(MembershipError) {
     guard let bytes, bytes != Membership.none.encoded else { return nil }
     try self.init(decoding: bytes)

@@ -164,7 +164,7 @@ package struct LeaseTime: Hashable, Sendable {
   }
 }
 
-/// Why a request got no answer from the keyspace.
+/// Why a request got no response from the keyspace.
 package enum RequestError: Error, Hashable, Sendable {
   case noLeader
   case notLeader

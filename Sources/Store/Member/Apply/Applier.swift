@@ -10,35 +10,36 @@ struct ApplyResult: Sendable {
   var leaseChanges: [LeaseChange]
   /// nil if the batch has not changed it.
   var system: SystemState?
-  /// Whether the loop has to act on it. If not, it only moves the applied index, and waits for the loop's next turn.
+  /// Whether the loop must act on it at once. Otherwise it only advances the applied index, and can wait for
+  /// the loop's next turn.
   var isUrgent: Bool
 }
 
-/// The one thread that changes the keyspace: it applies what is committed, in order, answers this member's own
-/// clients, and hands the changes to the watch feeds.
+/// The only thread that changes the keyspace. It applies committed entries in order, responds to this
+/// member's clients, and passes the changes to the watch feeds.
 package final class Applier: Sendable {
   package enum Job: Sendable {
-    /// Waits for room in the Delta first.
+    /// Applies the entries, waiting first until the Delta has capacity.
     case entries([Entry])
-    /// Puts a snapshot in the keyspace's place; `completion` runs on this thread when it is durable.
+    /// Replaces the keyspace with a snapshot. `completion` runs on this thread once that is durable.
     case install(path: String, SnapshotDescriptor, completion: @Sendable () -> Void)
-    /// All leases as of the entries applied before.
+    /// Reads all leases, after the entries that were submitted earlier are applied.
     case readLeases(@Sendable ([StoredLease]) -> Void)
     /// Rare work that may wait for the disk.
     case run(@Sendable () -> Void)
   }
 
   private let worker: any Worker<Job>
-  /// The membership as of the last applied entry, and the entry that brought it (or the checkpoint or snapshot
-  /// that had it).
+  /// The membership as of the last applied entry, and the index of the entry, checkpoint or snapshot that it
+  /// came from.
   let appliedMembership: Mutex<(membership: Membership, index: LogIndex)>
 
   struct Sinks: Sendable {
     var applied: @Sendable (ApplyResult) -> Void
-    /// Proposals of this size in all have their response.
+    /// Reports the total size in bytes of the proposals that have been completed.
     var release: @Sendable (Int) -> Void
     var checkpointWanted: @Sendable () -> Void
-    /// Waits until the Delta has room again; false: nothing is to be applied any more.
+    /// Waits until the Delta has capacity. Returns false if the applier must stop.
     var awaitCapacity: @Sendable () -> Bool
     /// Runs the body while no checkpoint is under way.
     var whilePaused: @Sendable (() throws -> Void) throws -> Void
@@ -72,7 +73,7 @@ package final class Applier: Sendable {
     worker.stop()
   }
 
-  /// What the thread owns.
+  /// The state that only the apply thread touches.
   private final class Applying {
     private let keyspace: Keyspace
     private let myself: OwnID

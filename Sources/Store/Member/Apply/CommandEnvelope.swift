@@ -1,7 +1,7 @@
 internal import Bytes
 internal import Raft
 
-/// A command as an entry's payload: who proposed it and under which request ID, and `CommandCodec`'s bytes.
+/// The payload of a command's entry: the proposing member, its request ID, and the bytes from `CommandCodec`.
 package enum CommandEnvelope {
   static let version: UInt8 = 1
   package static let headerLength = 17
@@ -15,7 +15,7 @@ package enum CommandEnvelope {
     return writer.bytes
   }
 
-  /// `start`: where the command begins.
+  /// `start` is the offset of the command in the payload.
   static func decode(
     _ payload: [UInt8]
   ) throws(ByteReaderError) -> (origin: MemberID, id: RequestID, start: Int) {

@@ -4,17 +4,17 @@ internal import NIOCore
 internal import Raft
 internal import Synchronization
 
-/// A client's command on its way, and who waits for it.
+/// A client's command in flight, with its completion handler.
 struct PendingProposal: Sendable {
   /// `CommandCodec`'s bytes.
   var command: [UInt8]
   var deadline: NIODeadline
   var eventLoop: any EventLoop
   var completion: @Sendable (Result<CommandOutcome, RequestError>) -> Void
-  /// Set once a try was lost with its leader; says which error a timeout gives.
+  /// Set once an attempt was lost in a leader change. It selects the error for a timeout.
   var sawLeaderLost = false
 
-  /// What it counts against the limits on memory.
+  /// The bytes that it counts against the memory limit.
   var size: Int { command.count + 64 }
 
   func fail(_ error: RequestError, into completions: inout CompletionBatch) {
@@ -22,14 +22,14 @@ struct PendingProposal: Sendable {
   }
 }
 
-/// The commands that were handed to a leader, by the request ID of that try, until they are applied here or
-/// known to be void.
+/// The commands that were sent to a leader, by the request ID of that attempt, until they are applied here or
+/// known to be void. An attempt is void if it can never commit.
 ///
-/// Invariant: a command is proposed again only after its last try is void, that is, when an entry of a later
-/// term than the try's has been applied (the log up to there is final and does not hold it, and no leader of an
-/// older term can commit behind it), or when the leader of the try's term has refused it.
+/// Invariant: a command is proposed again only after its last attempt is void. That is so when the leader of
+/// the attempt's term has refused it, or when an entry of a later term has been applied: the log up to that
+/// entry is final and lacks the command, and no entry of an earlier term can follow it.
 ///
-/// The lock is there because the consensus loop adds and the apply thread completes.
+/// The lock is needed because the consensus loop adds proposals and the apply thread completes them.
 final class PendingProposals: Sendable {
   private struct Try {
     let id: RequestID
@@ -38,9 +38,10 @@ final class PendingProposals: Sendable {
     var proposal: PendingProposal?
   }
 
-  /// Tries mostly end in the order of their IDs, so a queue finds them without hashing.
+  /// Attempts mostly complete in the order of their IDs, so a queue finds them without hashing.
   ///
-  /// Invariant: the IDs in `tries` ascend, its first has not been taken, and no deadline is before `earliest`.
+  /// Invariant: the IDs in `tries` ascend, its first has not been taken, and no deadline is before
+  /// `earliest`.
   private struct Queue {
     var tries = Deque<Try>()
     var count = 0
@@ -82,18 +83,18 @@ final class PendingProposals: Sendable {
     queue.withLock { $0.take(id) }
   }
 
-  /// Takes those of `ids` that wait here; nil where one does not.
+  /// Removes and returns the proposal for each ID, or nil for an ID that is not pending.
   func take(_ ids: [RequestID]) -> [PendingProposal?] {
     queue.withLock { queue in ids.map { queue.take($0) } }
   }
 
-  /// Takes all tries of terms before `term`, in the order of their proposing.
+  /// Removes and returns all attempts of terms before `term`, in the order in which they were proposed.
   func takeVoid(before term: Term) -> [PendingProposal] {
     takeAll { tried, _ in tried < term }
   }
 
   func takeExpired(now: NIODeadline) -> [PendingProposal] {
-    // Behind a try that is stuck, those that were taken pile up until a pass drops them.
+    // Completed attempts pile up behind one that is stuck, until a full pass drops them.
     guard queue.withLock({ $0.earliest <= now || $0.tries.count > 2 * $0.count }) else { return [] }
     return takeAll { _, proposal in proposal.deadline <= now }
   }
@@ -102,7 +103,7 @@ final class PendingProposals: Sendable {
     takeAll { _, _ in true }
   }
 
-  /// The forwarded tries of `term`, to be sent once more over a new connection to the same leader.
+  /// Returns the attempts of `term`, to be resent over a new connection to the same leader.
   func payloads(of term: Term) -> [(id: RequestID, command: [UInt8])] {
     queue.withLock { queue in
       queue.tries.compactMap { each in each.term == term ? each.proposal.map { (each.id, $0.command) } : nil }

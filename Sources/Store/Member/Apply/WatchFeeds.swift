@@ -2,12 +2,12 @@ internal import Keyspace
 internal import NIOCore
 internal import Synchronization
 
-/// The event loops that follow the keyspace's changes: one watch shard each.
+/// The event loops that follow the keyspace's changes, each with one watch shard.
 ///
-/// Invariant: a feed gets every revision after the one that it was given when it joined, in order, without
-/// gaps, except that an installed snapshot shows as a batch whose revision is ahead of its changes: the feed's
-/// shard then reads what lies between from history. A paused feed gets nothing. The lock makes joining and resuming
-/// one step with the knowledge of where the keyspace stands.
+/// Invariant: a feed gets every revision after the one that `join` returned, in order and without gaps. The
+/// exception is an installed snapshot, which appears as a batch whose revision is ahead of its changes. The
+/// shard then reads the missing revisions from history. A paused feed gets nothing. The lock makes joining or
+/// resuming atomic with reading the current revision.
 final class WatchFeeds: Sendable {
   private struct Feed {
     var eventLoop: any EventLoop
@@ -31,7 +31,7 @@ final class WatchFeeds: Sendable {
 
   var counts: ChangeCounts { state.withLock { $0.counts } }
 
-  /// Whether events should carry the versions before them, which costs every put a look at the old value.
+  /// Whether events should carry the previous key-value pair, which costs each put a read of the old value.
   var wantsPrevious: Bool { previousWanted.load(ordering: .relaxed) > 0 }
 
   func changePreviousWanted(by count: Int) {
@@ -55,7 +55,7 @@ final class WatchFeeds: Sendable {
     }
   }
 
-  /// Lets go of the feeds, which may hold the member.
+  /// Releases the feeds, which may retain the member.
   func removeAll() {
     let feeds = state.withLock { exchange(&$0.feeds, with: []) }
     withExtendedLifetime(feeds) {}

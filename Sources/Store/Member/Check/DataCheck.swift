@@ -17,10 +17,10 @@ package struct CheckedData: Sendable {
 
 /// Reads all that a data directory holds and changes nothing but the length of the keyspace's file. The member may not be running.
 package enum DataCheck {
-  /// Throws the first damage that it finds: of the kinds that opening the directory throws, or in agreement
-  /// between the parts. LMDB trusts its pages: one that is damaged may end the process, so who depends on the
-  /// answer runs this in a process of its own. `isHeld`: by the caller or whoever it works for, so that the log's
-  /// own lock is not taken.
+  /// Throws for the first corruption that it finds: any that opening the directory would, or a mismatch
+  /// between the log and the keyspace. LMDB trusts its pages, so a corrupt one may crash the process, and a
+  /// caller that needs the result runs this in a child process. Pass `isHeld` if the caller or its parent
+  /// already holds the directory, so that the log's own lock is not taken.
   package static func run(directory: String, isHeld: Bool = false) throws -> CheckedData {
     var checked = CheckedData()
     _ = try ChecksummedFile.read(directory + "/identity")
@@ -38,7 +38,7 @@ package enum DataCheck {
     return checked
   }
 
-  /// What the snapshot in a file stands for. Reads all of it, and throws unless it is whole.
+  /// Verifies a snapshot's file and returns its log position. Throws if it is not intact.
   @Sendable package static func inspect(snapshot path: String) throws -> LogPosition {
     let found = try VersionStore.inspectSnapshot(path)
     return LogPosition(index: found.appliedIndex, term: found.appliedTerm)
@@ -59,13 +59,13 @@ package enum DataCheck {
   }
 }
 
-/// A file in a data directory that says that its data may be damaged: something pointed to it, or the process
-/// fell. The next start checks all of it before it serves anybody.
+/// A file in a data directory that marks its data as possibly corrupt, after a sign of corruption or a crash.
+/// The next start checks all data before it serves clients.
 package enum Suspicion {
-  /// Beside `identity`; whoever writes it while the process falls needs the name alone.
+  /// The file is next to `identity`. The crash handler, which writes it too, needs only its name.
   package static let fileName = "suspect"
 
-  /// What it says; nil when there is none.
+  /// Returns the recorded reason, or nil if the file does not exist.
   package static func read(in directory: String) throws -> String? {
     let path = "\(directory)/\(fileName)"
     let file = open(path, O_RDONLY | O_CLOEXEC)
@@ -75,14 +75,14 @@ package enum Suspicion {
     }
     defer { close(file) }
     var bytes = [UInt8](repeating: 0, count: 4096)
-    // Whatever it says, it is there.
+    // The file counts even if it cannot be read.
     let count = max(0, Glibc.read(file, &bytes, bytes.count))
     return String(decoding: bytes[..<count].prefix { $0 != 10 }, as: UTF8.self)
   }
 
   /// Durable on return. A disk that refuses it leaves the member no worse than without it.
   package static func write(_ reason: String, in directory: String) {
-    // Empty it says enough.
+    // Even an empty file is enough.
     try? DurableFile.write(Array((reason + "\n").utf8), to: "\(directory)/\(fileName)")
     try? DurableFile.syncDirectory(of: "\(directory)/\(fileName)")
   }

@@ -9,7 +9,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
   private struct State {
     /// The highest applied index for which a checkpoint was requested since the thread last looked.
     var wanted: UInt64?
-    /// Nobody waits for room any more.
+    /// Makes `awaitCapacity` give up.
     var isClosing = false
     var isStopping = false
     var isPaused = false
@@ -151,7 +151,7 @@ final class CheckpointThread: Checkpointer, @unchecked Sendable {
     }
   }
 
-  /// False: it is to stop.
+  /// Pauses before a retry on a full disk. Returns false if the thread must stop.
   private func restWithoutSpace() -> Bool {
     let end = NIODeadline.now() + .milliseconds(Int64(Checkpointing.spaceRetryMilliseconds))
     return lock.withLock {

@@ -3,20 +3,21 @@ internal import Keyspace
 internal import NIOCore
 package import Raft
 
-/// What there is to do about checkpoints: move the Delta into LMDB, report it so that the log may be cut behind
-/// it, and compact in small steps. A `Checkpointer` says when.
+/// The work of checkpointing: it moves the Delta into LMDB, reports the checkpoint so that the log can be
+/// compacted up to it, and compacts the keyspace in small steps. A `Checkpointer` decides when.
 package struct Checkpointing: Sendable {
   package struct Sinks: Sendable {
-    /// A durable checkpoint stands at this position, under this membership.
+    /// Reports a durable checkpoint's position and membership.
     package var checkpointed: @Sendable (LogPosition, Membership) -> Void
     package var failed: @Sendable (any Error) -> Void
-    /// There is no room for a checkpoint (the reason), or there is again (nil).
+    /// Called with the reason when a checkpoint finds no disk space, and with nil once there is space again.
     package var waitsForSpace: @Sendable (String?) -> Void
-    /// Apply can't go on until there is room for a checkpoint (true), or goes on.
+    /// Called with true when apply must wait for disk space for a checkpoint, and with false when it resumes.
     package var blocksApply: @Sendable (Bool) -> Void
   }
 
-  /// At most so long does a change wait for its checkpoint on a quiet member, which bounds a restart's replay.
+  /// The longest that a change waits for a checkpoint on a quiet member. It bounds the replay after a
+  /// restart.
   package static let intervalSeconds = 30
   /// Between two steps of a compaction.
   package static let compactionPauseMilliseconds = 5
@@ -35,7 +36,7 @@ package struct Checkpointing: Sendable {
     try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: keepsPace)
   }
 
-  /// Not to be tried again before so long.
+  /// The pause before a checkpoint that found no space is retried.
   package static let spaceRetryMilliseconds = 500
 
   package func waitsForSpace(_ reason: String?) {
@@ -55,8 +56,8 @@ package struct Checkpointing: Sendable {
     guard keyspace.position.appliedIndex > keyspace.store.checkpointPosition.appliedIndex else { return }
     Failpoints.reach(.checkpointBegun)
     let started = NIODeadline.now()
-    // A membership counts from when it is applied, before its entry moves the position: one that is read when the
-    // position is settled may be newer than that, which does no harm, and is never older.
+    // The applier records a membership before it advances the applied index. So one that is read after the
+    // checkpoint's position is fixed is never older than that position. It may be newer, which is harmless.
     var membership = Membership.none
     let position = try keyspace.store.checkpoint {
       membership = self.membership()
@@ -73,9 +74,9 @@ package struct Checkpointing: Sendable {
 package protocol Checkpointer: Sendable {
   /// Asks for a checkpoint without waiting for one to be due.
   func want()
-  /// Returns once the Delta has room, for the apply thread; false: it may never have, since the member stops.
+  /// Blocks the apply thread until the Delta has capacity. Returns false if the member is stopping.
   func awaitCapacity() -> Bool
-  /// The member stops: whoever is in `awaitCapacity` is to leave it, so that its thread can be waited for.
+  /// Makes `awaitCapacity` return when the member stops, so that the apply thread can be joined.
   func endWaiting()
   /// Runs `body` while no checkpoint or compaction is under way; for installing a snapshot.
   func whilePaused(_ body: () throws -> Void) throws

@@ -2,17 +2,18 @@ internal import Keyspace
 internal import Logging
 internal import NIOCore
 
-/// Reads all that the keyspace has on disk, after each start and now and then, and checks that it is what was
-/// written. A small store is checked before it is served; the rest of a large one meanwhile, slowly.
+/// Verifies all of the keyspace's data on disk, after each start and periodically. A small store is verified
+/// before it is served. The rest of a large one is verified slowly in the background.
 final class KeyspaceCheck: Sendable {
   /// How long a start may wait for it.
   private static let startupTimeout = TimeAmount.milliseconds(200)
-  /// Between two steps, which makes at most some 60 MiB/s and a twentieth of a processor.
+  /// The milliseconds between two steps. They limit the check to about 60 MiB/s and a twentieth of a
+  /// processor.
   private static let stepPause = 4
 
   private let worker: any Worker<Void>
 
-  /// What a start waits for; whether it is all.
+  /// Verifies for up to `startupTimeout`. Returns whether that covered the whole store.
   static func begin(_ store: VersionStore, on platform: any Platform) throws(StoreError) -> Bool {
     let started = platform.eventLoop.now
     while platform.eventLoop.now - started < startupTimeout {
@@ -21,7 +22,7 @@ final class KeyspaceCheck: Sendable {
     return false
   }
 
-  /// Goes on with what `begin` has left. Damage goes to the store's `onCorruption`.
+  /// Continues where `begin` stopped. Corruption is reported to the store's `onCorruption`.
   init(
     _ store: VersionStore, isDone: Bool, interval: Duration, platform: any Platform, logger: Logger
   ) {
@@ -35,7 +36,7 @@ final class KeyspaceCheck: Sendable {
     worker.stop()
   }
 
-  /// What the thread owns.
+  /// The state that only the check's thread touches.
   private final class Checking {
     private let store: VersionStore
     private let restMilliseconds: Int
@@ -59,7 +60,7 @@ final class KeyspaceCheck: Sendable {
         logger.info("keyspace integrity check passed")
         return WorkerPause(milliseconds: restMilliseconds)
       } catch {
-        // Who else uses the store has heard of it.
+        // The store has already reported the corruption through `onCorruption`.
         return nil
       }
     }

@@ -9,7 +9,7 @@ internal import Raft
 internal import Synchronization
 
 extension ConsensusLoop {
-  /// What the apply thread reports of a batch.
+  /// Handles the apply thread's result for one batch.
   func applied(_ news: ApplyResult) {
     let position = news.position
     appliedIndex = position.appliedIndex
@@ -27,10 +27,11 @@ extension ConsensusLoop {
     completeAppliedReads()
   }
 
-  /// Forgets the log below a durable checkpoint, but for what a follower that was away may ask for.
+  /// Compacts the log up to a durable checkpoint, but keeps a tail from which a lagging follower can catch
+  /// up.
   func cutLog(below checkpoint: SnapshotDescriptor) {
     guard let core else { return }
-    // The checkpoint's word may come before the apply thread's own.
+    // The checkpoint may be reported before the apply thread's result for the same entries.
     let newest =
       Planted.has(.cutsBeyondCheckpoint) ? appliedIndex : min(checkpoint.position.index, appliedIndex)
     let keep = entriesToKeep(lastIndex: core.raft.lastIndex, firstIndex: core.raft.firstIndex)
@@ -43,7 +44,7 @@ extension ConsensusLoop {
     parts.logWriter.submit(.cut(cut))
   }
 
-  /// As many as the limits on entries and, going by the log's mean entry, on bytes allow.
+  /// Returns how many entries the limits on count and bytes allow, going by the log's mean entry size.
   private func entriesToKeep(lastIndex: LogIndex, firstIndex: LogIndex) -> UInt64 {
     let limits = parts.configuration.limits
     let count = lastIndex >= firstIndex ? lastIndex - firstIndex + 1 : 0
@@ -52,8 +53,8 @@ extension ConsensusLoop {
     return min(UInt64(max(0, limits.logKeepEntries)), byBytes)
   }
 
-  /// What stands behind a snapshot under way must stay, or the follower that gets it would need another one at
-  /// once. A log of four times its usual size is no longer held back for anybody.
+  /// The entries after a snapshot in transit must be kept, or its receiver would need another snapshot at
+  /// once. This no longer holds back compaction once the log has four times its usual size.
   private var snapshotPin: LogIndex? {
     snapshots.removeExpiredPins(now: eventLoop.now)
     guard parts.logSize() < 4 * parts.configuration.limits.logKeepBytes else { return nil }
@@ -117,12 +118,12 @@ extension ConsensusLoop {
     snapshots.pendingInstall?.discard()
     snapshots.pendingInstall = snapshot
     step(.snapshotReceived(snapshot.descriptor, from: leader, term: snapshot.term))
-    // To be installed, if so, before another one takes its place.
+    // If Raft wants this snapshot, the install must begin before another one replaces it.
     endTurn()
   }
 
-  /// Puts the snapshot in the keyspace's place first and resets the log after it: a crash between leaves a
-  /// checkpoint ahead of the log, which the start knows how to take.
+  /// Replaces the keyspace with the snapshot, and then resets the log. A crash in between leaves a checkpoint
+  /// that is ahead of the log, which the next start handles.
   func install(_ descriptor: SnapshotDescriptor) {
     guard let snapshot = snapshots.pendingInstall, snapshot.descriptor == descriptor else {
       return parts.onFatal(InternalFault("the snapshot to install has not been received"))
@@ -146,7 +147,7 @@ extension ConsensusLoop {
       "snapshot installed",
       metadata: MemberEvent.snapshotInstalled.metadata(["index": "\(descriptor.position.index)"]))
     appliedIndex = max(appliedIndex, descriptor.position.index)
-    // What was proposed here may be in the snapshot or not: nobody can tell any more.
+    // It can no longer be known whether the snapshot includes this member's pending proposals.
     for proposal in parts.pending.takeAll() { fail(proposal, .timedOutLeaderLost) }
     step(.snapshotInstalled(descriptor))
     followApplied(system: parts.keyspace.system)
@@ -154,7 +155,7 @@ extension ConsensusLoop {
   }
 }
 
-/// Something that only a bug of our own can bring about.
+/// An error that only a bug in Tern can cause.
 struct InternalFault: Error, CustomStringConvertible {
   let description: String
 

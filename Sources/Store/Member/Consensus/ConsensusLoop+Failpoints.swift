@@ -1,7 +1,7 @@
 internal import Failpoints
 internal import Raft
 
-/// Where the core's outputs come to a failpoint: the core itself knows of none.
+/// Maps Raft's outputs to failpoints, since Raft itself has none.
 extension ConsensusLoop {
   func reachFailpoint(before output: Output) {
     switch output {

@@ -37,7 +37,8 @@ extension ConsensusLoop {
       membership: appliedMembership, appliedIndex: appliedIndex)
   }
 
-  /// Returns nil if the peer is accepted. What that promises is then durable.
+  /// Returns the refusal, or nil if the peer is accepted. In that case its incarnation is durably recorded,
+  /// if the verdict asks for that.
   func perform(
     _ verdict: HandshakeRules.Verdict, on peer: MemberID, _ state: Hello.MembershipState, incarnation: UInt64,
     clusterID: UInt64
@@ -46,7 +47,7 @@ extension ConsensusLoop {
       switch verdict {
       case .accept: return nil
       case .meet:
-        // A directory that is no member yet has no say against one that is.
+        // What a directory recorded before it became a member cannot count against a peer that is one.
         let overrules = state.isMember && !membershipState.isMember
         let isKnown = try identity.meet(peer, incarnation: incarnation, overrules: overrules) == .known
         return isKnown || Planted.has(.trustsNewDirectory)
@@ -201,7 +202,8 @@ extension ConsensusLoop {
       ])
   }
 
-  /// A new directory learns that there was one before it, so it must not vote under that one's ID.
+  /// Switches to a new member ID, because a peer knows an earlier directory that may have voted under this
+  /// one.
   func takeOwnID(refusedBy peer: String) {
     precondition(core == nil, "cannot change the member ID after Raft has started")
     do {

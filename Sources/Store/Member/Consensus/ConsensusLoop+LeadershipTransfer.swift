@@ -3,7 +3,7 @@ internal import NIOCore
 internal import Raft
 
 struct PendingTransfer: Sendable {
-  /// nil: to whom the core finds best.
+  /// Nil lets Raft choose the best successor.
   var target: MemberID?
   var deadline: NIODeadline
   var eventLoop: any EventLoop

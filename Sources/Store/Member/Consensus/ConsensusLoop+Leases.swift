@@ -13,13 +13,13 @@ struct PendingLeaseQuery: Sendable {
   var completion: @Sendable (Result<LeaseTime, RequestError>) -> Void
 }
 
-/// The leader's clock of leases, and the questions about it that are under way.
+/// The lease timers, which run only on the leader, and the lease queries that are in flight.
 struct LeaseManager {
-  /// When the answer to a question that was sent to the leader is given up, and the question asked again.
+  /// A query that the leader has not responded to within this time is sent again.
   static let responseTimeout = TimeAmount.milliseconds(500)
 
   var clock = LeaseClock()
-  /// The term for which the leases have been asked of the apply thread.
+  /// The last term in which the apply thread was asked for the stored leases.
   var requestedTerm: Term = 0
   var asked: [RequestID: (query: PendingLeaseQuery, at: NIODeadline)] = [:]
   var waiting: [PendingLeaseQuery] = []
@@ -40,7 +40,7 @@ struct LeaseManager {
 
   var isWaiting: Bool { !asked.isEmpty || !waiting.isEmpty }
 
-  /// All questions that nobody has answered yet.
+  /// Removes and returns all queries that have no response yet.
   mutating func takeQuestions() -> [PendingLeaseQuery] {
     defer {
       asked = [:]
@@ -55,7 +55,8 @@ struct LeaseManager {
 }
 
 extension MonotonicTime {
-  /// Rounded up for what starts a lease's time, down for what ends it: so none ends early (LeaseNeverEarly).
+  /// A lease's start is rounded up and the time that expires it is rounded down, so that no lease expires
+  /// early (LeaseNeverEarly).
   var millisecondsUp: UInt64 { (nanoseconds + 999_999) / 1_000_000 }
   var milliseconds: UInt64 { nanoseconds / 1_000_000 }
 }
@@ -63,8 +64,8 @@ extension MonotonicTime {
 extension ConsensusLoop {
   private static let revocationsAtOnce = 256
 
-  /// Once an entry of this leader's term is applied, so is everything before it: what the keyspace holds then is
-  /// all that there is to time.
+  /// Starts the lease timers on a new leader. It waits until an entry of its own term is applied, because
+  /// then all earlier entries are too, and the keyspace holds every lease.
   func promoteLeasesIfReady() {
     guard status.role == .leader, appliedTerm == status.term, leases.requestedTerm != status.term else {
       return
@@ -75,7 +76,7 @@ extension ConsensusLoop {
     parts.applier.submit(.readLeases { [weak self] in self?.post(.leasesRead($0, term: term)) })
   }
 
-  /// Proposes what the clock says is due: revocations of the expired, and remaining times.
+  /// Proposes the revocation of expired leases, and the lease checkpoints (remaining TTLs) that are due.
   func proposeLeaseWork() {
     guard leases.clock.isLeading, !applyLags else { return }
     let now = now.milliseconds
@@ -87,17 +88,21 @@ extension ConsensusLoop {
     if !remaining.isEmpty { proposeOwn(.leaseCheckpoint(remaining)) }
   }
 
-  /// nil: there is none before something else happens. (A leader's heartbeat looks again.)
+  /// When `proposeLeaseWork` is next due, or nil if nothing is scheduled. While apply lags it is nil too, and
+  /// the leader's next heartbeat checks again.
   var nextLeaseWork: MonotonicTime? { applyLags ? nil : leases.nextDeadline }
 
-  /// Apply gets nothing done, so that what the clock knows may have changed: nobody can renew a lease of which the
-  /// log holds a remaining time, and what was revoked isn't known to be.
+  /// Whether the applier has had work but made no progress for `responseTimeout`.
+  ///
+  /// Lease work pauses meanwhile, because the timers may be out of date. A client cannot renew a lease that
+  /// has a checkpoint in the log, since that renewal waits for an entry to be applied (see
+  /// `clearCheckpoint`). Nor does the leader learn which leases have already been revoked.
   private var applyLags: Bool {
     appliedIndex < handedToApply && eventLoop.now - appliedAt > LeaseManager.responseTimeout
   }
 
-  /// A command of the leader's own, for which nobody waits: it is proposed again if it is lost, or refused
-  /// because authentication was enabled while it was on its way.
+  /// Proposes a command on the leader's own behalf, without waiting for the result. The caller proposes it
+  /// again if it is lost, or if it is refused because authentication was enabled while it was in flight.
   func proposeOwn(_ command: Command) {
     do {
       let bytes = try encode(command, by: .system)
@@ -110,7 +115,7 @@ extension ConsensusLoop {
     }
   }
 
-  // MARK: Questions
+  // MARK: Queries
 
   func ask(_ query: PendingLeaseQuery) {
     guard let leader = status.leader, core != nil else {
@@ -180,15 +185,15 @@ extension ConsensusLoop {
     query.eventLoop.execute { query.completion(result) }
   }
 
-  /// Runs `body` on this loop once a round of heartbeats has confirmed that this member still leads: a leader
-  /// that has been replaced must not promise a lease more time than its successor will give it.
+  /// Runs `body` on this loop after a ReadIndex round has confirmed the leader (§6.4 of the thesis). A
+  /// deposed leader must not promise a lease more time than its successor will give it.
   func confirmed(
     until deadline: NIODeadline, _ body: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
     reads.queued.append(PendingRead(deadline: deadline, eventLoop: eventLoop, completion: body))
   }
 
-  /// `answer` is called on this loop.
+  /// `respond` is called on this loop.
   private func lookUp(
     _ id: LeaseID, renews: Bool, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {
@@ -205,8 +210,8 @@ extension ConsensusLoop {
     }
   }
 
-  /// The log holds less time for the lease than the renewal promises: the promise waits until the log has
-  /// forgotten it, or a new leader would end the lease too early.
+  /// Resets the lease's checkpoint before responding to a renewal. The log records less remaining time than
+  /// the renewal promises, so a new leader would otherwise expire the lease too early.
   private func clearCheckpoint(
     of id: LeaseID, ttl: Int64, respond: @escaping @Sendable (PeerFrame.LeaseResponse) -> Void
   ) {

@@ -8,7 +8,7 @@ internal import Raft
 internal import Reconfiguration
 internal import Synchronization
 
-/// The state of the work that keeps the level, the member table and Raft's membership in line.
+/// The state of the work that keeps the feature level, the member table and Raft's membership consistent.
 struct ReconfigurationState {
   var housekeeping = Housekeeping()
   /// Only a leader measures its learners.
@@ -19,7 +19,7 @@ struct ReconfigurationState {
   var ticks = 0
   /// What the file `members` holds.
   var cached: TableCopy?
-  /// The entry that brought the membership that is published.
+  /// The index of the entry with the membership that was last published.
   var publishedMembership: LogIndex = 0
   /// When each leaving member was first seen as such.
   var leavingSince: [(id: MemberID, at: NIODeadline)] = []
@@ -114,7 +114,7 @@ extension ConsensusLoop {
     }
   }
 
-  /// Retries what was lost, and measures round trips.
+  /// Schedules the periodic tick, which retries lost proposals and announcements and measures round trips.
   func scheduleTick() {
     guard !hasStopped else { return }
     reconfiguration.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
@@ -127,7 +127,7 @@ extension ConsensusLoop {
     }
   }
 
-  /// Takes the steps that are due. To be called whenever one may be.
+  /// Takes the next steps of any reconfiguration. Call it whenever one may have become possible.
   func reconcile() {
     if let raft = core?.raft.status, raft.leader != nil, speaksVersion4 {
       // The applied state includes all earlier leaders' changes once it includes an entry of this term.

@@ -5,7 +5,7 @@ internal import NIOCore
 internal import Raft
 internal import Reconfiguration
 
-/// A member without a leader can do nothing but wait, and who runs it must hear for what, and what to do.
+/// A member without a leader can only wait, so it tells the operator what it waits for and what to do.
 extension ConsensusLoop {
   private static let interval = TimeAmount.seconds(10)
   private static let reminder = TimeAmount.seconds(60)
@@ -58,7 +58,8 @@ extension ConsensusLoop {
       ])
   }
 
-  /// Two processes that both take themselves for the same member, for longer than one may take to follow the other.
+  /// Warns if two processes claim the same slot in two checks in a row, which is longer than a replacement
+  /// takes.
   private func warnOfContestedSlots() {
     let rivals = peers.links.map(\.slot).filter { slot in
       (peers.listener?.claimants(of: slot, since: eventLoop.now - Self.recently).count ?? 0) > 1

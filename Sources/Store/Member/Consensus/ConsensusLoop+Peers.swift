@@ -197,8 +197,8 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
         proposals.lastForwarded[hello.from] = nil
       }
       let link = peers.link(toSlotOf: hello.from)
-      // A connection to the directory before this one may be dead and not known to be: nothing is sent over it that
-      // could show it.
+      // The link to the slot's previous directory may be dead without our knowing, since nothing is sent over
+      // it that would reveal that.
       if let peer = link?.peer, peer != hello.from { link?.drop() }
       link?.dial()
     case .snapshot: receiveSnapshot(over: connection, from: hello.from)

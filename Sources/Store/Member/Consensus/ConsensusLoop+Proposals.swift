@@ -8,10 +8,10 @@ internal import PlantedBugs
 internal import Raft
 internal import Synchronization
 
-/// Commands on their way into the log: proposed here when this member leads, forwarded when it follows, kept
-/// while nobody is known to lead.
+/// Gets commands into the log. A leader proposes them and a follower forwards them. While no leader is known,
+/// they wait.
 extension ConsensusLoop {
-  /// Takes a command from any thread.
+  /// Submits a command from any thread. Returns an error if it is refused at once.
   func submit(_ proposal: PendingProposal) -> RequestError? {
     let limit = parts.configuration.limits.maxRequestBytes + (64 << 10)
     guard proposal.size <= limit else { return .tooLarge(bytes: proposal.size, limit: limit) }
@@ -45,13 +45,14 @@ extension ConsensusLoop {
     try CommandCodec.encode(parts.keyspace.isAuthEnabled ? .asUser(caller, command) : command)
   }
 
-  /// Every accepted command ends here, from the loop or the apply thread.
+  /// Must be called for every accepted command when it completes, on the loop or the apply thread.
   func release(proposalBytes bytes: Int) {
     inbox.withLock { $0.release(proposalBytes: bytes) }
   }
 
   func propose(_ batch: [PendingProposal]) {
-    // The core's own word: `status` may lag behind within a turn, and a try must bear its entry's term.
+    // This asks Raft itself, because `status` may lag within a turn and an attempt must record its entry's
+    // term.
     guard let now = core?.raft.status, let leader = now.leader else {
       proposals.waiting.append(contentsOf: batch)
       return
@@ -67,7 +68,7 @@ extension ConsensusLoop {
     parts.pending.add(batch, from: first, term: term)
     for (id, proposal) in zip(first..., batch) {
       if let link {
-        // A closed link swallows it; it is sent again when the link opens (`resendForwarded`).
+        // A closed link drops the frame. `resendForwarded` sends it again when the link opens.
         link.send(.forward(term: term, id: id, payload: proposal.command))
         Failpoints.reach(.forwardSent)
       } else {
@@ -78,10 +79,10 @@ extension ConsensusLoop {
     }
   }
 
-  /// A peer's command, to be appended at most once and in this term only.
+  /// Accepts a command that a follower forwarded. It is appended at most once, and only in `term`.
   func takeForwarded(_ payload: [UInt8], id: RequestID, term: Term, from peer: MemberID) {
     guard let now = core?.raft.status, now.role == .leader, now.term == term else {
-      // The sender sees the new term's entries in time and proposes again; a word from us would be no news.
+      // No refusal is needed: the sender retries once it applies an entry of the new term.
       return
     }
     if proposals.isDuplicate(id, term: term, from: peer), !Planted.has(.takesForwardsTwice) { return }
@@ -93,7 +94,7 @@ extension ConsensusLoop {
       Proposal(id: local, payload: CommandEnvelope.encode(origin: peer, id: id, command: payload)))
   }
 
-  /// Over a new connection to the same leader: it drops those that it has seen.
+  /// Resends the pending proposals over a new connection to the same leader, which drops any duplicates.
   func resendForwarded(to leader: MemberID) {
     guard status.leader == leader, leader != myself, let link = link(to: leader) else { return }
     for (id, command) in parts.pending.payloads(of: status.term) {
@@ -125,7 +126,7 @@ extension ConsensusLoop {
     propose(proposals.takeWaiting())
   }
 
-  /// Proposes again what an applied entry of a later term has made void.
+  /// Retries the proposals of earlier terms. Once an entry of `term` is applied, they can no longer commit.
   func retryVoid(before term: Term) {
     let void = parts.pending.takeVoid(before: term)
     guard !void.isEmpty else { return }
@@ -158,7 +159,7 @@ extension ConsensusLoop {
     return nextRequestID
   }
 
-  /// Answers what has waited too long, and tries again what waits for a leader that takes it.
+  /// Fails the requests whose deadline has passed, and retries those that wait for a leader.
   func sweep() {
     takeInbox()
     let now = eventLoop.now
@@ -182,7 +183,7 @@ extension ConsensusLoop {
 }
 
 extension Array {
-  /// Those that match, and the others, both in order.
+  /// Returns the matching elements and the others, both in their original order.
   func partitioned(by matches: (Element) -> Bool) -> (matching: [Element], rest: [Element]) {
     var matching: [Element] = []
     var rest: [Element] = []

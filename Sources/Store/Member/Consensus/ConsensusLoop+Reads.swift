@@ -20,19 +20,20 @@ struct ReadRounds {
 
   var queued: [PendingRead] = []
   var round: Round?
-  /// Confirmed, but the state machine is not there yet; in the order of `index`.
+  /// Reads whose read index is confirmed but not applied yet, in the order of `index`.
   var unapplied: [(index: LogIndex, reads: [PendingRead])] = []
 
   var isWaiting: Bool { !queued.isEmpty || round != nil || !unapplied.isEmpty }
 
-  /// A round whose leader is gone never ends; its reads go into the next one. Asking twice does no harm.
+  /// Moves the current round's reads to the next round, because a round whose leader is gone never ends.
+  /// Asking twice does no harm.
   mutating func requeueRound() {
     guard let round else { return }
     queued = round.reads + queued
     self.round = nil
   }
 
-  /// All that nobody has answered yet.
+  /// Removes and returns all reads that have no response yet.
   mutating func takeAll() -> [PendingRead] {
     requeueRound()
     defer {
@@ -44,10 +45,10 @@ struct ReadRounds {
 }
 
 extension ConsensusLoop {
-  /// A round without an answer for so long was lost on the way to the leader or back.
+  /// After this time, a round's request or response is taken to be lost.
   private static let roundLimit = TimeAmount.milliseconds(250)
 
-  /// Takes a read from any thread; false when the loop has stopped.
+  /// Submits a read from any thread. Returns false if the loop has stopped.
   func submit(_ read: PendingRead) -> Bool {
     guard let action = inbox.withLock({ $0.add(read) }) else { return false }
     perform(action, for: read.eventLoop)
@@ -79,7 +80,7 @@ extension ConsensusLoop {
 
   func readRefused(_ ids: [RequestID]) {
     guard let round = reads.round, ids.contains(round.id) else { return }
-    // Kept as a round until the sweep or a change of status: asking again in this turn would spin.
+    // The round stays until the next sweep or change of status, because retrying in this turn would spin.
     reads.round?.id = 0
   }
 

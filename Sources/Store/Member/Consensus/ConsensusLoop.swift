@@ -9,13 +9,13 @@ internal import Raft
 internal import Reconfiguration
 internal import Synchronization
 
-/// The shell round the `Raft` value: it turns what comes from clients, peers, disk and clock into inputs, and
-/// carries out the outputs, in `perform(_:)` and nowhere else.
+/// The I/O shell around the `Raft` value. It turns events from clients, peers, the disk and the clock into
+/// Raft's inputs, and carries out Raft's outputs, which happens only in `perform(_:)`.
 ///
-/// `@unchecked Sendable`: everything but `inbox` and `published` is confined to `eventLoop`, which has a thread
-/// of its own so that neither clients nor disks can hold up a heartbeat. `inbox` is how other threads reach it.
+/// `@unchecked Sendable`: everything but `inbox` and `published` is confined to `eventLoop`. That has its own
+/// thread, so that neither clients nor disks can delay a heartbeat. Other threads reach it through `inbox`.
 final class ConsensusLoop: @unchecked Sendable {
-  /// What other threads have to say. Drained whole, in order.
+  /// A message from another thread. The loop takes all waiting events at once, in order.
   enum Event: Sendable {
     case queryLease(PendingLeaseQuery)
     case transfer(PendingTransfer)
@@ -23,7 +23,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case changeMembers(PendingMemberChange)
     case durable(PersistTicket)
     case applied(ApplyResult)
-    /// It waits for room on the disk, or goes on.
+    /// Whether the applier is waiting for disk space.
     case applyBlocked(Bool)
     case entriesLoaded(for: MemberID, from: LogIndex, entries: [Entry]?)
     case checkpointed(SnapshotDescriptor)
@@ -43,7 +43,7 @@ final class ConsensusLoop: @unchecked Sendable {
     var keyspace: Keyspace
     var traffic: PeerTraffic
     var identity: DataIdentity
-    /// For other threads.
+    /// The IDs that other threads read.
     var ownID: OwnID
     var restored: RestoredState
     var seed: UInt64
@@ -66,7 +66,7 @@ final class ConsensusLoop: @unchecked Sendable {
     var onFatal: @Sendable (any Error) -> Void
   }
 
-  /// A place of its own: what is bound to a name is then a reference and not a copy of all that the core holds.
+  /// Boxes the `Raft` value, so that binding it to a name copies a reference and not all of its state.
   final class Core {
     var raft: Raft
 
@@ -79,10 +79,10 @@ final class ConsensusLoop: @unchecked Sendable {
   let inbox = Mutex(Inbox())
   let published: Mutex<MemberStatus>
 
-  /// nil until this member may vote: see `DataIdentity`.
+  /// Nil until this member may vote: see `DataIdentity`.
   var core: Core?
   var identity: DataIdentity
-  /// What the core starts from.
+  /// The persistent state from which Raft starts.
   var restored: RestoredState
   var admission = AdmissionState()
   let peers = PeerSet()
@@ -95,12 +95,12 @@ final class ConsensusLoop: @unchecked Sendable {
   var handedToApply: LogIndex
   var appliedIndex: LogIndex
   var appliedTerm: Term
-  /// When apply last got something done, or something to do after having nothing.
+  /// When the applier last made progress, or was given entries while it was idle.
   var appliedAt: NIODeadline
   var nextRequestID: RequestID
   var proposals = ProposalState()
   var reads = ReadRounds()
-  /// What the inbox was last told.
+  /// The value last passed to `Inbox.setAwaitsApply`.
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
   var waiters: [Waiter] = []
@@ -110,13 +110,13 @@ final class ConsensusLoop: @unchecked Sendable {
   var delayedEntries: DelayedEntries?
   var timer: Scheduled<Void>?
   var timerDue: UInt64 = .max
-  /// Set while something waits for an answer.
+  /// Set while a request waits for its response or entries wait to be applied.
   var sweeper: Scheduled<Void>?
   var hasStopped = false
-  /// Since when there has been no leader, and when that was last told (`warnIfNoLeader`).
+  /// When the leader was lost, and when `warnIfNoLeader` last logged that.
   var leaderless: (since: NIODeadline, told: NIODeadline?)?
   var noLeaderTimer: Scheduled<Void>?
-  /// Slots that more than one process claimed when that was last looked at.
+  /// The slots that more than one process claimed at the last check.
   var contestedSlots: Set<MemberSlot> = []
 
   init(_ parts: Parts, monitor: any MemberMonitor) {
@@ -148,7 +148,7 @@ final class ConsensusLoop: @unchecked Sendable {
         proposalsFailed: 0))
   }
 
-  /// Hands an event over from any thread; false when the loop has stopped and will not see it.
+  /// Posts an event from any thread. Returns false if the loop has stopped and will not see it.
   @discardableResult
   func post(_ event: Event) -> Bool {
     guard let action = inbox.withLock({ $0.add(event) }) else { return false }
@@ -207,7 +207,8 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  /// Ends timers and connections; what still waits, in the inbox too, is told so.
+  /// Cancels the timers, closes the connections, and fails all waiting requests, including those in the
+  /// inbox.
   func stop() {
     releaseDelayedEntries(through: .max)
     let unseen = close()
@@ -244,7 +245,7 @@ final class ConsensusLoop: @unchecked Sendable {
     completions.dispatch()
   }
 
-  /// Ends without telling anybody: what a crash would leave undone stays undone.
+  /// Stops as a crash would, without completing requests or closing connections.
   func abandon() {
     _ = close()
     peers.abandon()
@@ -258,7 +259,7 @@ final class ConsensusLoop: @unchecked Sendable {
     _ = parts.pending.takeAll()
   }
 
-  /// Nothing is decided or taken in any more; gives what nobody has looked at.
+  /// Stops Raft and closes the inbox. Returns what the inbox still held.
   private func close() -> Inbox.Contents {
     let unseen = inbox.withLock { $0.close() }
     hasStopped = true
@@ -281,8 +282,8 @@ final class ConsensusLoop: @unchecked Sendable {
     core?.raft.step(input, at: now)
   }
 
-  /// Carries out all outputs, then hands each link its frames in one write and sets the timer anew. The last
-  /// thing that happens whenever the loop was entered.
+  /// Carries out all of Raft's outputs, flushes each link's frames in one write, and resets the timer. Every
+  /// entry into the loop ends with this call.
   func endTurn() {
     eventLoop.preconditionInEventLoop()
     stepGathered()
@@ -327,7 +328,8 @@ final class ConsensusLoop: @unchecked Sendable {
     endTurn()
   }
 
-  /// A member that nobody waits for is left alone. The sweep also takes the applier's reports that woke nobody.
+  /// Schedules a sweep only while something is waiting, so that an idle member does not wake up. The sweep
+  /// also collects the applier's results that did not wake the loop.
   private func scheduleSweep(_ pendingCount: Int) {
     guard sweeper == nil, !hasStopped,
       pendingCount > 0 || reads.isWaiting || leases.isWaiting || !transfers.isEmpty || !waiters.isEmpty
@@ -339,7 +341,7 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  /// What was last published, with what the applier has reported since; for any thread.
+  /// The last published status, with the applier's progress since then. Any thread may read it.
   var publishedStatus: MemberStatus {
     var status = published.withLock { $0 }
     status.appliedIndex = max(
@@ -386,7 +388,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case .lostEntries(let last, let promised):
       parts.onFatal(LostEntries(last: last, promised: promised))
     case .membershipRefused(_, let refusal):
-      // Tried again by whoever asked.
+      // The caller that asked for the change retries it.
       logger.debug("membership change rejected", metadata: ["reason": "\(refusal)"])
     }
   }
@@ -400,7 +402,8 @@ final class ConsensusLoop: @unchecked Sendable {
       {
         entries = cached
       } else {
-        // Only what a restart finds committed beyond the cache; the log has it, or is damaged.
+        // Committed entries are missing from the cache only after a restart. The log has them unless it is
+        // corrupt.
         guard let loaded = parts.loader.loadNow(from: from, through: index, maxBytes: 8 << 20) else { return }
         entries = loaded
       }
@@ -430,7 +433,8 @@ final class ConsensusLoop: @unchecked Sendable {
     if new.leader == nil || new.leader != old.leader || new.term != old.term { reads.requeueRound() }
     settleTransfers()
     if let leader = new.leader {
-      // Before anything new is forwarded: a leader takes one member's commands in the order of their IDs.
+      // Pending proposals are resent before new ones, because a leader accepts each member's proposals only
+      // in the order of their IDs.
       if Planted.has(.proposesAgainTooSoon) { retryVoid(before: new.term) }
       if leader != old.leader, new.term == old.term { resendForwarded(to: leader) }
       retryWaiting()
@@ -438,7 +442,7 @@ final class ConsensusLoop: @unchecked Sendable {
     }
   }
 
-  // MARK: Who is who
+  // MARK: Members
 
   var myself: MemberID { identity.memberID }
 

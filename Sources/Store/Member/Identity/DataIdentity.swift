@@ -4,23 +4,26 @@ internal import Host
 package import Raft
 internal import Reconfiguration
 
-/// Whose data a directory holds, and which directories this member knows its peers by.
+/// Records which member a data directory belongs to, and which directory it knows for each peer.
 ///
-/// A vote is remembered on disk only; a member whose directory is gone has forgotten its votes and the entries
-/// that it acknowledged. So each directory draws an incarnation when it is made, peers write down the first one
-/// they meet under a initial ID, and refuse any other. A new directory votes under that ID only once so many
-/// peers have written it down that every quorum this ID could ever have been part of has one of them
-/// (`admissionsNeeded`): then, had there been an older directory, one of them would have refused. What a directory
-/// has written down that is no member yet says nothing against one that is: it may have met another as new as itself.
+/// Raft assumes that a member never forgets its votes or the entries that it acknowledged, but a member that
+/// loses its directory forgets both. So each directory draws a number, its incarnation, when it is created.
+/// Peers record the first incarnation that they meet under an initial ID, and refuse any other.
 ///
-/// One that is refused, or that is made where data was damaged, takes an ID of its own (`MemberSlot`), under which nobody
-/// has ever voted. It needs no admission: it starts without a membership, and so it is heard for nothing until
-/// the log itself has made it a learner, and then a voter in its predecessor's place.
+/// A new directory may vote under an initial ID only once it is admitted: so many peers have recorded it that
+/// every quorum with this ID includes one of them (`admissionsNeeded`). If an earlier directory had taken
+/// part in a quorum, one of those peers would have refused the new one. A record made by a directory that is
+/// not a member yet does not count against a member, because it may describe another directory that was just
+/// as new.
+///
+/// A directory that is refused, or that replaces corrupt data, takes an ID of its own (`MemberSlot`), under
+/// which nobody has ever voted. It needs no admission. It starts without a membership, so it counts for
+/// nothing until the log has made it a learner, and then a voter in its predecessor's place.
 ///
 /// The ID of a member that was added later is given to one directory by the log instead (`JoinStep`).
 ///
-/// Invariants: `memberID` is the slot's initial ID or the one that follows from `incarnation`, and never changes
-/// once the directory has heard from a leader or may vote; `knownPeers` has initial IDs only.
+/// Invariants: `memberID` is the slot's initial ID or the one that follows from `incarnation`, and never
+/// changes once the directory has heard from a leader or may vote. `knownPeers` has initial IDs only.
 package struct DataIdentity: Sendable {
   /// See `ClusterID`.
   package private(set) var clusterID: UInt64
@@ -29,15 +32,15 @@ package struct DataIdentity: Sendable {
   package private(set) var incarnation: UInt64
   package private(set) var isAdmitted: Bool
   package private(set) var knownPeers: [MemberID: UInt64]
-  /// The voters that the cluster is founded with, whatever cluster.conf says later. nil: it came later, or has not
-  /// been admitted yet.
+  /// The voters with which the cluster was bootstrapped, whatever cluster.conf says later. Nil if this
+  /// directory joined later or has not been admitted yet.
   package private(set) var initialVoters: [MemberID]?
   /// The member's name, if its slot does not follow from that. Only such an identity has format 3, which the
   /// previous release refuses.
   package private(set) var addedName: String?
   private let path: String
 
-  /// Reads the identity of the directory, or makes one there with `incarnation`, for the slot's initial ID.
+  /// Reads the directory's identity, or creates one with `incarnation` and the slot's initial ID.
   package static func openOrCreate(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws -> DataIdentity {
@@ -45,7 +48,7 @@ package struct DataIdentity: Sendable {
       ?? create(directory: directory, clusterID: clusterID, memberID: memberID, incarnation: incarnation)
   }
 
-  /// Makes one for the slot's initial ID.
+  /// Creates an identity with the slot's initial ID.
   static func create(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws -> DataIdentity {
@@ -58,7 +61,8 @@ package struct DataIdentity: Sendable {
     return identity
   }
 
-  /// Makes one for restored data. It is admitted at once, because nobody has voted in the new cluster.
+  /// Creates an identity for restored data. It is admitted at once, because nobody has voted in the new
+  /// cluster.
   static func createRestored(
     directory: String, clusterID: UInt64, slot: MemberSlot, incarnation: UInt64, initialVoters: [MemberID],
     knownPeers: [MemberID: UInt64]
@@ -71,7 +75,7 @@ package struct DataIdentity: Sendable {
     try identity.save()
   }
 
-  /// Puts the identity of a directory that takes a slot anew in the place of the one that is there.
+  /// Replaces the directory's identity with a new one that has the same slot and an ID of its own.
   package static func replace(
     directory: String, clusterID: UInt64, memberID: MemberID, incarnation: UInt64
   ) throws {
@@ -111,19 +115,20 @@ package struct DataIdentity: Sendable {
 
   private static func path(in directory: String) -> String { directory + "/identity" }
 
-  /// Whether it goes by the ID that the cluster is founded with.
+  /// Whether the directory uses its slot's initial ID.
   package var hasInitialID: Bool { memberID == slot.initialID }
 
   /// Whether it is one of the directories that bootstrap the cluster, and vouch for each other.
   package var isFounder: Bool { hasInitialID && addedName == nil }
 
-  /// Of n members with quorums of q, each quorum holds q-1 others of the n-1; n-q+1 of those meet every one.
+  /// Returns how many peers must record a new directory. With n members and quorums of q, a quorum with this
+  /// member includes q-1 of its n-1 peers, and any n-q+1 peers intersect every such set.
   package static func admissionsNeeded(members: Int, quorum: Int) -> Int {
     members <= 1 ? 0 : members - quorum + 1
   }
 
-  /// Takes an ID of its own, since its peers know an earlier directory under the founding one. Whom it has met may
-  /// have been as new as it is: they are met anew.
+  /// Takes an ID of its own, because the peers know an earlier directory under the initial ID. It forgets the
+  /// peers that it has recorded, since they may have been just as new.
   package mutating func takeOwnID() throws {
     precondition(!isAdmitted, "cannot change the ID of a data directory that may have voted")
     try change {
@@ -166,7 +171,7 @@ package struct DataIdentity: Sendable {
     }
   }
 
-  /// `initialVoters` are kept if it is a founder.
+  /// Allows the directory to vote. It stores `initialVoters` if it bootstraps the cluster.
   package mutating func admit(initialVoters: [MemberID]) throws {
     guard !isAdmitted else { return }
     try change {
@@ -181,8 +186,8 @@ package struct DataIdentity: Sendable {
     case other(known: UInt64)
   }
 
-  /// Writes `incarnation` down, durably, if `peer` is met for the first time, or if it `overrules` what was written
-  /// down before; for initial IDs.
+  /// Durably records the incarnation of a peer with an initial ID, if none is recorded yet or if it
+  /// `overrules` the recorded one.
   package mutating func meet(
     _ peer: MemberID, incarnation: UInt64, overrules: Bool = false
   ) throws -> Acquaintance {
@@ -194,13 +199,14 @@ package struct DataIdentity: Sendable {
     return .known
   }
 
-  /// A directory has taken an ID of its own: it will never be the one that is known as `initialID`.
+  /// Forgets that this incarnation had `initialID`. It has taken an ID of its own, and will never use that
+  /// one again.
   package mutating func forget(_ initialID: MemberID, incarnation: UInt64) throws {
     guard knownPeers[initialID] == incarnation else { return }
     try change { $0.knownPeers[initialID] = nil }
   }
 
-  /// What could not be made durable has not changed.
+  /// Applies a change only if it can be saved.
   private mutating func change(_ body: (inout DataIdentity) -> Void) throws {
     var next = self
     body(&next)
@@ -270,7 +276,7 @@ package struct DataIdentity: Sendable {
   }
 }
 
-/// Whole, but not this program's.
+/// The identity file is intact, but has a format that this version does not know.
 package struct UnknownIdentity: Error, CustomStringConvertible {
   let path: String
   let version: UInt32

@@ -57,7 +57,8 @@ struct HandshakeRules {
         release as the other members, or first downgrade the cluster with `etcdctl downgrade enable`
         """)
     }
-    // A snapshot is for one directory only; a consensus connection finds out which one there is.
+    // A snapshot is addressed to one directory. A consensus connection is addressed to whichever holds the
+    // slot.
     let isForMe = hello.purpose == .snapshot ? hello.to == identity.memberID : identity.slot.holds(hello.to)
     if isForMe, hello.purpose == .inquiry { return .accept }
     guard isForMe, let slot = slot(of: hello.from) else {

@@ -14,7 +14,7 @@ package struct RefusedIdentity: Error, CustomStringConvertible {
   }
 }
 
-/// A member whose place another data directory has taken for good.
+/// A member that another data directory has permanently replaced.
 package struct ReplacedIdentity: Error, CustomStringConvertible {
   let name: String
   let id: MemberID

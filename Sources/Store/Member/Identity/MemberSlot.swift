@@ -2,13 +2,12 @@ internal import Bytes
 internal import Configuration
 package import Raft
 
-/// A configured member's place in the cluster. Several data directories may hold it one after the other, each
-/// under an ID of its own that is never another's: a directory that is lost has taken its votes with it, and what
-/// it acknowledged.
+/// A configured member's place in the cluster. Several data directories may hold it in succession. Each has a
+/// member ID that is never reused, because a lost directory takes its votes and acknowledged entries with it.
 ///
-/// The directories that bootstrap the cluster share one ID, `initialID`, which follows from `cluster.conf`; of them only
-/// the first that its peers meet ever votes (`DataIdentity`). A directory that comes later takes the ID that
-/// follows from its incarnation, so that nobody has to assign it, and nobody can give it away twice.
+/// Every directory that tries to bootstrap the cluster in this slot uses `initialID`, which follows from
+/// `cluster.conf`. Only the first that the peers meet ever votes under it (`DataIdentity`). A later directory
+/// derives its ID from its incarnation, so nobody has to assign that ID, and it cannot be assigned twice.
 package struct MemberSlot: Hashable, Sendable {
   package let initialID: MemberID
 
@@ -16,15 +15,15 @@ package struct MemberSlot: Hashable, Sendable {
     self.initialID = initialID
   }
 
-  /// Whether this is an ID of the slot, whichever directory's.
+  /// Returns whether the ID belongs to this slot, for any directory.
   package func holds(_ id: MemberID) -> Bool {
     ClusterConfiguration.isSameSlot(id.rawValue, initialID.rawValue)
   }
 
-  /// The ID of a directory that comes later; never `initialID`.
+  /// Returns the ID of a later directory in this slot, which is never `initialID`.
   package func id(ofDirectory incarnation: UInt64) -> MemberID {
     let mask = ClusterConfiguration.slotMask
-    // Mixed, since incarnations are times, and alike.
+    // Incarnations are timestamps with similar bits, so they are mixed.
     let id = initialID.rawValue & mask | SplitMix64.mixed(incarnation) & ~mask
     return MemberID(id == initialID.rawValue ? id ^ 1 : id)
   }

@@ -1,6 +1,6 @@
 package import NIOCore
 
-/// Who is told how long the disk took, on the thread that waited for it.
+/// Callbacks that get the disk's latencies, on the thread that waited for the disk.
 package struct DiskTiming: Sendable {
   /// A batch's write and fdatasync of the log.
   package var synced: @Sendable (TimeAmount) -> Void

@@ -1,7 +1,7 @@
 internal import Raft
 internal import WriteAheadLog
 
-/// Reads entries that have left the core's memory back from the log, for peers that lag and after a restart.
+/// Reads entries that Raft no longer caches from the log, for lagging peers and after a restart.
 final class EntryLoader: Sendable {
   private struct Job: Sendable {
     var from: LogIndex
@@ -25,7 +25,7 @@ final class EntryLoader: Sendable {
     }
   }
 
-  /// `completion` runs on a thread of the loader's; nil when the entries were cut.
+  /// `completion` runs on the loader's thread. It gets nil if the entries were compacted.
   func load(from: LogIndex, maxBytes: Int, completion: @escaping @Sendable ([Entry]?) -> Void) {
     worker.submit(Job(from: from, maxBytes: maxBytes, completion: completion))
   }

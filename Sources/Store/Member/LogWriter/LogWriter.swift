@@ -10,25 +10,25 @@ internal import WriteAheadLog
   internal import Glibc
 #endif
 
-/// The one thread that writes the log. It gathers all that came while its last sync ran, writes it as one
-/// batch, syncs once, and reports the newest durable ticket.
+/// The only thread that writes the log. It takes everything that was submitted during its last sync, writes
+/// it as one batch, syncs once, and reports the newest durable ticket.
 ///
-/// When nothing has come for a while, it has the log write a mark: from then on damage to what was written last
-/// can't pass for a write that a crash cut short.
+/// When the log has been idle for a while, it writes a mark. From then on, corruption of the last batch
+/// cannot be mistaken for a torn write.
 ///
-/// A failed write or sync is final (`onFailure`): what the disk holds is then unknown, and a second sync that
-/// succeeds would prove nothing.
+/// A failed write or sync is fatal (`onFailure`). The disk's contents are then unknown, and a second sync
+/// that succeeds would prove nothing.
 final class LogWriter: Sendable {
   enum Job: Sendable {
     case persist(Persist)
     case cut(LogPosition)
-    /// A snapshot stands in the place of all entries up to the position.
+    /// A snapshot replaces all entries up to the position.
     case reset(LogPosition, completion: @Sendable () -> Void)
   }
 
   private let worker: any Worker<Job>
   private let isStopping: StopFlag
-  /// Zero-fills segments, which takes long, beside the writer.
+  /// Zero-fills spare segments on another thread, because that takes long.
   private let spares: any Worker<Void>
 
   /// `onDurable` and `onFailure` are called on the writer's thread.
@@ -66,29 +66,29 @@ final class LogWriter: Sendable {
     worker.submit(job)
   }
 
-  /// Waits for what was submitted, but not for a full disk to have room again.
+  /// Waits for the submitted jobs, but not for space on a full disk.
   func stop() {
     isStopping.set()
     worker.stop()
     spares.stop()
   }
 
-  /// What the thread owns.
+  /// The state that only the writer's thread touches.
   private final class Writing {
     private let isStopping: StopFlag
     private let log: WriteAheadLog
     private let spares: any Worker<Void>
     private let timing: DiskTiming
     private let logger: Logger
-    /// The newest one written, which a reset must not lose.
+    /// The last hard state that was written, which a reset must not lose.
     private var hardState: HardState
     private let onDurable: @Sendable (PersistTicket) -> Void
     private var isPoisoned = false
-    /// What is still to be done; more than nothing between calls only while there is no space.
+    /// The remaining jobs. Between calls it is empty unless the disk is full.
     private var jobs: Deque<Job> = []
     private var newest: PersistTicket?
     private var needsSync = false
-    /// The first job is a reset that lies in the log's buffer already.
+    /// Whether the first job is a reset that is already in the log's buffer.
     private var isResetBuffered = false
 
     init(
@@ -105,11 +105,11 @@ final class LogWriter: Sendable {
       self.onDurable = onDurable
     }
 
-    /// Nothing is lost and nothing acknowledged while the disk is full: it asks to be called again. A leader
-    /// that waits for its disk steps down meanwhile.
+    /// While the disk is full, this keeps its jobs, acknowledges nothing, and asks to be called again. A
+    /// leader that waits for its disk steps down meanwhile.
     func write(_ jobs: [Job]) throws(LogError) -> WorkerPause? {
       guard !isPoisoned else { return nil }
-      // What found no space may lie in the log's buffer, with no job left to say so.
+      // A write that found no space may still be in the log's buffer, although its job is gone.
       let isIdle = jobs.isEmpty && self.jobs.isEmpty && !needsSync && newest == nil
       self.jobs.append(contentsOf: jobs)
       do throws(LogError) {
@@ -127,8 +127,8 @@ final class LogWriter: Sendable {
       }
     }
 
-    /// About a heartbeat: long against what a busy member waits between two batches, and short against what it
-    /// takes to lose a disk.
+    /// The idle time before a mark, about one heartbeat. It is much longer than a busy member's gap between
+    /// two batches, and short enough that a disk is unlikely to fail within it.
     private static let untilIdle = WorkerPause(milliseconds: 20, endsWithJob: true)
 
     private func mark() throws(LogError) -> WorkerPause? {

@@ -1,8 +1,8 @@
 internal import Bytes
 package import NIOCore
 
-/// Cuts a peer's byte stream into frames. A frame that is too long, fails its sum or does not decode is fatal
-/// to the connection: nothing behind it can be trusted.
+/// Splits a peer's byte stream into frames. A frame that is too long, fails its checksum or cannot be decoded
+/// ends the connection, because nothing after it can be trusted.
 package struct FrameDecoder {
   /// A frame whose header has been read.
   private struct Header {

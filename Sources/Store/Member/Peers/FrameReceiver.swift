@@ -5,10 +5,9 @@ package import NIOCore
 package final class FrameReceiver: PeerReceiver {
   package var onFrame: ((PeerFrame) -> Void)?
   package var onReceivedAll: (() -> Void)?
-  /// Called once. The error is what made the bytes unusable; nil for a close by the other side.
+  /// Called once, with the decoding error that ended the connection, or nil if it closed for another reason.
   package var onClose: ((PeerFrameError?) -> Void)?
-  /// To be closed when its bytes are no frames.
-  /// Held until it has closed.
+  /// The connection, which is closed after an invalid frame. It is retained until it has closed.
   package var connection: (any PeerConnection)?
   /// Set once the peer is known.
   var counters: PeerTraffic.Counters?

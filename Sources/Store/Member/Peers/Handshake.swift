@@ -2,15 +2,15 @@ internal import Bytes
 internal import MemberTable
 package import Raft
 
-/// The first frame of a connection, from who dials.
+/// The first frame of a connection, which the dialer sends.
 ///
-/// The previous release refuses any version but 3. So a dialer offers protocol 4 inside a hello of version 3, in
-/// bits of `to` that no receiver compares, and negotiation costs no round trip.
+/// The previous release refuses any version but 3. So a dialer offers protocol 4 inside a hello of version 3,
+/// in bits of `to` that no receiver compares, and negotiation costs no round trip.
 package struct Hello: Hashable, Sendable {
   package enum Purpose: UInt8, Sendable {
     case consensus = 0
     case snapshot = 1
-    /// Only to hear who answers, from one that does not take part: nothing it says of itself counts.
+    /// A `PeerInquiry`. The dialer only wants the response, and what it says about itself is ignored.
     case inquiry = 2
   }
 
@@ -19,16 +19,16 @@ package struct Hello: Hashable, Sendable {
   /// "tern" and 4.
   private static let version4Offer: UInt64 = 0x74_6572_6E04
 
-  /// What a member is to its cluster, as far as it knows.
+  /// A member's state in its cluster, as far as the member knows.
   package enum MembershipState: Hashable, Sendable {
-    /// Its directory is new and goes by the slot's initial ID: it asks to be written down.
+    /// Its directory is new and uses the slot's initial ID. It asks the peer to record its incarnation.
     case bootstrapping
-    /// Its directory goes by an ID of its own, and is no voter yet.
+    /// Its directory has an ID of its own, and is not a voter yet.
     case joining
-    /// A committed membership had it as a voter: that of the entry at this index, or (0) the one of the founding.
+    /// It is a voter in the committed membership at this index. Zero stands for the initial membership.
     case member(since: LogIndex)
 
-    /// Whether it has the cluster's data, or its part in founding it.
+    /// Whether it has the cluster's data, or was admitted to bootstrap the cluster.
     package var isMember: Bool {
       if case .member = self { true } else { false }
     }
@@ -40,9 +40,9 @@ package struct Hello: Hashable, Sendable {
   /// The slot's initial ID where the dialer doesn't know which directory it will meet.
   package var to: MemberID
   package var membershipState: MembershipState
-  /// Drawn when the data directory is made: another one under the same ID has lost its vote.
+  /// Drawn when the data directory is created. A different one under the same ID means that votes were lost.
   package var incarnation: UInt64
-  /// Names the dialing process: a new one's request IDs start anew.
+  /// Identifies the dialing process, because request IDs start afresh in a new one.
   package var process: UInt64
   package var purpose: Purpose
   /// Only version 4 has it. It is for a peer that has responded, in protocol 4, that it does not know the dialer.
@@ -75,11 +75,11 @@ package struct Hello: Hashable, Sendable {
 }
 
 package enum Welcome: Hashable, Sendable {
-  /// By this member, which has this standing, and its directory's incarnation.
+  /// Carries the accepting member's ID, its state and its directory's incarnation.
   case accepted(MemberID, Hello.MembershipState, incarnation: UInt64)
-  /// The dialing member's data directory is not the one that its slot was founded with.
+  /// The dialer's data directory is not the one with which its slot was bootstrapped.
   case refusedIncarnation
-  /// Another data directory has taken the dialing one's place for good.
+  /// Another data directory has permanently replaced the dialer's.
   case refusedReplaced(by: MemberID)
   case refused(reason: String)
   /// A refusal in protocol 4, with the member table from which the dialer can tell what it has to do.
@@ -103,7 +103,8 @@ extension Hello {
   init(from reader: inout ByteReader) throws(ByteReaderError) {
     guard try reader.fixed(UInt32.self) == 0x4E52_4554 else { throw .invalid("not a Tern peer handshake") }
     let version: UInt32 = try reader.fixed()
-    // Of another version nothing else is understood; it is refused for that, and told so.
+    // The other fields of an unknown version cannot be parsed. The dialer gets a refusal that names the
+    // version.
     let isOurs = (Hello.version...Hello.latestVersion).contains(version)
     clusterID = isOurs ? try reader.fixed() : 0
     from = MemberID(isOurs ? try reader.fixed() : 0)

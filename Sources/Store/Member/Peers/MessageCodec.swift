@@ -1,14 +1,15 @@
 internal import Bytes
 package import Raft
 
-/// Bytes from a peer that are no message.
+/// A peer's bytes are not a valid message.
 package enum MessageCodecError: Error, Hashable, Sendable {
   case malformed(String)
 }
 
-/// Consensus messages as bytes: a tag, the term, and the fields as varints. Framing and checksums are the link's.
+/// Encodes Raft messages as a tag, the term, and the fields as varints. `PeerFrame` adds framing and
+/// checksums.
 ///
-/// Entries stand without their indexes, since they follow `previous` without gaps.
+/// Entries are encoded without their indexes, since they follow `previous` without gaps.
 package enum MessageCodec {
   private enum Tag: UInt8 {
     case preVote = 1
@@ -27,7 +28,7 @@ package enum MessageCodec {
     case readIndexRefusal = 14
   }
 
-  /// What an entry takes at least: term, kind, length.
+  /// The minimum size of an encoded entry: its term, kind and length.
   private static let smallestEntry = 3
 
   // MARK: Writing

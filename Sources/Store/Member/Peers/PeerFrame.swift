@@ -2,24 +2,24 @@ package import Bytes
 internal import NIOCore
 package import Raft
 
-/// What members say to one another, besides handshake: one frame each.
+/// One message of the peer protocol.
 ///
-/// On the wire: length (4 bytes, little-endian, of what follows the sum), CRC32C of that, and then a type byte
-/// with the body.
+/// On the wire it has a length (4 bytes, little-endian), a CRC32C, a type byte and the body. The length and
+/// the checksum cover the type byte and the body.
 package enum PeerFrame: Hashable, Sendable {
   case hello(Hello)
   case welcome(Welcome)
   /// A consensus message, as `MessageCodec` has it.
   case consensus([UInt8])
-  /// A command for the leader of `term`, and of that term only: what is not appended in it is known to be void
-  /// once an entry of a later term is applied. IDs of one member grow, and a leader takes each once.
+  /// A command for the leader of `term` only. If it is not appended in that term, the sender knows that it is
+  /// lost once it applies an entry of a later term. A member's IDs ascend, and a leader accepts each once.
   case forward(term: Term, id: RequestID, payload: [UInt8])
   case forwardRefused(id: RequestID, isOverload: Bool)
-  /// A question to the leader about a lease, and its answer.
+  /// A query to the leader about a lease, and its response.
   case leaseQuery(id: RequestID, lease: Int64, renews: Bool)
   case leaseResponse(id: RequestID, LeaseResponse)
   case snapshotOffer(SnapshotOffer)
-  /// The receiver's word how much of the offered snapshot it holds already.
+  /// The receiver reports how many bytes of the offered snapshot it has.
   case snapshotResume(offset: UInt64)
   case snapshotChunk(offset: UInt64, bytes: [UInt8])
   case snapshotDone
@@ -43,11 +43,11 @@ package enum PeerFrame: Hashable, Sendable {
 }
 
 package struct SnapshotOffer: Hashable, Sendable {
-  /// The leader's term, and the sender.
+  /// The term of the leader that sends the snapshot.
   package var term: Term
   package var position: LogPosition
   package var membership: [UInt8]
-  /// Names the snapshot's bytes: a partial copy goes on only under the same name.
+  /// Identifies the snapshot's bytes. A partial transfer resumes only under the same name.
   package var name: UInt64
   package var size: UInt64
 
@@ -69,8 +69,8 @@ package enum PeerFrameError: Error, Equatable {
 
 extension PeerFrame {
   package static let headerLength = 8
-  /// Above the largest entry that a configuration may allow (64 MiB) with room for a batch's rest; a longer
-  /// frame is not ours.
+  /// Exceeds the largest entry that a configuration may allow (64 MiB) by enough for the rest of a batch. No
+  /// member sends a longer frame.
   package static let maximumLength: UInt32 = 80 << 20
 
   package var encoded: [UInt8] {
@@ -155,8 +155,8 @@ extension PeerFrame {
 
   package static func checksum(of body: [UInt8]) -> UInt32 { CRC32C.sum(body) }
 
-  /// Decodes what stands behind a frame's header. `checksum` is the header's. The type comes apart from the body, so
-  /// that a consensus message is the body's own array and not a copy.
+  /// Decodes the bytes after a frame's header, which supplies `checksum`. The type is passed separately, so
+  /// that a consensus message can use the body's array without a copy.
   static func decode(type: UInt8, body: [UInt8], checksum: UInt32) throws(PeerFrameError) -> PeerFrame {
     let seed = withUnsafeBytes(of: type) { CRC32C.sum($0) }
     guard CRC32C.sum(body, seed: seed) == checksum else { throw .badChecksum }

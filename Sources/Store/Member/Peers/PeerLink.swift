@@ -6,10 +6,11 @@ internal import NIOCore
 internal import Raft
 internal import Timing
 
-/// This member's sending connection to whoever holds a slot: dials, greets, sends, and dials again. A frame handed
-/// to an open link is delivered in order or the link closes; what waits when it closes is gone.
+/// This member's outgoing connection to whichever directory holds a slot. It dials, shakes hands, sends, and
+/// redials. An open link delivers frames in order or closes, and frames that are queued when it closes are
+/// lost.
 ///
-/// Confined to the consensus loop's event loop.
+/// It is confined to the consensus loop's event loop.
 final class PeerLink {
   private enum State {
     case idle
@@ -39,7 +40,8 @@ final class PeerLink {
   private let network: any PeerNetwork
   private let eventLoop: any EventLoop
   private let logger: Logger
-  /// Strong, since who is referred to weakly anywhere is counted slowly everywhere; `stop` and `abandon` let go.
+  /// The reference is strong, because one weak reference slows down all reference counting of an object.
+  /// `stop` and `abandon` break the cycle.
   private var owner: (any PeerLinkOwner)?
   private var state = State.idle
   private var outgoing = ByteBuffer()
@@ -80,7 +82,7 @@ final class PeerLink {
     if let target, !urls.contains(target) { drop() }
   }
 
-  /// Dials at once unless a connection stands or is on its way.
+  /// Dials at once, unless a connection is open or being opened.
   func dial() {
     eventLoop.preconditionInEventLoop()
     guard case .idle = state, !targets.isEmpty else { return }
@@ -126,7 +128,7 @@ final class PeerLink {
     connection.write(bytes) { [self] in inFlight -= count }
   }
 
-  /// Ends an open connection, so that a new one greets anew.
+  /// Closes an open connection, to force a new handshake.
   func drop() {
     if case .open(let connection, _) = state { connection.close() }
   }
@@ -142,7 +144,7 @@ final class PeerLink {
     }
   }
 
-  /// Ends without a word.
+  /// Stops without closing the connection, as a crash does.
   func abandon() {
     state = .stopped
     owner = nil
@@ -231,7 +233,7 @@ final class PeerLink {
 
 protocol PeerLinkOwner: AnyObject {
   func hello(for link: PeerLink) -> Hello
-  /// Judges who answered; nothing is sent to it otherwise.
+  /// Returns whether the peer that responded is acceptable. If it is not, nothing is sent to it.
   func isWelcome(
     _ peer: MemberID, _ membershipState: Hello.MembershipState, incarnation: UInt64, over link: PeerLink
   ) -> Bool

@@ -4,17 +4,17 @@ internal import Logging
 internal import NIOCore
 internal import Raft
 
-/// The receiving end of the peers' connections. A connection must greet within `handshakeTimeout`, and has said
-/// nothing that counts before it has been welcomed.
+/// Accepts the peers' connections. A connection must send its hello within `handshakeTimeout`, and no other
+/// frame is processed until the hello is accepted.
 ///
-/// Confined to the consensus loop's event loop.
+/// It is confined to the consensus loop's event loop.
 final class PeerListener {
   /// One accepted connection.
   final class Connection {
     fileprivate(set) var hello: Hello?
     fileprivate var lastHeard = NIODeadline.distantPast
     fileprivate let connection: any PeerConnection
-    /// Set by who takes a snapshot connection over.
+    /// Set by the `SnapshotReceiver` when it takes over a snapshot connection.
     var onSnapshotFrame: ((PeerFrame) -> Void)?
     var onClose: (() -> Void)?
 
@@ -32,14 +32,14 @@ final class PeerListener {
   }
 
   private static let handshakeTimeout = TimeAmount.seconds(5)
-  /// A stranger must not make this member buffer a frame of the full size.
+  /// An unidentified client must not make this member buffer a frame of the full size.
   private static let handshakeFrameLength: UInt32 = 64 << 10
-  /// Dialers wait their turn at home, so a handful of connections a peer is plenty.
+  /// Each peer dials its connections one at a time, so it needs only a few.
   private static let connectionLimit = 256
 
   private let eventLoop: any EventLoop
   private let logger: Logger
-  /// Strong as in `PeerLink`; `stop` and `abandon` let go.
+  /// The reference is strong, as in `PeerLink`. `stop` and `abandon` break the cycle.
   private var owner: (any PeerListenerOwner)?
   private let traffic: PeerTraffic?
   private let speaksVersion4: Bool
@@ -65,12 +65,12 @@ final class PeerListener {
       .map { bound.value.acceptors.append($0) }
   }
 
-  /// Who has said something as a holder of the slot since then.
+  /// Returns the members in this slot from which a frame has arrived since the given time.
   func claimants(of slot: MemberSlot, since: NIODeadline) -> [MemberID] {
     newest.filter { slot.holds($0.key) && $0.value.lastHeard > since }.keys.sorted()
   }
 
-  /// Ends all connections, so that new ones greet anew.
+  /// Closes all connections, to force new handshakes.
   func dropConnections() {
     for connection in connections.values { connection.close() }
   }
@@ -85,7 +85,7 @@ final class PeerListener {
     abandon()
   }
 
-  /// Ends without a word.
+  /// Stops without closing any connection, as a crash does.
   func abandon() {
     owner = nil
   }
@@ -160,7 +160,7 @@ final class PeerListener {
 }
 
 protocol PeerListenerOwner: AnyObject {
-  /// Judges a handshake; what `accepted` promises is durable.
+  /// Accepts or refuses a hello. Whatever must be recorded about an accepted peer is durable on return.
   func receivedHello(_ hello: Hello) -> Welcome
   func connectionOpened(_ connection: PeerListener.Connection, from hello: Hello)
   func received(_ frame: PeerFrame, from peer: MemberID)

@@ -3,8 +3,8 @@ package import NIOCore
 package import Raft
 package import WriteAheadLog
 
-/// What a member runs on: the threads, sockets, disk and clock of a process, or those of a simulation. All
-/// that the member does with the world beside its keyspace's files goes through here.
+/// What a member runs on: the threads, sockets, disk and clock of a process, or those of a simulation. The
+/// member's consensus, log and peer I/O all go through it.
 package protocol Platform: Sendable {
   /// The consensus loop's own. Its `now` is the member's clock: monotonic, in the member's own time.
   var eventLoop: any EventLoop { get }
@@ -29,10 +29,12 @@ package protocol Platform: Sendable {
   func makeCheckpointer(_ checkpointing: Checkpointing) -> any Checkpointer
   func makeSnapshotSender(_ source: SnapshotSource) -> any SnapshotSender
 
-  /// These were applied, and this came of it; on the apply worker. For who checks that all members say the same.
+  /// Reports applied entries and their results, on the apply worker, so that a test can check that all
+  /// members agree.
   func applied(_ entries: [Entry], _ batch: AppliedBatch)
 
-  /// This goes to a peer, if there is a connection; on the event loop. For who checks what members promise.
+  /// Reports a message before it is sent, on the event loop, so that a test can check what members promise.
+  /// The message is dropped if there is no connection.
   func sends(_ message: Message, to peer: MemberID)
 
   /// Ends what it started; workers have been stopped before.

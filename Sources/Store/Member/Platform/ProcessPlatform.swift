@@ -10,7 +10,7 @@ package import WriteAheadLog
 /// The threads, sockets, disk and clock of this process.
 package final class ProcessPlatform: Platform {
   private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-  /// Of their own, since a peer that takes a snapshot slowly keeps its thread.
+  /// Snapshots have their own threads, because a slow receiver occupies one for long.
   private let snapshotPool = NIOThreadPool(numberOfThreads: 2)
   package let eventLoop: any EventLoop
   package let network: any PeerNetwork
@@ -26,8 +26,9 @@ package final class ProcessPlatform: Platform {
     eventLoop = group.next()
     eventLoop.execute {
       SignalStack.install()
-      // Heartbeats and elections: with both cores full it would wait behind each thread that wants one, for as long
-      // as others take to call an election. What it asks for it may not get, and then it works all the same.
+      // This thread sends heartbeats, so it asks to be scheduled promptly. On a busy machine it could
+      // otherwise wait for a processor until the peers start an election. It still works if the kernel
+      // refuses.
       _ = tern_run_soon()
     }
     snapshotPool.start()

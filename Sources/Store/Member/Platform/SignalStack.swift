@@ -2,8 +2,8 @@
   internal import Glibc
 #endif
 
-/// A stack of its own for a thread's signal handlers: a thread that has filled its usual one could else not even
-/// leave a note of its fall.
+/// An alternate stack for a thread's signal handlers. Without it, a thread that overflows its stack could not
+/// record its crash.
 package enum SignalStack {
   private static let size = 64 << 10
 

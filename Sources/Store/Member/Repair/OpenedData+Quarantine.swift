@@ -5,7 +5,8 @@ internal import Raft
 internal import Reconfiguration
 
 extension Member.Options {
-  /// What is damaged is set aside where that is wanted, and where the others can be a quorum without this member.
+  /// Corrupt data is quarantined if the configuration allows it and the peers form a quorum without this
+  /// member.
   var quarantinesCorruptData: Bool { configuration.repair == .automatic && canRecoverFromPeers }
 
   private var canRecoverFromPeers: Bool {
@@ -41,7 +42,7 @@ extension Member.Options {
     return (directory, peers, voters.count / 2 + 1)
   }
 
-  /// Damage that is not set aside now, with what there is to do about it.
+  /// Wraps corruption that is not quarantined now in an error that tells the operator what to do.
   func explained(_ corruption: any Error) -> any Error {
     guard canRecoverFromPeers else { return CorruptionWithoutQuorum(cause: corruption) }
     return quarantinesCorruptData
@@ -51,14 +52,17 @@ extension Member.Options {
 }
 
 extension OpenedData {
-  /// Opens a member's data directory. One that is damaged is set aside, and the member starts with nothing, to be
-  /// taken in by its cluster again. Throws `PendingQuarantine` where the others are to be asked before; it is called with
-  /// that once enough of them hold data.
+  /// Opens a member's data directory. Corrupt data is quarantined, and the member starts empty and rejoins
+  /// its cluster as a learner.
+  ///
+  /// Throws `PendingQuarantine` if the peers must be asked first. Once enough of them have the data, call
+  /// this again with that error as `corruption`.
   static func openOrQuarantine(
     _ options: Member.Options, on platform: any Platform, quarantining corruption: PendingQuarantine?
   ) throws -> (identity: DataIdentity, data: OpenedData) {
     try RestoredData.checkComplete(options.dataDirectory)
-    // Whose data it is comes first: what is another's, or can't be read now, is no damage, whatever a note says.
+    // The identity is checked first. A directory that belongs to another member, or cannot be read now, is
+    // not corrupt, even if it has a corruption marker.
     let found = try StoredIdentity(options)
     if found.isAdmitted == true { try Quarantine.checkMounts(options.dataDirectory) }
     do {
@@ -69,10 +73,11 @@ extension OpenedData {
     } catch  where Quarantine.isCorruption(error) {
       guard options.quarantinesCorruptData else { throw options.explained(error) }
       try Quarantine.checkMovable(options.dataDirectory, error, now: options.now)
-      // One that was never admitted has neither voted nor acknowledged anything.
+      // A directory that was never admitted has neither voted nor acknowledged any entry.
       let hasNothingToLose = found.isAdmitted == false && !(error is LostData)
       guard corruption != nil || hasNothingToLose else { throw PendingQuarantine(cause: error) }
-      // Cut short, it is gone on with by the note alone, which doesn't tell that the identity isn't the data's.
+      // After a crash the quarantine resumes from the marker alone, which does not record that the identity
+      // does not belong to the data. So the identity is replaced first.
       if found.isAdmitted == false, !hasNothingToLose { try replaceIdentity(options) }
       try quarantine(options, because: error, keepingIdentity: hasNothingToLose, on: platform)
       return try open(options, StoredIdentity(options).identity(), on: platform)
@@ -87,8 +92,9 @@ extension OpenedData {
       throw LostData("\(directory)/identity is missing, but the rest of this member's data exists")
     }
     if found == nil, options.configuration.members.contains(where: { $0.initialClusterState == .existing }) {
-      // The cluster exists, and the founders that are still listed may be too few to reveal that: a sole founder
-      // asks nobody. Under an ID of its own the directory can never bootstrap a second cluster.
+      // The cluster exists, but the initial members that are still listed may be too few to reveal that: a
+      // sole initial member asks nobody. Under an ID of its own the directory can never bootstrap a second
+      // cluster.
       try replaceIdentity(options)
       return try open(options, options.readIdentity(), on: platform)
     }
@@ -100,7 +106,7 @@ extension OpenedData {
     return (identity, try OpenedData(options, identity, on: platform))
   }
 
-  /// `keepingIdentity`: it may yet be needed to found the cluster.
+  /// Pass `keepingIdentity` if the identity may still be needed to bootstrap the cluster.
   private static func quarantine(
     _ options: Member.Options, because cause: any Error, keepingIdentity: Bool, on platform: any Platform
   ) throws {
@@ -126,7 +132,7 @@ extension OpenedData {
   }
 }
 
-/// What the file `identity` of a data directory holds, as it was read once.
+/// The result of reading a data directory's file `identity` once.
 private enum StoredIdentity {
   case none
   case intact(DataIdentity)
@@ -140,7 +146,7 @@ private enum StoredIdentity {
     }
   }
 
-  /// nil: there is none, or a damaged one.
+  /// Nil if the identity is missing or corrupt.
   var isAdmitted: Bool? {
     if case .intact(let identity) = self { identity.isAdmitted } else { nil }
   }
@@ -159,7 +165,7 @@ extension Member.Options {
   fileprivate var now: UInt64 { seed / 1_000_000_000 }
 }
 
-/// Damage in a cluster of one member or two, of which none can come back from the others.
+/// Corruption in a cluster of one or two members, where the peers are too few to recover from.
 struct CorruptionWithoutQuorum: Error, CustomStringConvertible {
   let cause: any Error
 
@@ -184,7 +190,7 @@ package struct CorruptionInUse: Error, CustomStringConvertible {
   }
 }
 
-/// Damage that was found and left as it is, as cluster.conf asks.
+/// Corruption that was left in place, because cluster.conf asks for manual repair.
 struct CorruptionAwaitingRepair: Error, CustomStringConvertible {
   let cause: any Error
   let directory: String

@@ -5,14 +5,15 @@ internal import NIOCore
 internal import Raft
 internal import Reconfiguration
 
-/// Asks the members at the peers' addresses what they are, until so many of them have the cluster's data that they
-/// are a quorum without this one. Only then is it safe to set this member's aside: what makes the data of several
-/// damaged, or look so, such as a new version or a restored backup, must not cost the cluster all of it. Of two
-/// members of three that are damaged at once, each waits for the other.
+/// Before a corrupt member quarantines its data, this polls the peers until enough of them have the cluster's
+/// data to form a quorum without this member.
 ///
-/// It answers nobody meanwhile: a member that waits here is none that holds data.
+/// One cause, such as a new version or a restored backup, can make the data of several members corrupt, or
+/// look corrupt. If they all quarantined it, the cluster would lose its data. So if two of three members are
+/// corrupt at once, each waits for the other. A member does not respond to its peers during the inquiry, so
+/// they do not count it as having data.
 ///
-/// `@unchecked Sendable`: all is confined to the platform's event loop.
+/// `@unchecked Sendable`: all state is confined to the platform's event loop.
 package final class PeerInquiry: @unchecked Sendable {
   private enum Response: CustomStringConvertible {
     case silent
@@ -43,7 +44,7 @@ package final class PeerInquiry: @unchecked Sendable {
   private let clusterID: UInt64
   private var responses: [MemberSlot: Response] = [:]
   private var connections: [any PeerConnection] = []
-  /// What comes of an earlier round counts for nothing: its members may be gone.
+  /// Responses from an earlier round are ignored, because their senders may have stopped since.
   private var round = 0
   private var timer: Scheduled<Void>?
   private var nextReminder: NIODeadline?
@@ -56,15 +57,15 @@ package final class PeerInquiry: @unchecked Sendable {
     self.platform = platform
     let stored = options.storedVoters
     (directory, needed) = (stored.directory, stored.quorum)
-    // A learner or an unstarted member may have taken a voter's place since the list was stored. It counts only
-    // if it says so itself.
+    // A learner or an unstarted member may have become a voter since the list was stored. It counts only if
+    // its own response says so.
     let candidates = stored.directory.records.filter { $0.isLearner || $0.isUnstarted }
     peers = stored.peers + candidates.filter { $0.name != options.member.name }
     clusterID = options.storedClusterID
   }
 
-  /// Calls `completion` once, on the event loop: with true when enough of them have answered, with false when it was
-  /// stopped before.
+  /// Calls `completion` once, on the event loop: with true when enough peers have the data, or with false if
+  /// the inquiry is stopped first.
   package func start(_ completion: @escaping (Bool) -> Void) {
     platform.eventLoop.preconditionInEventLoop()
     guard !isStopped else { return completion(false) }
@@ -77,7 +78,8 @@ package final class PeerInquiry: @unchecked Sendable {
     finish(false)
   }
 
-  /// From any thread; whether enough have answered before the task was cancelled.
+  /// Runs the inquiry from any thread. Returns whether enough peers had the data before the task was
+  /// cancelled.
   func end() async -> Bool {
     await withTaskCancellationHandler {
       await withCheckedContinuation { (continuation: CheckedContinuation<Bool, Never>) in
@@ -99,7 +101,7 @@ package final class PeerInquiry: @unchecked Sendable {
     let (round, slot) = (round, MemberSlot(initialID: MemberID(peer.id)))
     let targets = directory.targets(of: slot.initialID, announced: [])
     guard !targets.isEmpty else { return record(.silent, from: slot, in: round) }
-    // The round grows by two from one try to the next.
+    // `round` grows by two for each attempt, so this tries the peer's URLs in turn.
     let target = targets[round / 2 % targets.count]
     let network = platform.network.transport(usingTLS: target.usesTLS)
     let receiver = FrameReceiver()
@@ -114,7 +116,7 @@ package final class PeerInquiry: @unchecked Sendable {
     }
   }
 
-  /// Its incarnation is left out: the identity may be what is damaged.
+  /// The hello omits the incarnation, because the identity file may be what is corrupt.
   private func hello(to slot: MemberSlot) -> Hello {
     let configuration = options.configuration
     return Hello(
@@ -151,7 +153,7 @@ package final class PeerInquiry: @unchecked Sendable {
     guard completion != nil else { return }
     timer?.cancel()
     remind()
-    // No answer of this round counts any more.
+    // Late responses to this round are ignored from here on.
     round += 1
     closeAll()
     timer = platform.eventLoop.scheduleTask(in: Self.pause) { self.ask() }
@@ -190,7 +192,7 @@ package final class PeerInquiry: @unchecked Sendable {
   }
 }
 
-/// Damage that is to be set aside once the others are known to have the data: see `PeerInquiry`.
+/// Corruption that will be quarantined once the peers are known to have the data: see `PeerInquiry`.
 package struct PendingQuarantine: Error, CustomStringConvertible {
   package let cause: any Error
 

@@ -9,21 +9,21 @@ internal import WriteAheadLog
   internal import Glibc
 #endif
 
-/// What a data directory holds of a member whose data has changed or is missing is never mended in place: all of
-/// it is set aside, and the member comes back from its peers under an identity of its own. The damage may have
-/// cost it a vote or an entry that it acknowledged, so it must not go on as who it was.
+/// Corrupt or incomplete data is never repaired in place. All of it is moved aside, and the member recovers
+/// from its peers under a new ID. The corruption may have cost it a vote or an entry that it acknowledged,
+/// and Raft is safe only if a member never forgets those.
 package enum Quarantine {
   private static let noteName = "damage"
   private static let prefix = "damaged-"
-  /// Stays: it locks the directory while the process lives.
+  /// The lock file, which is not moved, because it locks the directory while the process runs.
   private static let claimName = "tern.pid"
   private static let staying = [
     claimName, "identity", noteName, ForcedCluster.markerName, TableCopy.fileName,
   ]
 
-  /// Whether the error says that what was durable has changed or is missing. A disk that refuses, is full or is
-  /// not allowed, data of another program's version, or data in use are no damage: they may be there again
-  /// tomorrow, whole.
+  /// Returns whether the error means that durable data has changed or is missing. An I/O error, a full disk,
+  /// a denied permission, another version's format and a locked directory are not corruption: the data may
+  /// prove intact later.
   package static func isCorruption(_ error: any Error) -> Bool {
     switch error {
     case let error as LogError:
@@ -37,14 +37,15 @@ package enum Quarantine {
     }
   }
 
-  /// Writes down durably, for the next start, that this directory's data is damaged: for damage that is found
-  /// while its files are in use, and that opening them might not show.
+  /// Durably writes the corruption marker for the next start. It is for corruption that is found while the
+  /// files are in use, and that opening them might not reveal.
   package static func note(_ reason: String, in directory: String) throws {
     try ChecksummedFile.replace("\(directory)/\(noteName)", with: Array(reason.utf8))
   }
 
-  /// For who is about to end because of it. Where there is no room for the note, an empty file in its place may still
-  /// find some, and says enough; if not even that does, a start after that at least checks everything.
+  /// Writes the marker for a process that is about to exit because of the corruption. If the disk is too full
+  /// for the reason, an empty marker may still fit, and is enough. If that fails too, `Suspicion` at least
+  /// makes the next start check all data.
   static func note(_ reason: String, in directory: String, _ logger: Logger) {
     do {
       try note(reason, in: directory)
@@ -61,24 +62,24 @@ package enum Quarantine {
     }
   }
 
-  /// Throws `RecordedCorruption` if `note` was called in an earlier life.
+  /// Throws `RecordedCorruption` if an earlier process called `note`.
   static func checkNote(in directory: String) throws {
     let path = "\(directory)/\(noteName)"
     do {
       guard let reason = try ChecksummedFile.read(path) else { return }
       throw RecordedCorruption(reason: String(decoding: reason, as: UTF8.self))
     } catch is CorruptFile {
-      // Whatever it said, it was written for one reason only.
+      // The marker is written only for corruption, so it counts even if it is unreadable.
       throw RecordedCorruption(reason: "the marker file is unreadable, so the cause is unknown")
     }
   }
 
-  /// Moves all that the directory holds into a folder in it, `corrupt-TIME`, and gives that folder's path.
-  /// `replaceIdentity` puts a new identity in the old one's place, of which a copy has been kept.
+  /// Moves the directory's contents into its subdirectory `damaged-TIME`, and returns that path.
+  /// `replaceIdentity` replaces the identity file, after a copy of it has been made.
   ///
-  /// It may be cut short anywhere, and is then found and done again: the note is there before anything is moved, and
-  /// goes last; and at no time is the directory one of a member that starts for the first time, since three such
-  /// members would found an empty cluster.
+  /// A crash may interrupt this anywhere, and the next start then repeats it: the marker is written before
+  /// anything moves, and removed last. The directory never looks like that of a first start, because three
+  /// such members would bootstrap an empty cluster.
   static func quarantine(
     directory: String, because reason: String, at secondsSince1970: UInt64,
     moveLog: (_ target: String) throws -> Void, replaceIdentity: () throws -> Void
@@ -89,7 +90,8 @@ package enum Quarantine {
     do {
       try moveLog(folder + "/log")
     } catch {
-      // Each start tries again: none is to leave a folder. (One that holds something stays.)
+      // Every start retries, and must not leave an empty directory each time. (`rmdir` keeps one with
+      // contents.)
       rmdir(folder)
       throw error
     }
@@ -110,22 +112,23 @@ package enum Quarantine {
     return folder
   }
 
-  /// Renames within the directory; nothing is there to be moved when an earlier try got so far.
+  /// Renames within the data directory. A missing source is no error, since an earlier attempt may have moved
+  /// it.
   static func move(_ path: String, to target: String) throws {
     guard rename(path, target) == 0 || errno == ENOENT else {
       throw FileError(action: "move to quarantine", path: path, errno: errno)
     }
   }
 
-  /// Whether anything is there that a member makes only after its identity.
+  /// Returns whether the log or the keyspace exists. A member creates both only after its identity.
   static func holdsData(_ directory: String) throws -> Bool {
     guard access(directory, F_OK) == 0 else { return false }
     let names = try names(in: directory)
     return names.contains("log") || names.contains("keyspace")
   }
 
-  /// Throws for a folder that is empty where a member that took part keeps its log or keyspace: most likely a disk
-  /// that is not mounted, with all that is missed.
+  /// Throws if the log or keyspace directory of an admitted member is empty. Most likely the disk that holds
+  /// the data is not mounted.
   static func checkMounts(_ directory: String) throws {
     for name in ["log", "keyspace"] {
       let path = "\(directory)/\(name)"
@@ -134,8 +137,8 @@ package enum Quarantine {
     }
   }
 
-  /// Throws for what can't be moved within the directory, and when so much has been set aside within a day that it
-  /// would only fill the disk.
+  /// Throws if something cannot be renamed within the directory, or if there were already two quarantines
+  /// within a day, since more would only fill the disk.
   static func checkMovable(_ directory: String, _ cause: any Error, now: UInt64) throws {
     guard access(directory, F_OK) == 0 else { return }
     var folder = stat()
@@ -155,7 +158,7 @@ package enum Quarantine {
       }
     }
     let day = prefix + timestamp(now < 86400 ? 0 : now - 86400)...prefix + timestamp(now) + "~"
-    // A try that was cut short left none of the identity, which is copied after all else.
+    // An interrupted attempt does not count. It has no copy of the identity, which is made last.
     let recent = names.count { day.contains($0) && access("\(directory)/\($0)/identity", F_OK) == 0 }
     guard recent < 2 else { throw RepeatedCorruption(cause: cause, directory: directory) }
   }
@@ -202,7 +205,7 @@ package enum Quarantine {
   }
 }
 
-/// A part of what the data directory held is gone: without it the rest must not be gone on with.
+/// A part of the data directory is missing, and the rest must not be used without it.
 package struct LostData: Error, CustomStringConvertible {
   package let description: String
 
@@ -211,8 +214,8 @@ package struct LostData: Error, CustomStringConvertible {
   }
 }
 
-/// The log has lost its end, as the leader says: nothing in the log itself tells that from a write that a crash
-/// cut short.
+/// The leader reports that this member acknowledged entries that its log lacks. The log alone cannot tell
+/// such a loss from a write that a crash interrupted.
 package struct LostEntries: Error, CustomStringConvertible {
   let last: LogIndex
   let promised: LogIndex
@@ -225,7 +228,7 @@ package struct LostEntries: Error, CustomStringConvertible {
   }
 }
 
-/// Nothing is where a part of a member's data was.
+/// A directory that held a part of the member's data is empty.
 struct EmptyFolder: Error, CustomStringConvertible {
   let path: String
 
@@ -238,7 +241,7 @@ struct EmptyFolder: Error, CustomStringConvertible {
   }
 }
 
-/// Damage of what can't be set aside where it lies.
+/// Corruption of data that cannot be moved to quarantine.
 struct Unmovable: Error, CustomStringConvertible {
   let cause: any Error
   let path: String
@@ -253,7 +256,7 @@ struct Unmovable: Error, CustomStringConvertible {
   }
 }
 
-/// Damage as there has been again and again lately.
+/// Corruption in a directory that was quarantined repeatedly within the last day.
 struct RepeatedCorruption: Error, CustomStringConvertible {
   let cause: any Error
   let directory: String
@@ -267,7 +270,7 @@ struct RepeatedCorruption: Error, CustomStringConvertible {
   }
 }
 
-/// An earlier process found the data damaged and wrote that down.
+/// An earlier process found corruption and recorded it.
 package struct RecordedCorruption: Error, CustomStringConvertible {
   let reason: String
 

@@ -5,8 +5,8 @@ internal import TLS
   internal import Glibc
 #endif
 
-/// A blocking connection to a peer, for the thread that streams a snapshot: its pace is the socket's, and it
-/// shares no event loop with heartbeats.
+/// A blocking connection to a peer, for the thread that streams a snapshot. The socket paces the thread, and
+/// heartbeats share no event loop with it.
 final class PeerSocket {
   struct Failure: Error, CustomStringConvertible {
     let description: String

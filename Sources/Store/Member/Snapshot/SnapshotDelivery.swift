@@ -2,18 +2,18 @@ internal import Failpoints
 package import Keyspace
 package import NIOCore
 
-/// What the sender of a snapshot says, whatever carries it: a handshake, the offer, chunks from where the receiver stands
-/// within a window, and that it is done; and what it makes of the answers. Over several connections, if need be: it
-/// keeps the last chunks, so that the next one goes on where the receiver stands instead of from the start.
+/// The sender's side of a snapshot transfer, as a state machine without I/O. It sends a hello, the offer, the
+/// chunks from the receiver's offset within a window, and `snapshotDone`. It keeps the unacknowledged chunks,
+/// so that a new connection can resume at the receiver's offset instead of starting over.
 ///
-/// Invariants: `kept` is the unacknowledged end of what the stream gave, and the chunk before it; `cursor` is the place
-/// in `kept` of what this connection sends next.
+/// Invariants: `kept` has the chunks that were read from the stream and are not acknowledged, and always at
+/// least the last one read. `cursor` is the index in `kept` of the chunk that this connection sends next.
 package struct SnapshotDelivery {
   package enum Step {
     case send(PeerFrame)
-    /// Nothing to say before the peer has answered.
+    /// There is nothing to send until the peer responds.
     case listen
-    /// The peer has all of it.
+    /// The peer has the complete snapshot.
     case finished
   }
 
@@ -27,15 +27,15 @@ package struct SnapshotDelivery {
     case offering
     case offered
     case streaming
-    /// All of it is sent.
+    /// All chunks are sent, and the peer has yet to accept the snapshot.
     case waiting
     case finished
   }
 
-  /// Bytes that may be under way.
+  /// How many bytes may be unacknowledged.
   package static let window: UInt64 = 8 << 20
   private static let attempts = 20
-  /// How long a snapshot is kept for a peer that acknowledges none of it: it holds up the reuse of pages.
+  /// How long to keep retrying without progress. An open snapshot keeps the keyspace from reusing pages.
   private static let stallTimeout = TimeAmount.seconds(60)
 
   private let hello: Hello
@@ -48,9 +48,9 @@ package struct SnapshotDelivery {
   private var sent: UInt64 = 0
   private var acknowledged: UInt64 = 0
   private var attempt = 1
-  /// The peer needs what is no longer kept.
+  /// Set when the peer asks for a chunk that is no longer kept.
   private var isHopeless = false
-  /// When the peer last acknowledged more than before, or it all began.
+  /// When the peer last made progress, or when the transfer began.
   private var lastProgress: NIODeadline
 
   package init(
@@ -64,7 +64,7 @@ package struct SnapshotDelivery {
     lastProgress = now
   }
 
-  /// What is to be done next on the present connection. Throws what `nextChunk` throws.
+  /// Returns the next step on the current connection. Rethrows errors of `nextChunk`.
   package mutating func next() throws -> Step {
     switch state {
     case .handshake:
@@ -99,11 +99,11 @@ package struct SnapshotDelivery {
       acknowledged(through: offset, now)
       state = .streaming
       Failpoints.reach(.snapshotOfferTaken)
-    // It has it all, and its word of that was lost.
+    // A peer accepts an offer outright if it has the snapshot and its earlier acceptance was lost.
     case (.offered, .snapshotAccepted), (.waiting, .snapshotAccepted): state = .finished
     case (.streaming, .snapshotResume(let offset)) where offset <= sent:
       acknowledged(through: offset, now)
-    // Said again and again while the peer looks it all through.
+    // The peer repeats this as a keep-alive while it verifies the snapshot.
     case (.waiting, .snapshotResume(let offset)) where offset <= sent:
       acknowledged(through: offset, now)
       lastProgress = now
@@ -113,7 +113,7 @@ package struct SnapshotDelivery {
     }
   }
 
-  /// The connection is gone, or was never made. Whether to try again, with another one.
+  /// Call this when a connection breaks or cannot be opened. Returns whether to try another.
   package mutating func interrupted(now: NIODeadline) -> Bool {
     state = .handshake
     attempt += 1
@@ -129,7 +129,7 @@ package struct SnapshotDelivery {
     return kept[cursor]
   }
 
-  /// Goes back to `offset`; false when it is no longer kept.
+  /// Rewinds to `offset`. Returns false if that chunk is no longer kept.
   private mutating func rewind(to offset: UInt64) -> Bool {
     let end = kept.last.map { $0.offset + UInt64($0.bytes.count) } ?? 0
     guard offset != end else {
@@ -145,7 +145,7 @@ package struct SnapshotDelivery {
     guard offset > acknowledged else { return }
     acknowledged = offset
     lastProgress = now
-    // The last one stays: it says where the stream stands.
+    // The last chunk is kept, because it records the stream's position.
     let count = min(kept.prefix { $0.offset + UInt64($0.bytes.count) <= offset }.count, kept.count - 1)
     guard count > 0 else { return }
     kept.removeFirst(count)

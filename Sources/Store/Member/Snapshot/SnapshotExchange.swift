@@ -11,8 +11,8 @@ internal import Synchronization
   internal import Glibc
 #endif
 
-/// Streams checkpoints to members that the log can no longer help, each on a thread of the pool and over blocking
-/// connections of its own.
+/// Streams checkpoints to followers that need entries that were compacted. Each transfer has a thread of the
+/// pool and its own blocking connections.
 final class SnapshotExchange: SnapshotSender {
   private let source: SnapshotSource
   private let pool: NIOThreadPool

@@ -4,10 +4,10 @@ internal import Logging
 internal import NIOCore
 internal import Raft
 
-/// Writes an incoming snapshot to a file on its own thread, and acknowledges what the file has. A stream that
-/// breaks is taken up again by the next connection that offers the same one.
+/// Writes an incoming snapshot to a file on a worker thread, and acknowledges the bytes that are written. A
+/// broken stream resumes on the next connection that offers the same snapshot.
 ///
-/// Used on the consensus loop's event loop, but for `SnapshotWriting`, which the thread owns.
+/// It is confined to the consensus loop's event loop, except for `SnapshotWriting`, which the worker owns.
 final class SnapshotReceiver {
   private struct Incoming {
     var offer: SnapshotOffer
@@ -26,22 +26,22 @@ final class SnapshotReceiver {
   private let folder: String
   private let logger: Logger
   private var current: Incoming?
-  /// All of them is here, and is looked through, one after the other, or is to be.
+  /// The snapshots that are completely received and not verified yet. They are verified one at a time.
   private var checks: [Check] = []
-  /// The one that is looked through.
+  /// The snapshot that is being verified.
   private var looking: Check?
-  /// The last one that was handed on: its sender may not have heard so.
+  /// The last snapshot that was accepted. Its sender may have missed the response.
   private var last: (name: UInt64, from: MemberID)?
-  /// Each sender's last, and the name of the snapshot that it has offered over it.
+  /// Each sender's latest connection, and the name of the snapshot that it offered there.
   private var connections: [MemberID: (stream: PeerListener.Connection, name: UInt64?)] = [:]
-  /// Files so far: the one before may wait to be installed, even if it is of the same name.
+  /// Makes file names unique, because an earlier snapshot of the same name may still wait to be installed.
   private var files = 0
-  /// Between two signs of life while a snapshot is looked through, which may take longer than its sender's timeout.
+  /// The interval of keep-alives during verification, which may take longer than the sender's timeout.
   private static let reassurance = TimeAmount.seconds(5)
   private let worker: any Worker<SnapshotWriting.Job>
   private var onReceived: ((ReceivedSnapshot, MemberID) -> Void)?
 
-  /// Takes snapshots into `folder`, which it empties: what an earlier process left there is of no use.
+  /// Receives snapshots into `folder`. It empties that first, since an earlier process's files are of no use.
   init(
     folder: String, platform: any Platform, logger: Logger,
     inspect: @escaping SnapshotInspection = DataCheck.inspect(snapshot:),
@@ -95,7 +95,7 @@ final class SnapshotReceiver {
       self.current?.received += UInt64(bytes.count)
       take(bytes, upTo: offset + UInt64(bytes.count), over: connection)
     case .snapshotDone:
-      // Said again over another connection: the answer goes there.
+      // The sender repeated this on a new connection, which will get the response.
       if checks.contains(where: { $0.from == peer && $0.name == connections[peer]?.name }) { return }
       guard let current = current(of: peer) else { return connection.close() }
       self.current = nil
@@ -107,12 +107,12 @@ final class SnapshotReceiver {
   private func take(_ offer: SnapshotOffer, over connection: PeerListener.Connection, from peer: MemberID) {
     if let last, last == (offer.name, peer) { return connection.send(.snapshotAccepted) }
     if let check = checks.first(where: { $0.name == offer.name && $0.from == peer }) {
-      // Or else it is told when its turn comes.
+      // If the snapshot is still queued, the sender hears when its verification begins.
       if looking == check { connection.send(.snapshotResume(offset: check.bytes)) }
       return
     }
     if let current = current(of: peer) { return take([], upTo: current.received, over: connection) }
-    // A leader of before is not to take its successor's place.
+    // A deposed leader must not interrupt its successor's transfer.
     if let current, offer.term < current.offer.term { return connection.close() }
     logger.info("receiving snapshot", metadata: ["index": "\(offer.position.index)"])
     files += 1
@@ -122,12 +122,12 @@ final class SnapshotReceiver {
     connection.send(.snapshotResume(offset: 0))
   }
 
-  /// What is coming in, if it is the one that this peer has offered last.
+  /// Returns the transfer in progress, if it is the one that this peer offered last.
   private func current(of peer: MemberID) -> Incoming? {
     current.flatMap { $0.from == peer && $0.offer.name == connections[peer]?.name ? $0 : nil }
   }
 
-  /// Acknowledges what the file has then, and not before: a sender whose chunks only pile up here is to be silent.
+  /// Acknowledges the bytes only once they are written, so that the sender pauses when chunks pile up here.
   private func take(_ bytes: [UInt8], upTo end: UInt64, over connection: PeerListener.Connection) {
     let bound = NIOLoopBound(connection, eventLoop: eventLoop)
     worker.submit(
@@ -177,12 +177,12 @@ final class SnapshotReceiver {
     eventLoop.scheduleTask(in: Self.reassurance) { bound.value.reassure(check) }
   }
 
-  /// Whatever connection the sender has offered it on last.
+  /// Returns the connection on which the sender last offered this snapshot.
   private func connection(of check: Check) -> PeerListener.Connection? {
     connections[check.from].flatMap { $0.name == check.name ? $0.stream : nil }
   }
 
-  /// The sender's data may be damaged: that is no reason for this member to stop.
+  /// Rejects the snapshot. The sender's data may be corrupt, which is no reason for this member to stop.
   private func refuse(_ check: Check, _ problem: any Error) {
     if let givenUp = problem as? SnapshotGivenUp {
       logger.info(

@@ -3,30 +3,31 @@ package import Keyspace
 package import Logging
 package import Raft
 
-/// A whole snapshot that arrived, in a file.
+/// A snapshot that was completely received into a file.
 struct ReceivedSnapshot: Sendable {
   var descriptor: SnapshotDescriptor
   var term: Term
   var path: String
 }
 
-/// What is to be sent, and to whom.
+/// A request to send a snapshot to one follower.
 package struct SnapshotOrder: Sendable {
-  /// A receiver that is silent for so long is given up.
+  /// A connection fails if the receiver is silent for this long.
   package static let timeoutSeconds = 30
-  /// Before another connection is tried.
+  /// The pause before another connection is tried.
   package static let pauseMilliseconds: UInt32 = 200
   package var target: Address
   package var usesTLS = false
   package var hello: Hello
-  /// The sender's.
+  /// The sender's term.
   package var term: Term
-  /// Names the stream: one of its parts is taken up only under the same name.
+  /// Identifies the stream. A partial transfer resumes only under the same name.
   package var name: UInt64
   package var membership: @Sendable () -> Membership
 }
 
-/// Sends checkpoints to members that the log can no longer help.
+/// Sends checkpoints to followers that need entries that were compacted (InstallSnapshot, §7 of the Raft
+/// paper).
 package protocol SnapshotSender: Sendable {
   /// Streams the newest checkpoint; `completion` runs on any thread.
   func send(_ order: SnapshotOrder, completion: @escaping @Sendable (Bool) -> Void)
@@ -42,7 +43,8 @@ package struct SnapshotSource: Sendable {
 
   package func begin(_ order: SnapshotOrder) throws -> (stream: SnapshotStream, offer: SnapshotOffer) {
     let stream = try keyspace.store.snapshotStream(chunkBytes: chunkBytes, compacting: false)
-    // After the stream has its position: one that is older than that would never be put right.
+    // The membership is read after the stream's position is fixed. If it were older than that position, no
+    // later entry would correct it.
     let membership = order.membership()
     let offer = SnapshotOffer(
       term: order.term,

@@ -7,11 +7,11 @@ package import Raft
   internal import Glibc
 #endif
 
-/// Reads all of a snapshot's file, and gives what it stands for; throws unless it is whole. It walks a peer's pages,
-/// which may end the process that does it.
+/// Verifies a snapshot's file and returns its log position, or throws if it is not intact. It walks LMDB
+/// pages that came from a peer, so a corrupt one may crash the process that runs it.
 package typealias SnapshotInspection = @Sendable (_ path: String) throws -> LogPosition
 
-/// A snapshot was not looked through to its end, which says nothing about it.
+/// A snapshot's verification was abandoned, which says nothing about whether it is intact.
 package struct SnapshotGivenUp: Error {
   package let reason: String
 
@@ -25,8 +25,8 @@ final class SnapshotWriting {
   enum Job: Sendable {
     case begin(path: String)
     case chunk([UInt8], done: @Sendable () -> Void)
-    /// `begun` is called once the file has it all, and it is to be looked through, which may take long; `done` is told
-    /// why the snapshot is of no use, or isn't the one of `position`, if so.
+    /// `begun` is called when all chunks are written and verification starts, which may take long. `done`
+    /// gets an error if the snapshot is unusable or is not at `position`.
     case finish(
       position: LogPosition, begun: @Sendable () -> Void = {}, done: @Sendable ((any Error)?) -> Void)
   }
@@ -35,9 +35,9 @@ final class SnapshotWriting {
   private let sync: (Int32) -> Int32
   private var path = ""
   private var file: Int32 = -1
-  /// Of the file, as far as whole chunks go.
+  /// The length of the file, counting only chunks that were written completely.
   private var length = 0
-  /// What is still to be done; more than nothing between calls only while there is no space.
+  /// The remaining jobs. Between calls it is empty unless the disk is full.
   private var jobs: [Job] = []
 
   /// Empties `folder`. `sync` is fsync(2).
@@ -61,7 +61,7 @@ final class SnapshotWriting {
     }
   }
 
-  /// After a `FileError` for want of space, what is left is tried again by the next call.
+  /// If this throws because the disk is full, the next call retries the remaining jobs.
   func perform(_ more: [Job]) throws {
     let waitsForSpace = !jobs.isEmpty
     jobs += more
@@ -76,7 +76,7 @@ final class SnapshotWriting {
     }
   }
 
-  /// What waits for space is of no use once another snapshot comes.
+  /// Drops the jobs that wait for disk space, because a newer snapshot has superseded theirs.
   private func abandon(_ jobs: ArraySlice<Job>) {
     for case .finish(_, _, let done) in jobs {
       done(SnapshotGivenUp(reason: "superseded by another snapshot while waiting for disk space"))
@@ -128,8 +128,8 @@ final class SnapshotWriting {
     Failpoints.reach(.snapshotChunkWritten)
   }
 
-  /// A sync that fails, for want of space too, is not repeated: the kernel may have dropped what it could not write,
-  /// and the next one would succeed without it. The sender makes another snapshot.
+  /// A failed sync is never retried, even if the disk was full: the kernel may have dropped the pages that it
+  /// could not write, and a second sync would succeed without them. The sender sends another snapshot.
   private func finish(at position: LogPosition) throws {
     try FileError.reach(.snapshotBeforeSync, "sync", path)
     let isSynced = sync(file) == 0
@@ -139,7 +139,7 @@ final class SnapshotWriting {
     guard isSynced else { throw FileError(action: "sync", path: path, errno: code) }
     Failpoints.reach(.snapshotSynced)
     let found = try inspect(path)
-    // Applied from another index than the file's own, the log would bring the keyspace down.
+    // Applying the log from any index but the file's own would crash the keyspace.
     guard found == position else {
       throw StoreError.snapshot(
         "the snapshot is at index \(found.index), but was offered as index \(position.index)")
