@@ -1,4 +1,4 @@
-import APIServer
+import APICredentials
 import ArgumentParser
 import ClusterControl
 import CommandSupport

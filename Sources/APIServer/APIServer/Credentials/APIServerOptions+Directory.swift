@@ -11,15 +11,9 @@ extension APIServerOptions {
   package mutating func use(_ credentials: ClusterCredentials, server: String, hosts: [String]) throws
     -> [String]
   {
-    let serviceIPs = serviceRanges.compactMap { AddressRange($0) }.map {
-      IPAddress($0.family, $0.first).mixedText
-    }
-    let names = [
-      "kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local",
-      "localhost", "127.0.0.1", "::1",
-    ]
+    let serviceIPs = serviceRanges.compactMap { AddressRange($0) }.map { IPAddress($0.family, $0.first) }
     certificateDirectory = credentials
-    certificateHosts = names + serviceIPs + hosts
+    certificateHosts = ClusterCredentials.standardHosts(serviceIPs: serviceIPs) + hosts
     let warnings = try credentials.ensure(
       server: server, hosts: certificateHosts, now: SystemClock.now().seconds)
     certificateFile = credentials.serverFile

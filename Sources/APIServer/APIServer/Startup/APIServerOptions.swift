@@ -46,7 +46,7 @@ package struct APIServerOptions: Sendable {
   package var encryption = EncryptionOptions()
   package var audit = AuditOptions()
 
-  package var serviceRanges = ["10.96.0.0/12"]
+  package var serviceRanges = [ClusterCredentials.defaultServiceRange]
   package var nodePorts = 30000...32767
 
   /// For how long pods without a toleration of their own stay on a failed node.

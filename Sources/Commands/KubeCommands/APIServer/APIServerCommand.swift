@@ -1,3 +1,4 @@
+import APICredentials
 import APIServer
 import ArgumentParser
 import CommandSupport

@@ -3,8 +3,8 @@ import KubeClient
 import KubeObject
 import KubeSchema
 import KubeTypes
-import Strategies
 import ValidationCore
+import WorkloadStrategies
 
 /// Gives a static pod the checks and defaults that the API server would, since it runs without one.
 enum StaticPodManifest {
@@ -18,11 +18,11 @@ enum StaticPodManifest {
     } catch {
       throw CommandFailure(error.message)
     }
-    Defaulting.apply(&object, as: Pod.groupVersionKind)
+    PodStrategy.pod.applyDefaults(to: &object, as: Pod.groupVersionKind)
     var pod = Pod(object)
     if pod.namespace.isEmpty { pod.metadata.namespace = "default" }
     let context = StrategyContext(now: .now(), kind: Pod.groupVersionKind)
-    let errors = Validation.create(pod.json, isNamespaced: true, context)
+    let errors = PodStrategy.pod.creationErrors(of: pod.json, isNamespaced: true, context)
     guard errors.isEmpty else {
       throw CommandFailure(errors.prefix(10).map(\.message).joined(separator: "; "))
     }

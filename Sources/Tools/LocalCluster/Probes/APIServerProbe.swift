@@ -1,4 +1,4 @@
-import APIServer
+import APICredentials
 import Configuration
 import HTTP
 import Host

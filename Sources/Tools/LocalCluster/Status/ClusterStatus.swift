@@ -1,4 +1,4 @@
-import APIServer
+import APICredentials
 package import ClusterControl
 package import Configuration
 package import EtcdClient

@@ -1,7 +1,8 @@
-import APIServer
+import APICredentials
 import ClusterControl
 import Configuration
 import Host
+import KubeClient
 import KubeObject
 import LocalNodes
 import Synchronization
@@ -29,12 +30,13 @@ final class APIServerGroup: Sendable {
     self.credentials = credentials
     try Directories.create(credentials.directory)
     let endpoints = store.members.map { "\($0.clientURL)" }.joined(separator: ",")
-    var options = APIServerOptions(stores: [])
-    if let services { options.serviceRanges = [services.text] }
+    let network = (services ?? CIDR(ClusterCredentials.defaultServiceRange))?.network
+    let serviceIPs = network.map { [IPAddress($0.family, $0.number &+ 1)] } ?? []
+    let hosts = [configuration.address.host] + layout.advertised.map(\.host)
     do {
-      let warnings = try options.use(
-        credentials, server: "https://\(configuration.address)",
-        hosts: [configuration.address.host] + layout.advertised.map(\.host))
+      let warnings = try credentials.ensure(
+        server: "https://\(configuration.address)",
+        hosts: ClusterCredentials.standardHosts(serviceIPs: serviceIPs) + hosts, now: Timestamp.now().seconds)
       for warning in warnings { StandardError.print("warning: \(warning)") }
       firstProbe = try APIServerProbe(credentials: credentials)
     } catch {

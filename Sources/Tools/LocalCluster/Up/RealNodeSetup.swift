@@ -1,4 +1,4 @@
-import APIServer
+import APICredentials
 import Configuration
 import Glibc
 import Host

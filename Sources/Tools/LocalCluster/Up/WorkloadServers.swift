@@ -1,4 +1,4 @@
-import APIServer
+import APICredentials
 import ClusterControl
 import Configuration
 import Host
