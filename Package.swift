@@ -74,7 +74,6 @@ let logging: Target.Dependency = .product(name: "Logging", package: "swift-log")
 let deque: Target.Dependency = .product(name: "DequeModule", package: "swift-collections")
 let heap: Target.Dependency = .product(name: "HeapModule", package: "swift-collections")
 let toml: Target.Dependency = .product(name: "TOMLKit", package: "TOMLKit")
-let yaml: Target.Dependency = .product(name: "Yams", package: "Yams")
 let arguments: Target.Dependency = .product(name: "ArgumentParser", package: "swift-argument-parser")
 let histogram: Target.Dependency = .product(name: "Histogram", package: "hdrhistogram-swift")
 
@@ -95,6 +94,7 @@ let cModules: [Target] = [
   cLibrary("CCiphers", in: .apiServer, links: [.linkedLibrary("crypto"), .linkedLibrary("sodium")]),
   cLibrary("CDashboardPage", in: .tools, exclude: ["page"]),
   cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
+  .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
   .systemLibrary(
     name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
 ]
@@ -105,14 +105,15 @@ let modules: [Target] = [
   library("Host", in: .base, ["CCrash", logging]),
   library("Metrics", in: .base),
   library("PlantedBugs", in: .base),
-  library("Programs", in: .base, [subprocess, system]),
+  library("Programs", in: .base, ["Timing", subprocess, system]),
+  library("Reporting", in: .base),
+  library("Timing", in: .base, [heap]),
 
-  library("Datagrams", in: .network, [nio]),
   library(
     "HTTP", in: .network,
     ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
   library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", "TLS", deque, nio, nioHTTP1, nioPosix]),
-  library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", nio, nioPosix]),
+  library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", "Timing", nio, nioPosix]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
   library("SPDY", in: .network),
@@ -121,17 +122,23 @@ let modules: [Target] = [
 
   library("Auth", in: .store, ["Bytes"]),
   library("Authentication", in: .store, ["Auth", "Bytes", "CCrypt", "PKI", protobuf]),
-  library("Configuration", in: .store, ["Host", toml]),
+  library(
+    "Backup", in: .store,
+    [
+      "Auth", "Bytes", "Configuration", "EtcdAPI", "EtcdClient", "EtcdSnapshot", "HTTP2", "Host", "Keyspace",
+      "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
+    ]),
+  library("Configuration", in: .store, ["Bytes", "Host", toml]),
   library("EtcdAPI", in: .store, [protobuf]),
-  library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", "TLS", nio, nioPosix, protobuf]),
-  library("EtcdFlags", in: .store, ["Configuration", "Host", yaml]),
+  library("EtcdClient", in: .store, ["Bytes", "EtcdAPI", "HTTP2", "TLS", "Timing", nio, nioPosix, protobuf]),
+  library("EtcdFlags", in: .store, ["CLibYAML", "Configuration", "Host"]),
   library("EtcdGateway", in: .store, ["Configuration", "EtcdAPI", "HTTP2", nio, protobuf]),
   library(
     "EtcdServer", in: .store,
     [
       "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
-      "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
-      "Sockets", "TLS", logging, nio, nioPosix, protobuf,
+      "Host", "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft",
+      "SnapshotFile", "Sockets", "TLS", logging, nio, nioPosix, protobuf,
     ]),
   library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),
   library(
@@ -139,11 +146,17 @@ let modules: [Target] = [
     ["Auth", "Bytes", "Failpoints", "LMDB", "MemberTable", "PlantedBugs", deque, heap]),
   library("LMDB", in: .store, ["CLMDB"]),
   library(
+    "MasterProcess", in: .store,
+    [
+      "Authentication", "CCrash", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints", "HTTP2", "Host",
+      "Keyspace", "LMDB", "Member", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging, nio, nioPosix,
+    ]),
+  library(
     "Member", in: .store,
     [
       "Auth", "Bytes", "CScheduling", "Configuration", "Failpoints", "Host", "Keyspace", "MemberTable",
-      "Metrics", "Monitoring", "PlantedBugs", "Raft", "Reconfiguration", "Sockets", "TLS", "WriteAheadLog",
-      deque, logging, nio, nioPosix,
+      "Metrics", "Monitoring", "PlantedBugs", "Raft", "Reconfiguration", "Sockets", "TLS", "Timing",
+      "WriteAheadLog", deque, logging, nio, nioPosix,
     ]),
   library("MemberTable", in: .store, ["Bytes"]),
   library("Monitoring", in: .store, ["Bytes"]),
@@ -153,28 +166,29 @@ let modules: [Target] = [
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
   library("BootstrapTokens", in: .kubernetes, ["Bytes", "KubeObject", "PKI"]),
-  library("CEL", in: .kubernetes, ["Bytes", "Cron", "KubeObject", "Regex"]),
+  library("CEL", in: .kubernetes, ["Bytes", "KubeObject", "Regex", "TimeZones"]),
   library("CELCost", in: .kubernetes, ["CEL"]),
   library("ComponentConfig", in: .kubernetes, ["KubeObject", "KubeTypes"]),
   library(
     "ComponentHost", in: .kubernetes,
     [
       "Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
-      "Metrics", "TLS", deque, logging, nio, nioPosix,
+      "Metrics", "TLS", "Timing", deque, logging, nio, nioPosix,
     ]),
   library(
     "ControllerRuntime", in: .kubernetes,
-    ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", deque, heap]),
-  library("Cron", in: .kubernetes, ["Host", "KubeObject"]),
+    [
+      "Bytes", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs",
+      "Timing", deque,
+    ]),
+  library("Cron", in: .kubernetes, ["KubeObject", "TimeZones"]),
   library("HostNetworking", in: .kubernetes, ["KubeObject", "KubeTypes"]),
-  library("KubeCEL", in: .kubernetes, ["CEL", "Cron", "KubeObject", "Regex", "StringFormats"]),
+  library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats", "TimeZones"]),
   library(
     "KubeClient", in: .kubernetes,
-    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", nio]),
-  library(
-    "KubeHelpers", in: .kubernetes,
-    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
-  library("KubeObject", in: .kubernetes, ["Bytes", "KubeSchema", yaml]),
+    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", nio]),
+  library("KubeHelpers", in: .kubernetes, ["KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
+  library("KubeObject", in: .kubernetes, ["Bytes", "CLibYAML", "KubeSchema"]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
   library("KubeSchema", in: .kubernetes),
   library("KubeTypes", in: .kubernetes, ["Bytes", "KubeObject", "KubeSchema"]),
@@ -182,16 +196,18 @@ let modules: [Target] = [
   library("Regex", in: .kubernetes, ["CRE2"]),
   library("RemoteCommand", in: .kubernetes, ["HTTP", "KubeObject", "SPDY"]),
   library("StringFormats", in: .kubernetes, ["KubeObject", "Regex"]),
+  library("TimeZones", in: .kubernetes, ["Host", "KubeObject"]),
 
+  library("APICredentials", in: .apiServer, ["Bytes", "Host", "KubeObject", "PKI"]),
   library(
     "APIServer", in: .apiServer,
     [
-      "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit", "BootstrapTokens",
-      "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions", "CustomResources",
-      "Encryption", "EtcdClient", "ExternalAccess", "FlowControl", "Forwarding", "HTTP", "Host", "KubeAccess",
-      "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "Metrics", "PKI",
-      "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation", "Strategies", "TLS",
-      "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
+      "APICredentials", "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit",
+      "BootstrapTokens", "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions",
+      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FlowControl", "Forwarding", "HTTP",
+      "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
+      "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
+      "Strategies", "TLS", "Timing", "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
     ]),
   library(
     "Admission", in: .apiServer,
@@ -217,7 +233,7 @@ let modules: [Target] = [
     "Aggregation", in: .apiServer,
     [
       "Bytes", "Catalog", "Forwarding", "HTTP", "KubeAccess", "KubeClient", "KubeDiscovery", "KubeObject",
-      "KubeSchema", "Metrics", "PKI", "TLS", "WebhookClient", logging, nio,
+      "KubeSchema", "Metrics", "PKI", "TLS", "Timing", "WebhookClient", logging, nio,
     ]),
   library(
     "Audit", in: .apiServer,
@@ -246,7 +262,7 @@ let modules: [Target] = [
     "ExternalAccess", in: .apiServer,
     [
       "Bytes", "CEL", "ComponentConfig", "Host", "KubeAccess", "KubeCEL", "KubeObject", "Metrics", "PKI",
-      "TLS", "WebhookClient", logging,
+      "TLS", "Timing", "WebhookClient", logging,
     ]),
   library(
     "FlowControl", in: .apiServer,
@@ -254,7 +270,8 @@ let modules: [Target] = [
   library(
     "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio]),
   library(
-    "KubeAccess", in: .apiServer, ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI"]),
+    "KubeAccess", in: .apiServer,
+    ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI", "Timing"]),
   library(
     "KubeDiscovery", in: .apiServer,
     ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
@@ -283,25 +300,29 @@ let modules: [Target] = [
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("ValidationRules", in: .apiServer, ["CEL", "CELCost", "KubeCEL", "KubeObject", "StringFormats"]),
-  library("WatchCache", in: .apiServer, ["KubeStorage", deque, nio]),
+  library("WatchCache", in: .apiServer, ["KubeStorage", "Timing", deque, nio]),
   library(
     "WebhookClient", in: .apiServer,
-    ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", nio]),
+    ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "Timing", nio]),
   library(
-    "WorkloadStrategies", in: .apiServer, ["Cron", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+    "WorkloadStrategies", in: .apiServer,
+    ["Cron", "KubeObject", "KubePatch", "KubeSchema", "TimeZones", "ValidationCore"]),
 
   library(
     "BatchControllers", in: .controllers,
     [
       "ControllerRuntime", "Cron", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "PlantedBugs",
+      "PlantedBugs", "TimeZones", "Timing",
     ]),
   library(
     "CloudController", in: .controllers,
     ["Bytes", "ControllerRuntime", "HostNetworking", "KubeClient", "KubeObject", "KubeTypes"]),
   library(
     "CoreControllers", in: .controllers,
-    ["ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs"]),
+    [
+      "ControllerRuntime", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "PlantedBugs",
+      "Timing",
+    ]),
   library(
     "NetworkControllers", in: .controllers,
     [
@@ -321,7 +342,7 @@ let modules: [Target] = [
     "Scheduler", in: .controllers,
     [
       "Bytes", "ComponentConfig", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject",
-      "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", heap,
+      "KubeSchema", "KubeTypes", "Metrics", "PlantedBugs", "Timing", heap,
     ]),
   library(
     "StorageControllers", in: .controllers,
@@ -329,34 +350,34 @@ let modules: [Target] = [
   library(
     "WorkloadControllers", in: .controllers,
     [
-      "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
-      "PlantedBugs",
+      "Bytes", "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes",
+      "PlantedBugs", "Timing",
     ]),
 
   library("CRI", in: .node, ["HTTP2", nio, protobuf]),
   library(
     "ClusterDNS", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "Datagrams", "Host", "HostNetworking", "KubeObject", "KubeSchema",
-      "KubeTypes", logging, nio, nioPosix,
+      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeObject", "KubeSchema", "KubeTypes",
+      "Sockets", logging, nio, nioPosix,
     ]),
   library(
     "ContainerRuntime", in: .node,
     [
       "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
-      "PodEnvironment", "TLS", logging, nio, nioPosix, protobuf,
+      "PodEnvironment", "TLS", "Timing", logging, nio, nioPosix, protobuf,
     ]),
   library(
     "KubeProxy", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "Datagrams", "HTTP", "Host", "KubeObject", "KubeSchema",
-      "KubeTypes", "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", logging, nio, nioPosix,
+      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes",
+      "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", "Timing", logging, nio, nioPosix,
     ]),
   library(
     "Kubelet", in: .node,
     [
       "ControllerRuntime", "KubeClient", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Metrics",
-      "PlantedBugs", deque, heap,
+      "PlantedBugs", "Timing", deque,
     ]),
   library(
     "KubeletHost", in: .node,
@@ -369,46 +390,40 @@ let modules: [Target] = [
     "KubeletServer", in: .node,
     [
       "CLinux", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
-      "RemoteCommand", "TLS", logging, nio, nioPosix, system,
+      "RemoteCommand", "TLS", "Timing", logging, nio, nioPosix, system,
     ]),
   library("MachineIdentity", in: .node, ["Host", "KubeObject", nio]),
   library(
     "NodeCredentials", in: .node,
-    ["Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", logging, nio]),
+    ["Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", logging, nio]),
   library(
     "NodeNetwork", in: .node,
     [
       "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "Netlink", "Programs", nio,
+      "KubeSchema", "KubeTypes", "Netlink", "Programs", "Timing", nio,
     ]),
   library(
     "NodeSupervisor", in: .node,
     [
       "BootstrapTokens", "CLinux", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
-      "MachineIdentity", "NodeCredentials", "PKI", "Programs", logging, nio, nioPosix,
+      "MachineIdentity", "NodeCredentials", "PKI", "Programs", "Timing", logging, nio, nioPosix,
     ]),
   library(
     "PodEnvironment", in: .node,
     [
       "Bytes", "CLinux", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeHelpers",
-      "KubeObject", "KubeSchema", "KubeTypes", logging, nio,
+      "KubeObject", "KubeSchema", "KubeTypes", "Timing", logging, nio,
     ]),
   library(
     "SimulatedNodes", in: .node,
     [
       "Bytes", "ControllerRuntime", "KubeHelpers", "KubeObject", "KubeSchema", "KubeTypes", "Kubelet",
-      "Metrics", deque, heap,
+      "Metrics", "Timing", deque,
     ]),
 
   library(
     "APILoadGenerator", in: .tools,
     ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", deque, histogram, nio, nioPosix]),
-  library(
-    "Backup", in: .tools,
-    [
-      "Auth", "Bytes", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "EtcdSnapshot", "HTTP2",
-      "Host", "Keyspace", "MasterProcess", "Member", "Reporting", "SnapshotFile", nio, nioPosix, protobuf,
-    ]),
   library("Checkers", in: .tools),
   library("ClusterCertificates", in: .tools, ["Configuration", "Host", "PKI", "Reporting"]),
   library(
@@ -464,18 +479,11 @@ let modules: [Target] = [
   library(
     "LocalCluster", in: .tools,
     [
-      "APIServer", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient", "HTTP",
-      "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", nio, nioPosix,
+      "APICredentials", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient",
+      "HTTP", "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", "Timing", nio,
+      nioPosix,
     ]),
   library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
-  library(
-    "MasterProcess", in: .tools,
-    [
-      "Authentication", "CCrash", "ClusterControl", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints",
-      "HTTP2", "Host", "Keyspace", "LMDB", "Member", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging,
-      nio, nioPosix,
-    ]),
-  library("Reporting", in: .tools),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
@@ -491,19 +499,31 @@ let modules: [Target] = [
 
   library(
     "CommandSupport", in: .commands,
-    ["ClusterControl", "Configuration", "EtcdClient", "Host", "Reporting", "TLS", arguments, logging]),
+    ["Configuration", "EtcdClient", "Host", "Reporting", "TLS", arguments, logging]),
+  library(
+    "ComponentSupport", in: .commands,
+    [
+      "CommandSupport", "ComponentHost", "ControllerRuntime", "Host", "KubeClient", "KubeMonitor",
+      "KubeObject", "MachineIdentity", "PKI", "TLS", arguments, logging,
+    ]),
   library(
     "KubeCommands", in: .commands,
     [
-      "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers", "BootstrapTokens",
-      "CloudController", "ClusterControl", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
-      "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers", "Cron", "Dashboard",
-      "EtcdClient", "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient",
-      "KubeMonitor", "KubeObject", "KubeProxy", "KubeSchema", "KubeTypes", "KubeletHost", "LoadBalancer",
-      "LocalCluster", "LocalNodes", "MachineIdentity", "NetworkControllers", "NodeControllers",
-      "NodeCredentials", "NodeNetwork", "NodeSupervisor", "PKI", "PolicyControllers", "Scheduler",
-      "SimulatedNodes", "StorageControllers", "Strategies", "TLS", "Top", "ValidationCore",
+      "APICredentials", "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers",
+      "BootstrapTokens", "CloudController", "ClusterControl", "CommandSupport", "ComponentHost",
+      "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
+      "Dashboard", "EtcdClient", "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient",
+      "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "NetworkControllers", "NodeControllers",
+      "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "TLS", "TimeZones", "Top",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
+    ]),
+  library(
+    "NodeCommands", in: .commands,
+    [
+      "BootstrapTokens", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
+      "ComponentSupport", "Configuration", "Host", "Images", "KubeClient", "KubeObject", "KubeProxy",
+      "KubeSchema", "KubeTypes", "KubeletHost", "MachineIdentity", "NodeCredentials", "NodeNetwork",
+      "NodeSupervisor", "SimulatedNodes", "ValidationCore", "WorkloadStrategies", arguments, logging,
     ]),
   library(
     "SimulateCommands", in: .commands,
@@ -521,7 +541,8 @@ let modules: [Target] = [
   executable(
     "tern",
     [
-      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "SimulateCommands", "StoreCommands",
+      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "NodeCommands", "SimulateCommands",
+      "StoreCommands",
       arguments,
     ]),
   executable("tern-store", ["CAllocator", "CBuildInfo", "CommandSupport", "StoreCommands", arguments]),
@@ -532,7 +553,8 @@ let moduleTests: [Target] = [
   tests("Host", in: .base, [logging]),
   tests("Metrics", in: .base),
   tests("Programs", in: .base),
-  tests("Datagrams", in: .network, [nio, nioPosix]),
+  tests("Reporting", in: .base),
+  tests("Timing", in: .base),
   tests("HTTP2", in: .network, ["TestSupport", nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
@@ -543,7 +565,7 @@ let moduleTests: [Target] = [
   tests("TLS", in: .network, ["Host", "PKI", logging, nio, nioEmbedded]),
   tests("Auth", in: .store, ["Bytes"]),
   tests("Authentication", in: .store, ["Auth", "PKI"]),
-  tests("Backup", in: .tools, ["Configuration", "Host"], exclude: ["etcd.snapshot"]),
+  tests("Backup", in: .store, ["Configuration", "Host"], exclude: ["etcd.snapshot"]),
   tests("Configuration", in: .store, ["TestSupport"]),
   tests("EtcdAPI", in: .store, [protobuf]),
   tests("EtcdClient", in: .store, ["EtcdAPI", "HTTP2", nio, nioEmbedded, protobuf]),
@@ -558,6 +580,7 @@ let moduleTests: [Target] = [
   tests("EtcdSnapshot", in: .store, ["Bytes", "Keyspace"]),
   tests("Keyspace", in: .store, ["Auth", "Bytes", "LMDB", "MemberTable"]),
   tests("LMDB", in: .store),
+  tests("MasterProcess", in: .store),
   tests("MemberTable", in: .store, ["Bytes"]),
   tests(
     "Member", in: .store,
@@ -595,6 +618,8 @@ let moduleTests: [Target] = [
   tests("Regex", in: .kubernetes),
   tests("RemoteCommand", in: .kubernetes, ["HTTP", "SPDY", nio, nioPosix]),
   tests("StringFormats", in: .kubernetes),
+  tests("TimeZones", in: .kubernetes, ["Cron", "KubeObject"]),
+  tests("APICredentials", in: .apiServer, ["Bytes", "Host", "PKI", "TLS"]),
   tests(
     "APIServer", in: .apiServer,
     [
@@ -733,8 +758,6 @@ let moduleTests: [Target] = [
   tests("LoadGenerator", in: .tools, ["EtcdClient", "HTTP2", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
-  tests("MasterProcess", in: .tools),
-  tests("Reporting", in: .tools),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
   tests("StoreMonitor", in: .tools, ["Monitoring"]),
@@ -797,7 +820,6 @@ let package = Package(
     // Its default trait brings Foundation.
     .package(url: "https://github.com/swiftlang/swift-subprocess", from: "1.0.0", traits: []),
     .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
   ],
   targets: cModules + modules + moduleTests + powerLoss + [

@@ -33,7 +33,6 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-nio", from: "2.101.0"),
     .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-log", from: "1.16.0"),
-    .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
     // Its default traits want packages that count allocations and reference counts; time is what we ask for.
     .package(url: "https://github.com/ordo-one/benchmark", from: "1.38.0", traits: []),
   ],
@@ -65,7 +64,8 @@ let package = Package(
       "Network/HTTP2", ["Bytes", "CZlib", "Sockets", "TLS", nio, nioHTTP1, nioPosix, collections],
       testable: true),
     library("Kubernetes/KubeSchema"),
-    library("Kubernetes/KubeObject", ["Bytes", "KubeSchema", .product(name: "Yams", package: "Yams")]),
+    .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
+    library("Kubernetes/KubeObject", ["Bytes", "CLibYAML", "KubeSchema"]),
     .executableTarget(
       name: "Micro",
       dependencies: [

@@ -24,6 +24,7 @@ SUBJECTS = {
     "test_as_upstream.py": "APIServer/* Kubernetes/* Base/*",
     "test_audit.py": "APIServer/Audit APIServer/APIServer",
     "test_auth.py": f"{STORE} Network/PKI",
+    "test_barrier.py": f"{STORE} {SERVER} APIServer/WatchCache APIServer/KubeStorage APIServer/KubeDiscovery",
     "test_benchmark_scripts.py": "",
     "test_cel_upstream.py": "",
     "test_certs.py": "Tools/ClusterCertificates Network/* Commands/StoreCommands",
@@ -62,6 +63,7 @@ SUBJECTS = {
     "test_monitoring.py": STORE,
     "test_node_network.py": "Node/NodeNetwork Node/ClusterDNS Controllers/CloudController Network/Netlink",
     "test_operations.py": "",
+    "test_polling.py": "",
     "test_proxy.py": "Node/KubeProxy Network/Netlink Network/LoadBalancer Base/Programs",
     "test_python_client.py": STORE,
     "test_python_kubernetes.py": "APIServer/KubeDiscovery APIServer/WatchCache",
@@ -72,8 +74,10 @@ SUBJECTS = {
     "test_real_nodes_up.py": "",
     "test_real_pods.py": "Node/*",
     "test_real_volumes.py": "Node/* Controllers/StorageControllers",
+    "test_reference_data.py": "",
     "test_replica_options.py": "APIServer/APIServer APIServer/ServiceAllocation Commands/KubeCommands",
     "test_replicas.py": "APIServer/KubeStorage APIServer/WatchCache Store/EtcdClient",
+    "test_run_e2e.py": "",
     "test_scenarios.py": "Controllers/* Node/* Kubernetes/* Tools/ControllerSet",
     "test_scheduler_decisions.py": "Controllers/Scheduler Kubernetes/KubeHelpers",
     "test_simulate.py": "Tools/Simulator Tools/SimulationRunner Tools/Checkers",
@@ -89,7 +93,14 @@ SUBJECTS = {
     "test_upstream.py": "APIServer/* Kubernetes/KubeObject Kubernetes/KubePatch Kubernetes/KubeSchema",
     "test_watch_ownership.py": "APIServer/WatchCache Kubernetes/ControllerRuntime",
 }
-# The same for Tests/Compatibility: stored data and the command line.
+# The tests of scripts, with the prefixes of those scripts' paths.
+SCRIPT_TESTS = {
+    "test_benchmark_scripts": ("Benchmarks/compare/",),
+    "test_reference_data": ("scripts/derive-reference-data", "scripts/reference_data/"),
+    "test_run_e2e": ("scripts/run-e2e",),
+    "test_test_scripts": ("scripts/testing/",),
+}
+# The same as SUBJECTS for Tests/Compatibility: stored data and the command line.
 COMPATIBILITY_SUBJECTS = (
     f"{COMMANDS} Store/* Base/Metrics APIServer/APIServer APIServer/KubeStorage Kubernetes/KubeObject "
     "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner"
@@ -175,10 +186,7 @@ def select_tests(root: Path, changed: list[str]) -> Selection:
     data = [name for name in names if not name.endswith(".py")]
     readers = {file.stem for file in folder.glob("*.py") if any(name in file.read_text() for name in data)}
     affected = with_importers({Path(name).stem for name in names} | readers, imports)
-    if any(file.startswith("scripts/testing/") for file in changed):
-        affected.add("test_test_scripts")
-    if any(file.startswith("Benchmarks/compare/") for file in changed):
-        affected.add("test_benchmark_scripts")
+    affected |= {test for test, paths in SCRIPT_TESTS.items() if any(f.startswith(paths) for f in changed)}
     has_sources = any(file.startswith("Sources/") for file in changed)
     files = [
         f"Tests/Integration/{file.name}"

@@ -67,6 +67,7 @@ PURE_MODULES = frozenset(
         "StorageControllersTests",
         "StrategiesTests",
         "StringFormatsTests",
+        "TimeZonesTests",
         "TopTests",
         "ValidationCoreTests",
         "ValidationRulesTests",
