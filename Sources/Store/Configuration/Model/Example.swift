@@ -66,7 +66,7 @@ extension ClusterConfiguration {
     #priority = 0
     # This member's data directory, instead of data-dir/NAME.
     #data-dir = "/var/lib/tern/a"
-    # "existing" for a member that is added with `tern member add`. A file that lists one never founds a cluster.
+    # "existing" for a member that is added with `tern member add`. A file that lists one never bootstraps a cluster.
     #initial-cluster-state = "new"
 
     [[members]]

@@ -7,7 +7,7 @@ package struct MemberConfiguration: Hashable, Sendable {
   package enum InitialClusterState: String, Hashable, Sendable, CaseIterable {
     /// It is one of the members that found the cluster.
     case new
-    /// It joins a running cluster to which it has been added, and never founds one.
+    /// It joins a running cluster to which it has been added, and never bootstraps one.
     case existing
   }
 
