@@ -42,8 +42,11 @@ struct BootstrapPolicyTests {
       #expect(own == fact)
     }
     #expect(ours.isEmpty)
-    #expect(
-      Set(foreign) == ["system:openshift:public-info-viewer", "system:controller:service-ca-cert-publisher"])
+    // Facts that are derived from OpenShift's copy of Kubernetes have these two as well.
+    let openShiftRoles = [
+      "system:openshift:public-info-viewer", "system:controller:service-ca-cert-publisher",
+    ]
+    #expect(Set(foreign).isSubset(of: openShiftRoles))
   }
 
   @Test("admin, edit and view gather their rules, until nothing changes")
