@@ -2,6 +2,7 @@
 
 As root, each pytest process moves into a network namespace that has only a loopback interface.
 TERN_TEST_ORDER, which is `reversed` or the seed of a shuffle, reorders the tests within each file.
+TERN_TEST_DELAY_MS, which the servers inherit, is reported here.
 """
 
 import ctypes
@@ -13,6 +14,8 @@ import socket
 import struct
 
 import pytest
+
+from barrier import DELAY
 
 CLONE_NEWNET = 0x4000_0000
 SIOCSIFFLAGS = 0x8914
@@ -52,12 +55,16 @@ def pytest_configure(config):
 
 
 def pytest_report_header(config):
-    return f"network: {'a namespace for each process' if config.stash[HAS_NAMESPACE] else 'shared'}"
+    network = "a namespace for each process" if config.stash[HAS_NAMESPACE] else "shared"
+    return [f"network: {network}", f"{DELAY}: {os.environ.get(DELAY) or 'not set'}"]
 
 
 def pytest_terminal_summary(terminalreporter):
     if ORDER:
         terminalreporter.write_line(f"TERN_TEST_ORDER={ORDER} repeats this order")
+    # With -q there is no header.
+    if delay := os.environ.get(DELAY):
+        terminalreporter.write_line(f"{DELAY}={delay} made the servers of a debug build lag")
 
 
 # This runs before pytest groups the tests by the parameters of shared fixtures, so no cluster starts more

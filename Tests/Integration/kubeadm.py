@@ -13,6 +13,7 @@ from pathlib import Path
 
 import yaml
 
+from barrier import DELAY_ENVIRONMENT
 from cluster import tern_binary
 from polling import eventually
 from upstream import binary
@@ -115,7 +116,7 @@ class Machine(Namespace):
 
     def spawn(self, name: str, *command: str) -> subprocess.Popen:
         with self.path(f"{name}.log").open("a") as log:
-            environment = {"PATH": os.environ["PATH"]}
+            environment = {"PATH": os.environ["PATH"], **DELAY_ENVIRONMENT}
             return self.adopt(
                 subprocess.Popen([*self.enter, *command], stdout=log, stderr=log, env=environment)
             )

@@ -14,6 +14,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
+from barrier import DELAY_ENVIRONMENT
 from cluster import ROOT, tern_binary
 from kube import KUBECTL
 from polling import eventually
@@ -89,6 +90,7 @@ class Hosts:
             "PYTHON": sys.executable,
             "HOST_TOOLS": str(TOOLS),
             "PACKAGING": str(ROOT / "packaging"),
+            **DELAY_ENVIRONMENT,
         }
 
     def __enter__(self) -> Self:

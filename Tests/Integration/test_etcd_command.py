@@ -10,6 +10,7 @@ import uuid
 
 import pytest
 
+from barrier import DELAY_ENVIRONMENT
 from cluster import Cluster, free_ports, tern_binary
 from etcdctl import Etcdctl
 from polling import eventually
@@ -44,7 +45,7 @@ def unit(directory, command, variables=None, address=None):
     with socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as systemd:
         systemd.bind(re.sub("^@", "\0", address))
         systemd.settimeout(60)
-        environment = {"NOTIFY_SOCKET": address, **(variables or {})}
+        environment = {"NOTIFY_SOCKET": address, **DELAY_ENVIRONMENT, **(variables or {})}
         with subprocess.Popen(command, cwd=directory, env=environment) as process:
             try:
                 assert systemd.recv(100) == b"READY=1"
