@@ -1,4 +1,4 @@
-package import ArgumentParser
+import ArgumentParser
 
 /// The value of a flag that upstream lets stand alone or take `=true` or `=false`.
 ///

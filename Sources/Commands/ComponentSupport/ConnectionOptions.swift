@@ -1,4 +1,4 @@
-import ArgumentParser
+package import ArgumentParser
 package import KubeClient
 
 /// How a component reaches the API servers.

@@ -1,4 +1,4 @@
-package import ClusterControl
+import ClusterControl
 package import Configuration
 import EtcdAPI
 package import EtcdClient

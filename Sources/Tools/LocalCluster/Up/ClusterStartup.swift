@@ -1,4 +1,4 @@
-package import ClusterControl
+import ClusterControl
 package import Configuration
 import Glibc
 import Host
