@@ -22,11 +22,19 @@ struct ReviewCache<Value: Sendable>: Sendable {
 
   mutating func insert(_ value: Value, for key: [UInt8], isRefusal: Bool, until expiry: NIODeadline) {
     let (digest, until) = (SHA256.hash(key), Int64(clamping: expiry.uptimeNanoseconds))
-    // The clock is monotonic, so an entry needs no start.
+    // The clock is monotonic, so an entry needs no start. Two reviews of one key can be in flight at once, and
+    // the result that comes last wins.
     if isRefusal {
       refused.set(digest, value, now: 0, until: until)
+      Self.expire(digest, in: &accepted)
     } else {
       accepted.set(digest, value, now: 0, until: until)
+      Self.expire(digest, in: &refused)
     }
+  }
+
+  /// Adds no key, so that a refusal still cannot push out another result.
+  private static func expire(_ digest: [UInt8], in cache: inout ExpiringCache<[UInt8], Value>) {
+    if let value = cache.value(digest, now: 0) { cache.set(digest, value, now: 0, until: 0) }
   }
 }

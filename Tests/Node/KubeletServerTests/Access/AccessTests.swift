@@ -111,4 +111,19 @@ import Testing
     let expired = cache.value(for: [1], now: .uptimeNanoseconds(20))
     #expect(expired == nil)
   }
+
+  @Test("given two reviews of one key, when both are cached, then only the later result counts")
+  func laterResultWins() {
+    var cache = ReviewCache<String>()
+    cache.insert("refused", for: [1], isRefusal: true, until: .uptimeNanoseconds(30))
+    cache.insert("accepted", for: [1], isRefusal: false, until: .uptimeNanoseconds(300))
+    cache.insert("accepted", for: [2], isRefusal: false, until: .uptimeNanoseconds(300))
+    cache.insert("refused", for: [2], isRefusal: true, until: .uptimeNanoseconds(30))
+
+    let afterRefusal = cache.value(for: [1], now: .uptimeNanoseconds(10))
+    let afterRefusalExpired = cache.value(for: [2], now: .uptimeNanoseconds(40))
+
+    #expect(afterRefusal == "accepted")
+    #expect(afterRefusalExpired == nil)
+  }
 }
