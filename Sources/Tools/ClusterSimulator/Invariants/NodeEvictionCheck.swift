@@ -13,6 +13,8 @@ struct NodeEvictionCheck: WriteCheck {
   private var heartbeats: [String: Duration] = [:]
   private var silenceEnds: [String: Duration] = [:]
   private var failedNodes: Set<String> = []
+  /// When each of the failed nodes became ready again, if it still is.
+  private var recoveries: [String: Duration] = [:]
 
   mutating func noteHeartbeat(of node: String, at time: Duration) {
     if time - (heartbeats[node] ?? time) >= Self.minimumSilence { silenceEnds[node] = time }
@@ -22,6 +24,13 @@ struct NodeEvictionCheck: WriteCheck {
   mutating func check(_ write: Write, in audit: Audit) {
     if case .node(let name) = write.author, Self.readiness(of: write.change.views(Node.self)?.new) == .false {
       failedNodes.insert(name)
+    }
+    if let (old, node) = write.change.views(Node.self), let node {
+      if Self.readiness(of: node) != .true {
+        recoveries[node.name] = nil
+      } else if Self.readiness(of: old) != .true {
+        recoveries[node.name] = audit.world.activeTime
+      }
     }
     guard write.author == .controller("node-controller") else { return }
     if let (old, node) = write.change.views(Node.self), let node, Self.isUnknown(node), !Self.isUnknown(old) {
@@ -38,8 +47,10 @@ struct NodeEvictionCheck: WriteCheck {
     }
     guard write.beginsDeletion, let pod = write.pod.old else { return }
     audit.world.reach(.taintEviction)
-    guard !failedNodes.contains(pod.node) else { return }
-    audit.world.violate(.nodeEviction, "pod \(pod.name) was evicted from \(pod.node), which was never silent")
+    let hasRecovered = recoveries[pod.node].map { audit.world.activeTime - $0 > History.window } ?? false
+    guard !failedNodes.contains(pod.node) || hasRecovered else { return }
+    audit.world.violate(
+      .nodeEviction, "pod \(pod.name) was evicted from \(pod.node), which was neither silent nor unready")
   }
 
   private static func isUnknown(_ node: Node?) -> Bool { readiness(of: node) == .unknown }

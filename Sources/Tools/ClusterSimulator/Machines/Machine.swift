@@ -17,7 +17,8 @@ final class Machine {
   private(set) var isRuntimeUp = true
   var conditions = RuntimeConditions()
   /// How far the wall clock is ahead of the cluster's. The kubelet and the runtime both read it.
-  var clockOffsetSeconds: Int64 = 0
+  var clockOffsetSeconds: Int64 = 0 { didSet { hasSteppedClock = true } }
+  private(set) var hasSteppedClock = false
   var manifests: [Pod] = [] { didSet { connection?.readManifests() } }
   var random: SplitMix64
   private var connection: RuntimeConnection?

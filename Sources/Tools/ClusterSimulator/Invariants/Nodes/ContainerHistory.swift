@@ -19,6 +19,15 @@ final class ContainerHistory {
     var hasStarted: Bool { instance.startedAt != nil }
   }
 
+  /// A request to create a container.
+  struct Creation {
+    var name: String
+    var attempt: Int
+    var resources: ResourceRequirements
+    /// In `World.activeTime`.
+    var time: Duration
+  }
+
   struct PodRecord {
     /// In the order of their creation.
     var runs: [Run] = []
@@ -26,6 +35,9 @@ final class ContainerHistory {
     var hasEnded = false
     /// Its kubelet has begun to stop its sidecars for good.
     var isStoppingSidecars = false
+    var creations: [Creation] = []
+    /// When a user last resized the pod, in `World.activeTime`.
+    var resizeTime: Duration?
 
     func run(_ id: String) -> Run? { runs.first { $0.instance.id == id } }
 
@@ -49,6 +61,11 @@ final class ContainerHistory {
       switch call.operation {
       case .stopContainer(let id, _), .runHook(let id, .preStop, _, _):
         self[call.podUID].change(id) { $0.isStopping = true }
+      case .createContainer(let container, _, let attempt, _):
+        self[call.podUID].creations.append(
+          Creation(
+            name: container.spec.name, attempt: attempt, resources: container.spec.resources,
+            time: audit.world.activeTime))
       default: break
       }
     case .finished(let result): add(result, on: machine, audit)
@@ -106,6 +123,16 @@ final class ContainerHistory {
 }
 
 extension ContainerHistory.PodRecord {
+  /// Whether a resize explains a restart of this instance. It does if the instance was created with other resources,
+  /// or so early that its kubelet may have seen a resize which a later one has undone.
+  func mayNeedResize(_ instance: ContainerInstance, to wanted: ResourceRequirements) -> Bool {
+    guard let resizeTime else { return false }
+    return creations.contains { creation in
+      creation.name == instance.name && creation.attempt == instance.attempt
+        && (creation.resources.requests != wanted.requests || creation.time <= resizeTime + History.window)
+    }
+  }
+
   /// Whether a regular container has done its work, or has failed for good. One that the kubelet has stopped in order
   /// to replace it has not done its work, however it exits.
   func hasFinished(_ name: String, policy: RestartPolicy) -> Bool {

@@ -4,8 +4,13 @@ internal import Kubelet
 
 /// Compares each status that a kubelet writes with what has really happened. A terminal phase means that nothing
 /// runs, restart counts never fall, and a ready container stays so unless something has happened to it.
+///
+/// Mirror pods are left out: a manifest that is removed and put back starts a new life under the same UID.
 struct PodStatusCheck: WriteCheck {
   func check(_ write: Write, in audit: Audit) {
+    if write.subresource == "resize", let pod = write.pod.new {
+      audit.containers[pod.uid].resizeTime = audit.world.activeTime
+    }
     guard case .node = write.author, write.subresource == "status", let old = write.pod.old,
       let new = write.pod.new,
       new.app != StaticPodWorkload.name

@@ -53,7 +53,7 @@ struct StopCheck {
     }
     let pod = Pod(json)
     if PodFacts(json).isTerminal || isOutdated(instance, in: pod) { return }
-    let isOver = pod.spec.activeDeadlineSeconds != nil || hasCompleted(pod.spec)
+    let isOver = isPastDeadline(pod) || hasCompleted(pod.spec)
     guard isOver || pod.isDeleting else {
       return violate(.undisturbed, "has \(instance.name) stopped for no reason")
     }
@@ -70,7 +70,16 @@ struct StopCheck {
   private func isOutdated(_ instance: ContainerInstance, in pod: Pod) -> Bool {
     guard let container = pod.spec.containers.first(where: { $0.name == instance.name }) else { return false }
     return container.image != instance.image
-      || (!container.resizePolicy.isEmpty && pod.metadata.generation > 1)
+      || (!container.resizePolicy.isEmpty && record.mayNeedResize(instance, to: container.resources))
+  }
+
+  /// A deadline counts from a time of day, so after a step of the clock it may be over at any moment.
+  private func isPastDeadline(_ pod: Pod) -> Bool {
+    guard let seconds = pod.spec.activeDeadlineSeconds else { return false }
+    guard !machine.hasSteppedClock, let start = pod.status.startTime ?? pod.metadata.creationTimestamp else {
+      return true
+    }
+    return audit.cluster.now.seconds >= start.seconds + Int64(seconds)
   }
 
   private func hasCompleted(_ spec: PodSpec) -> Bool {
