@@ -3,6 +3,7 @@
 A later version may add facts but must keep those of every release. Help and log texts are not facts.
 """
 
+import contextlib
 import json
 import re
 import ssl
@@ -13,28 +14,37 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from cluster import free_ports
 from kube import administrator
 from local_cluster import LocalCluster
+from polling import eventually
 
-MASTER_ROUTES = ["/health", "/livez", "/readyz", "/version", "/metrics"]
+MASTER_ROUTES = ["/health", "/livez", "/readyz", "/readyz/non_learner", "/version", "/metrics"]
+COMPONENT_ROUTES = ["/healthz", "/livez", "/readyz", "/metrics"]
 API_SERVER_ROUTES = [
     "/",
     "/.well-known/openid-configuration",
     "/api",
     "/api/v1",
     "/apis",
+    "/flagz",
     "/healthz",
     "/livez",
     "/metrics",
+    "/metrics/slis",
     "/openapi/v2",
     "/openapi/v3",
     "/openid/v1/jwks",
     "/readyz",
     "/readyz/etcd",
+    "/statusz",
     "/version",
 ]
 # Keys that a report leaves out when the run happened not to observe the event.
-OPTIONAL_KEYS = re.compile(r"json failover .*\.(suspected|elected|newLeader) |json simulate \.faults\.")
+OPTIONAL_KEYS = re.compile(
+    r"json failover .*\.(suspected|elected|newLeader) |json simulate \.faults\."
+    r"|json top \.(failovers|marks|prefixes|series|watchers)\[\]|json status \.components\[\]\.state = "
+)
 # Keys whose strings are enumerated values.
 ENUMERATED_KEYS = {"role", "state", "fault", "workload", "consistency", "keyDistribution", "health"}
 
@@ -47,6 +57,8 @@ def describe(binary: str, checkout: Path, configuration: str, directory: Path) -
     with cluster.running(configuration):
         # In this order: some metrics appear only after requests, and a failover resets them.
         facts.update(reports(cluster))
+        facts.update(administration_reports(cluster))
+        facts.update(components(cluster))
         facts.update(masters(cluster))
         facts.update(api_server(cluster))
         facts.update(files(cluster))
@@ -118,12 +130,12 @@ def json_keys(source: str, value: object, path: str = "") -> Iterator[str]:
 
 
 def report(cluster: LocalCluster, command: str, *arguments: str) -> Iterator[str]:
-    return json_keys(command, json.loads(cluster.tern(command, *arguments, "--output=json")))
+    return json_keys(command, json.loads(cluster.tern(*command.split(), *arguments, "--output=json")))
 
 
 def reports(cluster: LocalCluster) -> Iterator[str]:
     load = [f"--endpoints={cluster.endpoints}", "--warmup=0", "--keys=10", "--watchers=1"]
-    yield from report(cluster, "status")
+    yield from report(cluster, "status", "--timeout=30")
     yield from report(cluster, "bench", "put", *load, "--duration=1.2", "--rate=50")
     yield from report(cluster, "bench", "mixed", *load, "--total=20")
     yield from report(cluster, "bench", "watch", *load, "--total=20")
@@ -136,6 +148,44 @@ def reports(cluster: LocalCluster) -> Iterator[str]:
     entries = [json.loads(line) for line in log if line.startswith("{")]
     for key in set.intersection(*map(set, entries)):
         yield f"json log .{key}"
+
+
+def administration_reports(cluster: LocalCluster) -> Iterator[str]:
+    kubeconfig = f"--kubeconfig={cluster.credentials}/admin.conf"
+    yield from report(cluster, "certs")
+    yield from report(cluster, "credentials", "--cert-dir=other-credentials")
+    yield from report(cluster, "member list")
+    yield from report(cluster, "snapshot save", "saved.db")
+    yield from report(cluster, "snapshot status", "saved.db")
+    yield from report(cluster, "snapshot restore", "saved.db", "--name=b", "--data-dir=restored")
+    yield from report(cluster, "token create", kubeconfig)
+    yield from report(cluster, "token list", kubeconfig)
+    yield from report(cluster, "top", "--once")
+    yield from report(cluster, "bench-scheduler", "--nodes=2", "--pods=2")
+
+
+def components(cluster: LocalCluster) -> Iterator[str]:
+    """Those of `tern up` listen on no port, so this starts a standby of each."""
+    context = ssl.create_default_context()
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+    for name, port in zip(("scheduler", "controller-manager"), free_ports(2), strict=True):
+        command = [cluster.binary, name, f"--kubeconfig={cluster.credentials}/admin.conf"]
+        url = f"https://127.0.0.1:{port}"
+
+        def is_ready(url: str = url) -> bool:
+            with contextlib.suppress(OSError):
+                return get(f"{url}/readyz", context)[0] == 200
+            return False
+
+        with subprocess.Popen([*command, "--bind-address=127.0.0.1", f"--secure-port={port}"]) as process:
+            try:
+                eventually(is_ready)
+                for route in COMPONENT_ROUTES:
+                    status, media_type, _ = get(url + route, context)
+                    yield f"route {name} {route} {status} {media_type}"
+                yield from metrics(name, get(f"{url}/metrics", context)[2])
+            finally:
+                process.kill()
 
 
 def get(url: str, context: ssl.SSLContext | None = None) -> tuple[int, str, str]:

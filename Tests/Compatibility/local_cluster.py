@@ -9,8 +9,14 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from cluster import free_ports
+from kube import KUBECTL
 
 RELEASES = sorted(path for path in (Path(__file__).parent / "releases").iterdir() if path.is_dir())
+
+
+def releases_with(name: str) -> list[Path]:
+    """An early release lacks the fixtures of what it did not store yet."""
+    return [release for release in RELEASES if (release / name).exists()]
 
 
 def on_free_ports(configuration: str) -> str:
@@ -57,9 +63,18 @@ class LocalCluster:
         assert done.returncode == 0, f"tern {arguments}: {done.returncode}\n{done.stdout}{done.stderr}"
         return done.stdout
 
+    def kubectl(self, *arguments: str, input: str = "") -> str:
+        options = [f"--kubeconfig={self.credentials}/admin.conf", f"--cache-dir={self.directory}/cache"]
+        command = [KUBECTL, *options, *arguments]
+        done = subprocess.run(command, input=input, capture_output=True, text=True, timeout=120, check=False)
+        assert done.returncode == 0, f"kubectl {arguments}: {done.returncode}\n{done.stdout}{done.stderr}"
+        return done.stdout
+
     @contextlib.contextmanager
     def running(self, configuration: str) -> Iterator[None]:
         (self.directory / "cluster.conf").write_text(on_free_ports(configuration))
+        if "[tls]" in configuration:
+            self.tern("certs")
         try:
             self.tern("up", "--detach")
             yield

@@ -12,11 +12,14 @@ import grpc
 from etcd3 import etcdrpc
 
 from cluster import Cluster, Member, free_ports
+from etcd_rpc import Client
 from kube import Kube
 
 PREFIX = b"fixture/"
 PREFIX_END = b"fixture0"
 TIMEOUT = 60
+# That of every user in a release's fixture.
+PASSWORD = "secret"
 
 # The cluster's name is part of the members' identities. Small segments keep the fixture small, and a short
 # log makes a replaced member start from a snapshot. With manual repair, a member that rejects its data stops
@@ -147,6 +150,19 @@ class Store:
             "events": self.events(compacted + 1, revision),
             "leases": {str(lease): self.lease(lease) for lease in leases},
             "whole keyspace": digest("\n".join(map(summary, everything.kvs)).encode()),
+        }
+
+
+def users(member: Any) -> dict[str, Any]:
+    """The roles of each user, with their permissions."""
+    with member.channel() as channel:
+        call = Client(channel).call
+        return {
+            user: {
+                role: repr(call("RoleGet", {"role": role}).get("perm", []))
+                for role in call("UserGet", {"name": user})["roles"]
+            }
+            for user in call("UserList").get("users", [])
         }
 
 

@@ -10,11 +10,11 @@ import json
 from pathlib import Path
 from typing import Any
 
+import archives
 import membership
-from cluster import eventually
 from etcd_rpc import Client
+from polling import eventually
 from stored_data import stopped_cluster
-from workload import archive
 
 FIXTURE = Path(__file__).parent / "formats/keyspace-3"
 ROOT_LOGIN = {"name": "root", "password": "secret"}
@@ -81,9 +81,8 @@ def record() -> None:
         for member in cluster.members[:2]:
             member.kill()
         assert cluster.members[2].stop() == 0
-        FIXTURE.mkdir(parents=True)
-        archive(cluster.directory / "data", FIXTURE / "data.tar.xz")
-    (FIXTURE / "expected.json").write_text(json.dumps(expected[0], indent=1, sort_keys=True) + "\n")
+        assert not FIXTURE.exists()
+        archives.save(FIXTURE, cluster.directory / "data", expected[0])
 
 
 if __name__ == "__main__":

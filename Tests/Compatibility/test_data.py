@@ -1,21 +1,22 @@
 """The data that a release wrote opens unchanged, and can be written to."""
 
 import json
-import subprocess
+import lzma
 
 import pytest
 
+import archives
 from etcdctl import Etcdctl
-from local_cluster import RELEASES, LocalCluster
-from stored_data import Store, api_server, read_object, stopped_cluster
+from local_cluster import RELEASES, LocalCluster, releases_with
+from stored_data import PASSWORD, Store, api_server, read_object, stopped_cluster, users
 
-pytestmark = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
+every_release = pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
 
 
 @pytest.fixture
 def cluster(release):
     with stopped_cluster() as cluster:
-        subprocess.run(["tar", "-C", cluster.directory, "-xf", release / "data.tar.xz"], check=True)
+        archives.extract(release, cluster.directory)
         yield cluster
 
 
@@ -28,11 +29,23 @@ def assert_serves(cluster, expected):
     for member in cluster.members:
         contents = Store(member).contents(expected["compacted"], expected["revision"], leases)
         assert contents == expected["store"], member.name
+        assert users(member) == expected.get("users", {}), member.name
     hashes = Etcdctl(cluster.endpoints).json(
         "endpoint", "hashkv", f"--rev={expected['revision']}", "--command-timeout=15s"
     )
     assert len(hashes) == 3
     assert len({member["HashKV"]["hash"] for member in hashes}) == 1
+
+
+def assert_enforces_users(cluster):
+    def login(user, password=PASSWORD):
+        return cluster.etcdctl(flags=[f"--user={user}:{password}"])
+
+    cluster.etcdctl()("auth", "enable")
+    assert login("checkpointed")("get", "fixture/recreated", "--print-value-only") == ["second"]
+    assert "permission denied" in login("checkpointed").fails("put", "fixture/logged", "new")
+    assert login("logged")("put", "fixture/logged", "new") == ["OK"]
+    assert "authentication failed" in login("logged", "wrong").fails("get", "fixture/logged")
 
 
 def restricted_to(released, current):
@@ -44,8 +57,9 @@ def restricted_to(released, current):
     return current
 
 
+@every_release
 def test_store_serves_released_data_and_keeps_it_through_writes_and_restarts(release, cluster):
-    expected = json.loads((release / "expected.json").read_text())
+    expected = archives.expectation(release)
     check_data(cluster)
 
     cluster.start()
@@ -68,8 +82,29 @@ def test_store_serves_released_data_and_keeps_it_through_writes_and_restarts(rel
         if state["alive"]:
             store.revoke(int(lease))
     assert store.keys() == [key for key in written if key.endswith(" lease=0")] != written
+    if "users" in expected:
+        assert_enforces_users(cluster)
 
 
+@pytest.mark.parametrize("release", releases_with("snapshot.db.xz"), ids=lambda release: release.name)
+def test_released_snapshot_restores_keys_history_leases_and_users(release):
+    expected = archives.expectation(release)
+    leases = [int(lease) for lease in expected["store"]["leases"]]
+
+    with stopped_cluster("a") as cluster:
+        snapshot = cluster.directory / "snapshot.db"
+        snapshot.write_bytes(lzma.decompress((release / "snapshot.db.xz").read_bytes()))
+        LocalCluster(cluster.binary, cluster.directory).tern("snapshot", "restore", snapshot.name)
+        (member,) = cluster.start().members
+
+        contents = Store(member).contents(expected["compacted"], expected["revision"], leases)
+        new_identity = {key: contents[key] for key in ("cluster ID", "member IDs")}
+        assert contents == expected["store"] | new_identity
+        assert users(member) == expected["users"]
+        assert_enforces_users(cluster)
+
+
+@every_release
 def test_api_server_serves_released_objects_and_enforces_them(release, cluster):
     objects = dict(map(json.loads, (release / "objects.jsonl").read_text().splitlines()))
 

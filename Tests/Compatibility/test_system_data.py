@@ -1,17 +1,15 @@
 """Data directories with users, alarms and changed members open unchanged, at other addresses."""
 
-import json
-import subprocess
-
+import archives
 from local_cluster import LocalCluster
 from stored_data import stopped_cluster
 from system_data import FIXTURE, contents
 
 
 def test_users_alarms_and_members_are_served_as_they_were_stored():
-    expected = json.loads((FIXTURE / "expected.json").read_text())
+    expected = archives.expectation(FIXTURE)
     with stopped_cluster("abd") as cluster:
-        subprocess.run(["tar", "-C", cluster.directory, "-xf", FIXTURE / "data.tar.xz"], check=True)
+        archives.extract(FIXTURE, cluster.directory)
         LocalCluster(cluster.binary, cluster.directory).tern("check", "data")
 
         for member in cluster.members:

@@ -2,15 +2,18 @@
 
 import hashlib
 import json
+import lzma
 import shutil
-import tarfile
 from pathlib import Path
 from typing import Any
 
 from etcd3 import etcdrpc
 
-from cluster import eventually
-from stored_data import PREFIX, TIMEOUT, Store, api_server, read_object, stopped_cluster
+import archives
+import membership
+from local_cluster import LocalCluster
+from polling import eventually
+from stored_data import PASSWORD, PREFIX, TIMEOUT, Store, api_server, read_object, stopped_cluster, users
 
 YEAR = 365 * 24 * 3600
 CHECKPOINTED_LEASE, UNUSED_LEASE, REVOKED_LEASE, LOGGED_LEASE = LEASES = [1, 2, 3, 2**63 - 1]
@@ -107,25 +110,42 @@ def replace_member(cluster: Any, member: Any) -> None:
     cluster.wait_healthy()
 
 
-def archive(data: Path, destination: Path) -> None:
-    def anonymous(entry: tarfile.TarInfo) -> tarfile.TarInfo | None:
-        entry.uid = entry.gid = entry.mtime = 0
-        entry.uname = entry.gname = ""
-        return None if entry.name.endswith(("tern.pid", "lock.mdb")) else entry
+def add_member_again(cluster: Any, member: Any) -> None:
+    """Removes a member and adds one of the same name, whose identity file has a format of its own."""
+    membership.remove(member)
+    shutil.rmtree(member.data)
+    membership.join(membership.new_member(cluster, member.name))
 
-    with tarfile.open(destination, "w:xz") as file:
-        file.add(data, "data", filter=anonymous)
+
+def add_user(cluster: Any, name: str, *permission: str) -> None:
+    """With a role of the same name."""
+    etcdctl = cluster.etcdctl()
+    etcdctl("role", "add", name)
+    if permission:
+        etcdctl("role", "grant-permission", name, *permission)
+    etcdctl("user", "add", f"{name}:{PASSWORD}")
+    etcdctl("user", "grant-role", name, name)
+
+
+def save_snapshot(member: Any, destination: Path) -> None:
+    cluster = LocalCluster(member.cluster.binary, member.cluster.directory)
+    cluster.tern("snapshot", "save", "snapshot.db", f"--endpoints={member.endpoint}")
+    destination.write_bytes(lzma.compress((cluster.directory / "snapshot.db").read_bytes()))
 
 
 def write_fixture(release: Path) -> None:
     with stopped_cluster() as cluster:
-        *crashing, stopping = cluster.start().members
+        _, removed, stopping = cluster.start().members
         with api_server(cluster) as kube:
             kube.apply((Path(__file__).parent / "objects.yaml").read_text())
             kube.kubectl("wait", "--for=condition=Established", "crd/orders.shop.example.org")
             create_order(kube, "checkpointed")
         compacted = write_checkpointed(Store(cluster.leader()))
+        add_user(cluster, "root")
+        add_user(cluster, "checkpointed", "--prefix", "read", "fixture/")
         replace_member(cluster, stopping)
+        add_member_again(cluster, removed)
+        crashing = [member for member in cluster.members if member is not stopping]
         # A clean stop writes a checkpoint.
         assert [member.stop() for member in cluster.members] == [0, 0, 0]
 
@@ -133,9 +153,14 @@ def write_fixture(release: Path) -> None:
         with api_server(cluster) as kube:
             create_order(kube, "logged")
             objects = {path: read_object(kube, path) for path in OBJECTS}
+        add_user(cluster, "logged", "readwrite", "fixture/logged")
         revision = write_logged(Store(cluster.leader()))
         contents = [Store(member).contents(compacted, revision, LEASES) for member in cluster.members]
         assert contents[0] == contents[1] == contents[2]
+        expected = {"compacted": compacted, "revision": revision, "store": contents[0]}
+        expected["users"] = users(stopping)
+        # The snapshot comes from the member whose checkpoint may be complete.
+        save_snapshot(stopping, release / "snapshot.db.xz")
         for member in crashing:
             member.kill()
         assert stopping.stop() == 0
@@ -144,10 +169,8 @@ def write_fixture(release: Path) -> None:
             checkpoint = (member.data / "keyspace/data.mdb").read_bytes()
             assert CHECKPOINTED in checkpoint
             assert LOGGED not in checkpoint, "a periodic checkpoint came too early; record again"
-        archive(cluster.directory / "data", release / "data.tar.xz")
+        archives.save(release, cluster.directory / "data", expected)
 
-    expected = {"compacted": compacted, "revision": revision, "store": contents[0]}
-    (release / "expected.json").write_text(json.dumps(expected, indent=1, sort_keys=True) + "\n")
     (release / "objects.jsonl").write_text(
         "".join(json.dumps(entry, separators=(",", ":")) + "\n" for entry in objects.items())
     )

@@ -1,0 +1,50 @@
+"""Makes a fixture's certificates valid at the time of the test, and changes nothing else in them."""
+
+import base64
+import functools
+import re
+import ssl
+import subprocess
+import time
+from pathlib import Path
+
+PEM = re.compile(r"-----BEGIN CERTIFICATE-----\n[^-]+-----END CERTIFICATE-----\n")
+# A certificate in a kubeconfig.
+EMBEDDED = re.compile(base64.b64encode(b"-----BEGIN CERTIFICATE--").decode() + r"[\w+/=]+")
+# The field Validity of RFC 5280, section 4.1, as two UTCTime values.
+VALIDITY = re.compile(rb"(\x17\x0d\d{12}Z){2}")
+ECDSA_WITH_SHA256 = bytes.fromhex("300a06082a8648ce3d040302")
+DAY = 24 * 3600
+
+
+def utc_time(days_from_now: int) -> bytes:
+    moment = time.gmtime(time.time() + days_from_now * DAY)
+    return b"\x17\x0d" + time.strftime("%y%m%d%H%M%SZ", moment).encode()
+
+
+def renewed(certificate: str, credentials: Path) -> str:
+    """`openssl x509` signs only self-signed certificates again, so this edits the DER encoding."""
+    der = ssl.PEM_cert_to_DER_cert(certificate)
+    # The certificate and its signed part are sequences whose lengths take two bytes.
+    assert der[:2] == der[4:6] == b"\x30\x82"
+    signed = der[4 : 8 + int.from_bytes(der[6:8])]
+    signed, count = VALIDITY.subn(lambda _: utc_time(-1) + utc_time(365), signed)
+    assert count == 1
+    key = credentials / ("front-proxy-ca.key" if b"front-proxy-ca" in signed else "ca.key")
+    signature = subprocess.check_output(["openssl", "dgst", "-sha256", "-sign", key], input=signed)
+    content = signed + ECDSA_WITH_SHA256 + bytes([3, len(signature) + 1, 0]) + signature
+    return ssl.DER_cert_to_PEM_cert(b"\x30\x82" + len(content).to_bytes(2) + content)
+
+
+def renew(data: Path) -> None:
+    """Renews all certificates under a data directory. Copies of a certificate stay equal."""
+    renew_once = functools.cache(functools.partial(renewed, credentials=data / "kubernetes"))
+
+    def in_base64(match: re.Match[str]) -> str:
+        return base64.b64encode(renew_once(base64.b64decode(match[0]).decode()).encode()).decode()
+
+    for file in data.rglob("*"):
+        # A kubelet renews its self-signed certificate by itself.
+        if file.suffix in (".crt", ".pem", ".conf") and file.name != "kubelet-self-signed.pem":
+            text = PEM.sub(lambda match: renew_once(match[0]), file.read_text())
+            file.write_text(EMBEDDED.sub(in_base64, text))
