@@ -1,6 +1,7 @@
-"""A cluster of the previous release is upgraded and downgraded member by member, under load.
+"""Clusters of the earlier releases are upgraded while they serve.
 
-scripts/build-released builds that release. TERN_RELEASED names another binary of it.
+scripts/build-released builds those releases. TERN_RELEASED names another binary of 0.1.0, and
+TERN_RELEASED_0_2 one of 0.2.0.
 """
 
 import os
@@ -9,23 +10,37 @@ import time
 
 import pytest
 
-from cluster import ROOT, Cluster, eventually
+import upgrade_workloads
+from cluster import ROOT, Cluster, free_ports, tern_binary
 from etcd_rpc import Client, Failure
 from load import BalancedClient, Load, wait_for_progress
+from polling import eventually
+from real_nodes import RealCluster
+from up_cluster import UpCluster
 
 pytestmark = [pytest.mark.tern, pytest.mark.slow, pytest.mark.timeout(600)]
 
-RELEASED = os.environ.get("TERN_RELEASED", str(ROOT / ".build/released/tern"))
+VARIABLES = {"0.1.0": "TERN_RELEASED", "0.2.0": "TERN_RELEASED_0_2"}
+CONTROL_PLANE = ["a", "b", "c", "apiserver-1", "scheduler-1", "scheduler-2", "controllers-1", "controllers-2"]
+# It outlasts a node's restart on a busy machine. A longer one is slow: `tern up` waits for its next renewal.
+NODE_LEASE = 'lease-duration = "30s"'
+
+
+def released(version):
+    binary = os.path.abspath(os.environ.get(VARIABLES[version], ROOT / ".build/released" / version / "tern"))
+    assert os.path.exists(binary), "run scripts/build-released"
+    return binary
 
 
 class MixedCluster(Cluster):
-    def __init__(self):
+    def __init__(self, version):
+        self.released = released(version)
         super().__init__()
         self.upgraded = set()
 
     def command(self, member):
         current, *arguments = super().command(member)
-        return [current if member.name in self.upgraded else RELEASED, *arguments]
+        return [current if member.name in self.upgraded else self.released, *arguments]
 
     def restart(self, member, load, upgraded):
         assert member.stop() == 0, member.log_tail()
@@ -49,9 +64,8 @@ def check(load):
     load.check()
 
 
-def test_upgrade_and_downgrade_under_load():
-    assert os.path.exists(RELEASED), "run scripts/build-released"
-    with MixedCluster() as cluster:
+def test_upgrade_from_0_1_and_downgrade_under_load():
+    with MixedCluster("0.1.0") as cluster:
         a, b, c = cluster.members
         ctl = cluster.etcdctl()
         lease = ctl("lease", "grant", "3600")[0].split()[1]
@@ -117,3 +131,138 @@ def test_upgrade_and_downgrade_under_load():
 
         assert ctl("alarm", "list") == []
         assert "leased" in ctl("lease", "timetolive", lease, "--keys")[0]
+
+
+def test_upgrade_from_0_2_and_return_under_load():
+    with MixedCluster("0.2.0") as cluster:
+        a, b, c = cluster.members
+        ctl = cluster.etcdctl()
+        wait_for_storage_version(cluster, "3.7.0")
+        lease = ctl("lease", "grant", "3600")[0].split()[1]
+        ctl("put", "leased", "by the previous release", "--lease", lease)
+        ctl("user", "add", "root:secret")
+
+        # Both releases have the same formats, so members can go back even after the last was upgraded.
+        for members, upgraded in [([a, b], True), ([c], True), ([a, b], False), ([a, b], True)]:
+            with Load(cluster, clients=3, watchers=2, client=BalancedClient) as load:
+                for member in members:
+                    cluster.restart(member, load, upgraded)
+                    ctl("role", "add", f"role-{len(ctl('role', 'list'))}")
+                check(load)
+
+        assert ctl("alarm", "list") == []
+        assert len(ctl("role", "list")) == 7
+        assert "leased" in ctl("lease", "timetolive", lease, "--keys")[0]
+        ctl("auth", "enable")
+        root = cluster.etcdctl(flags=["--user", "root:secret"])
+        assert root("get", "leased", "--print-value-only") == ["by the previous release"]
+
+
+def executable(cluster, process, **where):
+    return cluster.run("readlink", f"/proc/{process}/exe", **where).stdout.strip()
+
+
+def upgrade_servers(cluster, binary, names):
+    """Stops the servers of `tern up` one at a time, and lets the new binary start each again."""
+    for name in names:
+        file = cluster.data / name / "tern.pid"
+        old = file.read_text().strip()
+        cluster.output("sh", "-c", f"kill {old}")
+        # A server holds its directory until its last thread has closed its files.
+        eventually(lambda old=old: not cluster.run("sh", "-c", f"ls /proc/{old}/task/*/fd/*").stdout)
+        cluster.tern("up", "--detach")
+        assert executable(cluster, file.read_text().strip()) == binary
+
+
+@pytest.fixture
+def simulated_cluster():
+    """Of 0.2.0."""
+    balancer, server = free_ports(2)
+    config = f"""
+        kubernetes = {{ address = "127.0.0.1:{balancer}", replicas = ["127.0.0.1:{server}"] }}
+        nodes = {{ count = 2, {NODE_LEASE} }}
+        """
+    cluster = UpCluster(Cluster(config=config))
+    cluster.masters.binary = released("0.2.0")
+    try:
+        cluster.tern("up", "--detach")
+        yield cluster
+    finally:
+        cluster.run(cluster.masters.binary, "down")
+        cluster.masters.close()
+
+
+def test_upgrade_from_0_2_replaces_no_pod_of_simulated_nodes(simulated_cluster):
+    cluster, current = simulated_cluster, os.path.realpath(tern_binary())
+    upgrade_workloads.create(cluster)
+    before = upgrade_workloads.observe(cluster)
+
+    cluster.masters.binary = current
+    upgrade_servers(cluster, current, [*CONTROL_PLANE, "balancer", "node-1", "node-2"])
+
+    upgrade_workloads.sync_simulated_pods(cluster)
+    upgrade_workloads.reconcile(cluster)
+    assert upgrade_workloads.observe(cluster) == before
+
+
+def upgrade_node(cluster, node, binary):
+    """Restarts `tern node` with the new binary, as `systemctl restart tern-node` does. containerd goes on."""
+    cluster.set_command(node, f'#!/bin/sh\nshift\nexec "{binary}" "$@"\n')
+    cluster.kill_in(node, "node", "TERM")
+
+    def is_upgraded(component):
+        process = cluster.run("cat", f"/run/tern/{component}.pid", node=node).stdout.strip()
+        return executable(cluster, process, node=node) == binary
+
+    eventually(lambda: all(map(is_upgraded, ["kubelet", "proxy", "dns", "node-network"])))
+
+
+def sync_real_pods(cluster):
+    """Waits until the running kubelets have reported each active pod after a harmless change."""
+    pods = [pod for pod in cluster.get("pods")["items"] if not upgrade_workloads.has_ended(pod)]
+    for pod in pods:
+        tolerations = [*pod["spec"]["tolerations"], {"key": "example.org/unused", "operator": "Exists"}]
+        path = f"/api/v1/namespaces/default/pods/{pod['metadata']['name']}"
+        assert cluster.api("PATCH", path, {"spec": {"tolerations": tolerations}})[0] == 200
+
+        def is_observed(path=path):
+            pod = cluster.get(path)
+            return pod["status"].get("observedGeneration") == pod["metadata"]["generation"]
+
+        eventually(is_observed)
+
+
+def container_processes(cluster):
+    """What containerd runs, whatever the kubelets report."""
+    command = ["ctr", "--namespace=k8s.io", "tasks", "list"]
+    lines = [line for node in cluster.nodes for line in cluster.output(*command, node=node).splitlines()]
+    return {tuple(line.split()) for line in lines if "RUNNING" in line}
+
+
+@pytest.mark.real_nodes
+def test_upgrade_from_0_2_restarts_no_container_of_real_nodes(monkeypatch):
+    current = os.path.realpath(tern_binary())
+    monkeypatch.setenv("TERN", released("0.2.0"))
+    commands = dict.fromkeys(["node-1", "node-2"], '#!/bin/sh\nexec "$@"\n')
+    with RealCluster(masters=3, settings=NODE_LEASE, commands=commands) as cluster:
+        upgrade_workloads.create(cluster)
+        before, processes = upgrade_workloads.observe(cluster), container_processes(cluster)
+        service = f"http://{cluster.get('services/web')['spec']['clusterIP']}"
+
+        cluster.binary = current
+        upgrade_servers(cluster, current, [*CONTROL_PLANE, "balancer", "cloud-1", "cloud-2"])
+        for node in cluster.nodes:
+            upgrade_node(cluster, node, current)
+
+        sync_real_pods(cluster)
+        upgrade_workloads.reconcile(cluster)
+        assert upgrade_workloads.observe(cluster) == before
+        assert processes and container_processes(cluster) == processes
+        assert f"Pod/{cluster.fetch(service, timeout=30)}" in before
+        assert "is serving" in cluster.kubectl("logs", "db-0", "--container=main")
+
+        # The new kubelets remove all that the old ones made.
+        cluster.kubectl("delete", f"--filename={upgrade_workloads.MANIFEST}", "--wait=false")
+        cluster.kubectl("delete", "pods", "--all", "--grace-period=1")
+        eventually(lambda: container_processes(cluster).isdisjoint(processes))
+        eventually(lambda: not any(cluster.data.glob("node-*/lib/kubelet/pods/*")))
