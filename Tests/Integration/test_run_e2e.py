@@ -36,10 +36,12 @@ class Suite:
         lines = ["printf '%s\\n' \"$@\" >arguments", f"echo 'Will run {selected} of 9 specs\n{output}'"]
         self.program("e2e.test", "\n".join([*lines, WRITE_REPORT, f"exit {status}"]))
 
-    def start(self, *options):
+    def start(self, *options, preexec_fn=None):
         command = [sys.executable, ROOT / "scripts/run-e2e", "e2e.test", "admin.conf", "--report-dir=out"]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
-        return subprocess.Popen([*command, *options], cwd=self.folder, text=True, **pipes)
+        return subprocess.Popen(
+            [*command, *options], cwd=self.folder, text=True, preexec_fn=preexec_fn, **pipes
+        )
 
     def run(self, *options):
         process = self.start(*options)
@@ -112,10 +114,11 @@ def test_an_interrupted_run_is_summarized(suite):
     suite.program(
         "e2e.test", f"{trap}\necho 'Will run 3 of 9 specs'\nwhile kill -0 $PPID; do sleep 0.1; done"
     )
-    process = suite.start()
+    # As a shell starts a background job.
+    process = suite.start(preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_IGN))
     next(line for line in process.stderr if "0 of 3" in line)
     process.send_signal(signal.SIGTERM)
-    assert "1 passed, 1 failed, 0 skipped, 1 not run" in process.communicate()[0]
+    assert "1 passed, 1 failed, 0 skipped, 1 not run" in process.communicate(timeout=60)[0]
     assert process.returncode == 1
 
 
