@@ -137,8 +137,8 @@ let modules: [Target] = [
     "EtcdServer", in: .store,
     [
       "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
-      "Host", "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft",
-      "SnapshotFile", "Sockets", "TLS", logging, nio, nioPosix, protobuf,
+      "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
+      "Sockets", "TLS", logging, nio, nioPosix, protobuf,
     ]),
   library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),
   library(

@@ -1,7 +1,6 @@
 package import Authentication
 package import Configuration
 package import HTTP2
-import Host
 package import Logging
 package import Member
 package import Metrics
@@ -48,7 +47,6 @@ package struct EtcdServerConfiguration: Sendable {
     precondition(!clients.isEmpty)
     self.clients = clients
     self.metrics = metrics
-    limits.watchDelay = TestDelay.duration.map { TimeAmount($0) }
   }
 }
 

@@ -28,8 +28,6 @@ package struct ServiceLimits: Sendable {
   /// Bytes of one stream of answers that may wait for its client before it gets no more for now; no less than
   /// the transport's own high-water mark, whose `writable` starts it again.
   package var watchBufferBytes = 1 << 20
-  /// For tests: how long applied changes are kept from watchers. Nil means no delay.
-  package var watchDelay: TimeAmount?
   /// Renewals of one stream that wait for their turn; above it flow control holds the client back.
   package var maxWaitingKeepAlives = 10_000
   /// Renewals of one stream that are under way at the same time.

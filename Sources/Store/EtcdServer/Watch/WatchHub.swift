@@ -48,17 +48,12 @@ final class WatchHub: Sendable {
     return loop.flatSubmit {
       // Changes that come before the feed's start is known wait here.
       let early = NIOLoopBoundBox<[AppliedChanges]>([], eventLoop: loop)
-      let publish: @Sendable (AppliedChanges) -> Void = { changes in
+      let started = context.member.followChanges(on: loop) { changes in
         if let watches = box.value {
           watches.publish(changes)
         } else {
           early.value.append(changes)
         }
-      }
-      let started = context.member.followChanges(on: loop) { changes in
-        guard let delay = context.limits.watchDelay else { return publish(changes) }
-        // The loop runs tasks with equal delays in the order in which they were scheduled.
-        loop.scheduleTask(in: delay) { publish(changes) }
       }
       return started.hop(to: loop).map { revision in
         let watches = WatchLoop(context, loop: loop, revision: revision)
