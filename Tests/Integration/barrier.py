@@ -5,11 +5,12 @@ cover what a controller or a kubelet does in response to a write: poll for that 
 """
 
 import contextlib
+import functools
 import http.client
 import os
 import socket
 import ssl
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 
 from polling import eventually
 
@@ -44,6 +45,13 @@ def wait_for_api_server(
     the route, is not waited for.
     """
     _get(address, "/debug/synced", context, is_running, expected=(200, 404) if may_be_older else (200,))
+
+
+def wait_for_detached_api_servers(addresses: Sequence[Address], context: ssl.SSLContext) -> None:
+    """Waits for those that listen. One must, or a wrong address would make the barrier wait for nothing."""
+    assert any(map(is_listening, addresses)), f"no API server listens at {addresses}"
+    for address in addresses:
+        wait_for_api_server(address, context, functools.partial(is_listening, address))
 
 
 def is_listening(address: Address) -> bool:

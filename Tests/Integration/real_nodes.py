@@ -26,7 +26,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
-from barrier import is_listening, wait_for_api_server, wait_for_member
+from barrier import is_listening, wait_for_detached_api_servers, wait_for_member
 from cluster import RELAXED_TIMING, ROOT, tern_binary
 from kube import KUBECTL, administrator
 from node_images import Image, Registry
@@ -165,14 +165,13 @@ class RealCluster:
 
     def barrier(self) -> None:
         """Waits until every running member and API server shows all writes that have been acknowledged."""
-        context = administrator(self.credentials)
+        # `tern up` moves the API servers to the nodes' bridge, where they have the addresses from .2 on.
+        servers = [(str(self.range("network")[2 + index]), 16443) for index in range(self.api_servers)]
         with self.network():
             for number in range(1, self.masters + 1):
                 metrics = ("127.0.0.1", int(f"{number}2381"))
                 wait_for_member(metrics, functools.partial(is_listening, metrics))
-            for index in range(self.api_servers):
-                server = ("127.0.0.1", 16443 + index)
-                wait_for_api_server(server, context, functools.partial(is_listening, server))
+            wait_for_detached_api_servers(servers, administrator(self.credentials))
 
     def set_command(self, node: str, script: str) -> None:
         """From its next start, the node runs this with the command line of `tern node` as its arguments."""

@@ -7,7 +7,7 @@ import sys
 
 import tomllib
 
-from barrier import is_listening, wait_for_api_server
+from barrier import wait_for_detached_api_servers
 from cluster import Cluster, free_ports
 from kube import KUBECTL, administrator
 
@@ -51,12 +51,9 @@ class UpCluster:
         """Waits until every running member and API server shows all writes that have been acknowledged."""
         self.masters.barrier()
         configuration = tomllib.loads((self.masters.directory / "cluster.conf").read_text())
-        for replica in configuration["kubernetes"]["replicas"]:
-            host, port = replica.split(":")
-            address = (host, int(port))
-            wait_for_api_server(
-                address, administrator(self.kubeconfig.parent), lambda at=address: is_listening(at)
-            )
+        replicas = (replica.split(":") for replica in configuration["kubernetes"]["replicas"])
+        addresses = [(host, int(port)) for host, port in replicas]
+        wait_for_detached_api_servers(addresses, administrator(self.kubeconfig.parent))
 
     def add_nodes(self, first, last, lease):
         """Registers them a batch at a time: `tern up` starts all at once, and waits only a minute."""
