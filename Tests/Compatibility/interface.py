@@ -57,8 +57,10 @@ def describe(binary: str, checkout: Path, configuration: str, directory: Path) -
     with cluster.running(configuration):
         # In this order: some metrics appear only after requests, and a failover resets them.
         facts.update(reports(cluster))
-        facts.update(administration_reports(cluster))
-        facts.update(components(cluster))
+        # Release 0.1.0 had neither TLS nor the subcommands that these ask.
+        if "[tls]" in configuration:
+            facts.update(administration_reports(cluster))
+            facts.update(components(cluster))
         facts.update(masters(cluster))
         facts.update(api_server(cluster))
         facts.update(files(cluster))

@@ -6,31 +6,15 @@ import pytest
 
 import interface
 from cluster import ROOT, tern_binary
-from local_cluster import RELEASES, LocalCluster
-
-# A release offers all that earlier ones did, so the latest has the most facts.
-*EARLIER, LATEST = sorted(RELEASES, key=lambda release: (release / "interface.txt").stat().st_size)
-
-
-@pytest.fixture(scope="module")
-def current(tmp_path_factory):
-    """The facts of this build, from a cluster with the latest release's configuration."""
-    configuration = (LATEST / "cluster.conf").read_text()
-    directory = tmp_path_factory.mktemp("interface")
-    return interface.describe(os.path.abspath(tern_binary()), ROOT, configuration, directory)
-
-
-@pytest.mark.parametrize("release", EARLIER, ids=lambda release: release.name)
-def test_earlier_configuration_starts_a_cluster(release, tmp_path):
-    cluster = LocalCluster(os.path.abspath(tern_binary()), tmp_path)
-
-    with cluster.running((release / "cluster.conf").read_text()):
-        assert cluster.kubectl("get", "--raw=/readyz") == "ok"
+from local_cluster import RELEASES
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=lambda release: release.name)
-def test_released_interface_is_offered(release, current):
+def test_released_configuration_starts_a_cluster_with_the_released_interface(release, tmp_path):
     released = set((release / "interface.txt").read_text().splitlines())
+    configuration = (release / "cluster.conf").read_text()
+
+    current = interface.describe(os.path.abspath(tern_binary()), ROOT, configuration, tmp_path)
 
     assert released
     broken = interface.incompatibilities(released, current)
