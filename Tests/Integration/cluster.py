@@ -273,6 +273,8 @@ class Cluster:
 
     def barrier(self) -> None:
         """Waits until every running member has applied all that is committed. None may be paused or cut off."""
+        # A wrong address must not make the barrier wait for nothing.
+        assert any(m.is_running or is_listening((m.address, m.metrics)) for m in self.members), "no member runs"
         for member in self.members:
             member.barrier()
 

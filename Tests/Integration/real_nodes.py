@@ -167,9 +167,10 @@ class RealCluster:
         """Waits until every running member and API server shows all writes that have been acknowledged."""
         # `tern up` moves the API servers to the nodes' bridge, where they have the addresses from .2 on.
         servers = [(str(self.range("network")[2 + index]), 16443) for index in range(self.api_servers)]
+        members = [("127.0.0.1", int(f"{number}2381")) for number in range(1, self.masters + 1)]
         with self.network():
-            for number in range(1, self.masters + 1):
-                metrics = ("127.0.0.1", int(f"{number}2381"))
+            assert any(map(is_listening, members)), f"no member listens at {members}"
+            for metrics in members:
                 wait_for_member(metrics, functools.partial(is_listening, metrics))
             wait_for_detached_api_servers(servers, administrator(self.credentials))
 

@@ -132,15 +132,10 @@ class Space(Client):
         marker = self.webhook(
             "marker", [rule("secrets")], DENY, objectSelector={"matchLabels": {"marker": name}}
         )
-        began = time.monotonic()
         self.create(CONFIGURATIONS.format(phase), name, webhooks=[*webhooks, marker])
         self.installed.append(f"{CONFIGURATIONS.format(phase)}/{name}")
         probe = named("marker", labels={"marker": name})
-        # Tern responds only when the configuration is in force, unless that takes two seconds.
-        if not self.server.is_tern or time.monotonic() - began >= 2:
-            self.after_barrier(
-                lambda: self.send("POST", f"{self.core}/secrets?dryRun=All", probe)["code"] == 400
-            )
+        self.after_barrier(lambda: self.send("POST", f"{self.core}/secrets?dryRun=All", probe)["code"] == 400)
 
     def calls(self, name):
         return self.backend.calls(f"/{self.name}-{name}")

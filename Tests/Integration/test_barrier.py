@@ -8,15 +8,16 @@ import pytest
 
 import etcd_rpc
 from barrier import DELAY
-from cluster import Cluster, tern_binary
+from cluster import Cluster, free_ports, tern_binary
 from kube import Kube
 from polling import eventually
-from upstream import CRDS, Client
+from upstream import CRDS, Client, named
 
 # Far longer than a write and a read take.
 LAG_SECONDS = 1
 LAGGING = {DELAY: str(LAG_SECONDS * 1000)}
 MAPS = "/api/v1/namespaces/default/configmaps"
+WEBHOOKS = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
 
 
 def check_lag(write, is_visible, barrier):
@@ -168,3 +169,28 @@ def test_discovery_lists_a_new_version_late(kube, writer, reader):
         lambda: "a.io/v2" in discovered(),
         kube.barrier,
     )
+
+
+@pytest.mark.tern
+def test_a_webhook_is_in_force_at_its_own_server_without_the_barrier(debug_build):
+    kube = Kube(options=["--no-controllers"])
+    # The informer lags twice as long, which must stay well below the two seconds that a write waits for it.
+    kube.replicas[0].environment = {DELAY: "200"}
+    unreachable = {
+        "name": "unreachable.example.com",
+        "clientConfig": {"url": f"https://127.0.0.1:{free_ports(1)[0]}/"},
+        "rules": [
+            {"operations": ["CREATE"], "apiGroups": [""], "apiVersions": ["v1"], "resources": ["secrets"]}
+        ],
+        "sideEffects": "None",
+        "admissionReviewVersions": ["v1"],
+    }
+    with kube:
+        api = Client(kube.replicas[0])
+        began = time.monotonic()
+
+        api.create(WEBHOOKS, "unreachable", webhooks=[unreachable])
+
+        has_given_up = time.monotonic() - began >= 2
+        response = api.send("POST", "/api/v1/namespaces/default/secrets", named("refused"))
+        assert response["code"] == 500 or has_given_up

@@ -261,7 +261,6 @@ def test_a_token_is_signed_by_a_published_key_and_ends_with_its_pod(kube, api):
     for wrong in [unsigned, token(api, audiences=["other"])]:
         assert account.send("POST", WHO, {}, headers=bearer(wrong))["code"] == 401
     api.send("DELETE", f"{PODS}/bound?gracePeriodSeconds=0")
-    # A token that was right is remembered for ten seconds, as upstream: so another, once the cache knows.
     api.barrier()
     assert api.send("GET", f"{PODS}/bound?resourceVersion=0")["code"] == 404
     assert account.send("POST", WHO, {}, headers=bearer(second))["code"] == 401
