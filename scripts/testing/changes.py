@@ -100,10 +100,23 @@ SCRIPT_TESTS = {
     "test_run_e2e": ("scripts/run-e2e",),
     "test_test_scripts": ("scripts/testing/",),
 }
-# The same as SUBJECTS for Tests/Compatibility: stored data and the command line.
+# The same as SUBJECTS for Tests/Compatibility: stored data, the command line, nodes and workloads.
 COMPATIBILITY_SUBJECTS = (
     f"{COMMANDS} Store/* Base/Metrics APIServer/APIServer APIServer/KubeStorage Kubernetes/KubeObject "
-    "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner"
+    "Tools/FailoverTest Tools/LoadGenerator Tools/APILoadGenerator Tools/SimulationRunner "
+    "Node/* Controllers/* Kubernetes/KubeTypes Kubernetes/KubeHelpers"
+)
+# The files of Tests/Integration that it uses.
+COMPATIBILITY_HARNESS = frozenset(
+    {
+        "barrier.py",
+        "cluster.py",
+        "kube.py",
+        "polling.py",
+        "real_nodes.py",
+        "upgrade_workloads.py",
+        "upgrade_workloads.yaml",
+    }
 )
 
 SWIFT_IMPORT = re.compile(r"^\s*(?:@?\w+ )*import (?:[a-z]+ )?(\w+)", re.MULTILINE)
@@ -197,7 +210,7 @@ def select_tests(root: Path, changed: list[str]) -> Selection:
     ]
     has_compatibility = (
         concerns(COMPATIBILITY_SUBJECTS, changed)
-        or bool(names & {"barrier.py", "cluster.py", "polling.py"})
+        or bool(names & COMPATIBILITY_HARNESS)
         or "Makefile" in changed
         or any(file.startswith("Tests/Compatibility/") for file in changed)
     )
