@@ -17,7 +17,8 @@ extension NodeCredentials.Settings {
     KeyPair.stored(at: requestedFile).flatMap { servingOrder.isSatisfied(by: $0.leaf, now: now) ? $0 : nil }
   }
 
-  /// Returns what the kubelet should serve now. A self-signed certificate is created or renewed as needed.
+  /// Returns what the kubelet should serve now. A self-signed certificate is created or renewed as needed,
+  /// also if the clock has been set back to before its start.
   func servingPair(now: Int64) throws -> KeyPair {
     if case .files(let certificate, let key) = serving {
       do {
@@ -28,7 +29,7 @@ extension NodeCredentials.Settings {
     }
     if serving == .requested, let pair = requestedPair(now: now) { return pair }
     if let pair = KeyPair.stored(at: selfSignedFile), pair.leaf.alternativeNames == servingOrder.names,
-      now < CertificateOrder.rotationTime(of: pair.leaf)
+      pair.leaf.notBefore <= now, now < CertificateOrder.rotationTime(of: pair.leaf)
     {
       return pair
     }

@@ -41,11 +41,18 @@ extension PodEnvironment {
 
   // MARK: Service account tokens
 
+  /// No timer fires when the wall clock jumps, so it is read this often.
+  private static let clockCheckPeriod = Duration.seconds(20)
+
+  private func timeUntilRenewal(of key: TokenKey, _ uid: String) -> Duration {
+    pods[uid]?.tokens[key]?.timeUntilRenewal(now: .now(), uptime: uptime) ?? .zero
+  }
+
   /// Requests the tokens that are missing or due.
   func issueTokens(_ keys: [TokenKey], _ pod: Pod) async throws(PodEnvironmentError) {
     let name = pod.spec.serviceAccountName
     let account = ObjectKey(namespace: pod.namespace, name: name.isEmpty ? "default" : name)
-    for key in keys where pods[pod.uid]?.tokens[key].map({ $0.renewAt <= uptime }) ?? true {
+    for key in keys where timeUntilRenewal(of: key, pod.uid) == .zero {
       let response = try await request("failed to fetch token") { [source] () async throws(APIStatus) in
         try await source.createToken(key.request(for: pod), for: account)
       }
@@ -69,7 +76,7 @@ extension PodEnvironment {
       do {
         try await issueTokens(keys, pod)
         failures = 0
-        pause = (keys.compactMap { pods[uid]?.tokens[$0]?.renewAt }.min() ?? uptime) - uptime
+        pause = keys.reduce(Self.clockCheckPeriod) { min($0, timeUntilRenewal(of: $1, uid)) }
       } catch {
         if failures == 0, !Task.isCancelled {
           logger.warning(

@@ -69,6 +69,16 @@ struct VolumePlanTests {
       try payload(of: pod).files.values.first == Payload.File(bytes: Array("jwt".utf8), mode: 0o600, user: 7))
   }
 
+  @Test(arguments: [(100, 100, 2780), (7200, 100, 0), (2000, 100, 880), (-7200, 2880, 0)])
+  func aTokenIsDueByWhicheverClockIsAhead(wallSeconds: Int64, uptime: Int, left: Int) {
+    let key = TokenKey(.with { $0.expirationSeconds = 3600 })
+    let token = IssuedToken(TokenRequestStatus(), for: key, now: Timestamp(seconds: 10_000), uptime: .zero)
+
+    let now = Timestamp(seconds: 10_000 + wallSeconds)
+
+    #expect(token.timeUntilRenewal(now: now, uptime: .seconds(uptime)) == .seconds(left))
+  }
+
   @Test(arguments: [(3600, 3600, 2880), (3600, 600, 480), (3600, -5, 24), (1_000_000, 1_000_000, 86400)])
   func aTokenIsRenewedBeforeItExpires(requested: Int, granted: Int64, renewal: Int) {
     let key = TokenKey(.with { $0.expirationSeconds = requested })
