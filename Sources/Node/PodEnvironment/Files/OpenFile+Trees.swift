@@ -34,6 +34,26 @@ extension OpenFile {
     return (Int64(exactly: bytes.rounded()) ?? .max, Int64(inodes.rounded()))
   }
 
+  /// Copies a pinned file or directory into this one, with modes and owners. Within one file system the copies are
+  /// hard links, so it is only for files that nobody changes in place.
+  func addCopy(of source: OpenFile, as name: Name, depth: Int = 0) throws(PodEnvironmentError) {
+    defer { withExtendedLifetime(source) {} }
+    let status = try source.status()
+    if status.type == S_IFDIR {
+      guard depth < Self.maxDepth else { throw .system("copy", source.path, code: ENAMETOOLONG) }
+      let copy = try makeDirectory(name, mode: status.permissions, group: status.st_gid)
+      try source.forEachEntry { entry throws(PodEnvironmentError) in
+        try copy.addCopy(of: try source.open(entry, flags: Self.pinOnly), as: entry, depth: depth + 1)
+      }
+    } else if status.type == S_IFREG,
+      linkat(AT_FDCWD, source.pinnedPath, descriptor, name, AT_SYMLINK_FOLLOW) != 0
+    {
+      let copy = try open(name, flags: O_WRONLY | O_CREAT | O_EXCL)
+      try copy.write(try OpenFile(path: source.pinnedPath, flags: O_RDONLY).read(upTo: status.st_size))
+      try copy.set(mode: status.permissions, user: status.st_uid, group: status.st_gid)
+    }
+  }
+
   /// Removes an entry and all below it. A mount is detached, and nothing on it is touched.
   func removeTree(_ name: String, mounter: any Mounter) throws(PodEnvironmentError) {
     guard try !removeIfEmpty(name, mounter: mounter) else { return }

@@ -1,6 +1,9 @@
 internal import Glibc
 
 extension PodDirectory {
+  /// Bounds the memory that a pod can take by mounting one large key many times.
+  private static let maxCopiedBytes: Int64 = 64 << 20
+
   /// Returns a container's mounts, with their sources and mount points in place.
   func prepare(_ plans: [MountPlan], container: String, adding others: [ContainerMount])
     throws(PodEnvironmentError) -> [ContainerMount]
@@ -9,8 +12,14 @@ extension PodDirectory {
     for (index, plan) in plans.enumerated() {
       var mount = plan.mount
       if let subPath = plan.subPath {
-        let folder = "volume-subpaths/\(plan.volumeName)/\(try container.checkedAsFileName())"
-        do { mount.hostPath = try bind(subPath, of: plan.volume, in: folder, as: "\(index)") } catch {
+        let folder = "\(plan.volumeName)/\(try container.checkedAsFileName())"
+        do throws(PodEnvironmentError) {
+          if plan.volume.isProjected {
+            mount.hostPath = try copy(subPath, of: plan.volume, in: folder, as: "\(index)")
+          } else {
+            mount.hostPath = try bind(subPath, of: plan.volume, in: "volume-subpaths/" + folder, as: "\(index)")
+          }
+        } catch {
           throw error.prefixed(
             "failed to prepare subPath for volumeMount \"\(plan.volumeName)\" of container \"\(container)\"")
         }
@@ -18,8 +27,8 @@ extension PodDirectory {
       mounts.append(mount)
     }
     mounts += others
-    for plan in plans where plan.volume.isProjected && plan.subPath == nil {
-      try makeMountPoints(in: plan.mount, for: mounts)
+    for (plan, mount) in zip(plans, mounts) where plan.volume.isProjected {
+      try makeMountPoints(in: mount, for: mounts)
     }
     return mounts
   }
@@ -40,6 +49,31 @@ extension PodDirectory {
       _ = try directory.open(name, flags: O_WRONLY | O_CREAT)
     }
     try mounter.bind(source, at: directory.path(of: name))
+    return directory.path(of: name)
+  }
+
+  /// An update of a projected volume deletes the old files. The kernel refuses to mount a deleted file, and a
+  /// directory would become empty under its container. So each container gets a copy, which no update touches.
+  private func copy(_ subPath: RelativePath, of volume: ReadyVolume, in folder: String, as name: String)
+    throws(PodEnvironmentError) -> String
+  {
+    let isInMemory = mounter.isMemoryMounted(at: volume.path)
+    let copies = "subpath-copies/" + (isInMemory ? "memory" : "disk")
+    let top = try makeDirectory(copies).path
+    if isInMemory, !mounter.isMemoryMounted(at: top) {
+      try mounter.mountMemory(at: top, bytes: Self.maxCopiedBytes)
+    }
+    let directory = try makeDirectory("\(copies)/\(folder)")
+    try directory.removeTree(name, mounter: mounter)
+    let root = try OpenFile(path: volume.path, flags: OpenFile.pinOnly)
+    let source: OpenFile
+    do { source = try root.resolve(subPath) } catch {
+      guard error.code == ENOENT else { throw error }
+      // As upstream, a missing key is an empty directory. Inside the volume, that would hide the key for good.
+      let status = try root.status()
+      return try directory.makeDirectory(name, mode: status.permissions, group: status.st_gid).path
+    }
+    try directory.addCopy(of: source, as: name)
     return directory.path(of: name)
   }
 

@@ -6,6 +6,7 @@ internal import Host
 ///     volumes/kubernetes.io~KIND/VOLUME        the volumes that the kubelet makes
 ///     ready/VOLUME                             "BOOT_ID ro|rw PATH", once the volume is complete
 ///     volume-subpaths/VOLUME/CONTAINER/INDEX   the bind mount of a subPath
+///     subpath-copies/disk|memory/VOLUME/...    in its place, for a projected volume: a copy
 ///     containers/CONTAINER/ATTEMPT             a termination log
 ///     etc-hosts
 ///
@@ -41,7 +42,7 @@ struct PodDirectory: Sendable {
   func removeVolumes() throws(PodEnvironmentError) {
     guard stat(path: path) != nil else { return }
     let directory = try OpenFile(path: path)
-    for name in ["ready", "volume-subpaths", "volumes"] { try directory.removeTree(name, mounter: mounter) }
+    for name in ["ready", "volume-subpaths", "subpath-copies", "volumes"] { try directory.removeTree(name, mounter: mounter) }
   }
 
   func remove() throws(PodEnvironmentError) {

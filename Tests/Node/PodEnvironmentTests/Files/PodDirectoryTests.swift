@@ -83,6 +83,46 @@ struct PodDirectoryTests {
     #expect(stat(path: inner.path)?.permissions == 0o777)
   }
 
+  @Test func aSubPathOfAProjectedVolumeChangesOnlyWithItsContainer() throws {
+    let directory = try directory(FakeMounter())
+    let volume = try directory.createVolume(
+      "v", .projected(.configMap, .disk, makePayload(["a": "1", "d/b": "2", "gone": "3"])))
+    let specs = ["a", "d", "gone", "late"].map { "{name: v, mountPath: /\($0), subPath: \($0)}" }
+    let plans = try plans(specs.joined(separator: ", "), ["v": volume])
+    func texts(_ mounts: [ContainerMount]) -> [String?] {
+      zip(mounts, ["", "/b", "", ""]).map { try? PodDirectory.nodeFile($0.hostPath + $1) }
+    }
+    let first = try directory.prepare(plans, container: "c", adding: [])
+
+    try directory.update(volume, with: makePayload(["a": "4", "d/b": "5", "late": "6"]))
+
+    #expect(texts(first) == ["1", "2", "3", nil])
+    #expect(stat(path: first[3].hostPath)?.type == S_IFDIR)
+    #expect(texts(try directory.prepare(plans, container: "c", adding: [])) == ["4", "5", nil, "6"])
+  }
+
+  @Test(.needsMounts) func aSubPathOfASecretStaysInMemoryAndCanBeMountedAfterAnUpdate() async throws {
+    try scratch.write("", to: "target")
+    let seen = Mutex<(text: String?, status: stat?)>((nil, nil))
+    _ = try await inPrivateMounts {
+      let directory = try directory(LinuxMounter())
+      let volume = try directory.createVolume(
+        "v", .projected(.secret, .memory(bytes: nil), makePayload(["a": "1"], mode: 0o400, group: 1234)))
+      let mounts = try directory.prepare(
+        plans("{name: v, mountPath: /a, subPath: a}", ["v": volume]), container: "c", adding: [])
+
+      try directory.update(volume, with: makePayload(["a": "2"]))
+      try LinuxMounter().bind(OpenFile(path: mounts[0].hostPath, flags: O_RDONLY), at: scratch.path + "/target")
+
+      seen.withLock { $0 = (scratch.text("target"), scratch.status("target")) }
+      try directory.removeVolumes()
+    }
+    let (text, status) = seen.withLock { $0 }
+    #expect(text == "1" && status?.permissions == 0o440 && status?.st_gid == 1234)
+    #expect(status?.st_dev != scratch.status(".")?.st_dev)
+    #expect(try scratch.directory("pods/u1").names().isEmpty)
+  }
+
   @Test(.needsMounts) func aVolumeInMemoryHasItsSizeAndGroup() async throws {
     let result = Mutex<(bytes: UInt, status: stat?)>((0, nil))
     _ = try await inPrivateMounts {
