@@ -5,13 +5,18 @@ internal import KubeTypes
 struct LocalPathHelper: Equatable, Sendable {
   enum Job: String, CaseIterable, Sendable {
     case create, delete
+
+    var failureReason: String { self == .create ? "ProvisioningFailed" : "VolumeFailedDelete" }
   }
 
   static let namespace = "kube-system"
   /// Its value is the volume's name.
   static let label = "tern.dev/local-path-volume"
+  /// Its value is the namespace of the volume's claim.
+  static let claimNamespaceLabel = "tern.dev/local-path-namespace"
 
   var job: Job
+  var claimNamespace: String
   var volumeName: String
   var nodeName: String
   /// The directory on the node that holds the volume's directory.
@@ -34,7 +39,8 @@ struct LocalPathHelper: Equatable, Sendable {
     }
   }
 
-  func pod(image: String) -> Pod {
+  /// A kubelet admits a critical pod under pressure, but also preempts others for it if the node is full.
+  func pod(image: String, isCritical: Bool) -> Pod {
     var container = Container()
     container.name = "helper"
     container.image = image
@@ -57,7 +63,7 @@ struct LocalPathHelper: Equatable, Sendable {
     var pod = Pod()
     pod.metadata.namespace = key.namespace
     pod.metadata.name = key.name
-    pod.metadata.labels = [Self.label: volumeName]
+    pod.metadata.labels = [Self.label: volumeName, Self.claimNamespaceLabel: claimNamespace]
     pod.spec.nodeName = nodeName
     pod.spec.containers = [container]
     pod.spec.volumes = [volume]
@@ -67,8 +73,7 @@ struct LocalPathHelper: Equatable, Sendable {
     pod.spec.hostNetwork = true
     pod.spec.automountServiceAccountToken = false
     pod.spec.enableServiceLinks = false
-    // Deleting a volume must also work on a node that is short of disk space.
-    pod.spec.priorityClassName = "system-node-critical"
+    if isCritical { pod.spec.priorityClassName = "system-node-critical" }
     pod.spec.tolerations = [Toleration.with { $0.operator = "Exists" }]
     return pod
   }

@@ -15,7 +15,7 @@ extension LocalPathProvisioner {
     guard let storageClass = context.cache.get(StorageClass.self, name: claim.className),
       storageClass.provisioner == Self.provisioner
     else { return nil }
-    let failed = "ProvisioningFailed"
+    let failed = LocalPathHelper.Job.create.failureReason
     if let problem = Self.problem(with: claim, storageClass) {
       plan.event(claim, .warning, reason: failed, message: problem)
       return nil
@@ -24,15 +24,23 @@ extension LocalPathProvisioner {
     // Without the annotation, the scheduler chooses again.
     let reschedule = APIRequest.update(
       claim.with { $0.metadata.annotations[VolumeAnnotation.selectedNode] = nil })
-    guard let hostname = context.cache.get(Node.self, name: nodeName)?.labels[Self.hostnameLabel] else {
+    guard let node = context.cache.get(Node.self, name: nodeName), let hostname = node.labels[Self.hostnameLabel] else {
       let problem = "node \(nodeName) does not exist or lacks the label \(Self.hostnameLabel)"
       plan.event(claim, .warning, reason: failed, message: problem)
       plan.send(reschedule)
       return nil
     }
     let helper = LocalPathHelper(
-      job: .create, volumeName: volumeName, nodeName: nodeName, parent: settings.localPathDirectory)
-    switch run(helper, for: claim, failureReason: failed, in: context, &plan) {
+      job: .create, claimNamespace: claim.namespace, volumeName: volumeName, nodeName: nodeName, parent: settings.localPathDirectory)
+    // Otherwise the claims in the queue of a dead node would time out one after another.
+    if context.cache.get(Pod.self, helper.key) == nil,
+      node.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .unknown })
+    {
+      plan.event(claim, .warning, reason: failed, message: "node \(nodeName) is unreachable")
+      plan.send(reschedule)
+      return nil
+    }
+    switch run(helper, for: claim, in: context, &plan) {
     case .waiting: break
     case .retrying: plan.send(reschedule)
     case .succeeded:
@@ -101,7 +109,7 @@ extension LocalPathProvisioner {
       return nil
     }
     guard volume.status.phase == VolumePhase.released, isHeld || !volume.isDeleting else { return nil }
-    let failed = "VolumeFailedDelete"
+    let failed = LocalPathHelper.Job.delete.failureReason
     guard let helper = Self.deletionHelper(for: volume) else {
       plan.event(
         volume, .warning, reason: failed,
@@ -111,7 +119,7 @@ extension LocalPathProvisioner {
     }
     if context.cache.get(Node.self, name: helper.nodeName) == nil {
       plan.log("deleting volume \(volume.name) without its data, because node \(helper.nodeName) is gone")
-    } else if run(helper, for: volume, failureReason: failed, in: context, &plan) != .succeeded {
+    } else if run(helper, for: volume, in: context, &plan) != .succeeded {
       return helper
     }
     if isHeld {
@@ -130,6 +138,6 @@ extension LocalPathProvisioner {
       let node = volume.annotations[nodeAnnotation]
     else { return nil }
     return LocalPathHelper(
-      job: .delete, volumeName: name, nodeName: node, parent: String(path.dropLast(name.count + 1)))
+      job: .delete, claimNamespace: volume.spec.claimRef?.namespace ?? "", volumeName: name, nodeName: node, parent: String(path.dropLast(name.count + 1)))
   }
 }

@@ -4,20 +4,23 @@ internal import KubeObject
 internal import KubeTypes
 
 /// Gives each claim of the class `local-path` a directory on the node of its first pod, and deletes that directory
-/// when the volume is released. A key is the name of a volume, which need not exist yet.
+/// when the volume is released. A key is the name of a volume, which need not exist yet, or stands for the class
+/// or for the queue of a node.
 struct LocalPathProvisioner: Reconciler {
   static let provisioner = "tern.dev/local-path"
   static let nodeAnnotation = "tern.dev/local-path-node"
   /// Keeps a volume that is deleted before its claim until its data is gone (KEP-2644).
   static let finalizer = ProtectionFinalizer(name: "external-provisioner.volume.kubernetes.io/finalizer")
   private static let classKey = ObjectKey(namespace: "class", name: "local-path")
-  private static let retrySeconds: Int64 = 10
+  static let retrySeconds: Int64 = 10
   private static let creationTimeoutSeconds: Int64 = 120
 
   let name = "local-path-provisioner-controller"
   let serviceAccount = "local-path-provisioner"
   let eventSource = Self.provisioner
   let settings: StorageControllerSet.Settings
+  /// By node. None is empty.
+  var queues: [String: HelperQueue] = [:]
 
   init(_ settings: StorageControllerSet.Settings) { self.settings = settings }
 
@@ -30,10 +33,9 @@ struct LocalPathProvisioner: Reconciler {
     watches.watch(PersistentVolume.self) { old, new, _ in
       [old, new].compactMap { $0?.isLocalPath == true ? $0?.key : nil }
     }
-    watches.narrow(Pod.self, namespace: LocalPathHelper.namespace, labelSelector: LocalPathHelper.label)
     watches.watch(Pod.self) { old, new, _ in
       guard let pod = new ?? old, pod.namespace == LocalPathHelper.namespace else { return [] }
-      return pod.labels[LocalPathHelper.label].map { [ObjectKey(name: $0)] } ?? []
+      return pod.labels[LocalPathHelper.label].map { [ObjectKey(name: $0), Self.queueKey(pod.spec.nodeName)] } ?? []
     }
     watches.watch(StorageClass.self) { _, _, cache in [Self.classKey] + Self.waitingKeys(in: cache) }
     watches.watch(Node.self) { _, new, cache in
@@ -48,12 +50,12 @@ struct LocalPathProvisioner: Reconciler {
 
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     guard key != Self.classKey else { return Self.planClass(in: context.cache) }
+    guard key != Self.queueKey(key.name) else { return startHelpers(on: key.name, in: context) }
     var plan = Plan()
-    var helper: LocalPathHelper?
-    if let volume = context.cache.get(PersistentVolume.self, key) {
-      if volume.isLocalPath { helper = reclaim(volume, in: context, &plan) }
-    } else if let claim = context.cache.list(.localPathClaims, key.name).first {
-      helper = provision(claim, as: key.name, in: context, &plan)
+    let helper = advance(key.name, in: context, &plan)
+    if let helper, context.cache.get(Pod.self, helper.key) == nil {
+      queues[helper.nodeName, default: HelperQueue()].add(key.name, of: helper.claimNamespace)
+      plan.enqueue(Self.queueKey(helper.nodeName))
     }
     for job in LocalPathHelper.Job.allCases {
       guard let pod = context.cache.get(Pod.self, LocalPathHelper.key(job, volumeName: key.name)),
@@ -63,6 +65,15 @@ struct LocalPathProvisioner: Reconciler {
       Self.delete(pod, doing: job, &plan)
     }
     return plan
+  }
+
+  /// Plans the next step of a volume, and returns the helper that it needs now.
+  func advance(_ volumeName: String, in context: ReconcileContext, _ plan: inout Plan) -> LocalPathHelper? {
+    if let volume = context.cache.get(PersistentVolume.self, name: volumeName) {
+      return volume.isLocalPath ? reclaim(volume, in: context, &plan) : nil
+    }
+    guard let claim = context.cache.list(.localPathClaims, volumeName).first else { return nil }
+    return provision(claim, as: volumeName, in: context, &plan)
   }
 
   /// A class that exists is left as it is, so an administrator can make another one the default.
@@ -89,18 +100,13 @@ struct LocalPathProvisioner: Reconciler {
     case retrying
   }
 
-  /// Starts the helper if it is missing. Its failure is reported as an event of the subject.
+  /// Follows the helper's pod. Its failure is reported as an event of the subject.
   func run(
-    _ helper: LocalPathHelper, for subject: some ResourceView, failureReason: String,
-    in context: ReconcileContext,
+    _ helper: LocalPathHelper, for subject: some ResourceView, in context: ReconcileContext,
     _ plan: inout Plan
   ) -> Progress {
-    guard let pod = context.cache.get(Pod.self, helper.key) else {
-      plan.send(
-        .create(helper.pod(image: settings.localPathHelperImage)),
-        onFailure: FailureEvent(subject, reason: failureReason, prefix: "cannot create a helper pod: "))
-      return .waiting
-    }
+    guard let pod = context.cache.get(Pod.self, helper.key) else { return .waiting }
+    let failureReason = helper.job.failureReason
     guard pod.spec.nodeName == helper.nodeName, !pod.isDeleting else { return .waiting }
     guard pod.status.phase != .succeeded else { return .succeeded }
     let hasFailed = pod.status.phase == .failed
@@ -130,7 +136,7 @@ struct LocalPathProvisioner: Reconciler {
 }
 
 extension CacheIndex where Object == PersistentVolumeClaim {
-  fileprivate static let localPathClaims = Self("localPathVolume") {
+  static let localPathClaims = Self("localPathVolume") {
     $0.localPathVolumeName.map { [$0] } ?? []
   }
 }

@@ -147,6 +147,88 @@ struct LocalPathTests {
     #expect(helpers.isEmpty)
   }
 
+  private func addClaims(_ count: Int, in namespace: String) throws {
+    try cluster.apply("{apiVersion: v1, kind: Namespace, metadata: {name: \(namespace)}}")
+    for index in 0..<count {
+      try cluster.apply(
+        """
+        apiVersion: v1
+        kind: PersistentVolumeClaim
+        metadata: {name: c\(index), namespace: \(namespace), annotations: {\(VolumeAnnotation.selectedNode): n1}}
+        spec: {resources: {requests: {storage: 1Mi}}, accessModes: [ReadWriteOnce], storageClassName: local-path}
+        """)
+    }
+    try cluster.settle()
+  }
+
+  private func reportNode(_ type: String, _ status: ConditionStatus, places: Int64 = 110) throws {
+    var node = try #require(cluster.get(Node.self, "n1"))
+    node.status.conditions = [NodeCondition.with { ($0.type, $0.status) = (type, status) }]
+    node.status.allocatable = ["pods": Quantity(places)]
+    try cluster.send(.updateStatus(node))
+    try cluster.settle()
+  }
+
+  @Test func aNodeRunsFewHelpersAndNamespacesTakeTurns() throws {
+    try addClaims(6, in: "a")
+    try addClaims(6, in: "b")
+    try addClaims(1, in: "c")
+
+    var rounds: [[String]] = []
+    while !helpers.isEmpty, rounds.count < 13 {
+      rounds.append(helpers.compactMap { $0.labels["tern.dev/local-path-namespace"] }.sorted())
+      #expect(helpers.count <= 4 && helpers.allSatisfy { $0.spec.priorityClassName.isEmpty })
+      for pod in helpers { try cluster.send(.updateStatus(pod.with { $0.status.phase = .succeeded })) }
+      try cluster.settle()
+    }
+
+    #expect(rounds.first == ["a", "a", "b", "b"])
+    #expect(rounds.firstIndex { $0.contains("c") } == 1)
+    #expect(volumes.count == 13)
+  }
+
+  @Test(arguments: [(false, 2, ""), (true, 1, ""), (true, 2, "system-node-critical")])
+  func aDeletionIsCriticalOnlyUnderPressureAndWithAFreePlace(isShort: Bool, places: Int64, expected: String)
+    throws
+  {
+    _ = try provision()
+    try cluster.addPod("other", claim: "other", on: "n1")
+    try reportNode("DiskPressure", isShort ? .true : .false, places: places)
+
+    try release()
+
+    #expect(helpers.filter { $0.name != "other" }.map(\.spec.priorityClassName) == [expected])
+  }
+
+  @Test func aVolumeThatIsRetainedWhileItWaitsKeepsItsData() throws {
+    let name = try provision().name
+    try addClaims(2, in: "a")
+    try addClaims(2, in: "b")
+    try release()
+
+    let volume = try #require(cluster.volume(name))
+    try cluster.send(.update(volume.with { $0.spec.persistentVolumeReclaimPolicy = "Retain" }))
+    try cluster.settle()
+    var created = 0
+    cluster.intercept = { request in
+      if case .create = request.verb, request.resource == Pod.resource { created += 1 }
+      return nil
+    }
+    for pod in helpers { try cluster.send(.updateStatus(pod.with { $0.status.phase = .succeeded })) }
+    try cluster.settle()
+
+    #expect(created == 0 && volumes.count == 5)
+  }
+
+  @Test func theQueueOfADeadNodeEndsWithItsFirstTimeout() throws {
+    try addClaims(6, in: "a")
+    try reportNode("Ready", .unknown)
+
+    try cluster.advance(by: .seconds(135))
+
+    #expect(cluster.list(PersistentVolumeClaim.self).compactMap(\.selectedNode).isEmpty && helpers.isEmpty)
+  }
+
   @Test func aHelperEndsWithItsClaim() throws {
     try schedule()
     #expect(helpers.count == 1)
