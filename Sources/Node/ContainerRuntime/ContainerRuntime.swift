@@ -95,7 +95,10 @@ package actor ContainerRuntime {
   }
 
   package func usage(onlyCPUAndMemory: Bool) async -> ResourceUsage {
-    await meter.measure(records, includingDisks: !onlyCPUAndMemory)
+    let isCollectingImages = await images.isCollecting
+    var usage = await meter.measure(records, includingDisks: !onlyCPUAndMemory)
+    usage.isCollectingImages = isCollectingImages
+    return usage
   }
 
   // MARK: Calls

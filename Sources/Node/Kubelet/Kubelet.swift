@@ -20,6 +20,8 @@ package struct Kubelet: Sendable {
     package var recordsNormalEvents = true
     package var capabilities = HostCapabilities()
     package var evictionThresholds = EvictionThreshold.defaults
+    /// The most that a pod gets of its grace period when a soft threshold evicts it.
+    package var maxEvictionGracePeriod = Duration.zero
     /// For how long a pressure condition outlasts the shortage.
     package var pressureTransitionPeriod = Duration.seconds(300)
     /// Names, or prefixes that end in `*`, of the sysctls that pods may set beside the safe ones.

@@ -21,10 +21,9 @@ extension PodEnvironment {
     try await performFileWork(directory.removeVolumes)
   }
 
-  /// Measures the pod's emptyDir volumes. Those in memory count against its memory, and are left out.
-  package func volumeUsage(podUID: String) async -> [VolumeUsage] {
-    guard let directory = try? directory(of: podUID) else { return [] }
-    return (try? await performFileWork { directory.emptyDirUsage() }) ?? []
+  /// The pod's files on the kubelet's disk. Volumes in memory count against its memory, and are left out. Blocks.
+  package nonisolated func storagePaths(podUID: String) -> [StoragePath] {
+    (try? directory(of: podUID))?.storagePaths() ?? []
   }
 
   // MARK: Creating

@@ -80,7 +80,7 @@ package actor PodEnvironment {
     try await performFileWork(directory.remove)
   }
 
-  func directory(of uid: String) throws(PodEnvironmentError) -> PodDirectory {
+  nonisolated func directory(of uid: String) throws(PodEnvironmentError) -> PodDirectory {
     try PodDirectory(root: settings.rootDirectory, uid: uid, mounter: mounter)
   }
 

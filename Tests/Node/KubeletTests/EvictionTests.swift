@@ -14,7 +14,7 @@ struct EvictionTests {
   init() throws { node = try RealNode() }
 
   /// Each pod uses its number of mebibytes of memory, and of its volume `v`.
-  private func measure(freeMemory: Int = 1000, freeDiskPercent: Int = 50, _ pods: KeyValuePairs<String, Int>)
+  private func measure(freeMemory: Int = 1000, freeDiskPercent: Int = 50, _ pods: KeyValuePairs<String, Int>, adjust: (inout ResourceUsage) -> Void = { _ in })
     throws
   {
     var usage = ResourceUsage(time: node.cluster.now)
@@ -27,6 +27,7 @@ struct EvictionTests {
       pod.volumes["v"] = .init(bytes: amount << 20)
       usage.pods.append(pod)
     }
+    adjust(&usage)
     try node.deliver(.usage(usage))
   }
 
@@ -90,6 +91,118 @@ struct EvictionTests {
 
     try measure(freeDiskPercent: 5, ["web": 1, "important": 9])
     #expect(try evicted == ["web"] && node.condition("DiskPressure") == .true)
+  }
+
+  private func addFinishedPod(_ name: String) throws {
+    try node.add(name, spec: "restartPolicy: Never")
+    try node.exit(name, code: 0, message: "done")
+  }
+
+  @Test("given too little disk, then finished pods lose their containers first, and keep their status")
+  func finishedPods() throws {
+    try node.add()
+    try measure(freeDiskPercent: 5, ["web": 1])
+    try addFinishedPod("batch")
+    let state = try node.main("batch").state
+
+    try measure(freeDiskPercent: 5, ["web": 1])
+    try measure(["web": 1])
+    try node.restart()
+
+    #expect(evicted == [] && node.machine.runtime.pods.values.map(\.name) == ["web"])
+    #expect(try node.pod("batch").status.phase == .succeeded && node.main("batch").state == state)
+  }
+
+  @Test("given a reclaim that never ends, then eviction waits for it only so long", arguments: [false, true])
+  func endlessReclaim(ofImages: Bool) throws {
+    try node.add()
+    if !ofImages { try addFinishedPod("batch") }
+    node.machine.hangs = ["removeSandboxes"]
+
+    for _ in 0..<(ofImages ? 4 : 5) {
+      #expect(evicted == [])
+      try measure(freeDiskPercent: 5, ["web": 1]) { $0.isCollectingImages = ofImages }
+      try node.advance(10)
+    }
+
+    #expect(evicted == ["web"] && node.machine.reclaims == 1)
+  }
+
+  @Test(
+    "given a disk of their own for images, then pods are ranked by what they have on the disk that is short",
+    arguments: [
+      (EvictionThreshold.Signal.nodeBytes, "a", 0), (.nodeInodes, "b", 0), (.imageBytes, "c", 1),
+      (.imageInodes, "d", 1),
+    ])
+  func dedicatedDisk(signal: EvictionThreshold.Signal, victim: String, reclaims: Int) throws {
+    for name in ["a", "b", "c", "d"] { try node.add(name) }
+    func disk(_ bytes: EvictionThreshold.Signal, _ inodes: EvictionThreshold.Signal) -> ResourceUsage.FileSystem {
+      .init(
+        capacityBytes: 100, availableBytes: signal == bytes ? 1 : 50, usedBytes: 0, inodes: 100,
+        inodesFree: signal == inodes ? 1 : 50)
+    }
+    var exited = ResourceUsage.Container(name: "main")
+    exited.writableLayer = .init(bytes: 20, inodes: 1)
+
+    for _ in 0..<2 {
+      try measure(["a": 0, "b": 0, "c": 0, "d": 0]) { usage in
+        usage.hasDedicatedImageFileSystem = true
+        usage.nodeFileSystem = disk(.nodeBytes, .nodeInodes)
+        usage.imageFileSystem = disk(.imageBytes, .imageInodes)
+        usage.pods[0].kubeletFiles = .init(bytes: 10, inodes: 1)
+        usage.pods[1].volumes["v"] = .init(bytes: 1, inodes: 20)
+        usage.pods[2].exitedContainers = [exited]
+        usage.pods[3].runtimeFiles = .init(bytes: 1, inodes: 10)
+      }
+    }
+
+    #expect(evicted == [victim] && node.machine.reclaims == reclaims)
+  }
+
+  @Test("given a soft threshold, then pods go after its grace period, and until the minimum is reclaimed")
+  func softThreshold() throws {
+    var threshold = EvictionThreshold(.memory, .quantity(Quantity(500 << 20)))
+    (threshold.gracePeriod, threshold.minimumReclaim) = (.seconds(60), .quantity(Quantity(200 << 20)))
+    node.machine.settings.evictionThresholds = [threshold]
+    node.machine.settings.maxEvictionGracePeriod = .seconds(7)
+    try node.restart()
+    for name in ["a", "b", "c"] { try node.add(name) }
+
+    var counts: [Int] = []
+    for free in [400, 600, 400, 400, 600, 600, 800, 600] {
+      try measure(freeMemory: free, ["a": 3, "b": 2, "c": 1])
+      counts.append(evicted.count)
+      try node.advance(60)
+    }
+
+    #expect(counts == [0, 0, 0, 1, 1, 2, 2, 2])
+    let timeouts: [Duration] = node.machine.calls.compactMap {
+      if case .stopContainer(_, let timeout) = $0.operation { timeout } else { nil }
+    }
+    #expect(timeouts == [.seconds(7), .seconds(7)])
+  }
+
+  @Test("given files outside volumes and running containers, then they count towards the limits")
+  func otherFiles() throws {
+    for name in ["exited", "hosts", "resolver", "restarted"] {
+      try node.add(
+        name, container: "resources: {limits: {ephemeral-storage: 5Mi}, requests: {ephemeral-storage: 0}}")
+    }
+    func instance(_ mebibytes: Int) -> [ResourceUsage.Container] {
+      var container = ResourceUsage.Container(name: "main")
+      container.writableLayer = .init(bytes: mebibytes << 20)
+      return [container]
+    }
+
+    try measure(["exited": 0, "hosts": 0, "resolver": 0, "restarted": 0]) { usage in
+      usage.pods[0].exitedContainers = instance(6)
+      usage.pods[1].kubeletFiles = .init(bytes: 6 << 20)
+      usage.pods[2].runtimeFiles = .init(bytes: 6 << 20)
+      usage.pods[3].containers = instance(4)
+      usage.pods[3].exitedContainers = instance(4)
+    }
+
+    #expect(evicted == ["exited", "hosts", "resolver"])
   }
 
   @Test("given pods beyond their limits of local storage, then they are evicted without any pressure")

@@ -19,6 +19,8 @@ final class RealNode {
     var calls: [RuntimeCall] = []
     var events: [RecordedEvent] = []
     var reclaims = 0
+    /// Those of the next kubelet that starts.
+    var settings = Kubelet.Settings()
     var inbox: [Kubelet.Input] = []
     var localPods: [Pod] = []
   }
@@ -90,11 +92,10 @@ final class RealNode {
     var description = NodeDescription(name: "node-1", address: IPAddress(.v4, 0xc000_0201))
     description.capacity = ["cpu": Quantity(2), "memory": Quantity(4 << 30), "pods": Quantity(10)]
     try configure(&description, machine)
-    var settings = Kubelet.Settings()
-    settings.leaseDuration = .seconds(4000)
+    machine.settings.leaseDuration = .seconds(4000)
     cluster = try InMemoryCluster(seed: 1)
-    process = cluster.start("kubelet", as: .administrator) { [machine, description, settings] in
-      Host(machine: machine, kubelet: Kubelet(description, settings: settings))
+    process = cluster.start("kubelet", as: .administrator) { [machine, description] in
+      Host(machine: machine, kubelet: Kubelet(description, settings: machine.settings))
     }
     try advance(0)
   }

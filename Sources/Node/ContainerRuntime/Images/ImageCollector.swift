@@ -7,6 +7,7 @@ struct ImageCollector: Sendable {
     /// Nil for an image that was there before the kubelet.
     var firstSeen: Duration?
     var lastUsed: Duration?
+    var lastClaimed: Duration?
   }
 
   /// An image that the kubelet has just found or pulled is about to get a container.
@@ -36,10 +37,11 @@ struct ImageCollector: Sendable {
 
   mutating func use(_ id: String, at now: Duration) {
     histories[id, default: History(firstSeen: now)].lastUsed = now
+    histories[id]?.lastClaimed = now
   }
 
   func isClaimed(_ id: String, at now: Duration) -> Bool {
-    histories[id]?.lastUsed.map { now - $0 < Self.claimDuration } ?? false
+    histories[id]?.lastClaimed.map { now - $0 < Self.claimDuration } ?? false
   }
 
   /// The images that may be removed, least recently used first. `containers` includes those that have exited.
@@ -47,14 +49,16 @@ struct ImageCollector: Sendable {
     _ images: [CRIImage], containers: [CRIContainer], sandboxImageID: String?, at now: Duration
   ) -> [CRIImage] {
     let references = Set(containers.flatMap { [$0.imageID, $0.imageRef, $0.image.image] })
+    var inUse: Set<String> = []
     for image in images where !references.isDisjoint(with: [image.id] + image.repoDigests + image.repoTags) {
-      use(image.id, at: now)
+      histories[image.id]?.lastUsed = now
+      inUse.insert(image.id)
     }
     func order(_ image: CRIImage) -> (Duration, Duration, String) {
       (histories[image.id]?.lastUsed ?? .zero, histories[image.id]?.firstSeen ?? .zero, image.id)
     }
     return images.filter { image in
-      guard let history = histories[image.id], !isClaimed(image.id, at: now) else { return false }
+      guard let history = histories[image.id], !inUse.contains(image.id), !isClaimed(image.id, at: now) else { return false }
       let isYoung = history.firstSeen.map { now - $0 < minimumAge } ?? false
       return !isYoung && !image.pinned && image.id != sandboxImageID && !Self.isImported(image)
     }

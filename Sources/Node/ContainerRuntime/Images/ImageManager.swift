@@ -16,7 +16,8 @@ actor ImageManager {
   /// Saves a call when a container is created. The content of an ID never changes.
   private var byID: [String: CRIImage] = [:]
   private var reported: [RuntimeImage]?
-  private var isCollecting = false
+  private(set) var isCollecting = false
+  private let collections = ConcurrencyLimit(1)
 
   init(
     client: CRIClient, settings: ContainerRuntime.Settings, logger: Logger,
@@ -94,7 +95,12 @@ actor ImageManager {
 
   /// Removes unused images: all of them, or as many as the thresholds of the disk ask for.
   func collect(all: Bool, sandboxImage: String?) async {
-    guard !isCollecting else { return }
+    // Eviction relies on its collection, so that waits for a periodic one and is not skipped.
+    guard all || !isCollecting else { return }
+    try? await collections.run { await self.removeUnused(all: all, sandboxImage: sandboxImage) }
+  }
+
+  private func removeUnused(all: Bool, sandboxImage: String?) async {
     isCollecting = true
     defer { isCollecting = false }
     do {

@@ -100,6 +100,11 @@ enum Files {
     return (status.st_mode & S_IFMT == S_IFDIR, Int(status.st_size), Int(status.st_blocks) * 512)
   }
 
+  static func device(_ path: String) -> UInt? {
+    var status = stat()
+    return stat(path, &status) == 0 ? status.st_dev : nil
+  }
+
   static func removeDirectory(_ path: String) throws(RuntimeFailure) {
     guard rmdir(path) == 0 || errno == ENOENT else { throw failure("remove", path) }
   }

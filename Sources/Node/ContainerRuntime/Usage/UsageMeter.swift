@@ -9,12 +9,15 @@ actor UsageMeter {
   private static let runtimeTimeout = Duration.seconds(5)
 
   private let client: CRIClient
-  private let volumes: VolumeMeter
+  private let environment: PodEnvironment
+  private let storage = StorageMeter(timeout: .seconds(1))
   private let cgroups: PodCgroups
   private let logs: LogFiles
   private let rootDirectory: String
   private let memoryBytes: Int
   private var imageDirectory: String?
+  /// By container ID, as the runtime last gave them. A gap would have the wrong pod evicted.
+  private var writableLayers: [String: ResourceUsage.Disk] = [:]
   private var rates = CPURates()
 
   init(
@@ -22,13 +25,7 @@ actor UsageMeter {
     memoryBytes: Int
   ) {
     self.client = client
-    volumes = VolumeMeter(timeout: .seconds(1)) { uid in
-      var disks: VolumeMeter.Volumes = [:]
-      for volume in await environment.volumeUsage(podUID: uid) {
-        disks[volume.name] = ResourceUsage.Disk(bytes: Int(volume.usedBytes), inodes: Int(volume.usedInodes))
-      }
-      return disks
-    }
+    self.environment = environment
     self.cgroups = cgroups
     self.memoryBytes = memoryBytes
     logs = LogFiles(settings)
@@ -37,7 +34,12 @@ actor UsageMeter {
 
   func measure(_ records: [String: PodRecord], includingDisks: Bool) async -> ResourceUsage {
     let pods = records.filter { $0.value.sandboxes.last?.state == .ready }.sorted { $0.key < $1.key }
-    let disks = includingDisks ? await volumes.usage(of: pods.map(\.key)) : [:]
+    var walks: [String: StorageMeter.Walk] = [:]
+    for (uid, record) in pods where includingDisks {
+      let others = runtimePaths(of: record)
+      walks[uid] = StorageMeter.walk { [environment] in environment.storagePaths(podUID: uid) + others }
+    }
+    let disks = includingDisks ? await storage.usage(walks) : [:]
     let statistics = pods.isEmpty ? [:] : await containerStatistics()
     var usage = await node(includingDisks: includingDisks)
     usage.cpu = rates.complete(usage.cpu, key: "", start: nil)
@@ -51,16 +53,53 @@ actor UsageMeter {
         pod.containers.append(
           await self.container(container, statistics[container.id], includingDisks: includingDisks))
       }
-      pod.volumes = disks[uid] ?? [:]
+      if includingDisks { pod.exitedContainers = await exitedContainers(of: record) }
+      for (path, disk) in disks[uid] ?? [:] {
+        switch path.kind {
+        case .emptyDir(let name): pod.volumes[name] = disk
+        case .kubelet: pod.kubeletFiles = .sum([pod.kubeletFiles, disk])
+        case .runtime: pod.runtimeFiles = .sum([pod.runtimeFiles, disk])
+        }
+      }
       usage.pods.append(pod)
     }
     rates.keep(only: keys)
     return usage
   }
 
+  /// containerd mounts these into containers, and leaves them out of its statistics: /etc/resolv.conf, /etc/hostname
+  /// and the volumes that an image declares. CRI does not tell where they are, which is beside the snapshots.
+  private func runtimePaths(of record: PodRecord) -> [StoragePath] {
+    guard let imageDirectory else { return [] }
+    let folders =
+      record.sandboxes.map { "sandboxes/\($0.id)" }
+      + record.containers.filter { $0.state == .running }.map { "containers/\($0.id)/volumes" }
+    return folders.map { StoragePath(.runtime, "\(imageDirectory)/../io.containerd.grpc.v1.cri/\($0)") }
+  }
+
+  private func exitedContainers(of record: PodRecord) async -> [ResourceUsage.Container] {
+    // The instances of a container share a directory of logs, which is counted once.
+    var counted = Set(record.containers.filter { $0.state == .running }.map(\.instance.name))
+    var containers: [ResourceUsage.Container] = []
+    for exited in record.containers.reversed() where exited.state == .exited {
+      var container = ResourceUsage.Container(name: exited.instance.name)
+      container.writableLayer = writableLayers[exited.id]
+      if counted.insert(container.name).inserted {
+        container.logs = try? await Files.work { [logs] in logs.usage(besideLog: exited.logPath) }
+      }
+      containers.append(container)
+    }
+    return containers
+  }
+
   private func containerStatistics() async -> [String: CRIContainerStats] {
     let listed = try? await withTimeout(Self.runtimeTimeout) { [client] in try await client.containerStats() }
-    return Dictionary((listed ?? []).map { ($0.attributes.id, $0) }) { first, _ in first }
+    guard let listed else { return [:] }
+    let statistics = Dictionary(listed.map { ($0.attributes.id, $0) }) { first, _ in first }
+    writableLayers = statistics.filter(\.value.hasWritableLayer).mapValues(\.writableLayer).mapValues {
+      ResourceUsage.Disk(bytes: Int(clamping: $0.usedBytes.value), inodes: Int(clamping: $0.inodesUsed.value))
+    }
+    return statistics
   }
 
   private func node(includingDisks: Bool) async -> ResourceUsage {
@@ -85,6 +124,9 @@ actor UsageMeter {
       usage.processes = MachineInfo.processes()
       usage.nodeFileSystem = Files.fileSystem(rootDirectory)
       usage.imageFileSystem = imageDirectory.flatMap(Files.fileSystem)
+      if let device = imageDirectory.flatMap(Files.device) {
+        usage.hasDedicatedImageFileSystem = device != Files.device(rootDirectory)
+      }
       return usage
     }
     return measured ?? ResourceUsage(time: .current)
@@ -114,6 +156,7 @@ actor UsageMeter {
     container.startTime = record.instance.startedAt
     if includingDisks {
       container.logs = try? await Files.work { [logs] in logs.usage(besideLog: record.logPath) }
+      container.writableLayer = writableLayers[record.id]
     }
     guard let statistics else { return container }
     func number(_ value: CRIUInt64Value) -> Int { Int(clamping: value.value) }
@@ -132,11 +175,6 @@ actor UsageMeter {
       memory.pageFaults = number(given.pageFaults)
       memory.majorPageFaults = number(given.majorPageFaults)
       container.memory = memory
-    }
-    if includingDisks, statistics.hasWritableLayer {
-      let layer = statistics.writableLayer
-      container.writableLayer = ResourceUsage.Disk(
-        bytes: number(layer.usedBytes), inodes: number(layer.inodesUsed))
     }
     return container
   }

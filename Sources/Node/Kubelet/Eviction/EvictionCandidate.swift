@@ -6,14 +6,14 @@ internal import KubeTypes
 struct EvictionCandidate {
   var pod: Pod
   var usage: ResourceUsage.Pod
+  var hasDedicatedImageFileSystem: Bool
 
   /// The pod to evict first: one that uses more than it has requested, then the lowest priority, then the
-  /// greatest excess. Inodes and process IDs cannot be requested, so priority comes first for them.
+  /// greatest excess. For process IDs, priority comes first.
   static func first(of candidates: [EvictionCandidate], for signal: EvictionThreshold.Signal) -> Self? {
-    let isRequestable = [.memory, .nodeBytes, .imageBytes].contains(signal)
-    return candidates.map { candidate in
+    candidates.map { candidate in
       let excess = Int128(candidate.used(signal)) - Int128(candidate.requested(signal))
-      let isWithin = isRequestable && excess <= 0
+      let isWithin = signal != .processes && excess <= 0
       return (
         rank: (isWithin ? 1 : 0, candidate.pod.spec.priority ?? 0, -excess, candidate.pod.uid), candidate
       )
@@ -41,13 +41,13 @@ struct EvictionCandidate {
       return "Usage of EmptyDir volume \"\(volume.name)\" exceeds the limit \"\(limit.canonical)\". "
     }
     guard let podLimit = pod.limits()["ephemeral-storage"], podLimit.sign > 0 else { return nil }
-    if used(.nodeBytes) > podLimit.value {
+    if let used = usage.ephemeralStorage, used.bytes > podLimit.value {
       return "Pod ephemeral local storage usage exceeds the total limit of containers \(podLimit.canonical). "
     }
+    let instances = Dictionary(grouping: usage.containers + usage.exitedContainers, by: \.name)
     for container in pod.spec.initContainers + pod.spec.containers {
       guard let limit = container.resources.limits["ephemeral-storage"], limit.sign > 0,
-        let used = usage.containers.first(where: { $0.name == container.name }),
-        used.disks.map(\.bytes).clampedSum > limit.value
+        let used = instances[container.name]?.map(\.diskBytes).max(), used > limit.value
       else { continue }
       return "Container \(container.name) exceeded its local ephemeral storage limit \"\(limit.canonical)\". "
     }
@@ -61,16 +61,20 @@ struct EvictionCandidate {
   private func used(_ signal: EvictionThreshold.Signal) -> Int {
     switch signal {
     case .memory: usage.workingSetBytes
-    case .nodeBytes, .imageBytes: disks.map(\.bytes).clampedSum
-    case .nodeInodes, .imageInodes: disks.map(\.inodes).clampedSum
+    case .nodeBytes, .imageBytes: disk(signal)?.bytes ?? 0
+    case .nodeInodes, .imageInodes: disk(signal)?.inodes ?? 0
     case .processes: usage.processCount ?? 0
     }
   }
 
-  /// A volume in memory counts as memory.
-  private var disks: [ResourceUsage.Disk] {
-    usage.containers.flatMap(\.disks)
-      + pod.spec.volumes.filter { $0.emptyDir?.medium == "" }.compactMap { usage.volumes[$0.name] }
+  /// What the pod's eviction would free on the signal's file system.
+  private func disk(_ signal: EvictionThreshold.Signal) -> ResourceUsage.Disk? {
+    let containers = usage.containers + usage.exitedContainers
+    let volumes = ResourceUsage.Disk.sum(Array(usage.volumes.values))
+    let onNode = containers.map(\.logs) + [volumes, usage.kubeletFiles]
+    let onImages = containers.map(\.writableLayer) + [usage.runtimeFiles]
+    guard hasDedicatedImageFileSystem else { return .sum(onNode + onImages) }
+    return .sum(signal.isOfImageFileSystem ? onImages : onNode)
   }
 }
 
@@ -81,5 +85,5 @@ extension ResourceUsage.Pod {
 }
 
 extension ResourceUsage.Container {
-  fileprivate var disks: [ResourceUsage.Disk] { [writableLayer, logs].compactMap { $0 } }
+  fileprivate var diskBytes: Int { ResourceUsage.Disk.sum([writableLayer, logs])?.bytes ?? 0 }
 }

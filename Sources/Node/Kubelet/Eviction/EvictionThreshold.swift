@@ -1,6 +1,6 @@
 package import KubeObject
 
-/// A hard eviction threshold: pods are evicted while less than this is available.
+/// An eviction threshold: pods are evicted while less than this is available.
 package struct EvictionThreshold: Equatable, Sendable {
   /// In the order in which shortages are dealt with.
   package enum Signal: String, CaseIterable, Sendable {
@@ -31,6 +31,10 @@ package struct EvictionThreshold: Equatable, Sendable {
 
   package var signal: Signal
   package var amount: Amount
+  /// For how long a shortage must last before a pod is evicted. Zero for a hard threshold.
+  package var gracePeriod = Duration.zero
+  /// A shortage ends only when this much more than `amount` is available.
+  package var minimumReclaim: Amount?
 
   package init(_ signal: Signal, _ amount: Amount) {
     self.signal = signal
@@ -59,8 +63,12 @@ package struct EvictionThreshold: Equatable, Sendable {
     return thresholds
   }
 
+  func value(capacity: Int) -> Int { amount.value(capacity: capacity) }
+}
+
+extension EvictionThreshold.Amount {
   func value(capacity: Int) -> Int {
-    switch amount {
+    switch self {
     case .quantity(let quantity): Int(quantity.value)
     case .percentage(let share): Int(exactly: (Double(capacity) * share / 100).rounded(.down)) ?? capacity
     }

@@ -14,36 +14,48 @@ struct NodePressure: Sendable {
     var signal: EvictionThreshold.Signal
     var threshold: Int
     var available: Int
+    var isHard: Bool
   }
 
   /// Nil before the first measurement.
   private(set) var conditions: [Condition]?
   private var lastSeen: [Condition: Duration] = [:]
+  /// Since when each threshold has been met, by its index in the settings.
+  private var metSince: [Int: Duration] = [:]
+  /// The thresholds whose minimum reclaim applies.
+  private var reclaiming: Set<Int> = []
 
-  /// Returns the shortages, the most urgent first.
+  /// Returns the shortages that have outlasted their grace periods, the most urgent first.
   mutating func observe(
     _ usage: ResourceUsage, _ settings: Kubelet.Settings, allocatableMemory: Int?, at uptime: Duration
   ) -> [Shortage] {
     var shortages: [Shortage] = []
-    for signal in EvictionThreshold.Signal.allCases {
-      guard let threshold = settings.evictionThresholds.first(where: { $0.signal == signal }),
-        let (measured, capacity) = signal.measure(in: usage), capacity > 0
-      else { continue }
+    let earlier = exchange(&metSince, with: [:])
+    for (index, threshold) in settings.evictionThresholds.enumerated() {
+      let signal = threshold.signal
+      guard let (measured, capacity) = signal.measure(in: usage), capacity > 0 else { continue }
       var available = measured
       let value = threshold.value(capacity: capacity)
       // The pods together are also short of memory when they use more than is allocatable.
-      if signal == .memory, let allocatableMemory {
+      let isHard = threshold.gracePeriod == .zero
+      if signal == .memory, isHard, let allocatableMemory {
         let used = usage.pods.map(\.workingSetBytes).clampedSum
         available = min(available, [allocatableMemory, -max(used, 0), value].clampedSum)
       }
-      guard available < value else { continue }
-      shortages.append(Shortage(signal: signal, threshold: value, available: max(available, 0)))
-      lastSeen[signal.condition] = uptime
+      let since = earlier[index] ?? uptime
+      let isDue = uptime - since >= threshold.gracePeriod
+      let margin = reclaiming.remove(index) == nil ? nil : threshold.minimumReclaim?.value(capacity: capacity)
+      guard available < [value, margin ?? 0].clampedSum else { continue }
+      (metSince[index], lastSeen[signal.condition]) = (since, uptime)
+      guard isDue else { continue }
+      reclaiming.insert(index)
+      shortages.append(Shortage(signal: signal, threshold: value, available: max(available, 0), isHard: isHard))
     }
     conditions = Condition.allCases.filter { condition in
       lastSeen[condition].map { uptime - $0 <= settings.pressureTransitionPeriod } ?? false
     }
-    return shortages
+    let ordered = EvictionThreshold.Signal.allCases.flatMap { signal in shortages.filter { $0.signal == signal } }
+    return ordered.filter(\.isHard) + ordered.filter { !$0.isHard }
   }
 
   /// Why a new pod is turned away, if it is.
@@ -63,6 +75,8 @@ extension EvictionThreshold.Signal {
   var condition: NodePressure.Condition {
     self == .memory ? .memory : self == .processes ? .processes : .disk
   }
+
+  var isOfImageFileSystem: Bool { self == .imageBytes || self == .imageInodes }
 
   /// How messages name what is short.
   var resource: String {

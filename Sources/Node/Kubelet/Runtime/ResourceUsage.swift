@@ -59,6 +59,13 @@ package struct ResourceUsage: Equatable, Sendable {
       self.bytes = bytes
       self.inodes = inodes
     }
+
+    /// Nil if none was measured.
+    package static func sum(_ disks: [Disk?]) -> Disk? {
+      let measured = disks.compactMap { $0 }
+      guard !measured.isEmpty else { return nil }
+      return Disk(bytes: measured.map(\.bytes).clampedSum, inodes: measured.map(\.inodes).clampedSum)
+    }
   }
 
   package struct Processes: Equatable, Sendable {
@@ -91,8 +98,20 @@ package struct ResourceUsage: Equatable, Sendable {
     package var memory: Memory?
     package var processCount: Int?
     package var containers: [Container] = []
-    /// The `emptyDir` volumes, by name.
+    /// The disk usage of the instances that have exited and are still kept.
+    package var exitedContainers: [Container] = []
+    /// The `emptyDir` volumes on the disk, by name.
     package var volumes: [String: Disk] = [:]
+    /// The hosts file, termination logs and ConfigMap volumes.
+    package var kubeletFiles: Disk?
+    /// What the runtime keeps outside the writable layers, such as resolv.conf.
+    package var runtimeFiles: Disk?
+
+    /// What counts towards the pod's limit. That leaves room only for the containers that run at one time.
+    package var ephemeralStorage: Disk? {
+      let parts: [Disk?] = containers.flatMap { [$0.writableLayer, $0.logs] }
+      return .sum(parts + [kubeletFiles, runtimeFiles, .sum(Array(volumes.values))])
+    }
 
     package init(uid: String, namespace: String, name: String) {
       self.uid = uid
@@ -111,6 +130,10 @@ package struct ResourceUsage: Equatable, Sendable {
   package var nodeFileSystem: FileSystem?
   /// The one with the images and the writable layers.
   package var imageFileSystem: FileSystem?
+  /// Whether those two differ.
+  package var hasDedicatedImageFileSystem = false
+  /// Unused images were being removed, so more space may be about to become free.
+  package var isCollectingImages = false
   package var processes: Processes?
   package var pods: [Pod] = []
 

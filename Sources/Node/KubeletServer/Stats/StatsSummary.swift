@@ -30,13 +30,7 @@ struct StatsSummary {
       return volume
     }
     if !volumes.isEmpty { stats["volume"] = .array(volumes) }
-    let disks =
-      pod.containers.compactMap(\.writableLayer) + pod.containers.compactMap(\.logs) + pod.volumes.values
-    if !disks.isEmpty {
-      let total = ResourceUsage.Disk(
-        bytes: Self.sum(disks.map(\.bytes)), inodes: Self.sum(disks.map(\.inodes)))
-      stats["ephemeral-storage"] = json(total, on: usage.nodeFileSystem)
-    }
+    stats["ephemeral-storage"] = pod.ephemeralStorage.map { json($0, on: usage.nodeFileSystem) }
     return stats
   }
 
@@ -91,8 +85,4 @@ struct StatsSummary {
 
   /// Clients decode these fields as unsigned.
   private static func number(_ value: Int) -> JSONValue { .number(JSONNumber(max(0, value))) }
-
-  private static func sum(_ values: [Int]) -> Int {
-    values.reduce(0) { $0.addingReportingOverflow($1).overflow ? .max : $0 + $1 }
-  }
 }

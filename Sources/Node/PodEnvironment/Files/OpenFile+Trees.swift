@@ -22,18 +22,6 @@ extension OpenFile {
     }
   }
 
-  /// The space and the inodes that this directory and its contents take.
-  func usage() throws(PodEnvironmentError) -> (bytes: Int64, inodes: Int64) {
-    var (bytes, inodes) = (Double(try status().st_blocks) * 512, 1.0)
-    try walk { _, _, status in
-      // Each hard link stands for its share of the file, so no set of inodes is needed.
-      let share = status.type == S_IFDIR ? 1 : 1 / Double(max(status.st_nlink, 1))
-      bytes += Double(status.st_blocks) * 512 * share
-      inodes += share
-    }
-    return (Int64(exactly: bytes.rounded()) ?? .max, Int64(inodes.rounded()))
-  }
-
   /// Copies a pinned file or directory into this one, with modes and owners. Within one file system the copies are
   /// hard links, so it is only for files that nobody changes in place.
   func addCopy(of source: OpenFile, as name: Name, depth: Int = 0) throws(PodEnvironmentError) {

@@ -65,18 +65,17 @@ extension PodDirectory {
     try AtomicWriter(volume: try OpenFile(path: volume.path), mounter: mounter).write(payload)
   }
 
-  func emptyDirUsage() -> [VolumeUsage] {
-    guard let parent = try? OpenFile(path: "\(path)/\(Self.emptyDirs)"), let names = try? parent.names()
-    else {
-      return []
+  /// Some may not exist. Those that are quick to measure come first.
+  func storagePaths() -> [StoragePath] {
+    var paths = ["etc-hosts", "containers", "volumes/kubernetes.io~configmap", "subpath-copies/disk"].map {
+      StoragePath(.kubelet, "\(path)/\($0)")
     }
-    return names.compactMap { name in
-      guard !mounter.isMemoryMounted(at: parent.path(of: name)), let usage = try? parent.open(name).usage()
-      else {
-        return nil
-      }
-      return VolumeUsage(name: name, usedBytes: usage.bytes, usedInodes: usage.inodes)
+    let parent = "\(path)/\(Self.emptyDirs)"
+    for name in (try? OpenFile(path: parent).names()) ?? []
+    where !mounter.isMemoryMounted(at: "\(parent)/\(name)") {
+      paths.append(StoragePath(.emptyDir(name: name), "\(parent)/\(name)"))
     }
+    return paths
   }
 
   private func makeVolumeDirectory(_ name: String, in folder: String, _ medium: VolumePlan.Medium)

@@ -1,6 +1,9 @@
+import Dispatch
 import KubeObject
 import KubeTypes
 import Kubelet
+import PodEnvironment
+import TestSupport
 import Testing
 
 @testable import ContainerRuntime
@@ -19,18 +22,24 @@ import Testing
       ])
   }
 
-  @Test func `volumes that are slow to measure hold nothing up`() async {
-    let (release, releaser) = AsyncStream<Void>.makeStream()
-    let figures = ["v": ResourceUsage.Disk(bytes: 1, inodes: 1)]
-    let meter = VolumeMeter(timeout: .milliseconds(1)) { _ in
-      for await _ in release {}
-      return figures
+  @Test func `pods that are slow to measure hold up no other, and show what was found so far`() async throws {
+    let release = DispatchSemaphore(value: 0)
+    let path = StoragePath(.emptyDir(name: "v"), "/v")
+    let slow: StorageMeter.Walk = { report in
+      report(path, .init(bytes: 5))
+      release.wait()
+      release.signal()
+      return [path: .init(bytes: 9)]
+    }
+    let quick: StorageMeter.Walk = { _ in [path: .init(bytes: 1)] }
+    let meter = StorageMeter(timeout: .milliseconds(1))
+    let bytes: @Sendable () async -> [String: Int] = {
+      await meter.usage(["a": slow, "b": quick, "c": slow]).compactMapValues { $0[path]?.bytes }
     }
 
-    #expect(await meter.usage(of: ["u1"]).isEmpty)
-    releaser.finish()
-    while await meter.usage(of: ["u1"]).isEmpty { await Task.yield() }
-    #expect(await meter.usage(of: ["u1"])["u1"]?["v"]?.bytes == 1)
+    try await eventually { await bytes() == ["a": 5, "b": 1, "c": 5] }
+    release.signal()
+    try await eventually { await bytes() == ["a": 9, "b": 1, "c": 9] }
   }
 
   @Test func `the machine has a capacity, also before the root directory exists`() throws {

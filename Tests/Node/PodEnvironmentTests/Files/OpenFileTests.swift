@@ -65,13 +65,6 @@ struct OpenFileTests {
     #expect(scratch.text("node/file") == "outside")
   }
 
-  @Test func hardLinksCountOnce() throws {
-    let before = try scratch.directory("volume").usage()
-    #expect(link(scratch.path + "/volume/real/file", scratch.path + "/volume/again") == 0)
-    #expect(try scratch.directory("volume").usage() == before)
-    #expect(before.inodes == 3)
-  }
-
   @Test func aGroupGetsTheVolumeButNotWhatItLinksTo() throws {
     scratch.link("volume/link", to: "../node/file")
     var ownership = GroupOwnership(group: getegid(), trustsRoot: true)
