@@ -384,7 +384,7 @@ let modules: [Target] = [
     [
       "ComponentConfig", "ComponentHost", "ContainerRuntime", "ControllerRuntime", "HTTP", "Host",
       "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer", "MachineIdentity", "Metrics",
-      "NodeCredentials", "PodEnvironment", "RemoteCommand", logging, nio, nioPosix,
+      "NodeCredentials", "PodEnvironment", "RemoteCommand", "TLS", logging, nio, nioPosix,
     ]),
   library(
     "KubeletServer", in: .node,
@@ -712,7 +712,7 @@ let moduleTests: [Target] = [
     "KubeletHost", in: .node,
     [
       "ComponentConfig", "ContainerRuntime", "Host", "KubeObject", "KubeTypes", "Kubelet", "KubeletServer",
-      "NodeCredentials", "PodEnvironment",
+      "NodeCredentials", "PodEnvironment", "TLS",
     ]),
   tests(
     "KubeletServer", in: .node,

@@ -50,7 +50,7 @@ extension ContainerRuntime {
     let response = try await client.status(verbose: true)
     runtime = RuntimeDescription(version, response, try? await client.runtimeConfig())
     do {
-      try await Files.work { [cgroups, settings] in try cgroups.prepare(allocatable: settings.allocatable) }
+      try await Files.work { [cgroups, settings] in try cgroups.prepare(allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs) }
     } catch {
       logger.error("cannot set up the cgroups of pods", metadata: ["error": "\(error)"])
     }

@@ -18,6 +18,8 @@ extension ContainerRuntime {
     /// Whether CPU limits are enforced.
     package var cpuCFSQuota = true
     package var podPIDsLimit: Int?
+    /// How many of the machine's process IDs all pods together must leave.
+    package var reservedPIDs = 0
     /// Containers without a seccomp profile get the runtime's default one (KEP-2413).
     package var seccompDefault = false
     package var maxParallelImagePulls = 5

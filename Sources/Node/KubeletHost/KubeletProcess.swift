@@ -1,6 +1,7 @@
 internal import ComponentHost
 internal import ContainerRuntime
 internal import ControllerRuntime
+internal import Glibc
 internal import HTTP
 internal import Host
 internal import KubeClient
@@ -35,6 +36,11 @@ package struct KubeletProcess: Sendable {
     self.configuration = configuration
     self.readManifest = readManifest
     self.logger = logger
+    let limitsProcesses = configuration.runtime.podPIDsLimit != nil || configuration.runtime.reservedPIDs > 0
+    let problems = configuration.machine.problems(limitsProcesses: limitsProcesses) { path in
+      (try? SmallFile.read(path, limit: 1 << 20)).map { String(decoding: $0, as: UTF8.self) }
+    }
+    guard problems.isEmpty else { throw CommandFailure(problems.joined(separator: "\n"), status: .configuration) }
     guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
       throw CommandFailure(
         "this machine has no default route to take its address from; give --node-ip", status: .configuration)
@@ -57,6 +63,7 @@ package struct KubeletProcess: Sendable {
   package func run() async throws {
     // Clients of the HTTPS API must not take the descriptors that pods' files need.
     FileLimit.raise()
+    if let score = configuration.oomScoreAdjustment { adjustOOMScore(to: score) }
     // Two kubelets would remove each other's pods.
     let lock = try DirectoryLock(configuration.environment.rootDirectory)
     defer { withExtendedLifetime(lock) {} }
@@ -85,9 +92,12 @@ package struct KubeletProcess: Sendable {
     let runtime = ContainerRuntime(
       runtimeSettings, environment: environment, on: link.loop, logger: logger, deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
-    let server = try await KubeletServer.start(
+    var server: KubeletServer?
+    if configuration.servesAPI {
+ server = try await KubeletServer.start(
       configuration.server, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
       on: serving, logger: logger)
+    }
     let health = try await serveHealth(of: backend, on: serving)
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await credentials.run() }
@@ -101,8 +111,17 @@ package struct KubeletProcess: Sendable {
         }
       }
     }
-    await server.stop()
+    await server?.stop()
     await health?.drain(deadline: .now())
+  }
+
+  /// As upstream, it goes on if it lacks the capability to lower the score.
+  private func adjustOOMScore(to score: Int) {
+    let (descriptor, text) = (open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC), String(score))
+    defer { if descriptor >= 0 { close(descriptor) } }
+    guard descriptor < 0 || write(descriptor, text, text.utf8.count) < 0 else { return }
+    let cause = String(cString: strerror(errno))
+    logger.warning("oomScoreAdj: cannot set the kubelet's score to \(score): \(cause)")
   }
 
   private func watchManifests(_ deliver: (Kubelet.Input) -> Void) async {

@@ -19,6 +19,11 @@ package struct KubeletServer: Sendable {
     package var reviewsTokens = true
     /// Whether requests are authorized by SubjectAccessReview. If not, whoever is authenticated may do everything.
     package var reviewsAccess = true
+    /// For how long the results of those reviews are kept. The defaults are upstream's.
+    package var tokenLifetime = Duration.seconds(120)
+    package var decisionLifetime = (allowed: Duration.seconds(300), denied: Duration.seconds(30))
+    /// Whether logs, exec, attach, port forwarding and `/configz` are served.
+    package var servesDebugging = true
 
     package init(nodeName: String) { self.nodeName = nodeName }
   }
@@ -39,11 +44,11 @@ package struct KubeletServer: Sendable {
     let routes = Routes(
       authenticator: try KubeletAuthenticator(settings, reviews: reviews, files: files, logger: logger),
       authorizer: settings.reviewsAccess
-        ? KubeletAuthorizer(nodeName: settings.nodeName, reviews: reviews) : nil,
+        ? KubeletAuthorizer(settings, reviews: reviews) : nil,
       logs: LogEndpoint(
         backend: backend, files: files, watcher: await LogWatcher.start(on: loop), loop: loop),
       streams: StreamEndpoints(backend: backend, client: WebClient(group: loop, options: .init())),
-      backend: backend, nodeName: settings.nodeName, logger: logger)
+      backend: backend, nodeName: settings.nodeName, servesDebugging: settings.servesDebugging, logger: logger)
     var limits = WebServer.Limits()
     limits.maxConnections = min(limits.maxConnections, 1024)
     limits.maxConcurrentStreams = 250

@@ -52,6 +52,15 @@ enum Route: Equatable {
     }
   }
 
+  /// The response under `enableDebuggingHandlers: false`, or nil if the route is served all the same.
+  var refusalWithoutDebugging: RequestFailure? {
+    switch self {
+    case .logs, .exec, .attach, .portForward: RequestFailure(405, "Debug endpoints are disabled.")
+    case .configuration: RequestFailure(404, "404 page not found")
+    case .pods, .health, .metrics, .resourceMetrics, .summary, .unknown: nil
+    }
+  }
+
   /// The subresources of the Node, any one of which grants access (KEP-2862).
   var subresources: [String] {
     switch self {

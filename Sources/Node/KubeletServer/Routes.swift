@@ -12,6 +12,7 @@ struct Routes: Sendable {
   let streams: StreamEndpoints
   let backend: any KubeletBackend
   let nodeName: String
+  let servesDebugging: Bool
   let logger: Logger
 
   func respond(to request: WebRequest) async -> WebResponse {
@@ -20,6 +21,7 @@ struct Routes: Sendable {
       let route = Route(path: request.path)
       let verbs = try route.verbs(method: request.method)
       for verb in verbs { try await authorizer?.authorize(user, to: verb, route.subresources) }
+      if !servesDebugging, let refusal = route.refusalWithoutDebugging { throw refusal }
       request.trustConnection()
       return try await dispatch(request, to: route)
     } catch {

@@ -31,6 +31,7 @@ package struct NodeCredentials: Sendable {
     package var serving = Serving.selfSigned
     /// With it, the TLS handshake asks clients for a certificate.
     package var clientCAFile: String?
+    package var protocols = TLSProtocols()
 
     package init(nodeName: String, kubeconfig: String) {
       self.nodeName = nodeName
@@ -59,7 +60,7 @@ package struct NodeCredentials: Sendable {
       do { return try Certificate.all(pem: pem) } catch { throw NodeCredentialsError("\(path): \(error)") }
     }
     initialServingPair = pair
-    tls = try TLSServerContext(chain: pair.chain, key: pair.key, clientCAs: clientCAs)
+    tls = try TLSServerContext(chain: pair.chain, key: pair.key, clientCAs: clientCAs, protocols: settings.protocols == TLSProtocols() ? nil : settings.protocols)
   }
 
   /// A client that is made of it fails its requests until the first certificate is issued, and follows rotations.

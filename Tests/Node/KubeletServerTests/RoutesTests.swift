@@ -77,6 +77,30 @@ import Testing
     }
   }
 
+  @Test("given debugging handlers that are off, then not even an administrator reaches a container")
+  func withoutDebugging() async throws {
+    try await TestNode.with { $0.servesDebugging = false } body: { node in
+      for path in ["exec", "attach", "portForward", "containerLogs"] {
+        let response = try await node.get("/\(path)/default/web/app?output=1", headers: .spdy)
+        #expect(response == "405 Debug endpoints are disabled.")
+      }
+      let others = [try await node.get("/configz"), try await node.get("/healthz")]
+      #expect(others == ["404 404 page not found", "200 ok"])
+      #expect(node.backend.calls.withLock { $0.isEmpty })
+    }
+  }
+
+  @Test("given short lifetimes of reviews, then the API server is asked again")
+  func reviewLifetimes() async throws {
+    try await TestNode.with { settings in
+      settings.tokenLifetime = .nanoseconds(1)
+      settings.decisionLifetime.allowed = .nanoseconds(1)
+    } body: { node in
+      for _ in 0..<2 { _ = try await node.get("/healthz") }
+      #expect(node.peers.reviews.withLock { $0.count } == 4)
+    }
+  }
+
   @Test("given a runtime's URL, when it is parsed, then only plain HTTP with a port and a path is taken")
   func urls() throws {
     let request = try StreamEndpoints.request(to: "http://[::1]:4711/exec/abc")

@@ -26,7 +26,7 @@ struct KubeletCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "KubeletConfiguration. Fields without a meaning here are listed in a warning.", valueName: "file"),
+      "KubeletConfiguration. Unsupported fields are refused if they protect something, or else warned of.", valueName: "file"),
     completion: .file())
   var config: String?
 

@@ -88,6 +88,11 @@ struct KubeletNodeOptions: ParsableArguments {
       valueName: "list"))
   var evictionHard: String?
 
+  @Option(
+    defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp("Refuse to start unless the kernel has the settings that upstream's kubelet needs.", valueName: "bool"))
+  var protectKernelDefaults: BooleanArgument?
+
   func flags() throws -> [KubeletFlag] {
     [
       KubeletFlag("--node-ip", list: nodeIP),
@@ -99,6 +104,7 @@ struct KubeletNodeOptions: ParsableArguments {
       try KubeletFlag("--system-reserved", "systemReserved", pairs: systemReserved),
       try KubeletFlag("--kube-reserved", "kubeReserved", pairs: kubeReserved),
       try KubeletFlag("--eviction-hard", "evictionHard", pairs: evictionHard, separator: "<"),
+      try KubeletFlag("--protect-kernel-defaults", "protectKernelDefaults", protectKernelDefaults),
     ]
   }
 
@@ -161,8 +167,18 @@ struct KubeletPodOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Log files kept for each container. Defaults to 5.", valueName: "count"))
   var containerLogMaxFiles: Int?
 
-  func flags() -> [KubeletFlag] {
+  @Option(help: ArgumentHelp("The most processes in a pod. Defaults to no limit.", valueName: "count"))
+  var podMaxPids: Int?
+
+  @Option(
+    defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp("Give containers without a seccomp profile the runtime's default.", valueName: "bool"))
+  var seccompDefault: BooleanArgument?
+
+  func flags() throws -> [KubeletFlag] {
     [
+      KubeletFlag("--pod-max-pids", "podPidsLimit", podMaxPids),
+      try KubeletFlag("--seccomp-default", "seccompDefault", seccompDefault),
       KubeletFlag("--container-runtime-endpoint", "containerRuntimeEndpoint", containerRuntimeEndpoint),
       KubeletFlag("--root-dir", nil, rootDir),
       KubeletFlag("--pod-manifest-path", "staticPodPath", podManifestPath),
@@ -210,6 +226,17 @@ struct KubeletServingOptions: ParsableArguments {
   @Option(help: ArgumentHelp("Private key for --tls-cert-file.", valueName: "file"), completion: .file())
   var tlsPrivateKeyFile: String?
 
+  @Option(help: ArgumentHelp("VersionTLS12, the default, or VersionTLS13.", valueName: "version"))
+  var tlsMinVersion: String?
+
+  @Option(help: ArgumentHelp("Comma-separated IANA names of the cipher suites for TLS 1.2.", valueName: "suites"))
+  var tlsCipherSuites: String?
+
+  @Option(
+    defaultAsFlag: true, parsing: .next,
+    help: ArgumentHelp("Serve logs, exec, attach and port forwarding. On by default.", valueName: "bool"))
+  var enableDebuggingHandlers: BooleanArgument?
+
   @Option(
     help: ArgumentHelp(
       "Credentials that request the node's certificate while it has none.", valueName: "file"),
@@ -242,6 +269,9 @@ struct KubeletServingOptions: ParsableArguments {
       KubeletFlag("--authorization-mode", "authorization.mode", authorizationMode),
       KubeletFlag("--tls-cert-file", "tlsCertFile", tlsCertFile),
       KubeletFlag("--tls-private-key-file", "tlsPrivateKeyFile", tlsPrivateKeyFile),
+      KubeletFlag("--tls-min-version", "tlsMinVersion", tlsMinVersion),
+      KubeletFlag("--tls-cipher-suites", "tlsCipherSuites", list: tlsCipherSuites),
+      try KubeletFlag("--enable-debugging-handlers", "enableDebuggingHandlers", enableDebuggingHandlers),
       KubeletFlag("--bootstrap-kubeconfig", nil, bootstrapKubeconfig),
       KubeletFlag("--cert-dir", nil, certDir),
       try KubeletFlag("--rotate-certificates", "rotateCertificates", rotateCertificates),

@@ -1,5 +1,6 @@
 internal import KubeHelpers
 internal import KubeObject
+internal import Kubelet
 
 /// The cgroups of all pods, of the QoS classes and of each pod, laid out as upstream's cgroupfs driver does. The
 /// runtime creates those of containers. The file system is the only state, so a restart loses nothing. All methods block.
@@ -15,11 +16,12 @@ struct PodCgroups: Sendable {
   }
 
   /// Creates the cgroups of the classes, and limits all pods together.
-  func prepare(allocatable: [String: Quantity]) throws(RuntimeFailure) {
+  func prepare(allocatable: [String: Quantity], reservedPIDs: Int = 0) throws(RuntimeFailure) {
     try tree.create(path(.burstable))
     try tree.create(path(.bestEffort))
     if !allocatable.isEmpty {
-      let limits = CgroupLimits(cpuRequest: allocatable["cpu"], memoryLimit: allocatable["memory"])
+      var limits = CgroupLimits(cpuRequest: allocatable["cpu"], memoryLimit: allocatable["memory"])
+      if reservedPIDs > 0 { limits.processes = MachineInfo.processes().map { max($0.limit - reservedPIDs, 0) } }
       try tree.apply(limits, to: path(.guaranteed))
     }
     try tree.apply(CgroupLimits(), to: path(.bestEffort))

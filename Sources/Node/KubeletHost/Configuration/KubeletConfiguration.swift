@@ -6,6 +6,7 @@ internal import Kubelet
 internal import KubeletServer
 internal import NodeCredentials
 internal import PodEnvironment
+internal import TLS
 
 /// The settings of a kubelet: a `KubeletConfiguration` of `kubelet.config.k8s.io/v1beta1`, and flags above it.
 ///
@@ -17,7 +18,7 @@ package struct KubeletConfiguration: Sendable {
   /// Mappings of settings. Any other mapping is one value.
   private static let sections: Set = [
     "authentication", "authentication.x509", "authentication.anonymous", "authentication.webhook",
-    "authorization",
+    "authorization", "authorization.webhook",
   ]
   /// Those that clients read from `/configz`, or that differ from the defaults of the parts.
   private static let defaults: JSONValue = [
@@ -39,6 +40,12 @@ package struct KubeletConfiguration: Sendable {
   private(set) var node = NodeSettings()
   private(set) var staticPodPath = ""
   private(set) var health = (address: "", port: 0)
+  private(set) var machine = MachineRequirements()
+  private(set) var servesAPI = true
+  /// Nil leaves the score that the process has inherited.
+  private(set) var oomScoreAdjustment: Int?
+  private var eviction = EvictionSettings()
+  private var imageSocket = ""
   private var servingFiles = (certificate: "", key: "")
 
   package init(nodeName: String, kubeconfig: String) {
@@ -68,15 +75,22 @@ package struct KubeletConfiguration: Sendable {
   package mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) {
     guard field.isPresent else { return }
     if try !setServing(key, field), try !setPods(key, field), try !setRuntime(key, field),
-      try !node.set(key, to: field)
+      try !node.set(key, to: field), try !eviction.set(key, to: field), try !machine.set(key, to: field),
+      try UnsupportedSettings.verdict(on: key, field) == .ignored
     {
       return ignoredKeys.append(key)
     }
+    kubelet.evictionThresholds = eviction.thresholds
+    runtime.reservedPIDs = node.reservedPIDs
     if !key.hasPrefix("--") { Self.store(field.value, at: key.split(separator: ".")[...], in: &document) }
   }
 
   /// Checks what no single setting shows.
   package func validate() throws(Failure) {
+    try eviction.validate()
+    guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
+      throw Failure(description: "imageServiceEndpoint: must be empty, or the same as containerRuntimeEndpoint")
+    }
     guard servingFiles.certificate.isEmpty == servingFiles.key.isEmpty else {
       throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")
     }
@@ -86,7 +100,9 @@ package struct KubeletConfiguration: Sendable {
   }
 
   private mutating func read(section: ConfigurationField) throws(Failure) {
-    for (_, field) in try section.members() {
+    for (name, field) in try section.members() {
+      // Such a key could override the nested one that it spells out.
+      guard !name.contains(".") else { throw field.failure("unknown field; write it as nested mappings") }
       if Self.sections.contains(field.path) {
         try read(section: field)
       } else {
@@ -118,6 +134,19 @@ package struct KubeletConfiguration: Sendable {
       credentials.clientCAFile = server.clientCAFile
     case "authorization.mode":
       server.reviewsAccess = try field.choice(["Webhook", "AlwaysAllow"]) == "Webhook"
+    case "authentication.webhook.cacheTTL" where field.value != "0s":
+      server.tokenLifetime = try field.required(field.duration())
+    case "authorization.webhook.cacheAuthorizedTTL" where field.value != "0s":
+      server.decisionLifetime.allowed = try field.required(field.duration())
+    case "authorization.webhook.cacheUnauthorizedTTL" where field.value != "0s":
+      server.decisionLifetime.denied = try field.required(field.duration())
+    case "enableServer": servesAPI = try field.required(field.bool())
+    case "enableDebuggingHandlers": server.servesDebugging = try field.required(field.bool())
+    case "tlsMinVersion":
+      // Versions before 1.2 are never served.
+      let version = field.value == "" ? nil : try field.choice((10...13).map { "VersionTLS\($0)" })
+      credentials.protocols.minimum = version == "VersionTLS13" ? .v13 : .v12
+    case "tlsCipherSuites": credentials.protocols.cipherSuites = try field.strings()
     case "tlsCertFile": servingFiles.certificate = try field.required(field.string())
     case "tlsPrivateKeyFile": servingFiles.key = try field.required(field.string())
     case "serverTLSBootstrap":
@@ -143,15 +172,10 @@ package struct KubeletConfiguration: Sendable {
     case "allowedUnsafeSysctls": kubelet.allowedUnsafeSysctls = try field.strings()
     case "nodeLeaseDurationSeconds":
       kubelet.leaseDuration = .seconds(try field.required(field.integer(in: 1...3600)))
-    case "evictionHard":
-      let limits = try field.members().map { signal, amount throws(Failure) in
-        "\(signal)<\(try amount.required(amount.string()))"
-      }
-      do {
-        kubelet.evictionThresholds = try EvictionThreshold.parse(limits.joined(separator: ","))
-      } catch {
-        throw field.failure(error.description)
-      }
+    case "evictionMaxPodGracePeriod":
+      // A negative number leaves each pod its own period.
+      let seconds = try field.required(field.integer(in: Int(Int32.min)...Int(Int32.max)))
+      kubelet.maxEvictionGracePeriod = .period(seconds: seconds < 0 ? .max : seconds)
     // In kubeadm's files, `0s` stands for the default.
     case "evictionPressureTransitionPeriod" where field.value != "0s":
       kubelet.pressureTransitionPeriod = try field.required(field.duration())
@@ -168,6 +192,8 @@ package struct KubeletConfiguration: Sendable {
     switch key {
     case "containerRuntimeEndpoint" where field.value != "":
       runtime.socket = try field.required(field.string())
+    case "imageServiceEndpoint": imageSocket = try field.required(field.string())
+    case "oomScoreAdj": oomScoreAdjustment = try field.integer(in: -1000...1000)
     case "podLogsDir": runtime.podLogsDirectory = try field.absolutePath()
     case "cgroupRoot" where field.value != "": runtime.cgroupRoot = try field.absolutePath()
     case "cgroupDriver":

@@ -12,16 +12,26 @@ struct NodeSettings: Sendable {
   private var labels = FieldMap<String>()
   private var taints: [Taint] = []
   private var maxPods = 0
+  private var podsPerCore = 0
+  /// If not 0, it replaces the CPU of `reservations`.
+  private var reservedCPUs = 0
   /// By the key that reserves them.
   private var reservations: [String: [(resource: String, amount: Quantity)]] = [:]
   private var usesExternalCloudProvider = false
+
+  var reservedPIDs: Int {
+    reservations.values.joined().filter { $0.resource == "pid" }.reduce(0) { $0 + Int(min($1.amount.value, 1 << 22)) }
+  }
 
   /// Returns whether it knows the key.
   mutating func set(_ key: String, to field: ConfigurationField) throws(Failure) -> Bool {
     switch key {
     case "maxPods": maxPods = try field.required(field.integer(in: 1...10_000))
+    case "podsPerCore": podsPerCore = try field.required(field.integer(in: 0...10_000))
+    case "reservedSystemCPUs": reservedCPUs = try field.cpuSet().count
     case "registerWithTaints": taints = try field.elements().map(Self.taint)
     case "systemReserved", "kubeReserved":
+      try field.allow(["cpu", "memory", "ephemeral-storage", "pid"])
       reservations[key] = try field.members().map { name, amount throws(Failure) in
         (name, try amount.quantity())
       }
@@ -46,11 +56,13 @@ struct NodeSettings: Sendable {
     node.hasProvidedAddress = !addresses.isEmpty
     node.usesExternalCloudProvider = usesExternalCloudProvider
     (node.labels, node.taints, node.capacity) = (labels, taints, capacity)
-    node.capacity["pods"] = Quantity(Int64(maxPods))
+    let byCores = podsPerCore * Int(capacity["cpu"]?.value ?? 0)
+    node.capacity["pods"] = Quantity(Int64(byCores > 0 ? min(byCores, maxPods) : maxPods))
     var reserved = FieldMap<Quantity>()
     for (resource, amount) in reservations.sorted(by: { $0.key < $1.key }).flatMap(\.value) {
       reserved[resource] = reserved[resource].map { $0 + amount } ?? amount
     }
+    if reservedCPUs > 0 { reserved["cpu"] = Quantity(Int64(reservedCPUs)) }
     node.setAllocatable(reserved: reserved, thresholds: thresholds)
     return node
   }

@@ -10,7 +10,7 @@ internal import Synchronization
 final class KubeletAuthenticator: Sendable {
   private static let maxTokenBytes = 16 << 10
   private static let maxChainLength = 8
-  private static let tokenLifetime = (valid: TimeAmount.minutes(2), invalid: TimeAmount.seconds(10))
+  private static let maxRefusalLifetime = Duration.seconds(10)
   private static let caLifetime = TimeAmount.minutes(1)
   private static let unauthorized = RequestFailure(401, "Unauthorized")
 
@@ -54,7 +54,8 @@ final class KubeletAuthenticator: Sendable {
     let key = Array(token.utf8)
     if let known = tokens.withLock({ $0.value(for: key, now: .now()) }) { return known }
     let user = try await reviews.user(ofToken: token)
-    let expiry = NIODeadline.now() + (user == nil ? Self.tokenLifetime.invalid : Self.tokenLifetime.valid)
+    let lifetime = user == nil ? min(Self.maxRefusalLifetime, settings.tokenLifetime) : settings.tokenLifetime
+    let expiry = NIODeadline.now() + TimeAmount(lifetime)
     tokens.withLock { $0.insert(user, for: key, isRefusal: user == nil, until: expiry) }
     return user
   }

@@ -4,15 +4,14 @@ internal import Synchronization
 
 /// Decides by SubjectAccessReview whether a user may use a subresource of this Node.
 final class KubeletAuthorizer: Sendable {
-  /// Upstream's defaults for how long a decision is kept.
-  private static let lifetime = (allowed: TimeAmount.minutes(5), denied: TimeAmount.seconds(30))
-
+  private let lifetime: (allowed: Duration, denied: Duration)
   private let nodeName: String
   private let reviews: Reviews
   private let decisions = Mutex(ReviewCache<Bool>())
 
-  init(nodeName: String, reviews: Reviews) {
-    self.nodeName = nodeName
+  init(_ settings: KubeletServer.Settings, reviews: Reviews) {
+    nodeName = settings.nodeName
+    lifetime = settings.decisionLifetime
     self.reviews = reviews
   }
 
@@ -47,7 +46,7 @@ final class KubeletAuthorizer: Sendable {
     let key = spec.encoded()
     if let known = decisions.withLock({ $0.value(for: key, now: .now()) }) { return known }
     let isAllowed = try await reviews.allows(spec)
-    let expiry = NIODeadline.now() + (isAllowed ? Self.lifetime.allowed : Self.lifetime.denied)
+    let expiry = NIODeadline.now() + TimeAmount(isAllowed ? lifetime.allowed : lifetime.denied)
     decisions.withLock { $0.insert(isAllowed, for: key, isRefusal: !isAllowed, until: expiry) }
     return isAllowed
   }

@@ -6,6 +6,7 @@ import Kubelet
 import KubeletServer
 import NodeCredentials
 import PodEnvironment
+import TLS
 import Testing
 
 @testable import KubeletHost
@@ -58,7 +59,114 @@ import Testing
     #expect(node.allocatable["cpu"] == Quantity("1500m"))
   }
 
+  @Test mutating func `the file that kubeadm writes is accepted`() throws {
+    let durations = [
+      "cpuManagerReconcilePeriod", "evictionPressureTransitionPeriod", "fileCheckFrequency", "httpCheckFrequency",
+      "imageMaximumGCAge", "imageMinimumGCAge", "nodeStatusReportFrequency", "nodeStatusUpdateFrequency",
+      "runtimeRequestTimeout", "shutdownGracePeriod", "shutdownGracePeriodCriticalPods",
+      "streamingConnectionIdleTimeout", "syncFrequency", "volumeStatsAggPeriod",
+    ]
+
+    try read(
+      """
+      authentication: {anonymous: {enabled: false}, webhook: {cacheTTL: 0s, enabled: true}}
+      authorization: {mode: Webhook, webhook: {cacheAuthorizedTTL: 0s, cacheUnauthorizedTTL: 0s}}
+      cgroupDriver: cgroupfs
+      containerRuntimeEndpoint: ""
+      crashLoopBackOff: {}
+      logging: {flushFrequency: 0, options: {json: {infoBufferSize: "0"}}, verbosity: 0}
+      memorySwap: {}
+      rotateCertificates: true
+      \(durations.map { $0 + ": 0s" }.joined(separator: "\n"))
+      """)
+    try configuration.validate()
+
+    #expect(configuration.server.decisionLifetime.allowed == .seconds(300))
+    #expect(configuration.kubelet.evictionThresholds == EvictionThreshold.defaults)
+    #expect(configuration.machine.problems(limitsProcesses: false) { _ in nil } == [])
+  }
+
+  @Test mutating func `settings that protect something are in force`() throws {
+    try read(
+      """
+      authentication: {webhook: {cacheTTL: 1s}}
+      authorization: {webhook: {cacheAuthorizedTTL: 2s, cacheUnauthorizedTTL: 3s}}
+      enableDebuggingHandlers: false
+      enableProfilingHandler: false
+      enableServer: false
+      kubeReserved: {pid: "100", cpu: 100m}
+      podsPerCore: 2
+      readOnlyPort: 0
+      reservedSystemCPUs: 0-1,4
+      systemReserved: {pid: 1k}
+      tlsCipherSuites: [TLS_AES_128_GCM_SHA256]
+      tlsMinVersion: VersionTLS13
+      """)
+
+    let server = configuration.server
+    let node = configuration.node.description(
+      name: "n", address: IPAddress(.v4, 1), capacity: ["cpu": Quantity(8)], thresholds: [])
+    #expect(configuration.ignoredKeys == [])
+    #expect(!server.servesDebugging && !configuration.servesAPI)
+    let lifetimes = [server.tokenLifetime, server.decisionLifetime.allowed, server.decisionLifetime.denied]
+    #expect(lifetimes.map(\.components.seconds) == [1, 2, 3])
+    #expect(
+      configuration.credentials.protocols == TLSProtocols(minimum: .v13, cipherSuites: ["TLS_AES_128_GCM_SHA256"]))
+    #expect(configuration.runtime.reservedPIDs == 1100)
+    #expect(node.allocatable["pods"] == Quantity(16) && node.allocatable["cpu"] == Quantity(5))
+  }
+
+  @Test mutating func `the settings of eviction make one list of thresholds`() throws {
+    try read(
+      """
+      evictionHard: {memory.available: 1Gi, imagefs.available: 0%, imagefs.inodesFree: 0%}
+      evictionMinimumReclaim: {nodefs.available: 5%}
+      evictionSoft: {nodefs.available: 20%}
+      evictionSoftGracePeriod: {nodefs.available: 1m}
+      mergeDefaultEvictionSettings: true
+      """)
+
+    let thresholds = configuration.kubelet.evictionThresholds
+    #expect(thresholds.map(\.signal) == [.memory, .nodeBytes, .nodeInodes, .nodeBytes])
+    #expect(thresholds.map(\.gracePeriod.components.seconds) == [0, 0, 0, 60])
+    #expect(thresholds.map(\.minimumReclaim) == [nil, .percentage(5), nil, .percentage(5)])
+  }
+
+  @Test mutating func `a machine is checked against what the file demands`() throws {
+    try read("protectKernelDefaults: true\nfailSwapOn: true\nfailCgroupV1: true")
+    var files = [
+      "overcommit_memory": "1\n", "panic_on_oom": "0\n", "panic": "10\n", "panic_on_oops": "1\n",
+      "root_maxkeys": "1000000\n", "root_maxbytes": "25000000\n", "swaps": "Filename\n",
+      "cgroup.controllers": "cpu pids\n",
+    ]
+    let machine = configuration.machine
+    func problems() -> [String] {
+      machine.problems(limitsProcesses: true) { path in files.first { path.hasSuffix("/" + $0.key) }?.value }
+        .map { String($0.prefix { $0 != " " }) }
+    }
+    #expect(problems() == [])
+
+    files["panic"] = "0\n"
+    files["swaps"] = "Filename\n/swap\n"
+    files["cgroup.controllers"] = nil
+
+    #expect(problems() == ["protectKernelDefaults:", "failSwapOn:", "failCgroupV1:", "podPidsLimit"])
+  }
+
   @Test(arguments: [
+    ("tlsMinVersion: '1.3'", "tlsMinVersion: must be VersionTLS10 or"),
+    ("tlsCurvePreferences: [29]", "tlsCurvePreferences: is not supported"),
+    ("enableDebugingHandlers: false", "enableDebugingHandlers: unknown field; did you mean enableDebuggingH"),
+    ("TLSMinVersion: VersionTLS13", "TLSMinVersion: unknown field; did you mean tlsMinVersion?"),
+    ("authentication: {webhook: {enable: false}}", "authentication.webhook.enable: unknown field"),
+    ("authorization.mode: AlwaysAllow", "authorization.mode: unknown field"),
+    ("registerNode: false", "registerNode: this kubelet always registers"),
+    ("enforceNodeAllocatable: [pods, kube-reserved]", "enforceNodeAllocatable: only pods"),
+    ("featureGates: {EnvFiles: false}", "featureGates.EnvFiles: cannot be turned off"),
+    ("imageServiceEndpoint: unix:///run/other.sock", "imageServiceEndpoint: must be empty"),
+    ("systemReserved: {mem: 1Gi}", "systemReserved.mem: unknown field"),
+    ("reservedSystemCPUs: 3-1", "reservedSystemCPUs: must be a list of CPUs"),
+    ("evictionSoft: {memory.available: 1Gi}", "evictionSoft: memory.available needs an entry"),
     ("port: 70000", "port: must be an integer from 1 to 65535, not 70000"),
     ("clusterDNS: [dns]", "clusterDNS[0]: must be an IP address, not \"dns\""),
     ("authentication: {anonymous: {enabled: 1}}", "authentication.anonymous.enabled: must be true or false"),
