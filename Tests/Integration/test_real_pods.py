@@ -136,6 +136,22 @@ def test_restarts_of_the_kubelet_and_of_the_machine_keep_what_they_should():
 
 
 @pytest.mark.slow
+def test_every_file_that_a_pod_can_write_counts_towards_its_limit(real_namespace):
+    cluster = real_namespace
+    files = ["/dev/null", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/dev/termination-log"]
+    resources = {"limits": {"ephemeral-storage": "20Mi"}}
+
+    for index, file in enumerate(files):
+        script = f"yes | head -c 30000000 >>{file}; {SERVE}"
+        create(cluster, f"p{index}", container(script, resources=resources))
+
+    def reasons():
+        return [status(cluster, f"p{index}").get("reason") for index in range(len(files))]
+
+    wait_for(lambda: reasons() == [None] + ["Evicted"] * 4, timeout=120)
+
+
+@pytest.mark.slow
 def test_a_pod_that_fills_its_volume_is_evicted(real_namespace):
     cluster = real_namespace
     script = f"head -c 3000000 /dev/zero >/v/file; {SERVE}"

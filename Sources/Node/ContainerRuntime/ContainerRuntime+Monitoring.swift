@@ -50,7 +50,9 @@ extension ContainerRuntime {
     let response = try await client.status(verbose: true)
     runtime = RuntimeDescription(version, response, try? await client.runtimeConfig())
     do {
-      try await Files.work { [cgroups, settings] in try cgroups.prepare(allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs) }
+      try await Files.work { [cgroups, settings] in
+        try cgroups.prepare(allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs)
+      }
     } catch {
       logger.error("cannot set up the cgroups of pods", metadata: ["error": "\(error)"])
     }

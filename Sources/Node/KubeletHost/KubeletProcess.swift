@@ -40,7 +40,9 @@ package struct KubeletProcess: Sendable {
     let problems = configuration.machine.problems(limitsProcesses: limitsProcesses) { path in
       (try? SmallFile.read(path, limit: 1 << 20)).map { String(decoding: $0, as: UTF8.self) }
     }
-    guard problems.isEmpty else { throw CommandFailure(problems.joined(separator: "\n"), status: .configuration) }
+    guard problems.isEmpty else {
+      throw CommandFailure(problems.joined(separator: "\n"), status: .configuration)
+    }
     guard let address = configuration.node.addresses.first ?? MachineIdentity.defaultAddress else {
       throw CommandFailure(
         "this machine has no default route to take its address from; give --node-ip", status: .configuration)
@@ -94,9 +96,9 @@ package struct KubeletProcess: Sendable {
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
     var server: KubeletServer?
     if configuration.servesAPI {
- server = try await KubeletServer.start(
-      configuration.server, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
-      on: serving, logger: logger)
+      server = try await KubeletServer.start(
+        configuration.server, tls: credentials.servingContext(), reviewer: link.client, backend: backend,
+        on: serving, logger: logger)
     }
     let health = try await serveHealth(of: backend, on: serving)
     await withDiscardingTaskGroup { tasks in

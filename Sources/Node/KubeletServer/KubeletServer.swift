@@ -48,7 +48,8 @@ package struct KubeletServer: Sendable {
       logs: LogEndpoint(
         backend: backend, files: files, watcher: await LogWatcher.start(on: loop), loop: loop),
       streams: StreamEndpoints(backend: backend, client: WebClient(group: loop, options: .init())),
-      backend: backend, nodeName: settings.nodeName, servesDebugging: settings.servesDebugging, logger: logger)
+      backend: backend, nodeName: settings.nodeName, servesDebugging: settings.servesDebugging, logger: logger
+    )
     var limits = WebServer.Limits()
     limits.maxConnections = min(limits.maxConnections, 1024)
     limits.maxConcurrentStreams = 250

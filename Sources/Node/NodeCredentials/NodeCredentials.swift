@@ -60,7 +60,9 @@ package struct NodeCredentials: Sendable {
       do { return try Certificate.all(pem: pem) } catch { throw NodeCredentialsError("\(path): \(error)") }
     }
     initialServingPair = pair
-    tls = try TLSServerContext(chain: pair.chain, key: pair.key, clientCAs: clientCAs, protocols: settings.protocols == TLSProtocols() ? nil : settings.protocols)
+    tls = try TLSServerContext(
+      chain: pair.chain, key: pair.key, clientCAs: clientCAs,
+      protocols: settings.protocols == TLSProtocols() ? nil : settings.protocols)
   }
 
   /// A client that is made of it fails its requests until the first certificate is issued, and follows rotations.

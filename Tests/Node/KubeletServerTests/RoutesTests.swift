@@ -79,7 +79,9 @@ import Testing
 
   @Test("given debugging handlers that are off, then not even an administrator reaches a container")
   func withoutDebugging() async throws {
-    try await TestNode.with { $0.servesDebugging = false } body: { node in
+    try await TestNode.with {
+      $0.servesDebugging = false
+    } body: { node in
       for path in ["exec", "attach", "portForward", "containerLogs"] {
         let response = try await node.get("/\(path)/default/web/app?output=1", headers: .spdy)
         #expect(response == "405 Debug endpoints are disabled.")

@@ -14,7 +14,10 @@ struct EvictionTests {
   init() throws { node = try RealNode() }
 
   /// Each pod uses its number of mebibytes of memory, and of its volume `v`.
-  private func measure(freeMemory: Int = 1000, freeDiskPercent: Int = 50, _ pods: KeyValuePairs<String, Int>, adjust: (inout ResourceUsage) -> Void = { _ in })
+  private func measure(
+    freeMemory: Int = 1000, freeDiskPercent: Int = 50, _ pods: KeyValuePairs<String, Int>,
+    adjust: (inout ResourceUsage) -> Void = { _ in }
+  )
     throws
   {
     var usage = ResourceUsage(time: node.cluster.now)
@@ -136,7 +139,9 @@ struct EvictionTests {
     ])
   func dedicatedDisk(signal: EvictionThreshold.Signal, victim: String, reclaims: Int) throws {
     for name in ["a", "b", "c", "d"] { try node.add(name) }
-    func disk(_ bytes: EvictionThreshold.Signal, _ inodes: EvictionThreshold.Signal) -> ResourceUsage.FileSystem {
+    func disk(_ bytes: EvictionThreshold.Signal, _ inodes: EvictionThreshold.Signal)
+      -> ResourceUsage.FileSystem
+    {
       .init(
         capacityBytes: 100, availableBytes: signal == bytes ? 1 : 50, usedBytes: 0, inodes: 100,
         inodesFree: signal == inodes ? 1 : 50)

@@ -134,7 +134,8 @@ struct PodEnvironmentTests {
       #expect(scratch.text("pods/u1/etc-hosts")?.hasSuffix("10.0.0.7\tweb\n") == true)
       #expect(scratch.status("pods/u1/containers/c/3")?.permissions == 0o666)
       // The hosts file, the termination log with its two directories, and the volume with its file.
-      #expect(environment.storagePaths(podUID: "u1").compactMap { TreeUsage(of: $0.path)?.inodes } == [1, 3, 2])
+      #expect(
+        environment.storagePaths(podUID: "u1").compactMap { TreeUsage(of: $0.path)?.inodes } == [1, 3, 2])
 
       try scratch.write("a" + String(repeating: "b", count: 4096), to: "pods/u1/containers/c/3")
       try await environment.tearDownVolumes(podUID: "u1")

@@ -26,7 +26,8 @@ struct KubeletCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
-      "KubeletConfiguration. Unsupported fields are refused if they protect something, or else warned of.", valueName: "file"),
+      "KubeletConfiguration. Unsupported fields are refused if they protect something, or else warned of.",
+      valueName: "file"),
     completion: .file())
   var config: String?
 

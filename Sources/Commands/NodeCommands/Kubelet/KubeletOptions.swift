@@ -90,7 +90,8 @@ struct KubeletNodeOptions: ParsableArguments {
 
   @Option(
     defaultAsFlag: true, parsing: .next,
-    help: ArgumentHelp("Refuse to start unless the kernel has the settings that upstream's kubelet needs.", valueName: "bool"))
+    help: ArgumentHelp(
+      "Refuse to start unless the kernel has the settings that upstream's kubelet needs.", valueName: "bool"))
   var protectKernelDefaults: BooleanArgument?
 
   func flags() throws -> [KubeletFlag] {
@@ -229,7 +230,8 @@ struct KubeletServingOptions: ParsableArguments {
   @Option(help: ArgumentHelp("VersionTLS12, the default, or VersionTLS13.", valueName: "version"))
   var tlsMinVersion: String?
 
-  @Option(help: ArgumentHelp("Comma-separated IANA names of the cipher suites for TLS 1.2.", valueName: "suites"))
+  @Option(
+    help: ArgumentHelp("Comma-separated IANA names of the cipher suites for TLS 1.2.", valueName: "suites"))
   var tlsCipherSuites: String?
 
   @Option(

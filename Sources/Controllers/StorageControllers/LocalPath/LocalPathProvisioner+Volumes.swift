@@ -24,14 +24,17 @@ extension LocalPathProvisioner {
     // Without the annotation, the scheduler chooses again.
     let reschedule = APIRequest.update(
       claim.with { $0.metadata.annotations[VolumeAnnotation.selectedNode] = nil })
-    guard let node = context.cache.get(Node.self, name: nodeName), let hostname = node.labels[Self.hostnameLabel] else {
+    guard let node = context.cache.get(Node.self, name: nodeName),
+      let hostname = node.labels[Self.hostnameLabel]
+    else {
       let problem = "node \(nodeName) does not exist or lacks the label \(Self.hostnameLabel)"
       plan.event(claim, .warning, reason: failed, message: problem)
       plan.send(reschedule)
       return nil
     }
     let helper = LocalPathHelper(
-      job: .create, claimNamespace: claim.namespace, volumeName: volumeName, nodeName: nodeName, parent: settings.localPathDirectory)
+      job: .create, claimNamespace: claim.namespace, volumeName: volumeName, nodeName: nodeName,
+      parent: settings.localPathDirectory)
     // Otherwise the claims in the queue of a dead node would time out one after another.
     if context.cache.get(Pod.self, helper.key) == nil,
       node.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .unknown })
@@ -138,6 +141,7 @@ extension LocalPathProvisioner {
       let node = volume.annotations[nodeAnnotation]
     else { return nil }
     return LocalPathHelper(
-      job: .delete, claimNamespace: volume.spec.claimRef?.namespace ?? "", volumeName: name, nodeName: node, parent: String(path.dropLast(name.count + 1)))
+      job: .delete, claimNamespace: volume.spec.claimRef?.namespace ?? "", volumeName: name, nodeName: node,
+      parent: String(path.dropLast(name.count + 1)))
   }
 }

@@ -35,7 +35,9 @@ struct LocalPathProvisioner: Reconciler {
     }
     watches.watch(Pod.self) { old, new, _ in
       guard let pod = new ?? old, pod.namespace == LocalPathHelper.namespace else { return [] }
-      return pod.labels[LocalPathHelper.label].map { [ObjectKey(name: $0), Self.queueKey(pod.spec.nodeName)] } ?? []
+      return pod.labels[LocalPathHelper.label].map {
+        [ObjectKey(name: $0), Self.queueKey(pod.spec.nodeName)]
+      } ?? []
     }
     watches.watch(StorageClass.self) { _, _, cache in [Self.classKey] + Self.waitingKeys(in: cache) }
     watches.watch(Node.self) { _, new, cache in

@@ -21,7 +21,9 @@ struct PodCgroups: Sendable {
     try tree.create(path(.bestEffort))
     if !allocatable.isEmpty {
       var limits = CgroupLimits(cpuRequest: allocatable["cpu"], memoryLimit: allocatable["memory"])
-      if reservedPIDs > 0 { limits.processes = MachineInfo.processes().map { max($0.limit - reservedPIDs, 0) } }
+      if reservedPIDs > 0 {
+        limits.processes = MachineInfo.processes().map { max($0.limit - reservedPIDs, 0) }
+      }
       try tree.apply(limits, to: path(.guaranteed))
     }
     try tree.apply(CgroupLimits(), to: path(.bestEffort))

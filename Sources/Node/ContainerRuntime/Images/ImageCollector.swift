@@ -58,7 +58,9 @@ struct ImageCollector: Sendable {
       (histories[image.id]?.lastUsed ?? .zero, histories[image.id]?.firstSeen ?? .zero, image.id)
     }
     return images.filter { image in
-      guard let history = histories[image.id], !inUse.contains(image.id), !isClaimed(image.id, at: now) else { return false }
+      guard let history = histories[image.id], !inUse.contains(image.id), !isClaimed(image.id, at: now) else {
+        return false
+      }
       let isYoung = history.firstSeen.map { now - $0 < minimumAge } ?? false
       return !isYoung && !image.pinned && image.id != sandboxImageID && !Self.isImported(image)
     }

@@ -48,7 +48,8 @@ extension Kubelet {
       return eviction = EvictionProgress()
     }
     let period = shortage.isHard ? .zero : min(settings.maxEvictionGracePeriod, victim.pod.gracePeriod)
-    eviction = EvictionProgress(victim: (victim.pod.uid, time.uptime + period + EvictionProgress.cleanupTimeout))
+    eviction = EvictionProgress(
+      victim: (victim.pod.uid, time.uptime + period + EvictionProgress.cleanupTimeout))
     evict(victim.pod, victim.message(for: shortage), within: period, isDisruption: true, at: time, &effects)
   }
 
@@ -82,7 +83,8 @@ extension Kubelet {
     eviction.reclaimDeadline = deadline
     // Only its containers tell the next kubelet that a static pod has finished.
     let finished = entries.filter { _, entry in
-      !entry.isStatic && (entry.worker.hasEnded || entry.worker.isEvicted) && entry.worker.runtime?.sandbox != nil
+      !entry.isStatic && (entry.worker.hasEnded || entry.worker.isEvicted)
+        && entry.worker.runtime?.sandbox != nil
     }
     for uid in finished.keys.sorted() {
       step(uid, at: time, &effects) { entry, _ in entry.worker.isReclaimed = true }
@@ -93,7 +95,8 @@ extension Kubelet {
     }
     guard !eviction.hasReclaimedImages else { return usage.isCollectingImages && time.uptime < deadline }
     eviction.hasReclaimedImages = true
-    effects.reclaimImages = !usage.hasDedicatedImageFileSystem || signals.contains(where: \.isOfImageFileSystem)
+    effects.reclaimImages =
+      !usage.hasDedicatedImageFileSystem || signals.contains(where: \.isOfImageFileSystem)
     return true
   }
 

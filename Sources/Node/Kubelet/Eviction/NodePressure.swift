@@ -49,12 +49,15 @@ struct NodePressure: Sendable {
       (metSince[index], lastSeen[signal.condition]) = (since, uptime)
       guard isDue else { continue }
       reclaiming.insert(index)
-      shortages.append(Shortage(signal: signal, threshold: value, available: max(available, 0), isHard: isHard))
+      shortages.append(
+        Shortage(signal: signal, threshold: value, available: max(available, 0), isHard: isHard))
     }
     conditions = Condition.allCases.filter { condition in
       lastSeen[condition].map { uptime - $0 <= settings.pressureTransitionPeriod } ?? false
     }
-    let ordered = EvictionThreshold.Signal.allCases.flatMap { signal in shortages.filter { $0.signal == signal } }
+    let ordered = EvictionThreshold.Signal.allCases.flatMap { signal in
+      shortages.filter { $0.signal == signal }
+    }
     return ordered.filter(\.isHard) + ordered.filter { !$0.isHard }
   }
 

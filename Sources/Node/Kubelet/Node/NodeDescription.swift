@@ -41,7 +41,8 @@ package struct NodeDescription: Sendable {
     allocatable = capacity
     for (resource, total) in capacity {
       var rest = total - (reserved[resource] ?? Quantity(0))
-      if let threshold = thresholds.first(where: { $0.signal == signals[resource] && $0.gracePeriod == .zero }) {
+      if let threshold = thresholds.first(where: { $0.signal == signals[resource] && $0.gracePeriod == .zero }
+      ) {
         rest = rest - Quantity(Int64(threshold.value(capacity: Int(total.value))))
       }
       for (name, pages) in capacity where resource == "memory" && name.hasPrefix("hugepages-") {

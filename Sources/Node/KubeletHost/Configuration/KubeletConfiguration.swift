@@ -89,7 +89,8 @@ package struct KubeletConfiguration: Sendable {
   package func validate() throws(Failure) {
     try eviction.validate()
     guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
-      throw Failure(description: "imageServiceEndpoint: must be empty, or the same as containerRuntimeEndpoint")
+      throw Failure(
+        description: "imageServiceEndpoint: must be empty, or the same as containerRuntimeEndpoint")
     }
     guard servingFiles.certificate.isEmpty == servingFiles.key.isEmpty else {
       throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")

@@ -41,8 +41,11 @@ struct MachineRequirements: Sendable {
     if refusesCgroupV1, controllers == nil {
       problems.append("failCgroupV1: the machine has cgroup v1; boot it with v2, or set this to false")
     }
-    if limitsProcesses, !(controllers?.contains("pids") ?? (read("/sys/fs/cgroup/pids/notify_on_release") != nil)) {
-      problems.append("podPidsLimit and a reserved pid need the cgroup controller pids; enable it, or remove them")
+    if limitsProcesses,
+      !(controllers?.contains("pids") ?? (read("/sys/fs/cgroup/pids/notify_on_release") != nil))
+    {
+      problems.append(
+        "podPidsLimit and a reserved pid need the cgroup controller pids; enable it, or remove them")
     }
     return problems
   }

@@ -20,7 +20,9 @@ struct NodeSettings: Sendable {
   private var usesExternalCloudProvider = false
 
   var reservedPIDs: Int {
-    reservations.values.joined().filter { $0.resource == "pid" }.reduce(0) { $0 + Int(min($1.amount.value, 1 << 22)) }
+    reservations.values.joined().filter { $0.resource == "pid" }.reduce(0) {
+      $0 + Int(min($1.amount.value, 1 << 22))
+    }
   }
 
   /// Returns whether it knows the key.

@@ -38,18 +38,21 @@ enum UnsupportedSettings {
     case "enableContentionProfiling", "enableDebugFlagsHandler", "enableProfilingHandler",
       "enableSystemLogHandler", "enableSystemLogQuery":
       return try field.bool() == false ? .satisfied : .ignored
-    case "cgroupsPerQOS", "localStorageCapacityIsolation": return try field.bool() == true ? .satisfied : .ignored
+    case "cgroupsPerQOS", "localStorageCapacityIsolation":
+      return try field.bool() == true ? .satisfied : .ignored
     case "readOnlyPort": return try field.integer(in: 0...65535) == 0 ? .satisfied : .ignored
     case "memorySwap": return try field["swapBehavior"].string() == "NoSwap" ? .satisfied : .ignored
     case "registerNode":
-      return try require(field.bool() == true, "this kubelet always registers its Node; use registerWithTaints")
+      return try require(
+        field.bool() == true, "this kubelet always registers its Node; use registerWithTaints")
     case "tlsCurvePreferences":
       return try require(field.elements().isEmpty, "is not supported; remove it to accept OpenSSL's groups")
     case "qosReserved": return try require(field.members().isEmpty, "is not supported; remove it")
     case "enforceNodeAllocatable":
       let scopes = Set(try field.strings())
       _ = try require(
-        scopes.isSubset(of: ["pods", "none"]), "only pods is supported; limit the system's services in their units")
+        scopes.isSubset(of: ["pods", "none"]),
+        "only pods is supported; limit the system's services in their units")
       return scopes == ["pods"] ? .satisfied : .ignored
     case "featureGates": return try verdict(onGates: field)
     // These are left over only with `0s`, which stands for the default.
@@ -57,9 +60,12 @@ enum UnsupportedSettings {
       "authorization.webhook.cacheUnauthorizedTTL":
       return .ignored
     default:
-      guard !key.contains(".") else { throw field.failure("unknown field; check its spelling and indentation") }
+      guard !key.contains(".") else {
+        throw field.failure("unknown field; check its spelling and indentation")
+      }
       guard let meant = protectiveKeys.first(where: { isSimilar(key, $0) }) else { return .ignored }
-      throw field.failure(meant == key ? "is not supported; remove it" : "unknown field; did you mean \(meant)?")
+      throw field.failure(
+        meant == key ? "is not supported; remove it" : "unknown field; did you mean \(meant)?")
     }
   }
 
@@ -67,7 +73,9 @@ enum UnsupportedSettings {
     var verdict = Verdict.satisfied
     for (name, gate) in try field.members() {
       let isOn = try gate.required(gate.bool())
-      if fixedGates[name] == !isOn { throw gate.failure("cannot be turned \(isOn ? "on" : "off"); remove it") }
+      if fixedGates[name] == !isOn {
+        throw gate.failure("cannot be turned \(isOn ? "on" : "off"); remove it")
+      }
       if fixedGates[name] == nil { verdict = .ignored }
     }
     return verdict

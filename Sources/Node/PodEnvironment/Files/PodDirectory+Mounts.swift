@@ -17,7 +17,8 @@ extension PodDirectory {
           if plan.volume.isProjected {
             mount.hostPath = try copy(subPath, of: plan.volume, in: folder, as: "\(index)")
           } else {
-            mount.hostPath = try bind(subPath, of: plan.volume, in: "volume-subpaths/" + folder, as: "\(index)")
+            mount.hostPath = try bind(
+              subPath, of: plan.volume, in: "volume-subpaths/" + folder, as: "\(index)")
           }
         } catch {
           throw error.prefixed(

@@ -42,7 +42,9 @@ struct PodDirectory: Sendable {
   func removeVolumes() throws(PodEnvironmentError) {
     guard stat(path: path) != nil else { return }
     let directory = try OpenFile(path: path)
-    for name in ["ready", "volume-subpaths", "subpath-copies", "volumes"] { try directory.removeTree(name, mounter: mounter) }
+    for name in ["ready", "volume-subpaths", "subpath-copies", "volumes"] {
+      try directory.removeTree(name, mounter: mounter)
+    }
   }
 
   func remove() throws(PodEnvironmentError) {

@@ -89,7 +89,8 @@ private final class TreeWalk {
     levels[levels.count - 1] = .open(parent, inode: inode)
   }
 
-  private func open(_ name: OpenFile.Name, in stream: OpaquePointer, expecting inode: ino_t) -> OpaquePointer? {
+  private func open(_ name: OpenFile.Name, in stream: OpaquePointer, expecting inode: ino_t) -> OpaquePointer?
+  {
     let descriptor = openat(dirfd(stream), name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
     guard descriptor >= 0 else { return nil }
     var status = stat()

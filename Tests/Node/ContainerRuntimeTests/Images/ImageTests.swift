@@ -44,6 +44,9 @@ import Testing
       images, containers: [container], sandboxImageID: "sandbox", at: .seconds(1000))
 
     #expect(candidates.map(\.id) == ["never", "earlier"])
+    let afterRemoval = collector.candidates(
+      images, containers: [], sandboxImageID: "sandbox", at: .seconds(1001))
+    #expect(afterRemoval.map(\.id) == ["never", "earlier", "running"])
   }
 
   @Test(arguments: [(160, 85, 0), (150, 85, 50), (0, 85, 200), (0, 100, 0)])

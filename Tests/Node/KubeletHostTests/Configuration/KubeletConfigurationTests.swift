@@ -61,7 +61,8 @@ import Testing
 
   @Test mutating func `the file that kubeadm writes is accepted`() throws {
     let durations = [
-      "cpuManagerReconcilePeriod", "evictionPressureTransitionPeriod", "fileCheckFrequency", "httpCheckFrequency",
+      "cpuManagerReconcilePeriod", "evictionPressureTransitionPeriod", "fileCheckFrequency",
+      "httpCheckFrequency",
       "imageMaximumGCAge", "imageMinimumGCAge", "nodeStatusReportFrequency", "nodeStatusUpdateFrequency",
       "runtimeRequestTimeout", "shutdownGracePeriod", "shutdownGracePeriodCriticalPods",
       "streamingConnectionIdleTimeout", "syncFrequency", "volumeStatsAggPeriod",
@@ -111,7 +112,8 @@ import Testing
     let lifetimes = [server.tokenLifetime, server.decisionLifetime.allowed, server.decisionLifetime.denied]
     #expect(lifetimes.map(\.components.seconds) == [1, 2, 3])
     #expect(
-      configuration.credentials.protocols == TLSProtocols(minimum: .v13, cipherSuites: ["TLS_AES_128_GCM_SHA256"]))
+      configuration.credentials.protocols
+        == TLSProtocols(minimum: .v13, cipherSuites: ["TLS_AES_128_GCM_SHA256"]))
     #expect(configuration.runtime.reservedPIDs == 1100)
     #expect(node.allocatable["pods"] == Quantity(16) && node.allocatable["cpu"] == Quantity(5))
   }

@@ -112,7 +112,8 @@ struct PodDirectoryTests {
         plans("{name: v, mountPath: /a, subPath: a}", ["v": volume]), container: "c", adding: [])
 
       try directory.update(volume, with: makePayload(["a": "2"]))
-      try LinuxMounter().bind(OpenFile(path: mounts[0].hostPath, flags: O_RDONLY), at: scratch.path + "/target")
+      try LinuxMounter().bind(
+        OpenFile(path: mounts[0].hostPath, flags: O_RDONLY), at: scratch.path + "/target")
 
       seen.withLock { $0 = (scratch.text("target"), scratch.status("target")) }
       try directory.removeVolumes()
