@@ -53,7 +53,7 @@ class AggregatedServer(WebhookServer):
     def start(self) -> None:
         with _Server((self.host, self.port), _Handler) as server:
             self.port = server.server_address[1]
-            server.socket = self._tls.wrap_socket(
+            server.socket = self.tls.wrap_socket(
                 server.socket, server_side=True, do_handshake_on_connect=False
             )
             server.directory = self.directory

@@ -12,6 +12,9 @@ import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
+from kube import Kube
+from upstream import Client
+
 
 @dataclasses.dataclass
 class Call:
@@ -61,11 +64,11 @@ class WebhookServer:
             check=True,
             capture_output=True,
         )
-        self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-        self._tls.load_cert_chain(self.ca_file, self.key_file)
+        self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        self.tls.load_cert_chain(self.ca_file, self.key_file)
         if client_ca:
-            self._tls.load_verify_locations(client_ca)
-            self._tls.verify_mode = ssl.CERT_OPTIONAL
+            self.tls.load_verify_locations(client_ca)
+            self.tls.verify_mode = ssl.CERT_OPTIONAL
         self.port = 0
 
     def __enter__(self) -> "WebhookServer":
@@ -80,7 +83,7 @@ class WebhookServer:
         """After `stop`, it listens on the same port again."""
         with _Server((self.host, self.port), _RequestHandler) as server:
             self.port = server.server_address[1]
-            server.socket = self._tls.wrap_socket(
+            server.socket = self.tls.wrap_socket(
                 server.socket, server_side=True, do_handshake_on_connect=False
             )
             server.respond = self._respond
@@ -132,6 +135,30 @@ class WebhookServer:
         result = handler(call) if handler else (404, b"no such handler")
         status, body = result if isinstance(result, tuple) else (200, result)
         return status, body if isinstance(body, bytes) else json.dumps(body).encode()
+
+
+def allow(call: Call) -> dict[str, Any]:
+    """An admission webhook that allows everything."""
+    response = {"uid": call.body and call.body["request"]["uid"], "allowed": True}
+    return {"apiVersion": "admission.k8s.io/v1", "kind": "AdmissionReview", "response": response}
+
+
+def call_through_admission(kube: Kube, client_config: Mapping[str, str]) -> str:
+    """Has the API server call a validating webhook once. Returns the error, or the empty string."""
+    client = Client(kube.replicas[0])
+    path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations"
+    hook = {
+        "name": "once.example.com",
+        "clientConfig": client_config,
+        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["secrets"]}],
+        "admissionReviewVersions": ["v1"],
+        "sideEffects": "None",
+    }
+    client.create(path, "once", webhooks=[hook])
+    kube.barrier()
+    response = client.send("POST", "/api/v1/namespaces/default/secrets?dryRun=All", {"metadata": {"name": "a"}})
+    client.done("DELETE", f"{path}/once")
+    return "" if response["code"] == 201 else str(response["body"]["message"])
 
 
 class _Server(http.server.ThreadingHTTPServer):

@@ -1,4 +1,5 @@
 #include "COpenSSL.h"
+#include "chains.h"
 
 #include <openssl/asn1.h>
 #include <openssl/err.h>
@@ -185,19 +186,6 @@ int tern_certificate_is_issued_by(X509 *certificate, X509 *issuer) {
   return good;
 }
 
-int tern_certificate_matches_host(X509 *certificate, const char *host) {
-  unsigned flags = X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
-  int match = X509_check_host(certificate, host, 0, flags, NULL);
-  ERR_clear_error();
-  return match == 1;
-}
-
-int tern_certificate_matches_ip(X509 *certificate, const char *ip) {
-  int match = X509_check_ip_asc(certificate, ip, 0);
-  ERR_clear_error();
-  return match == 1;
-}
-
 /// Making
 
 static int add_extension(X509 *certificate, X509 *issuer, int nid, const char *value) {
@@ -265,12 +253,12 @@ static int outcome(int code) {
   case X509_V_ERR_CERT_NOT_YET_VALID: return TERN_V_NOT_YET_VALID;
   case X509_V_ERR_CERT_HAS_EXPIRED: return TERN_V_EXPIRED;
   case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
-  case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
-  case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT:
-  case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
-  case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE: return TERN_V_UNKNOWN_AUTHORITY;
+  case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY: return TERN_V_UNKNOWN_AUTHORITY;
   case X509_V_ERR_CERT_SIGNATURE_FAILURE: return TERN_V_BAD_SIGNATURE;
   case X509_V_ERR_INVALID_PURPOSE: return TERN_V_BAD_USAGE;
+  case X509_V_ERR_CA_MD_TOO_WEAK:
+  case X509_V_ERR_CA_KEY_TOO_SMALL:
+  case X509_V_ERR_EE_KEY_TOO_SMALL: return TERN_V_INSECURE;
   default: return TERN_V_OTHER;
   }
 }
@@ -286,15 +274,9 @@ int tern_certificate_verify(
     for (size_t i = 0; i < roots_count; i++) X509_STORE_add_cert(store, roots[i]);
     for (size_t i = 0; i < between_count; i++) sk_X509_push(others, between[i]);
     if (X509_STORE_CTX_init(context, store, leaf, others) == 1) {
-      X509_VERIFY_PARAM *how = X509_STORE_CTX_get0_param(context);
-      X509_VERIFY_PARAM_set_time(how, (time_t)now);
-      X509_VERIFY_PARAM_set_flags(how, X509_V_FLAG_PARTIAL_CHAIN);
-      if (use == TERN_USE_SERVER) X509_VERIFY_PARAM_set_purpose(how, X509_PURPOSE_SSL_SERVER);
-      if (use == TERN_USE_CLIENT) X509_VERIFY_PARAM_set_purpose(how, X509_PURPOSE_SSL_CLIENT);
-      int good = X509_verify_cert(context) == 1;
-      int code = X509_STORE_CTX_get_error(context);
-      result = good ? TERN_V_OK : outcome(code);
-      if (!good && result == TERN_V_OK) result = TERN_V_OTHER;
+      STACK_OF(X509) *chain = NULL;
+      result = outcome(tern_chain_find(context, now, use, &chain));
+      sk_X509_pop_free(chain, X509_free);
     }
   }
   sk_X509_free(others);

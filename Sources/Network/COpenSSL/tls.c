@@ -1,4 +1,5 @@
 #include "COpenSSL.h"
+#include "chains.h"
 
 #include <openssl/bio.h>
 #include <openssl/err.h>
@@ -8,8 +9,71 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <time.h>
+
+/// Peers' certificates
+
+/// For servers whose authenticator decides who the client is, and for clients that trust anyone.
+static int take_any(X509_STORE_CTX *context, void *unused) {
+  (void)context, (void)unused;
+  return 1;
+}
+
+/// Checks for the name that tern_tls_set_host has stored.
+static int check_host(SSL *tls, X509 *leaf) {
+  const char *host = X509_VERIFY_PARAM_get0_host(SSL_get0_param(tls), 0);
+  if (host != NULL) return tern_certificate_matches_host(leaf, host) ? X509_V_OK : X509_V_ERR_HOSTNAME_MISMATCH;
+  char *ip = X509_VERIFY_PARAM_get1_ip_asc(SSL_get0_param(tls));
+  int matches = ip != NULL && tern_certificate_matches_ip(leaf, ip);
+  OPENSSL_free(ip);
+  return matches ? X509_V_OK : X509_V_ERR_IP_ADDRESS_MISMATCH;
+}
+
+/// Shows the owner the certificate at fault, or else each one from the root down.
+static int ask_owner(SSL *tls, STACK_OF(X509) *chain, int depth, int code) {
+  const tern_tls_owner *owner = BIO_get_data(SSL_get_rbio(tls));
+  const char *problem = code == X509_V_OK ? NULL : X509_verify_cert_error_string(code);
+  for (; depth >= 0; depth--) {
+    int result = owner->check(owner->owner, sk_X509_value(chain, depth), depth, problem);
+    if (code != X509_V_OK) break;
+    if (result == TERN_CHECK_REVOKED) return X509_V_ERR_CERT_REVOKED;
+    if (result != TERN_CHECK_PASSED) return X509_V_ERR_CERT_REJECTED;
+  }
+  return code;
+}
+
+/// Takes the place of X509_verify_cert. `asks_owner` is only compared with NULL.
+static int verify_peer(X509_STORE_CTX *context, void *asks_owner) {
+  SSL *tls = X509_STORE_CTX_get_ex_data(context, SSL_get_ex_data_X509_STORE_CTX_idx());
+  STACK_OF(X509) *chain = NULL;
+  int code = tern_chain_find(context, time(NULL), SSL_is_server(tls) ? TERN_USE_CLIENT : TERN_USE_SERVER, &chain);
+  int depth = sk_X509_num(chain) - 1;
+  if (code == X509_V_OK && !SSL_is_server(tls)) {
+    code = check_host(tls, sk_X509_value(chain, 0));
+    if (code != X509_V_OK) depth = 0;
+  }
+  if (asks_owner != NULL) code = ask_owner(tls, chain, depth, code);
+  sk_X509_pop_free(chain, X509_free);
+  // The error selects the alert that the peer gets.
+  X509_STORE_CTX_set_error(context, code);
+  return code == X509_V_OK;
+}
 
 /// Contexts
+
+typedef int (*security_callback)(const SSL *, const SSL_CTX *, int, int, int, void *, void *);
+
+/// Lets this side present the RSA keys that peers accept, and a chain with a link that they may not need, such as a
+/// root that is cross-signed with SHA-1. The system's security level decides all else, through `standard`.
+static int check_security(
+  const SSL *tls, const SSL_CTX *context, int operation, int bits, int nid, void *other, void *standard) {
+  if (operation == SSL_SECOP_CA_MD && (X509_get_extension_flags(other) & EXFLAG_CA)) return 1;
+  if (operation == SSL_SECOP_EE_KEY || operation == SSL_SECOP_CA_KEY) {
+    EVP_PKEY *key = X509_get0_pubkey(other);
+    if (key != NULL && tern_key_kind(key) == TERN_KEY_RSA) return tern_key_bits(key) >= TERN_MIN_RSA_BITS;
+  }
+  return ((security_callback)standard)(tls, context, operation, bits, nid, other, NULL);
+}
 
 /// AES-128 is the fastest, and Go's first choice too. This only reorders the suites of TLS 1.3, so that those
 /// which the system's openssl.cnf excludes stay excluded.
@@ -39,6 +103,8 @@ SSL_CTX *tern_tls_context(int is_server) {
   SSL_CTX_set_options(
     context, SSL_OP_NO_COMPRESSION | SSL_OP_NO_RENEGOTIATION | SSL_OP_IGNORE_UNEXPECTED_EOF);
   prefer_aes128(context);
+  SSL_CTX_set0_security_ex_data(context, (void *)SSL_CTX_get_security_callback(context));
+  SSL_CTX_set_security_callback(context, check_security);
   /// Tickets name a session, not a client: one that resumes must not keep an identity that a reload revoked.
   SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
   if (is_server) {
@@ -61,17 +127,11 @@ int tern_tls_use(SSL_CTX *context, X509 *const *chain, size_t count, EVP_PKEY *k
   return good;
 }
 
-/// Who the client is gets decided by the authenticator.
-static int take_any(int preverified, X509_STORE_CTX *context) {
-  (void)preverified;
-  X509_STORE_CTX_set_error(context, X509_V_OK);
-  return 1;
-}
-
 int tern_tls_request_client_certificate(
   SSL_CTX *context, X509 *const *issuers, size_t count, int required) {
   int how = required ? SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT : SSL_VERIFY_PEER;
-  SSL_CTX_set_verify(context, how, take_any);
+  SSL_CTX_set_verify(context, how, NULL);
+  SSL_CTX_set_cert_verify_callback(context, take_any, NULL);
   int good = 1;
   for (size_t i = 0; good && i < count; i++) good = SSL_CTX_add_client_CA(context, issuers[i]) == 1;
   ERR_clear_error();
@@ -83,31 +143,18 @@ int tern_tls_trust(SSL_CTX *context, X509 *const *roots, size_t count, int syste
   int good = 1;
   if (system) good = SSL_CTX_set_default_verify_paths(context) == 1;
   for (size_t i = 0; good && i < count; i++) good = X509_STORE_add_cert(store, roots[i]) == 1;
-  X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(context), X509_V_FLAG_PARTIAL_CHAIN);
   ERR_clear_error();
   return good;
 }
 
 void tern_tls_verify_server(SSL_CTX *context, int verify) {
   SSL_CTX_set_verify(context, verify ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
-}
-
-static int check_peer(int verified, X509_STORE_CTX *context) {
-  SSL *tls = X509_STORE_CTX_get_ex_data(context, SSL_get_ex_data_X509_STORE_CTX_idx());
-  const tern_tls_owner *owner = BIO_get_data(SSL_get_rbio(tls));
-  X509 *certificate = X509_STORE_CTX_get_current_cert(context);
-  if (certificate == NULL) return verified;
-  const char *problem = verified ? NULL : X509_verify_cert_error_string(X509_STORE_CTX_get_error(context));
-  int result = owner->check(owner->owner, certificate, X509_STORE_CTX_get_error_depth(context), problem);
-  if (!verified || result == TERN_CHECK_PASSED) return verified;
-  // The error selects the alert that the peer gets.
-  X509_STORE_CTX_set_error(
-    context, result == TERN_CHECK_REVOKED ? X509_V_ERR_CERT_REVOKED : X509_V_ERR_CERT_REJECTED);
-  return 0;
+  SSL_CTX_set_cert_verify_callback(context, verify ? verify_peer : take_any, NULL);
 }
 
 void tern_tls_verify_peer(SSL_CTX *context, int required) {
-  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), check_peer);
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER | (required ? SSL_VERIFY_FAIL_IF_NO_PEER_CERT : 0), NULL);
+  SSL_CTX_set_cert_verify_callback(context, verify_peer, context);
 }
 
 int tern_tls_restrict(SSL_CTX *context, int minimum, int maximum, const char *ciphers) {
@@ -286,15 +333,15 @@ void tern_tls_free(SSL *tls) { SSL_free(tls); }
 
 int tern_tls_set_host(SSL *tls, const char *host, int is_ip, int verify) {
   int good = 1;
-  if (!is_ip) good = SSL_set_tlsext_host_name(tls, host) == 1;
-  if (good && verify) {
-    if (is_ip) {
-      good = X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host) == 1;
-    } else {
-      SSL_set_hostflags(tls, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS);
-      good = SSL_set1_host(tls, host) == 1;
-    }
+  if (!is_ip) {
+    // RFC 6066, 3: the name is sent without a trailing dot.
+    size_t length = strlen(host);
+    char *name = OPENSSL_strndup(host, length > 0 && host[length - 1] == '.' ? length - 1 : length);
+    good = name != NULL && SSL_set_tlsext_host_name(tls, name) == 1;
+    OPENSSL_free(name);
   }
+  if (good && verify)
+    good = (is_ip ? X509_VERIFY_PARAM_set1_ip_asc(SSL_get0_param(tls), host) : SSL_set1_host(tls, host)) == 1;
   ERR_clear_error();
   return good;
 }

@@ -25,6 +25,7 @@ package struct Certificate: Sendable {
     case unknownAuthority
     case badSignature
     case badUsage
+    case insecureAlgorithm
     case other
 
     /// Go's words.
@@ -33,6 +34,7 @@ package struct Certificate: Sendable {
       case .notYetValid, .expired: "x509: certificate has expired or is not yet valid"
       case .unknownAuthority, .badSignature: "x509: certificate signed by unknown authority"
       case .badUsage: "x509: certificate specifies an incompatible key usage"
+      case .insecureAlgorithm: "x509: a key or signature in the chain is insecure or not supported"
       case .other: "x509: certificate is not valid"
       }
     }
@@ -95,6 +97,12 @@ package struct Certificate: Sendable {
     return certificates
   }
 
+  /// The CAs that a client trusts; at least one. As in Go, a malformed certificate does not spoil the others.
+  package static func bundle(pem: [UInt8]) throws(PKIError) -> [Certificate] {
+    let valid = PEM.blocks(pem).filter { $0.label == "CERTIFICATE" }.compactMap { try? Certificate(der: $0.der) }
+    return valid.isEmpty ? try all(pem: pem) : valid
+  }
+
   package var pem: String { PEM.encode("CERTIFICATE", der) }
   package var subjectPublicKeyInfo: [UInt8] { taken(tern_certificate_spki(handle.pointer)) ?? [] }
 
@@ -153,6 +161,7 @@ package struct Certificate: Sendable {
     case TERN_V_UNKNOWN_AUTHORITY: return .failure(.unknownAuthority)
     case TERN_V_BAD_SIGNATURE: return .failure(.badSignature)
     case TERN_V_BAD_USAGE: return .failure(.badUsage)
+    case TERN_V_INSECURE: return .failure(.insecureAlgorithm)
     default: return .failure(.other)
     }
   }

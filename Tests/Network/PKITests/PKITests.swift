@@ -21,6 +21,10 @@ import Testing
     #expect(leaf.notBefore == now - 5 && leaf.notAfter == now + 100)
     #expect(leaf.matches(host: "a.example.org") && leaf.matches(ip: "127.0.0.1"))
     #expect(!leaf.matches(host: "example.org") && !leaf.matches(ip: "127.0.0.2"))
+    #expect(leaf.matches(host: "A_b.example.org.") && leaf.matches(ip: "::ffff:127.0.0.1"))
+    #expect(!leaf.matches(host: ".example.org") && !leaf.matches(host: "a.b.example.org"))
+    let spoiled = Array((PEM.encode("CERTIFICATE", [1, 2, 3]) + ca.certificate.pem).utf8)
+    #expect(try Certificate.bundle(pem: spoiled).map(\.der) == [ca.certificate.der])
     func verdict(_ roots: [Certificate], _ time: Int64, _ usage: Certificate.Usage) -> Certificate
       .VerifyError?
     {

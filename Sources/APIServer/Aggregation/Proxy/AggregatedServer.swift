@@ -32,7 +32,7 @@ package final class AggregatedServer: Sendable {
     self.environment = environment
     client = Result {
       var trust: TLSClientContext.Trust = target.skipsVerification ? .anyone : .system
-      if !target.caBundle.isEmpty { trust = .caBundle(try Certificate.all(pem: target.caBundle)) }
+      if !target.caBundle.isEmpty { trust = .caBundle(try Certificate.bundle(pem: target.caBundle)) }
       var options = WebClient.Options(
         tls: try TLSClientContext(
           trust: trust, chain: identity?.chain ?? [], key: identity?.key, serverName: target.service.hostName)

@@ -33,7 +33,7 @@ package struct TLSMaterial: Sendable, Equatable {
     case .anyone: trust = .anyone
     case .caBundle:
       let found = try Self.pki("the CA bundle") { () throws(PKIError) in
-        try Certificate.all(pem: caBundle ?? [])
+        try Certificate.bundle(pem: caBundle ?? [])
       }
       guard !found.isEmpty else {
         throw KubeConfigError("the CA bundle contains no certificates")

@@ -35,6 +35,8 @@ int tern_equal(const void *left, const void *right, size_t length);
 
 /// Keys
 enum { TERN_KEY_OTHER = 0, TERN_KEY_P256, TERN_KEY_P384, TERN_KEY_P521, TERN_KEY_RSA, TERN_KEY_ED25519 };
+/// The smallest RSA key that a certificate may have, as in Go.
+enum { TERN_MIN_RSA_BITS = 1024 };
 EVP_PKEY *tern_key_p256(void);
 EVP_PKEY *tern_key_rsa(unsigned bits);
 /// PKCS#8, SEC 1 or PKCS#1.
@@ -144,6 +146,7 @@ enum {
   TERN_V_UNKNOWN_AUTHORITY,
   TERN_V_BAD_SIGNATURE,
   TERN_V_BAD_USAGE,
+  TERN_V_INSECURE,
   TERN_V_OTHER
 };
 int tern_certificate_verify(
@@ -205,7 +208,7 @@ typedef struct {
   size_t (*read)(void *owner, void *out, size_t capacity);
   /// Takes bytes for the network.
   void (*write)(void *owner, const void *bytes, size_t length);
-  /// Judges each certificate of the peer's chain; the leaf has depth 0. `problem` is OpenSSL's objection, or
+  /// Judges each certificate of the peer's chain; the leaf has depth 0. `problem` is why it is not valid, or
   /// NULL. The result can only add an objection.
   int (*check)(void *owner, X509 *certificate, int depth, const char *problem);
 } tern_tls_owner;

@@ -24,7 +24,7 @@ package struct AllowedNames: Hashable, Sendable {
   }
 }
 
-/// What a peer's certificate must satisfy beyond OpenSSL's verification.
+/// What a peer's certificate must satisfy beyond a valid chain.
 struct CertificatePolicy: Sendable {
   var allowed: AllowedNames
   var revoked: RevocationList
