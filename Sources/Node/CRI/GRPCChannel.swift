@@ -15,6 +15,8 @@ package final class GRPCChannel: Sendable {
   private let limits: ClientLimits
   private let connectTimeout: TimeAmount
   private let current: NIOLoopBoundBox<EventLoopFuture<GRPCClientConnection>?>
+  /// Connections that reached the server's stream limit. Each closes with its last call.
+  private let retired: NIOLoopBoundBox<[GRPCClientConnection]>
 
   package init(
     _ address: Address, on eventLoop: any EventLoop, limits: ClientLimits = ClientLimits(),
@@ -25,11 +27,15 @@ package final class GRPCChannel: Sendable {
     self.limits = limits
     self.connectTimeout = TimeAmount(connectTimeout)
     current = .makeEmptyBox(eventLoop: eventLoop)
+    retired = .makeBoxSendingValue([], eventLoop: eventLoop)
   }
 
   /// Ends all calls. A later call connects again.
   package func close() {
-    eventLoop.execute { self.current.value.take()?.whenSuccess { $0.close() } }
+    eventLoop.execute {
+      self.current.value.take()?.whenSuccess { $0.close() }
+      for connection in exchange(&self.retired.value, with: []) { connection.close() }
+    }
   }
 
   /// A unary call. It is cancelled with its task.
@@ -83,6 +89,11 @@ package final class GRPCChannel: Sendable {
   private func connection() -> EventLoopFuture<GRPCClientConnection> {
     guard let known = current.value else { return connect() }
     return known.flatMap { connection in
+      // Pulls, hooks and event streams last long, and other calls must not wait behind them.
+      if connection.isUsable, connection.openCalls >= max(connection.callLimit, 1) {
+        self.retired.value = self.retired.value.filter { $0.openCalls > 0 } + [connection]
+        connection.closeGracefully()
+      }
       if connection.isUsable { return known }
       if self.current.value === known { self.current.value = nil }
       return self.connection()

@@ -28,6 +28,7 @@ private final class FakeCluster {
     let eventLoop: any EventLoop
     var isUsable = true
     var openCalls: Int { calls.count }
+    var callLimit = Int.max
     var onClose: ((GRPCStatus) -> Void)?
     var calls: [Call] = []
 
@@ -70,6 +71,8 @@ private final class FakeCluster {
 
   let loop = EmbeddedEventLoop()
   var connections: [String: Connection] = [:]
+  var opened: [Connection] = []
+  var callLimit = Int.max
   var refusing: Set<String> = []
   var credentials: Credentials?
 
@@ -87,9 +90,22 @@ private final class FakeCluster {
       }
       let connection = Connection(eventLoop)
       self.connections[endpoint.host] = connection
+      connection.callLimit = self.callLimit
+      self.opened.append(connection)
       answer(.success(connection))
     }
   }
+}
+
+private final class LongCall: ConnectionSeeker, CallReceiver {
+  let avoidedEndpoint: Int? = nil
+
+  func begin(on connection: any ClientConnection, endpoint: Int) {
+    _ = connection.start(path: RPC.Watch.watch.path, metadata: Headers(), timeout: nil, receiver: self)
+  }
+  func waits(after failure: CallFailure) -> Bool { true }
+  func received(_ message: ByteBuffer) {}
+  func ended(_ status: GRPCStatus) {}
 }
 
 @Suite struct LoopClientTests {
@@ -102,6 +118,20 @@ private final class FakeCluster {
       case .failure(let failure): heard("failed: \(failure)\(failure.isSurelyUndone ? " (undone)" : "")")
       }
     }
+  }
+
+  @Test func `Watches beyond the stream limit get further connections, and leave room for calls`() {
+    let cluster = FakeCluster()
+    cluster.callLimit = 4
+    let client = cluster.client("a")
+
+    for _ in 0..<9 { client.dispatch(LongCall()) }
+    ask(client, .write) { _ in }
+
+    #expect(cluster.opened.map(\.openCalls) == [3, 4, 3])
+    #expect(cluster.opened[0].calls.last?.summary == "Put -")
+    client.shutdown()
+    #expect(cluster.opened.allSatisfy { !$0.isUsable })
   }
 
   @Test func `A read on a connection that breaks is answered by another member`() throws {

@@ -54,6 +54,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
   }
 
   package var openCalls: Int { http2.streams.count + waiting.count }
+  package var callLimit: Int { Int(clamping: http2.peer.maxConcurrentStreams) }
 
   /// Waits for the server's first SETTINGS. Only they show that it speaks HTTP/2 and, in TLS 1.3, that it has
   /// accepted this client's certificate. Call this before the channel reads.
@@ -104,7 +105,7 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     return call
   }
 
-  private var hasRoom: Bool { http2.streams.count < Int(clamping: http2.peer.maxConcurrentStreams) }
+  private var hasRoom: Bool { http2.streams.count < callLimit }
 
   private func open(_ call: ClientStream) {
     guard case .waiting(let request) = call.state else { return }

@@ -11,10 +11,13 @@ package protocol ConnectionSeeker: AnyObject {
   func waits(after failure: CallFailure) -> Bool
   /// It stays where it begins, so that others like it had better begin elsewhere.
   var isSpread: Bool { get }
+  /// Whether it keeps its stream for an unlimited time.
+  var isLongLived: Bool { get }
 }
 
 extension ConnectionSeeker {
   package var isSpread: Bool { false }
+  package var isLongLived: Bool { true }
 }
 
 /// The client of one event loop: its connections to the endpoints, and the calls that are under way. All its
@@ -31,6 +34,9 @@ package final class LoopClient {
   private let connect: Connect
   private var balancer: Balancer
   private var connections: [(any ClientConnection)?]
+  /// Further connections to each endpoint, for the long-lived streams that its first has no room for.
+  private var overflow: [Int: [any ClientConnection]] = [:]
+  private var overflowsOpening: Set<Int> = []
   private var waiting: [any ConnectionSeeker] = []
   /// Why each endpoint is not connected, if the TLS settings of the two sides do not fit.
   private var mismatches: [GRPCStatus?]
@@ -85,6 +91,7 @@ package final class LoopClient {
     for seeker in seekers { _ = seeker.waits(after: Self.shutDownFailure) }
     for connection in connections { connection?.closeGracefully() }
     connections = Array(repeating: nil, count: endpoints.count)
+    for index in endpoints.indices { closeOverflow(index) }
   }
 
   static let shutDownFailure = CallFailure(
@@ -101,9 +108,13 @@ package final class LoopClient {
     while true {
       switch balancer.choose(at: .now(), avoiding: seeker.avoidedEndpoint, spreading: seeker.isSpread) {
       case .use(let index):
-        guard let connection = connections[index], connection.isUsable else {
+        guard let first = connections[index], first.isUsable else {
           lose(index)
           continue
+        }
+        guard let connection = seeker.isLongLived ? streamConnection(index, first: first) : first else {
+          waiting.append(seeker)
+          return openOverflow(index)
         }
         seeker.begin(on: login?.authorizing(connection, for: seeker) ?? connection, endpoint: index)
         return
@@ -136,7 +147,34 @@ package final class LoopClient {
     else { return }
     connections[index] = nil
     connection.closeGracefully()
+    closeOverflow(index)
     keepConnected()
+  }
+
+  /// Watches and leases never wait for a stream, and leave half of the first connection to unary calls.
+  private func streamConnection(_ index: Int, first: any ClientConnection) -> (any ClientConnection)? {
+    if first.openCalls < first.callLimit / 2 { return first }
+    overflow[index]?.removeAll { !$0.isUsable }
+    return overflow[index]?.first { $0.openCalls < max($0.callLimit, 1) }
+  }
+
+  private func openOverflow(_ index: Int) {
+    guard overflowsOpening.insert(index).inserted else { return }
+    connect(endpoints[index], eventLoop) { [weak self] result in
+      let connection = try? result.get()
+      guard let self, !self.isShutDown else {
+        connection?.close()
+        return
+      }
+      self.overflowsOpening.remove(index)
+      guard let connection else { return self.reconnect(at: .now() + .milliseconds(200)) }
+      self.overflow[index, default: []].append(connection)
+      self.dispatchWaiting()
+    }
+  }
+
+  private func closeOverflow(_ index: Int) {
+    for connection in overflow.removeValue(forKey: index) ?? [] { connection.closeGracefully() }
   }
 
   private func open(_ index: Int) {

@@ -19,6 +19,7 @@ final class UnaryCall: ConnectionSeeker, CallReceiver, DeadlineHolder {
   private(set) var avoidedEndpoint: Int?
   let deadline: NIODeadline
   var deadlineIndex = -1
+  var isLongLived: Bool { false }
 
   init(
     _ client: LoopClient, rpc: RPC, message: ByteBuffer, kind: RetryPolicy.Kind,
