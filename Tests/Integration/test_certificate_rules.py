@@ -1,5 +1,5 @@
-"""Which certificates a webhook, and a client of the API server or the store, may have. The deep tests show the
-same ones to kubectl, which proves that the verdicts are Go's."""
+"""Which certificates a webhook, and a client of the API server or the store, may have. The deep tests show
+the same ones to kubectl, which proves that the verdicts are Go's."""
 
 import base64
 import contextlib
@@ -32,7 +32,7 @@ KEYS = {
 
 @dataclasses.dataclass
 class Link:
-    """A certificate that the one before it signs. Unless it `is_root`, or is the first: then it is trusted."""
+    """A certificate that the one before it signs. The first is a root, and roots are trusted by default."""
 
     extensions: str
     subject: str = ""
@@ -49,12 +49,18 @@ ACCEPTED = {
     "wrong-key-identifier": [CA, f"{IP} authorityKeyIdentifier=DER:3003800101"],
     "any-usage": [f"{own} extendedKeyUsage=anyExtendedKeyUsage" for own in (CA, IP)],
     "odd-key-usage": [CA, f"{IP} keyUsage=critical,keyCertSign nsCertType=email"],
-    "rsa-1024": [Link(CA, key="rsa1024"), Link(IP, key="rsa1024", options="-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:digest")],
+    "rsa-1024": [
+        Link(CA, key="rsa1024"),
+        Link(IP, key="rsa1024", options="-sigopt rsa_padding_mode:pss -sigopt rsa_pss_saltlen:digest"),
+    ],
     "ed25519": [Link(CA, key="ed25519"), Link(IP, key="ed25519")],
     "sha1-root": [Link(CA, options="-sha1"), IP],
     "trusted-leaf": [Link(CA, is_trusted=False), Link(IP, is_trusted=True)],
     "trusted-intermediate": [Link(CA, is_trusted=False), Link(CA, is_trusted=True), IP],
-    "common-name-outside-constraint": [f"{CA} nameConstraints=critical,permitted;DNS:a.test", Link(IP, "b.test")],
+    "common-name-outside-constraint": [
+        f"{CA} nameConstraints=critical,permitted;DNS:a.test",
+        Link(IP, "b.test"),
+    ],
     "required-policy": [CA, EXPLICIT, f"{IP} certificatePolicies=1.2.3"],
 }
 REFUSED = {
@@ -80,7 +86,9 @@ CASES = {**ACCEPTED, **REFUSED}
 
 
 def openssl(directory, command):
-    return subprocess.run(["openssl", *command.split()], cwd=directory, stdout=subprocess.PIPE, check=True).stdout
+    return subprocess.run(
+        ["openssl", *command.split()], cwd=directory, stdout=subprocess.PIPE, check=True
+    ).stdout
 
 
 @functools.cache
@@ -205,8 +213,14 @@ def test_the_store_serves_with_it(files, name):
 @pytest.mark.parametrize("name", CASES)
 def test_go_agrees(files, webhook, name):
     serve(webhook, files / f"{name}.pem")
-    flags = ["--kubeconfig=/dev/null", f"--server={webhook.url}", f"--certificate-authority={files}/{name}.ca"]
+    flags = [
+        "--kubeconfig=/dev/null",
+        f"--server={webhook.url}",
+        f"--certificate-authority={files}/{name}.ca",
+    ]
 
-    done = subprocess.run([KUBECTL, *flags, "--token=t", "get", "--raw=/"], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [KUBECTL, *flags, "--token=t", "get", "--raw=/"], capture_output=True, text=True, check=False
+    )
 
     assert done.returncode == 0 if name in ACCEPTED else "tls: " in done.stderr, done.stderr

@@ -150,13 +150,17 @@ def call_through_admission(kube: Kube, client_config: Mapping[str, str]) -> str:
     hook = {
         "name": "once.example.com",
         "clientConfig": client_config,
-        "rules": [{"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["secrets"]}],
+        "rules": [
+            {"apiGroups": [""], "apiVersions": ["v1"], "operations": ["CREATE"], "resources": ["secrets"]}
+        ],
         "admissionReviewVersions": ["v1"],
         "sideEffects": "None",
     }
     client.create(path, "once", webhooks=[hook])
     kube.barrier()
-    response = client.send("POST", "/api/v1/namespaces/default/secrets?dryRun=All", {"metadata": {"name": "a"}})
+    response = client.send(
+        "POST", "/api/v1/namespaces/default/secrets?dryRun=All", {"metadata": {"name": "a"}}
+    )
     client.done("DELETE", f"{path}/once")
     return "" if response["code"] == 201 else str(response["body"]["message"])
 

@@ -18,6 +18,7 @@ package struct WebhookCredentials: Sendable {
     endpoint.config.identity = user.identity
     endpoint.config.token = user.token
     endpoint.config.basic = user.basic
+    endpoint.config.impersonation = user.impersonation
     return endpoint
   }
 

@@ -19,6 +19,9 @@ final class ClientPool: Sendable {
     let trust: KubeConfig.Trust
     let identity: KubeConfig.Identity?
     let token: KubeConfig.Token?
+    let proxyURL: String?
+    let isService: Bool
+    let onlyHTTP1: Bool
   }
 
   /// How often the files of certificates and keys are read again.
@@ -31,18 +34,19 @@ final class ClientPool: Sendable {
 
   init(group: any EventLoopGroup) { self.group = group }
 
-  func client(for config: KubeConfig) throws(KubeConfigError) -> Entry {
-    let server = config.servers[0]
+  func client(for endpoint: WebhookEndpoint) throws(KubeConfigError) -> Entry {
+    let (config, server) = (endpoint.config, endpoint.address)
     let key = Key(
       host: server.host, port: server.port, serverName: config.serverName, trust: config.trust,
-      identity: config.identity, token: config.token)
+      identity: config.identity, token: config.token, proxyURL: config.proxyURL,
+      isService: endpoint.service != nil, onlyHTTP1: endpoint.onlyHTTP1)
     let now = ContinuousClock.now
     let known = entries.withLock { $0[key] }
     if let known, now - known.checkedAt < Self.reloadPeriod { return known }
     var entry: Entry
     do {
       let material = try TLSMaterial(config)
-      entry = if let known, known.material == material { known } else { try make(config, material, now) }
+      entry = if let known, known.material == material { known } else { try make(endpoint, material, now) }
     } catch {
       // A file that is being replaced must not break a client that works.
       guard let known else { throw error }
@@ -75,11 +79,14 @@ final class ClientPool: Sendable {
   }
 
   private func make(
-    _ config: KubeConfig, _ material: TLSMaterial, _ now: ContinuousClock.Instant
+    _ endpoint: WebhookEndpoint, _ material: TLSMaterial, _ now: ContinuousClock.Instant
   ) throws(KubeConfigError) -> Entry {
-    var verified = config
-    verified.serverName = config.serverName ?? config.servers[0].host
-    var options = WebClient.Options(tls: try material.context(verified))
+    var config = endpoint.config
+    config.serverName = config.serverName ?? endpoint.service?.hostName
+    var options = WebClient.Options(tls: try material.context(config))
+    // A proxy could neither resolve a Service's name nor reach its pods.
+    if endpoint.service == nil { options.proxies = config.proxies }
+    options.onlyHTTP1 = endpoint.onlyHTTP1
     // Calls share an attempt to connect, and an HTTP/2 connection, so neither may stay dead for long.
     options.connectTimeout = .seconds(10)
     options.pingAfter = .seconds(10)

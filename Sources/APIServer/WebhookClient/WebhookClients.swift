@@ -5,11 +5,15 @@ package import KubeObject
 package import NIOCore
 internal import Timing
 
-/// Calls webhooks over pooled connections, in HTTP/2 or HTTP/1.1. Redirects are not followed. A call waits on
-/// nothing that calls to other servers need.
+/// Calls webhooks over pooled connections, in HTTP/2 or HTTP/1.1. It retries and follows redirects as client-go
+/// does. A call waits on nothing that calls to other servers need.
 package final class WebhookClients: Sendable {
   /// A list of converted objects is the largest response.
   package static let defaultResponseLimit = 64 << 20
+  private static let maxRetries = 10
+  private static let maxRedirects = 10
+
+  private typealias Response = (status: Int, headers: WebHeaders, body: [UInt8])
 
   package let services: any ServiceResolver
   private let pool: ClientPool
@@ -21,35 +25,37 @@ package final class WebhookClients: Sendable {
 
   package func close() { pool.close() }
 
-  /// Posts JSON, and returns the JSON of a 2xx response, or null if it has no body. The timeout covers the whole
-  /// call, and the server gets it as the query parameter `timeout`.
+  /// Posts JSON, and returns the JSON of a response of 200 to 206, or null if it has no body. The timeout covers
+  /// the whole call, and the server gets it as the query parameter `timeout`.
   package func post(
     _ endpoint: WebhookEndpoint, _ body: JSONValue, timeout: Duration, limit: Int = defaultResponseLimit
   ) async throws(WebhookError) -> JSONValue {
     let (seconds, fraction) = timeout.components
-    let query = (endpoint.path.contains("?") ? "&" : "?") + "timeout=\(seconds + (fraction > 0 ? 1 : 0))s"
-    return try await call(endpoint, path: endpoint.path + query, body.encoded(), timeout, limit)
+    let query = "timeout=\(seconds + (fraction > 0 ? 1 : 0))s"
+    return try await call(endpoint.adding(query: query), body.encoded(), timeout, limit)
   }
 
   package func get(
     _ endpoint: WebhookEndpoint, timeout: Duration, limit: Int = defaultResponseLimit
   ) async throws(WebhookError) -> JSONValue {
-    try await call(endpoint, path: endpoint.path, nil, timeout, limit)
+    try await call(endpoint, nil, timeout, limit)
   }
 
   private func call(
-    _ endpoint: WebhookEndpoint, path: String, _ body: [UInt8]?, _ timeout: Duration, _ limit: Int
+    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ timeout: Duration, _ limit: Int
   ) async throws(WebhookError) -> JSONValue {
-    let response: (status: Int, body: [UInt8])
+    let response: Response
+    let deadline = ContinuousClock.now + timeout
     do {
       response = try await withTimeout(timeout, throwing: WebError.timeout) {
-        try await self.exchange(endpoint, path, body, limit)
+        try await self.retrying(endpoint, body, limit, until: deadline)
       }
     } catch {
-      let url = (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + path
+      let url =
+        (endpoint.address.isSecure ? "https://" : "http://") + Self.authority(endpoint) + endpoint.path
       throw WebhookError("\(body == nil ? "Get" : "Post") \(goQuoted(url)): \(Self.reason(error, limit))")
     }
-    guard (200..<300).contains(response.status) else { throw Self.failure(response.status, response.body) }
+    guard (200...206).contains(response.status) else { throw Self.failure(response.status, response.body) }
     if response.body.isEmpty { return .null }
     do {
       return try JSONValue.parse(response.body, limits: .stored)
@@ -58,17 +64,48 @@ package final class WebhookClients: Sendable {
     }
   }
 
-  private func exchange(
-    _ endpoint: WebhookEndpoint, _ path: String, _ body: [UInt8]?, _ limit: Int
-  ) async throws -> (status: Int, body: [UInt8]) {
-    let client = try pool.client(for: endpoint.config)
+  /// With Retry-After, a server says that it has done nothing, so even a POST can be sent again.
+  private func retrying(
+    _ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int, until deadline: ContinuousClock.Instant
+  ) async throws -> Response {
+    var retries = 0
+    while true {
+      let response = try await followingRedirects(endpoint, body, limit)
+      guard response.status == 429 || response.status >= 500, retries < Self.maxRetries,
+        let seconds = response.headers["retry-after"].flatMap({ Int32($0) }),
+        ContinuousClock.now + .seconds(seconds) < deadline
+      else { return response }
+      retries += 1
+      if seconds > 0 { try await Task.sleep(for: .seconds(seconds)) }
+    }
+  }
+
+  private func followingRedirects(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int) async throws
+    -> Response
+  {
+    var (endpoint, body) = (endpoint, body)
+    for _ in 0..<Self.maxRedirects {
+      let response = try await exchange(endpoint, body, limit)
+      guard [301, 302, 303, 307, 308].contains(response.status), let location = response.headers["location"]
+      else { return response }
+      endpoint = try endpoint.redirected(to: location)
+      // RFC 9110 §15.4: only 307 and 308 keep the method.
+      if response.status < 307 { body = nil }
+    }
+    throw WebhookError("stopped after \(Self.maxRedirects) redirects")
+  }
+
+  private func exchange(_ endpoint: WebhookEndpoint, _ body: [UInt8]?, _ limit: Int) async throws -> Response
+  {
+    let client = try pool.client(for: endpoint)
     let address = endpoint.address
     var request = WebClientRequest(
       method: body == nil ? "GET" : "POST", host: address.host, port: address.port, secure: address.isSecure,
-      path: path, body: body ?? [])
+      path: endpoint.path, body: body ?? [])
     if let service = endpoint.service { (request.host, request.port) = try await services.resolve(service) }
     request.headers["host"] = Self.authority(endpoint)
     request.headers["accept"] = "application/json, */*"
+    request.headers["accept-encoding"] = "gzip"
     request.headers["user-agent"] = "tern-apiserver"
     if body != nil { request.headers["content-type"] = "application/json" }
     if let token = client.token {
@@ -76,9 +113,15 @@ package final class WebhookClients: Sendable {
     } else if let basic = endpoint.config.basic {
       request.headers["authorization"] = "Basic " + Base64.encode("\(basic.user):\(basic.password)".utf8)
     }
+    endpoint.config.impersonation?.add(to: &request.headers)
     let response = try await client.web.send(request)
     do {
-      return (response.status, try await response.body.collect(upTo: limit))
+      let bytes = try await response.body.collect(upTo: limit)
+      let isCompressed = !bytes.isEmpty && response.headers.has("content-encoding", token: "gzip")
+      guard let content = isCompressed ? Gzip.expand(bytes, upTo: limit) : bytes else {
+        throw WebhookError("the response is not valid gzip, or is larger than \(limit) bytes")
+      }
+      return (response.status, response.headers, content)
     } catch {
       response.body.abandon()
       throw error
@@ -96,7 +139,7 @@ package final class WebhookClients: Sendable {
     switch error as? WebError {
     case .timeout: return "context deadline exceeded"
     case .connect(let why) where why.contains("Connection refused"):
-      return "dial tcp \(why.prefix { $0 != " " }) connect: connection refused"
+      return "dial tcp \(why.split(separator: ": ").first ?? ""): connect: connection refused"
     case .connect(let why): return "dial tcp \(why)"
     case .tls(let why): return "tls: \(why)"
     case .disconnected, .refused: return "the server closed the connection"

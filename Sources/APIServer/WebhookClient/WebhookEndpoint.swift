@@ -1,4 +1,5 @@
 internal import Bytes
+internal import HTTP
 package import KubeClient
 package import KubeObject
 
@@ -10,6 +11,8 @@ package struct WebhookEndpoint: Sendable {
   package private(set) var service: ServiceReference?
   /// The path and the query, percent-encoded.
   package private(set) var path: String
+  /// Gives concurrent calls a connection each, so that a load balancer behind the URL can spread them.
+  package private(set) var onlyHTTP1 = false
 
   package init(_ config: KubeConfig) {
     self.config = config
@@ -49,12 +52,61 @@ package struct WebhookEndpoint: Sendable {
     } else if let url = clientConfig.optionalString(at: "url") {
       // As kube-apiserver does, it leaves out a trailing slash.
       try self.init(url: url.hasSuffix("/") ? String(url.dropLast()) : url, caBundle: caBundle)
+      onlyHTTP1 = !ProxySettings.isLoopback(address.host)
     } else {
       throw WebhookError("webhook configuration must have either service or URL")
     }
   }
 
   package var address: ServerAddress { config.servers[0] }
+
+  func adding(query: String) -> WebhookEndpoint {
+    var endpoint = self
+    endpoint.path += (path.contains("?") ? "&" : "?") + query
+    return endpoint
+  }
+
+  /// Returns where a Location header leads. Unlike in client-go, another server gets no credentials, and must use
+  /// HTTPS with a certificate from the same CAs (CVE-2020-8561).
+  package func redirected(to location: String) throws(WebhookError) -> WebhookEndpoint {
+    var next = self
+    var reference = String(location.prefix { $0 != "#" })
+    if reference.hasPrefix("//") { reference = (address.isSecure ? "https:" : "http:") + reference }
+    let scheme = reference.prefix { $0.isLetter }
+    if reference.dropFirst(scheme.count).hasPrefix("://") {
+      let rest = reference.dropFirst(scheme.count + 3)
+      let authority = rest.prefix { $0 != "/" && $0 != "?" }
+      let own = ServerAddress(host: address.host.lowercased(), port: address.port, isSecure: address.isSecure)
+      guard let server = ServerAddress(url: "\(scheme)://\(authority)".lowercased()),
+        server == own || server.isSecure
+      else {
+        throw WebhookError(
+          "the redirect to \(goQuoted(String(location.prefix(200)))) is not a valid https URL")
+      }
+      if server != own {
+        next = WebhookEndpoint(KubeConfig(server: server, trust: config.trust))
+        next.config.proxyURL = config.proxyURL
+      }
+      next.path = "/"
+      reference = String(rest.dropFirst(authority.count))
+    }
+    next.path = Self.escaped(Self.resolved(reference, against: next.path))
+    return next
+  }
+
+  /// RFC 3986 §5.2, for a reference without a scheme and an authority.
+  private static func resolved(_ reference: String, against base: String) -> String {
+    let (path, basePath) = (reference.prefix { $0 != "?" }, base.prefix { $0 != "?" })
+    guard !path.isEmpty else { return String(basePath) + reference }
+    var segments = path.hasPrefix("/") ? [] : basePath.split(separator: "/")
+    if !basePath.hasSuffix("/") { _ = segments.popLast() }
+    let added = path.trimmingPrefix("/").split(separator: "/", omittingEmptySubsequences: false)
+    for segment in added where segment != "." {
+      if segment == ".." { _ = segments.popLast() } else { segments.append(segment) }
+    }
+    if added.last == "." || added.last == ".." { segments.append("") }
+    return "/\(segments.joined(separator: "/"))\(reference.dropFirst(path.count))"
+  }
 
   private static func trust(_ caBundle: [UInt8]) -> KubeConfig.Trust {
     caBundle.isEmpty ? .system : .caBundle(.bytes(caBundle))

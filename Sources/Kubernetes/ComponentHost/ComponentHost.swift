@@ -17,7 +17,7 @@ package struct ComponentHost: Sendable {
     /// The user agent, and so the field manager.
     package var name: String
     package var config: KubeConfig
-    /// Requests a second and at once, apart from watches and the election. Nil for no limit.
+    /// Requests a second and at once, apart from watches and Leases. Nil for no limit.
     package var rateLimit: (rate: Double, burst: Int)?
     /// A connection that is silent for this long is pinged. A server that hangs is left after about twice as long.
     package var pingAfter = Duration.seconds(2)

@@ -1,3 +1,4 @@
+internal import NIOCore
 internal import TLS
 
 /// Why an exchange of messages broke off.
@@ -14,8 +15,9 @@ package enum WebError: Error, Hashable, Sendable {
   case refused
   case notUpgraded
 
-  /// Turns an error of the TLS layer into ``tls(_:)``, so that callers of the client handle one error type.
+  /// Converts the errors of TLS and of an open socket, so that callers of the client handle one error type.
   static func wrapping(_ error: any Error) -> any Error {
-    (error as? TLSError).map { WebError.tls($0.reason) } ?? error
+    if error is IOError { return WebError.disconnected }
+    return (error as? TLSError).map { WebError.tls($0.reason) } ?? error
   }
 }

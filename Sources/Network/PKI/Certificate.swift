@@ -99,7 +99,9 @@ package struct Certificate: Sendable {
 
   /// The CAs that a client trusts; at least one. As in Go, a malformed certificate does not spoil the others.
   package static func bundle(pem: [UInt8]) throws(PKIError) -> [Certificate] {
-    let valid = PEM.blocks(pem).filter { $0.label == "CERTIFICATE" }.compactMap { try? Certificate(der: $0.der) }
+    let valid = PEM.blocks(pem).filter { $0.label == "CERTIFICATE" }.compactMap {
+      try? Certificate(der: $0.der)
+    }
     return valid.isEmpty ? try all(pem: pem) : valid
   }
 

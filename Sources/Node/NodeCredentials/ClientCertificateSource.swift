@@ -59,6 +59,7 @@ extension KubeConfig {
       server: servers[0], more: Array(servers.dropFirst()), trust: trust,
       identity: Identity(certificate: .file(file), key: .file(file)))
     config.serverName = serverName
+    config.proxyURL = proxyURL
     return config
   }
 }

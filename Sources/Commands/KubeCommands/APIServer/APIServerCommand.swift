@@ -242,7 +242,8 @@ struct APIServerCommand: AsyncParsableCommand {
   private static func runControllers(_ loopback: APIServerInstance.Loopback, _ logger: Logger) async {
     let server = ServerAddress(host: loopback.host, port: loopback.port)
     // The server is this process, so its certificate needs no verification.
-    let config = KubeConfig(server: server, trust: .anyone, token: .text(loopback.token))
+    var config = KubeConfig(server: server, trust: .anyone, token: .text(loopback.token))
+    config.usesEnvironmentProxy = false
     let settings = CoreControllerSettings(
       caBundle: loopback.caBundle, tokenSigningKey: loopback.tokenSigningKey)
     let controllers = StandInManager(

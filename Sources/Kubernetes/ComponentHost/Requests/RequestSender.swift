@@ -2,8 +2,11 @@ internal import ControllerRuntime
 internal import DequeModule
 internal import KubeClient
 internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
 
-/// Sends a component's requests in the order of their arrival, many at a time.
+/// Sends a component's requests in the order of their arrival, many at a time. Renewals of Leases have a queue of
+/// their own and no rate limit, so that a busy component is not taken for dead.
 ///
 /// `@unchecked Sendable`: the state belongs to the loop of `executor`.
 final class RequestSender: @unchecked Sendable {
@@ -13,14 +16,20 @@ final class RequestSender: @unchecked Sendable {
     var serviceAccount: String?
   }
 
-  /// Below the 200 writes that an API server admits at a time by default.
-  private static let maxInFlight = 128
+  private final class Queue {
+    let maxInFlight: Int
+    var pending = Deque<Pending>()
+    var inFlight = 0
+
+    init(maxInFlight: Int) { self.maxInFlight = maxInFlight }
+  }
 
   private let clients: ComponentClients
   private let executor: ComponentExecutor
   let tokens: ServiceAccountTokens
-  private var pending = Deque<Pending>()
-  private(set) var inFlight = 0
+  /// Together they stay below the 200 writes that an API server admits at a time by default.
+  private let others = Queue(maxInFlight: 128)
+  private let renewals = Queue(maxInFlight: 64)
   var onResponse: ((RequestID, APIResponse) -> Void)?
 
   init(_ clients: ComponentClients, executor: ComponentExecutor) {
@@ -29,34 +38,46 @@ final class RequestSender: @unchecked Sendable {
     tokens = ServiceAccountTokens(client: clients.requests, executor: executor, metrics: clients.metrics)
   }
 
+  var inFlight: Int { others.inFlight + renewals.inFlight }
+
   func send(_ id: RequestID, _ request: APIRequest, as serviceAccount: String?) {
     let next = Pending(id: id, request: request, serviceAccount: serviceAccount)
-    guard inFlight < Self.maxInFlight else { return pending.append(next) }
-    inFlight += 1
+    let queue = queue(for: request)
+    guard queue.inFlight < queue.maxInFlight else { return queue.pending.append(next) }
+    queue.inFlight += 1
     executor.start { await self.work(startingWith: next) }
   }
 
   /// Returns the requests that were still waiting. They get no response from here.
   func dropPending() -> [RequestID] {
-    defer { pending = [] }
-    return pending.map(\.id)
+    [renewals, others].flatMap { exchange(&$0.pending, with: []).map(\.id) }
+  }
+
+  private func queue(for request: APIRequest) -> Queue {
+    switch request.verb {
+    case .create, .update, .patch: request.resource == Lease.resource ? renewals : others
+    default: others
+    }
   }
 
   private func work(startingWith first: Pending) async {
+    let queue = queue(for: first.request)
     var next: Pending? = first
     while let current = next {
       let response = await perform(current.request, as: current.serviceAccount)
       onResponse?(current.id, response)
-      next = pending.popFirst()
+      next = queue.pending.popFirst()
     }
-    inFlight -= 1
+    queue.inFlight -= 1
   }
 
   private func perform(_ request: APIRequest, as serviceAccount: String?, isRetry: Bool = false) async
     -> APIResponse
   {
     guard let serviceAccount, var client = clients.withoutCredentials else {
-      return await clients.requests.perform(request, counting: clients.metrics)
+      var own = clients.requests
+      if queue(for: request) === renewals { own.traffic = .leases }
+      return await own.perform(request, counting: clients.metrics)
     }
     switch await tokens.token(of: serviceAccount) {
     case .failure(let status): return .failure(status)

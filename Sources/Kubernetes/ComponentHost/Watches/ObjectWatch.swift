@@ -13,6 +13,8 @@ package struct ObjectWatch: Sendable {
     _ subscription: Subscription, client: KubeClient, on loop: any EventLoop,
     report: @escaping @Sendable ([WatchUpdate]) -> Void
   ) {
+    var client = client
+    client.traffic = .watches
     let reflector = Reflector(
       subscription, client: client, executor: ComponentExecutor(loop),
       metrics: ClientMetrics(server: client.servers[0])

@@ -21,7 +21,16 @@ package struct KubeClient: Sendable {
     package init(spreads: Bool = false) { self.spreads = spreads }
   }
 
+  /// What a client is used for. Only `requests` count against the rate limit.
+  package enum Traffic: Sendable {
+    case requests
+    /// Watches and their lists, which have connections of their own.
+    case watches
+    case leases
+  }
+
   let transport: Transport
+  package var traffic = Traffic.requests
   /// Until the head of an answer, for each attempt. The server's own limit is a minute.
   package var timeout: Duration = .seconds(65)
   /// Whether a request is repeated after the pause that Retry-After asks for. Otherwise it fails.
@@ -88,21 +97,11 @@ package struct KubeClient: Sendable {
 
   func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
     var call = call
+    call.traffic = traffic
     call.waitsToRetry = waitsToRetry
     call.headers["user-agent"] = userAgent
     if let token { call.headers["authorization"] = "Bearer " + token }
-    if let impersonation {
-      call.headers["impersonate-user"] = impersonation.user
-      if !impersonation.uid.isEmpty { call.headers["impersonate-uid"] = impersonation.uid }
-      for group in impersonation.groups { call.headers.add("impersonate-group", group) }
-      for (key, values) in impersonation.extra {
-        var name: [UInt8] = []
-        RequestText.encode(key.lowercased(), into: &name)
-        for value in values {
-          call.headers.add("impersonate-extra-" + String(decoding: name, as: UTF8.self), value)
-        }
-      }
-    }
+    impersonation?.add(to: &call.headers)
     return try await transport.send(call)
   }
 

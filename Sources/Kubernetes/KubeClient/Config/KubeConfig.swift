@@ -62,6 +62,9 @@ package struct KubeConfig: Sendable {
   package var trust: Trust
   /// The name that the servers' certificates are for, where it isn't the host's.
   package var serverName: String?
+  package var proxyURL: String?
+  /// Whether HTTPS_PROXY and HTTP_PROXY apply.
+  package var usesEnvironmentProxy = true
   package var identity: Identity?
   package var token: Token?
   package var basic: (user: String, password: String)?

@@ -1,4 +1,5 @@
 internal import Bytes
+internal import HTTP
 internal import KubeObject
 
 extension KubeConfig {
@@ -139,9 +140,6 @@ struct KubeConfigFiles {
   private static func config(
     _ cluster: JSONValue, _ directory: String, _ name: String
   ) throws(KubeConfigError) -> KubeConfig {
-    if let proxy = cluster["proxy-url"]?.string, !proxy.isEmpty {
-      throw KubeConfigError("cluster \"\(name)\": proxy-url is not supported; connect to the server directly")
-    }
     var urls = [cluster["server"]?.string ?? ""]
     // Ours: kubectl knows one server only, and passes over extensions.
     for item in cluster["extensions"]?.array ?? [] where item["name"]?.string == "tern/servers" {
@@ -162,6 +160,12 @@ struct KubeConfigFiles {
       trust = .caBundle(ca)
     }
     var config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: trust)
+    if let url = cluster["proxy-url"]?.string, !url.isEmpty {
+      guard Proxy(url: url) != nil else {
+        throw KubeConfigError("cluster \"\(name)\": proxy-url \(Proxy.urlAdvice)")
+      }
+      config.proxyURL = url
+    }
     if let serverName = cluster["tls-server-name"]?.string, !serverName.isEmpty {
       config.serverName = serverName
     }

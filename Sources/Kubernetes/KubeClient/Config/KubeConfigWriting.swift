@@ -24,6 +24,7 @@ extension KubeConfig {
     case .caBundle(let material): Self.put(material, "certificate-authority", into: &cluster)
     }
     if let serverName { cluster["tls-server-name"] = .string(serverName) }
+    if let proxyURL { cluster["proxy-url"] = .string(proxyURL) }
     if servers.count > 1 {
       let others = JSONValue.array(servers.dropFirst().map { .string($0.description) })
       cluster["extensions"] = [["name": "tern/servers", "extension": ["servers": others]]]

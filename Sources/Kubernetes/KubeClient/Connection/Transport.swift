@@ -14,6 +14,7 @@ struct Call: Sendable {
   /// Until the answer's head, for each attempt.
   var timeout: Duration?
   var waitsToRetry = true
+  var traffic = KubeClient.Traffic.requests
 }
 
 /// Sends requests to the servers of a configuration, with its credentials.
@@ -59,6 +60,7 @@ final class Transport: Sendable {
     var options = WebClient.Options(tls: isSecure ? try material.context(config) : nil)
     options.connectTimeout = connectTimeout
     options.pingAfter = amount(pingAfter)
+    options.proxies = config.proxies
     return WebClient(group: group, options: options)
   }
 
@@ -72,7 +74,7 @@ final class Transport: Sendable {
     var usedToken = call.headers["authorization"] == nil ? token?.current() : nil
     var hasRenewed = false
     while true {
-      try await throttle()
+      if call.traffic == .requests { try await throttle() }
       let now = ContinuousClock.now
       let (index, web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
@@ -130,6 +132,7 @@ final class Transport: Sendable {
       method: call.method, host: server.host, port: server.port, secure: server.isSecure,
       path: server.prefix + call.path, headers: call.headers, body: call.body,
       timeout: call.timeout.map(Self.amount))
+    if call.traffic == .watches { request.partition = 1 }
     if let token {
       request.headers["authorization"] = "Bearer \(token)"
     } else if let basic = config.basic {

@@ -80,12 +80,16 @@ final class ClientExchange: DeadlineHolder, @unchecked Sendable {
   }
 }
 
+enum Reservation {
+  case reserved, full, closed
+}
+
 /// A client's connection, reached on its loop.
 protocol ClientConnection: AnyObject, Sendable {
   var loop: any EventLoop { get }
   var isHTTP2: Bool { get }
-  /// Whether it takes a request now.
-  var isUsable: Bool { get }
+  /// Keeps a place for one request. `start` must follow, also if the exchange is over by then.
+  func reserve() -> Reservation
   func start(_ exchange: ClientExchange)
   func close()
 }

@@ -14,6 +14,9 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   let isHTTP2 = false
   /// Hears that another request may come.
   private let onIdle: @Sendable (HTTP1ClientHandler) -> Void
+  /// Set if the peer is a proxy that takes requests in absolute form (RFC 9112 §3.2.2).
+  private let forwardProxy: Proxy?
+  private var idleTimer: Scheduled<Void>?
   private var context: ChannelHandlerContext?
   private let parser = HTTP1Parser(.response, maxHeadBytes: 1 << 20)
   private var isTunnel = false
@@ -24,13 +27,23 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   private var isHeld = false
   private var waiters: [CheckedContinuation<Void, any Error>] = []
 
-  init(loop: any EventLoop, onIdle: @escaping @Sendable (HTTP1ClientHandler) -> Void) {
+  init(loop: any EventLoop, forwardProxy: Proxy?, onIdle: @escaping @Sendable (HTTP1ClientHandler) -> Void) {
     self.loop = loop
     deadlines = Deadlines(loop)
+    self.forwardProxy = forwardProxy
     self.onIdle = onIdle
   }
 
-  var isUsable: Bool { !isClosed && current == nil && keepsAlive && context != nil }
+  private var isUsable: Bool { !isClosed && current == nil && keepsAlive && context != nil }
+
+  func reserve() -> Reservation {
+    idleTimer.take()?.cancel()
+    return isUsable ? .reserved : .closed
+  }
+
+  func close(ifIdleFor time: TimeAmount) {
+    idleTimer = loop.scheduleTask(in: time) { self.close() }
+  }
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
@@ -38,6 +51,7 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
   }
 
   func handlerRemoved(context: ChannelHandlerContext) {
+    idleTimer.take()?.cancel()
     self.context = nil
   }
 
@@ -53,13 +67,18 @@ final class HTTP1ClientHandler: ChannelInboundHandler, ClientConnection, WebWrit
 
   func start(_ exchange: ClientExchange) {
     guard isUsable, let context else { return exchange.fail(WebError.disconnected, isUnprocessed: true) }
+    guard !exchange.isOver else { return onIdle(self) }
     current = exchange
     exchange.onCancel = { [weak self] in self?.close() }
     exchange.startTimer(in: deadlines)
     let request = exchange.request
     parser.expectResponse(to: request.method)
     var buffer = context.channel.allocator.buffer(capacity: 512 + request.body.count)
-    buffer.writeString("\(request.method) \(request.path) HTTP/1.1\r\n")
+    let origin = forwardProxy == nil ? "" : "http://" + request.authority
+    buffer.writeString("\(request.method) \(origin)\(request.path) HTTP/1.1\r\n")
+    if let login = forwardProxy?.authorization {
+      HTTP1Text.write("proxy-authorization", login, into: &buffer)
+    }
     if request.headers["host"] == nil { HTTP1Text.write("host", request.authority, into: &buffer) }
     for (name, value) in request.headers.fields where name != "content-length" {
       HTTP1Text.write(name, value, into: &buffer)

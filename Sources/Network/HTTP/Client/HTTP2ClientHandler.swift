@@ -26,10 +26,17 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   /// Checks since the last bytes came. They are counted, so a stall of this process is not taken for silence.
   private var silentChecks = 0
   private var timer: Scheduled<Void>?
+  private let idleTimeout: TimeAmount
+  private var lastUsed = NIODeadline.now()
+  private var reservations = 0
+  /// Succeeds with the server's first SETTINGS, which state its stream limit.
+  private var ready: EventLoopPromise<any ClientConnection>?
 
-  init(loop: any EventLoop, pingAfter: TimeAmount) {
+  init(loop: any EventLoop, options: WebClient.Options, ready: EventLoopPromise<any ClientConnection>) {
     self.loop = loop
-    self.pingAfter = pingAfter
+    self.ready = ready
+    pingAfter = options.pingAfter
+    idleTimeout = options.idleTimeout
     deadlines = Deadlines(loop)
     var limits = HTTP2Session.Limits()
     // Responses are longer than requests, and each WINDOW_UPDATE costs both sides a system call.
@@ -37,7 +44,17 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
     session = HTTP2Session(isServer: false, limits: limits, now: .now())
   }
 
-  var isUsable: Bool { !isClosed && !isDraining && session.isOpen }
+  private var isUsable: Bool { !isClosed && !isDraining && session.isOpen }
+  private var load: Int { session.streamCount + waiting.count + reservations }
+
+  func reserve() -> Reservation {
+    guard isUsable else { return .closed }
+    // A server that allows no streams for now would allow none on another connection either.
+    guard load < session.streamLimit || session.streamLimit == 0 else { return .full }
+    reservations += 1
+    lastUsed = .now()
+    return .reserved
+  }
 
   func handlerAdded(context: ChannelHandlerContext) {
     self.context = context
@@ -73,6 +90,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
 
   func start(_ exchange: ClientExchange) {
     guard isUsable else { return exchange.fail(WebError.refused, isUnprocessed: true) }
+    reservations -= 1
     exchange.startTimer(in: deadlines)
     exchange.onCancel = { [weak self, weak exchange] in
       guard let self, let exchange else { return }
@@ -166,6 +184,7 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
 
   private func end(_ error: any Error) {
     isClosed = true
+    ready.take()?.fail(error)
     for owner in session.owners { take(owner)?.fail(error) }
     refuseWaiting()
   }
@@ -201,7 +220,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
         flush()
         end(WebError.malformed("HTTP/2"))
         context?.close(promise: nil)
-      case .request, .settingsChanged, .pong: break
+      case .settingsChanged: ready.take()?.succeed(self)
+      case .request, .pong: break
       }
       _ = session.takeDrained()
     }
@@ -241,6 +261,8 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   private func scheduleCheck() {
     timer = loop.assumeIsolated().scheduleTask(in: .nanoseconds(pingAfter.nanoseconds / 2)) {
       guard let context = self.context else { return }
+      if self.load > 0 { self.lastUsed = .now() }
+      if self.lastUsed + self.idleTimeout < .now() { return self.close() }
       self.silentChecks += 1
       if self.silentChecks > 4 { return context.close(promise: nil) }
       if self.silentChecks > 2 {

@@ -1,5 +1,4 @@
 package import NIOCore
-internal import NIOPosix
 internal import Synchronization
 package import TLS
 
@@ -15,6 +14,8 @@ package struct WebClientRequest: Sendable {
   package var body: [UInt8]
   /// Until the head of the response, including the time to connect.
   package var timeout: TimeAmount?
+  /// Requests share connections only with those of the same partition.
+  package var partition = 0
   var isUpgrade = false
 
   package init(
@@ -31,6 +32,9 @@ package struct WebClientRequest: Sendable {
     self.timeout = timeout
   }
 
+  /// Whether it may be sent again although the server may have received it (RFC 9110 §9.2.1).
+  var isSafe: Bool { ["GET", "HEAD", "OPTIONS", "TRACE"].contains(method) }
+
   var authority: String {
     let name = host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]" : host
     return port == (secure ? 443 : 80) ? name : "\(name):\(port)"
@@ -45,8 +49,8 @@ package struct WebClientResponse: Sendable {
   let tunnel: WebTunnel?
 }
 
-/// Sends requests, over connections that it keeps: one of HTTP/2 per host, or as many of HTTP/1.1 as there
-/// are requests at a time.
+/// Sends requests over connections that it keeps. No request waits for another to end: if a host's connections are
+/// all busy (HTTP/1.1) or at the server's stream limit (HTTP/2), one more is opened.
 package final class WebClient: Sendable {
   package struct Options: Sendable {
     /// nil: only plain HTTP.
@@ -56,6 +60,10 @@ package final class WebClient: Sendable {
     package var maxIdlePerHost = 25
     /// An HTTP/2 connection that is silent for this long is pinged, and given up after twice as long.
     package var pingAfter: TimeAmount = .seconds(30)
+    /// A connection is closed after this long without a request.
+    package var idleTimeout: TimeAmount = .seconds(90)
+    package var onlyHTTP1 = false
+    package var proxies = ProxySettings.direct
 
     package init(tls: TLSClientContext? = nil) {
       self.tls = tls
@@ -63,11 +71,16 @@ package final class WebClient: Sendable {
   }
 
   private struct Host {
-    var http2: HTTP2ClientHandler?
+    var http2: [HTTP2ClientHandler] = []
     var idle: [HTTP1ClientHandler] = []
     var connecting: EventLoopFuture<any ClientConnection>?
     /// Known to speak HTTP/1.1: each request connects for itself.
     var speaksHTTP1 = false
+  }
+
+  private enum Candidate {
+    case kept(any ClientConnection)
+    case connecting(EventLoopFuture<any ClientConnection>, isOwn: Bool)
   }
 
   private let group: any EventLoopGroup
@@ -91,9 +104,12 @@ package final class WebClient: Sendable {
       case .failure(let error):
         tries += 1
         // A kept connection that its server closed meanwhile is no failure of the request.
-        let isStale =
-          isReused && error as? WebError == .disconnected && ["GET", "HEAD"].contains(request.method)
-        guard outcome.isUnprocessed || isStale, tries < 4, !Task.isCancelled else { throw error }
+        let isStale = isReused && error as? WebError == .disconnected
+        // After a reboot of the server, the other idle connections are dead too.
+        if isStale { closeIdleConnections(key(request)) }
+        guard outcome.isUnprocessed || (isStale && request.isSafe), tries < 4, !Task.isCancelled else {
+          throw error
+        }
       }
     }
   }
@@ -107,7 +123,7 @@ package final class WebClient: Sendable {
     var request = request
     request.isUpgrade = true
     let deadline = request.timeout.map { NIODeadline.now() + $0 }
-    let connection = try await Self.wait(for: connect(request, onlyHTTP1: true), deadline: deadline) {
+    let connection = try await Self.wait(for: connect(request), deadline: deadline) {
       $0.close()
     }
     let outcome = await attempt(request, connection, deadline: deadline)
@@ -137,7 +153,7 @@ package final class WebClient: Sendable {
     hosts.withLock { hosts in
       defer { hosts = [:] }
       return hosts.values.flatMap { host -> [any ClientConnection] in
-        host.idle + (host.http2.map { [$0] } ?? [])
+        host.idle + host.http2
       }
     }
   }
@@ -156,7 +172,8 @@ package final class WebClient: Sendable {
             return state.isCancelled
           }
           connection.loop.run {
-            if isCancelled { exchange.fail(CancellationError()) } else { connection.start(exchange) }
+            if isCancelled { exchange.fail(CancellationError()) }
+            connection.start(exchange)
           }
         }
       } onCancel: {
@@ -176,42 +193,55 @@ package final class WebClient: Sendable {
   // MARK: Connections
 
   private func key(_ request: WebClientRequest) -> String {
-    "\(request.secure ? "s" : "p")|\(request.host)|\(request.port)"
+    "\(request.secure ? "s" : "p")|\(request.host)|\(request.port)|\(request.partition)"
   }
 
+  /// Returns a connection on which a place is reserved, or a new one that has failed already.
   private func connection(
     for request: WebClientRequest, deadline: NIODeadline?
   ) async throws -> (connection: any ClientConnection, isReused: Bool) {
     let key = key(request)
+    var full: Set<ObjectIdentifier> = []
+    var mayShare = request.secure && !options.onlyHTTP1
     while true {
-      let kept = hosts.withLock { hosts -> (any ClientConnection)? in
-        if let shared = hosts[key]?.http2 { return shared }
-        return hosts[key]?.idle.popLast()
-      }
-      if let kept {
-        let isUsable =
-          kept.loop.inEventLoop ? kept.isUsable : try await kept.loop.submit { kept.isUsable }.get()
-        if isUsable { return (kept, true) }
-        forget(kept, key)
-        continue
-      }
-      let (future, isOwn) = hosts.withLock { hosts -> (EventLoopFuture<any ClientConnection>, Bool) in
-        if let connecting = hosts[key]?.connecting { return (connecting, false) }
-        let future = connect(request, onlyHTTP1: false)
-        if request.secure, hosts[key]?.speaksHTTP1 != true {
-          hosts[key, default: Host()].connecting = future
+      switch candidate(for: request, key, except: full, mayShare: mayShare) {
+      case .kept(let kept):
+        switch try await Self.reserve(kept) {
+        case .reserved: return (kept, true)
+        case .full: full.insert(ObjectIdentifier(kept))
+        case .closed: forget(kept, key)
         }
-        return (future, true)
+      case .connecting(let future, let isOwn):
+        // The attempt outlives a request that gives up on it, because other requests may wait for it.
+        let settled = isOwn ? future.always { self.settle($0, key) } : future
+        let made = try await Self.wait(for: settled, deadline: deadline) { unused in
+          if isOwn, let unused = unused as? HTTP1ClientHandler { self.release(unused, key) }
+        }
+        if isOwn || made.isHTTP2, try await Self.reserve(made) != .full { return (made, false) }
+        mayShare = made.isHTTP2
+        full = []
       }
-      // The attempt outlives a request that gives up on it, because other requests may wait for it.
-      let settled = isOwn ? future.always { self.settle($0, key) } : future
-      let made = try await Self.wait(for: settled, deadline: deadline) { unused in
-        if isOwn, let unused = unused as? HTTP1ClientHandler { self.release(unused, key) }
-      }
-      if isOwn || made.isHTTP2 { return (made, false) }
-      // The one that it was made for has it.
-      await Task.yield()
     }
+  }
+
+  private func candidate(
+    for request: WebClientRequest, _ key: String, except full: Set<ObjectIdentifier>, mayShare: Bool
+  ) -> Candidate {
+    hosts.withLock { hosts -> Candidate in
+      if let shared = hosts[key]?.http2.first(where: { !full.contains(ObjectIdentifier($0)) }) {
+        return .kept(shared)
+      }
+      if let idle = hosts[key]?.idle.popLast() { return .kept(idle) }
+      if mayShare, let connecting = hosts[key]?.connecting { return .connecting(connecting, isOwn: false) }
+      let future = connect(request)
+      if mayShare, hosts[key]?.speaksHTTP1 != true { hosts[key, default: Host()].connecting = future }
+      return .connecting(future, isOwn: true)
+    }
+  }
+
+  private static func reserve(_ connection: any ClientConnection) async throws -> Reservation {
+    if connection.loop.inEventLoop { return connection.reserve() }
+    return try await connection.loop.submit { connection.reserve() }.get()
   }
 
   /// Waits for a connection until the deadline passes or the task is cancelled. A connection that comes too
@@ -242,19 +272,29 @@ package final class WebClient: Sendable {
   private func settle(_ result: Result<any ClientConnection, any Error>, _ key: String) {
     hosts.withLock { hosts in
       hosts[key]?.connecting = nil
-      guard case .success(let made) = result else { return }
-      if let http2 = made as? HTTP2ClientHandler {
-        hosts[key, default: Host()].http2 = http2
-      } else {
-        hosts[key, default: Host()].speaksHTTP1 = true
-      }
+      guard case .success(let made) = result else { return Self.prune(&hosts, key) }
+      hosts[key, default: Host()].speaksHTTP1 = !made.isHTTP2
+      if let http2 = made as? HTTP2ClientHandler { hosts[key]?.http2.append(http2) }
     }
   }
 
   private func forget(_ connection: any ClientConnection, _ key: String) {
     hosts.withLock { hosts in
-      if let known = hosts[key]?.http2, known === connection { hosts[key]?.http2 = nil }
+      hosts[key]?.http2.removeAll { $0 === connection }
+      hosts[key]?.idle.removeAll { $0 === connection }
+      Self.prune(&hosts, key)
     }
+  }
+
+  /// Hosts are often pods, which come and go.
+  private static func prune(_ hosts: inout [String: Host], _ key: String) {
+    if let host = hosts[key], host.http2.isEmpty, host.idle.isEmpty, host.connecting == nil {
+      hosts[key] = nil
+    }
+  }
+
+  private func closeIdleConnections(_ key: String) {
+    while let idle = hosts.withLock({ $0[key]?.idle.popLast() }) { idle.loop.run { idle.close() } }
   }
 
   private func release(_ connection: HTTP1ClientHandler, _ key: String) {
@@ -263,112 +303,19 @@ package final class WebClient: Sendable {
       hosts[key, default: Host()].idle.append(connection)
       return true
     }
-    if !isKept { connection.close() }
+    if isKept { connection.close(ifIdleFor: options.idleTimeout) } else { connection.close() }
   }
 
-  private func connect(
-    _ request: WebClientRequest, onlyHTTP1: Bool
-  ) -> EventLoopFuture<any ClientConnection> {
-    let loop = group.next()
-    let promise = loop.makePromise(of: (any ClientConnection).self)
-    let key = key(request)
-    if request.secure, options.tls == nil {
-      promise.fail(WebError.tls("this client has no TLS configuration"))
-      return promise.futureResult
-    }
-    let tls = request.secure ? options.tls : nil
-    let timer = loop.scheduleTask(in: options.connectTimeout) { promise.fail(WebError.timeout) }
-    promise.futureResult.whenComplete { _ in timer.cancel() }
-    ClientBootstrap(group: loop)
-      .connectTimeout(options.connectTimeout)
-      .channelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .channelOption(.socketOption(.so_keepalive), value: 1)
-      .connect(host: request.host, port: request.port)
-      .whenComplete { [self] result in
-        switch result {
-        case .success(let channel):
-          promise.futureResult.whenFailure { _ in channel.close(promise: nil) }
-          // Not in a channel initializer, which also runs for the addresses of a name that fail.
-          do {
-            let pipeline = channel.pipeline.syncOperations
-            let chooser = ClientChooser(secure: tls != nil, pingAfter: options.pingAfter, promise: promise) {
-              [weak self] connection in
-              guard let self, !onlyHTTP1 else { return connection.close() }
-              self.release(connection, key)
-            }
-            try pipeline.addHandler(chooser)
-            if let tls {
-              try pipeline.addHandler(
-                TLSHandler(client: tls, host: request.host, onlyHTTP1: onlyHTTP1), position: .first)
-            }
-          } catch {
-            promise.fail(WebError.wrapping(error))
-          }
-        case .failure(let error):
-          promise.fail(WebError.connect("\(request.authority): \(error)"))
-        }
-      }
-    return promise.futureResult
-  }
-}
-
-/// Finds out what the server speaks, and gives its place to the handler for that.
-private final class ClientChooser: ChannelInboundHandler, RemovableChannelHandler {
-  typealias InboundIn = ByteBuffer
-
-  private let secure: Bool
-  private let pingAfter: TimeAmount
-  private let promise: EventLoopPromise<any ClientConnection>
-  private let onIdle: @Sendable (HTTP1ClientHandler) -> Void
-
-  init(
-    secure: Bool, pingAfter: TimeAmount, promise: EventLoopPromise<any ClientConnection>,
-    onIdle: @escaping @Sendable (HTTP1ClientHandler) -> Void
-  ) {
-    self.secure = secure
-    self.pingAfter = pingAfter
-    self.promise = promise
-    self.onIdle = onIdle
-  }
-
-  func handlerAdded(context: ChannelHandlerContext) {
-    if !secure { choose(context, isHTTP2: false) }
-  }
-
-  func channelInactive(context: ChannelHandlerContext) {
-    promise.fail(WebError.disconnected)
-    context.fireChannelInactive()
-  }
-
-  func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    promise.fail(WebError.wrapping(error))
-    context.close(promise: nil)
-  }
-
-  func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-    if let found = event as? TLSEstablished {
-      choose(context, isHTTP2: found.applicationProtocol == "h2")
-    } else {
-      context.fireUserInboundEventTriggered(event)
-    }
-  }
-
-  private func choose(_ context: ChannelHandlerContext, isHTTP2: Bool) {
-    do {
-      let pipeline = context.pipeline.syncOperations
-      if isHTTP2 {
-        let connection = HTTP2ClientHandler(loop: context.eventLoop, pingAfter: pingAfter)
-        try pipeline.addHandler(connection, position: .after(self))
-        promise.succeed(connection)
-      } else {
-        let connection = HTTP1ClientHandler(loop: context.eventLoop, onIdle: onIdle)
-        try pipeline.addHandler(connection, position: .after(self))
-        promise.succeed(connection)
-      }
-      pipeline.removeHandler(context: context, promise: nil)
-    } catch {
-      promise.fail(error)
-      context.close(promise: nil)
-    }
+  private func connect(_ request: WebClientRequest) -> EventLoopFuture<any ClientConnection> {
+    let (key, isUpgrade) = (key(request), request.isUpgrade)
+    var options = options
+    if isUpgrade { options.onlyHTTP1 = true }
+    let dialer = Dialer(
+      host: request.host, port: request.port, secure: request.secure, options: options,
+      onIdle: { [weak self] connection in
+        guard let self, !isUpgrade else { return connection.close() }
+        self.release(connection, key)
+      }, onClose: { [weak self] in self?.forget($0, key) })
+    return dialer.connect(on: group.next())
   }
 }

@@ -154,7 +154,8 @@ package struct HTTP2Session: ~Copyable {
 
   package var owners: [HTTP2StreamOwner] { connection.owners }
   package var streamCount: Int { connection.streams.count }
-  package var hasRoom: Bool { connection.streams.count < Int(clamping: connection.peer.maxConcurrentStreams) }
+  package var streamLimit: Int { Int(clamping: connection.peer.maxConcurrentStreams) }
+  package var hasRoom: Bool { streamCount < streamLimit }
   package var isOpen: Bool { connection.isOpen }
   package var hasGoneAway: Bool { connection.hasGoneAway }
   package var hasOutbound: Bool { connection.outbound.readableBytes > 0 }
