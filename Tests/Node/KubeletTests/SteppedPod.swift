@@ -22,6 +22,17 @@ struct SteppedPod {
   /// The calls in flight, oldest first, such as `runSandbox` or `startContainer main`.
   var calls: [String] { inFlight.map { $0.container.isEmpty ? $0.name : "\($0.name) \($0.container)" } }
 
+  /// The timeouts of the stops and hooks in flight.
+  var timeouts: [Duration] {
+    inFlight.compactMap { call -> Duration? in
+      switch call.operation {
+      case .stopContainer(_, let timeout): return timeout
+      case .runHook(_, _, _, let timeout): return timeout
+      default: return nil
+      }
+    }
+  }
+
   var status: PodStatus { PodStatusReport(worker, now: time.now).status(hostIPs: []) }
 
   private var runtimeState: PodRuntimeState { runtime.pods["u"]?.state ?? PodRuntimeState() }
@@ -83,8 +94,17 @@ struct SteppedPod {
     worker.keep(reported)
   }
 
-  mutating func delete() {
-    let deleted = worker.pod.with { $0.metadata.deletionTimestamp = Timestamp(seconds: 1) }
+  /// Replaces the worker with that of a new kubelet, which finds the status that was written last.
+  mutating func restartKubelet() {
+    (worker, inFlight) = (PodWorker(worker.pod), [])
+    step()
+  }
+
+  mutating func delete(gracePeriod: Int? = nil) {
+    let deleted = worker.pod.with {
+      $0.metadata.deletionTimestamp = Timestamp(seconds: 1)
+      $0.metadata.deletionGracePeriodSeconds = gracePeriod
+    }
     worker.update(deleted)
     step()
   }

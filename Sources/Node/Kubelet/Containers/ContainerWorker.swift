@@ -40,6 +40,8 @@ struct ContainerWorker: Sendable {
     var killTime: Duration?
     /// The kill time that the runtime was last told.
     var toldKillTime: Duration?
+    /// The preStop hook is among the calls in flight.
+    var awaitsPreStop = false
     /// It was stopped in order to be replaced, so its exit code does not count.
     var isReplaced = false
     /// It was stopped because its spec has changed, so no back-off follows.
@@ -52,6 +54,8 @@ struct ContainerWorker: Sendable {
 
   /// An instance that ran for this long starts the back-off anew.
   private static let stableRunTime = Duration.seconds(600)
+  /// As upstream, a container has this long to handle its signal, even if the grace period is used up.
+  private static let minStopTimeout = Duration.seconds(2)
 
   private(set) var container: PodContainer
   /// Why no new instance runs yet, if there is a particular reason.
@@ -111,7 +115,7 @@ struct ContainerWorker: Sendable {
 
   /// As upstream, the containers after one with a postStart hook start only when that has returned.
   var holdsUpLaterContainers: Bool {
-    guard previous == nil, waiting == nil, current?.exit == nil, !hasStarted else { return false }
+    guard waiting == nil, !hasFinished, !hasStarted else { return false }
     return (!isRunning || run.awaitsPostStart) && container.spec.lifecycle?.postStart != nil
   }
 
@@ -152,6 +156,7 @@ struct ContainerWorker: Sendable {
     let formerID = current?.id
     history.observe(instances, now: actions.time.now)
     guard current?.id != formerID else { return }
+    endPreStop()
     run = Run(resources: createdResources ?? container.spec.resources)
     waiting = nil
   }
@@ -188,6 +193,8 @@ struct ContainerWorker: Sendable {
       actions.changesStatus = true
       if let error = result.error { fail(result, error, &actions) }
       return
+    case .runHook(let id, .preStop, _, _):
+      if id == current?.id { endPreStop() }
     default:
       callsInFlight -= 1
       assert(callsInFlight >= 0, "a result without a call")
@@ -374,37 +381,46 @@ struct ContainerWorker: Sendable {
   // MARK: - Stopping
 
   /// Asks the runtime whether a start that failed has left something to stop.
-  mutating func confirmStart(_ actions: inout PodActions) {
+  private mutating func confirmStart(_ actions: inout PodActions) {
     if mayHaveStarted, callsInFlight == 0, actions.hasReached(retryTime) { call(.inspect, &actions) }
   }
 
-  /// Stops an instance whose sandbox has died. However it exits, it has not finished its work.
-  mutating func stopForReplacement(within gracePeriod: Duration, _ actions: inout PodActions) {
-    guard isRunning else { return confirmStart(&actions) }
-    run.isReplaced = container.restartPolicy != .never
-    stop(by: actions.time.uptime + gracePeriod, &actions)
+  /// The instance's sandbox has died. However it exits, it has not finished its work.
+  mutating func markForReplacement() {
+    if isRunning { run.isReplaced = container.restartPolicy != .never }
   }
 
   /// Runs the preStop hook and then stops the instance. An earlier `killTime` than before cuts both short.
-  mutating func stop(by killTime: Duration, because why: String? = nil, _ actions: inout PodActions) {
-    guard let current, current.isRunning else { return }
-    if hasStarted { probe(.readiness, container.spec.readinessProbe, &actions) }
-    let isFirst = run.killTime == nil
+  ///
+  /// - Parameter isHeldUp: Other containers have to exit first. That delays the signal, but not the hook (KEP-753).
+  mutating func stop(
+    by killTime: Duration, because why: String? = nil, isHeldUp: Bool = false, _ actions: inout PodActions
+  ) {
     let killTime = min(run.killTime ?? killTime, killTime)
+    // The hook's own timeout is that of the grace period in which it began.
+    if run.awaitsPreStop, actions.hasReached(killTime) {
+      endPreStop()
+      actions.changesStatus = true
+    }
+    guard let current, current.isRunning else { return confirmStart(&actions) }
+    if hasStarted { probe(.readiness, container.spec.readinessProbe, &actions) }
     let remaining = killTime - actions.time.uptime
-    run.killTime = killTime
-    if isFirst {
+    if exchange(&run.killTime, with: killTime) == nil {
       actions.event(.normal, "Killing", why ?? "Stopping container \(container.name)", about: container)
       if let hook = container.spec.lifecycle?.preStop, remaining > .zero {
+        run.awaitsPreStop = true
         call(.runHook(id: current.id, .preStop, hook, timeout: remaining), &actions)
       }
     }
-    let awaitsHook = run.toldKillTime == nil && callsInFlight > 0 && !actions.hasReached(killTime)
-    guard !awaitsHook, run.toldKillTime != killTime, actions.hasReached(retryTime) else { return }
+    let waits = run.toldKillTime == nil && (isHeldUp || callsInFlight > 0) && !actions.hasReached(killTime)
+    guard !waits, run.toldKillTime != killTime, actions.hasReached(retryTime) else { return }
     run.toldKillTime = killTime
     let timeout = PlantedKubeletBug.cutsGracePeriod.isPlanted ? .zero : remaining
-    // Even a container whose hook used up the grace period gets a moment to handle its signal.
-    call(.stopContainer(id: current.id, timeout: max(timeout, .seconds(1))), &actions)
+    call(.stopContainer(id: current.id, timeout: max(timeout, Self.minStopTimeout)), &actions)
+  }
+
+  private mutating func endPreStop() {
+    if exchange(&run.awaitsPreStop, with: false) { callsInFlight -= 1 }
   }
 
   private mutating func call(_ operation: RuntimeCall.Operation, _ actions: inout PodActions) {

@@ -63,8 +63,10 @@ struct StopCheck {
     {
       violate(.gracePeriod, "has \(instance.name) killed in \(timeout.text), before \(end.text)")
     }
+    // Only signals have an order. All preStop hooks begin together.
+    if case .runHook = call.operation { return }
     // When the grace period is over, all that still runs is stopped at once.
-    if timeout > .seconds(1) { checkOrder(of: instance, pod.spec) }
+    if timeout > .seconds(2) { checkOrder(of: instance, pod.spec) }
   }
 
   private func isOutdated(_ instance: ContainerInstance, in pod: Pod) -> Bool {
@@ -96,12 +98,11 @@ struct StopCheck {
     }
   }
 
-  /// A sidecar stops after all containers that started after it (KEP-753).
+  /// A sidecar stops after the regular containers and the sidecars that started after it (KEP-753).
   private func checkOrder(of instance: ContainerInstance, _ spec: PodSpec) {
-    let names = (spec.initContainers + spec.containers).map(\.name)
-    guard let index = spec.initContainers.firstIndex(where: { $0.name == instance.name }),
-      spec.initContainers[index].restartPolicy == .always
-    else { return }
+    let sidecars = spec.initContainers.filter { $0.restartPolicy == .always }
+    let names = (sidecars + spec.containers).map(\.name)
+    guard let index = sidecars.firstIndex(where: { $0.name == instance.name }) else { return }
     audit.world.reach(.sidecarStoppedLast)
     audit.containers[call.podUID].isStoppingSidecars = true
     guard let later = running.first(where: { names[(index + 1)...].contains($0.name) }) else { return }
