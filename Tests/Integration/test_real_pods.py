@@ -56,8 +56,15 @@ def test_the_status_says_why_a_pod_does_not_run(real_namespace):
     create(cluster, "config", container(env=[variable]))
     create(cluster, "image", container(image="localhost/missing", imagePullPolicy="Never"))
     create(cluster, "users", container(), hostUsers=False)
+    mounting = container(volumeMounts=[{"name": "v", "mountPath": "/v"}])
+    create(cluster, "volume", mounting, volumes=[{"name": "v", "csi": {"driver": "d.example"}}])
 
-    wait_for(lambda: status(cluster, "users").get("reason") == "Unsupported")
+    def events():
+        items = cluster.api("GET", f"/api/v1/namespaces/{cluster.namespace}/events")["items"]
+        return {(event["involvedObject"]["name"], event["reason"]) for event in items}
+
+    wait_for(lambda: {("users", "FailedCreatePodSandBox"), ("volume", "FailedMount")} <= events())
+    assert [status(cluster, name)["phase"] for name in ("users", "volume")] == ["Pending"] * 2
     wait_for(lambda: waiting(cluster, "image") == "ErrImageNeverPull")
     wait_for(lambda: waiting(cluster, "config") == "CreateContainerConfigError")
     configuration = {"metadata": {"name": "late"}, "data": {"a": "1"}}

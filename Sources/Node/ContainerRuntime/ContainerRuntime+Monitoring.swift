@@ -119,7 +119,9 @@ extension ContainerRuntime {
     }
   }
 
-  private func publish(_ new: RuntimeStatus) {
+  private func publish(_ reported: RuntimeStatus) {
+    var new = reported
+    new.supportsAppArmor = node.hasAppArmor
     guard new != status else { return }
     if let problem = new.runtimeProblem, problem == runtime.incompatibility { logger.error("\(problem)") }
     status = new

@@ -93,17 +93,11 @@ extension Kubelet {
   private mutating func receiveReference(
     _ response: APIResponse, forPod uid: String, at time: ComponentTime, _ effects: inout KubeletEffects
   ) -> RequestGate.Outcome {
-    let mountsAllTypes = settings.capabilities.mountsAllVolumeTypes
     step(uid, at: time, &effects) { entry, actions in
       let former = entry.references.problem
       entry.references.receive(response)
       if let problem = entry.references.problem, problem != former {
         actions.event(.warning, problem.reason, problem.message)
-      }
-      if !mountsAllTypes, let volume = entry.references.remoteVolume {
-        let failure = PodSupport.unsupported(
-          "the type of PersistentVolume \(volume), only local and hostPath")
-        entry.worker.fail(failure, within: entry.worker.pod.gracePeriod, &actions)
       }
     }
     if entries[uid]?.references.hasVolumes == true { registration.markDirty(&effects) }

@@ -74,7 +74,7 @@ extension Kubelet {
     return PodWorker.StartConditions(
       mayStart: entry.references.isComplete && entry.predecessors.isEmpty && runtime?.runtimeProblem == nil,
       networkProblem: runtime?.networkProblem, podCIDRs: podCIDRs,
-      runtimeHandler: entry.references.runtimeHandler)
+      runtimeHandler: entry.references.runtimeHandler, assignsDevices: settings.capabilities.assignsDevices)
   }
 
   private func record(_ events: [PodActions.Event], about pod: Pod, _ effects: inout KubeletEffects) {

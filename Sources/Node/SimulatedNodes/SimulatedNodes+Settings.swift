@@ -43,9 +43,7 @@ extension SimulatedNodes {
       }
       var settings = Kubelet.Settings()
       // Nothing is really mounted or set, so a pod may ask for whatever some real node could offer.
-      settings.capabilities.mountsAllVolumeTypes = true
       settings.capabilities.assignsDevices = true
-      settings.capabilities.hasUserNamespaces = true
       settings.allowedUnsafeSysctls = ["*"]
       settings.leaseDuration = leaseDuration
       settings.leasePhase = Double(number - firstIndex) / Double(count)

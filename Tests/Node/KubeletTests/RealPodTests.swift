@@ -241,19 +241,45 @@ struct RealPodTests {
   @Test(
     "given something that the node cannot do, then the pod fails with an event that says so",
     arguments: [
-      ("hostUsers: false", "Unsupported", "hostUsers"),
-      ("volumes: [{name: v, csi: {driver: d}}]", "Unsupported", "type csi"),
-      ("volumes: [{name: v, nfs: {server: s, path: /}}]", "Unsupported", "type nfs"),
+      ("securityContext: {appArmorProfile: {type: RuntimeDefault}}", "AppArmor", "not enabled"),
       (
         "securityContext: {sysctls: [{name: kernel.msgmax, value: '1'}]}", "SysctlForbidden",
         "not allowlisted"
       ),
     ])
   func refusal(spec: String, reason: String, text: String) throws {
+    node.machine.status.supportsAppArmor = false
+    try node.deliver(.runtimeStatus(node.machine.status))
     try node.add(spec: spec)
 
     #expect(try node.pod().status.phase == .failed && node.pod().status.reason == reason)
     #expect(node.machine.events.map { $0.message.contains(text) } == [true])
+  }
+
+  @Test(
+    "given something that upstream waits for, then the pod stays pending with an event, and can be deleted",
+    arguments: [
+      ("hostUsers: false", "runSandbox", "FailedCreatePodSandBox"),
+      ("volumes: [{name: v, csi: {driver: d}}]", "setUpVolumes", "FailedMount"),
+      ("volumes: [{name: v, nfs: {server: s, path: /}}]", "setUpVolumes", "FailedMount"),
+      ("resourceClaims: [{name: gpu, resourceClaimName: gpu}]", "", "FailedPrepareDynamicResources"),
+    ])
+  func waiting(spec: String, failingCall: String, reason: String) throws {
+    node.machine.runtime.errors[failingCall] = ("not supported", nil)
+
+    try node.add(spec: spec)
+
+    #expect(try node.pod().status.phase == .pending && node.reasons == [reason])
+    _ = try node.cluster.send(.delete(node.pod()))
+    try node.advance(0)
+    #expect(node.cluster.get(Pod.self, "web") == nil)
+  }
+
+  @Test("given an extended resource that the node does not list, then it is the cluster's, and the pod runs")
+  func clusterResource() throws {
+    try node.add(container: "resources: {limits: {example.com/licence: 1}}")
+
+    #expect(try node.pod().isReady)
   }
 
   @Test("given a safe sysctl with slashes, then the pod runs")

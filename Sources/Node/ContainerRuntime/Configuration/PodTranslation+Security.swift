@@ -17,7 +17,7 @@ extension PodTranslation {
   func sandboxSecurityContext() throws(RuntimeFailure) -> CRISandboxConfig.SecurityContext {
     // containerd 1.6 would ignore the request, and give the pod the host's users.
     guard pod.spec.hostUsers != false else {
-      throw RuntimeFailure("hostUsers: false is not supported by this kubelet", reason: .unsupported)
+      throw RuntimeFailure("hostUsers: false is not supported by this kubelet")
     }
     let own = podContext
     var context = CRISandboxConfig.SecurityContext()
@@ -151,11 +151,9 @@ extension PodTranslation {
     result.localhostRef = profile.localhostProfile ?? ""
     guard !node.hasAppArmor else { return result }
     guard result.profileType == .unconfined else {
-      // A debugging session must not end the pod that it is for.
-      let isEphemeral = pod.spec.ephemeralContainers.contains { $0.name == container.name }
       throw RuntimeFailure(
         "Cannot enforce AppArmor: AppArmor is not enabled on the host",
-        reason: isEphemeral ? .createContainerConfigError : .unsupported)
+        reason: .createContainerConfigError)
     }
     return nil
   }

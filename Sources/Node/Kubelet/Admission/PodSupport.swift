@@ -2,6 +2,9 @@ internal import KubeObject
 internal import KubeTypes
 
 /// What a node refuses to run, whatever room it has.
+///
+/// A controller replaces a pod that was refused, so these are upstream's reasons and no more. A pod that needs
+/// anything else that the node lacks, such as a type of volume, is admitted and waits.
 enum PodSupport {
   /// These are namespaced, and cannot harm other pods or the node.
   private static let safeSysctls = [
@@ -12,16 +15,10 @@ enum PodSupport {
   ]
   private static let ipcSysctls = ["kernel.sem", "kernel.shm*", "kernel.msg*", "fs.mqueue.*"]
 
-  static func unsupported(_ feature: String) -> PodWorker.Failure {
-    .init(reason: "Unsupported", message: "This node's kubelet does not support \(feature)")
-  }
-
-  static func obstacle(
-    to pod: Pod, resources: FieldMap<Quantity>, runtime: RuntimeStatus?, _ settings: Kubelet.Settings
-  ) -> PodWorker.Failure? {
+  static func obstacle(to pod: Pod, runtime: RuntimeStatus?, _ settings: Kubelet.Settings) -> PodWorker.Failure? {
     let spec = pod.spec
-    if let feature = missingFeature(for: pod, resources: resources, settings.capabilities) {
-      return unsupported(feature)
+    if runtime?.supportsAppArmor == false, needsAppArmor(pod) {
+      return .init(reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host")
     }
     if spec.securityContext?.supplementalGroupsPolicy == "Strict",
       runtime?.supportsSupplementalGroupsPolicy == false
@@ -39,32 +36,15 @@ enum PodSupport {
     return nil
   }
 
-  private static func missingFeature(
-    for pod: Pod, resources: FieldMap<Quantity>, _ host: HostCapabilities
-  ) -> String? {
-    let spec = pod.spec
-    if spec.hostUsers == false, !host.hasUserNamespaces { return "user namespaces (hostUsers: false)" }
-    if !spec.resourceClaims.isEmpty, !host.assignsDevices { return "resource claims" }
-    for volume in spec.volumes where !host.mountsAllVolumeTypes && !isSupported(volume) {
-      let type = volume.json.object?.keys.filter { $0 != "name" }.min() ?? "unknown"
-      return "volumes of type \(type), which \"\(volume.name)\" has"
-    }
-    for container in spec.initContainers + spec.containers {
-      if container.restartPolicyRules.contains(where: { $0.action == "RestartAllContainers" }) {
-        return "the restart rule RestartAllContainers"
+  private static func needsAppArmor(_ pod: Pod) -> Bool {
+    let (spec, annotations) = (pod.spec, pod.annotations.dictionary)
+    return (spec.initContainers + spec.containers).contains { container in
+      if let own = container.securityContext?.appArmorProfile { return own.type != "Unconfined" }
+      if let name = annotations["container.apparmor.security.beta.kubernetes.io/\(container.name)"], !name.isEmpty {
+        return name != "unconfined"
       }
-      for (name, amount) in container.resources.requests
-      where !host.assignsDevices && name.contains("/") && amount.sign > 0 && resources[name] == nil {
-        return "device plugins, and the node has no resource \(name)"
-      }
+      return spec.securityContext?.appArmorProfile.map { $0.type != "Unconfined" } ?? false
     }
-    return nil
-  }
-
-  private static func isSupported(_ volume: Volume) -> Bool {
-    volume.projected != nil || volume.emptyDir != nil || volume.configMap != nil || volume.secret != nil
-      || volume.downwardAPI != nil || volume.hostPath != nil || volume.persistentVolumeClaim != nil
-      || volume.ephemeral != nil
   }
 
   private static func problem(withSysctl written: String, of spec: PodSpec, allowed: [String]) -> String? {

@@ -46,12 +46,16 @@ struct ContainerWorker: Sendable {
     var isReplaced = false
     /// It was stopped because its spec has changed, so no back-off follows.
     var isOutdated = false
+    /// It is from before a restart of all containers, and counts like one of an earlier sandbox.
+    var isReset = false
     /// The resources that are in force.
     var resources: ResourceRequirements?
 
     var awaitsPostStart: Bool { postStart == .due || postStart == .running }
   }
 
+  /// The reason in the status of a container that waits for its turn after a restart of all containers.
+  static let resetReason = "RestartingAllContainers"
   /// An instance that ran for this long starts the back-off anew.
   private static let stableRunTime = Duration.seconds(600)
   /// As upstream, a container has this long to handle its signal, even if the grace period is used up.
@@ -79,6 +83,13 @@ struct ContainerWorker: Sendable {
   var current: ContainerInstance? { history.current }
   var previous: ContainerInstance? { history.previous }
   var isRunning: Bool { current?.isRunning ?? false }
+  var isReset: Bool { run.isReset }
+
+  /// Its exit calls for a restart of all containers (KEP-5532), which has yet to begin.
+  var demandsRestartOfAll: Bool {
+    guard !run.isReset, let exit = current?.exit else { return false }
+    return container.restartsAll(afterExitCode: exit.code)
+  }
 
   /// Nothing runs, and nothing is about to. A pull starts nothing by itself, and is not waited for.
   var isStopped: Bool {
@@ -105,7 +116,7 @@ struct ContainerWorker: Sendable {
   /// It has exited, and is not restarted.
   var hasFinished: Bool {
     guard let exit = current?.exit else { return false }
-    return !run.isReplaced && !container.restarts(afterExitCode: exit.code)
+    return !run.isReplaced && !run.isReset && !container.restarts(afterExitCode: exit.code)
   }
 
   /// It has exited, and runs again only because the kubelet had stopped it for that.
@@ -171,6 +182,9 @@ struct ContainerWorker: Sendable {
     }
     history.observe(instances, now: actions.time.now)
     run.resources = run.resources ?? container.spec.resources
+    if let last = status.lastState.terminated, last.reason == Self.resetReason, last.containerID == current?.id {
+      run.isReset = true
+    }
     guard isRunning, status.containerID == current?.id else { return }
     if status.started == true { run.startup.verdict = run.startup.verdict ?? true }
     if status.ready, !PlantedKubeletBug.forgetsReadiness.isPlanted {
@@ -278,7 +292,7 @@ struct ContainerWorker: Sendable {
     let overlooksStop =
       PlantedKubeletBug.replacesBeforeExit.isPlanted && previous?.isRunning == true && callsInFlight == 1
     guard callsInFlight == 0 || overlooksStop, actions.hasReached(retryTime) else { return }
-    let isInSandbox = current?.sandboxID == sandbox.id
+    let isInSandbox = current?.sandboxID == sandbox.id && !run.isReset
     if let current, !isRunning, current.exit == nil, isInSandbox {
       // The result of another container's call may be the first to show this one running.
       run.postStart = container.spec.lifecycle?.postStart == nil ? .done : .due
@@ -388,6 +402,12 @@ struct ContainerWorker: Sendable {
   /// The instance's sandbox has died. However it exits, it has not finished its work.
   mutating func markForReplacement() {
     if isRunning { run.isReplaced = container.restartPolicy != .never }
+  }
+
+  /// Stops the instance without a hook or a grace period, for a restart of all containers.
+  mutating func reset(_ actions: inout PodActions) {
+    run.isReset = current != nil
+    stop(by: actions.time.uptime, &actions)
   }
 
   /// Runs the preStop hook and then stops the instance. An earlier `killTime` than before cuts both short.

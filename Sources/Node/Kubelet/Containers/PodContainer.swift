@@ -43,10 +43,18 @@ package struct PodContainer: Sendable {
 
   /// A matching restart rule (KEP-5307) comes before the policy.
   func restarts(afterExitCode code: Int) -> Bool {
-    let hasRule = spec.restartPolicyRules.contains { rule in
-      guard rule.action == "Restart", let codes = rule.exitCodes else { return false }
+    rule(forExitCode: code) != nil || restartPolicy == .always || (restartPolicy == .onFailure && code != 0)
+  }
+
+  /// One of its rules restarts all containers of the pod (KEP-5532).
+  var mayRestartAll: Bool { spec.restartPolicyRules.contains { $0.action == "RestartAllContainers" } }
+
+  func restartsAll(afterExitCode code: Int) -> Bool { rule(forExitCode: code)?.action == "RestartAllContainers" }
+
+  private func rule(forExitCode code: Int) -> ContainerRestartRule? {
+    spec.restartPolicyRules.first { rule in
+      guard let codes = rule.exitCodes else { return false }
       return codes.values.contains(code) == (codes.operator == "In")
     }
-    return hasRule || restartPolicy == .always || (restartPolicy == .onFailure && code != 0)
   }
 }

@@ -20,6 +20,7 @@ package struct RuntimeStatus: Equatable, Sendable {
   package var networkProblem: String?
   package var handlers: [Handler] = []
   package var supportsSupplementalGroupsPolicy = false
+  package var supportsAppArmor = true
 
   package init(name: String, version: String, runtimeProblem: String? = nil, networkProblem: String? = nil) {
     self.name = name

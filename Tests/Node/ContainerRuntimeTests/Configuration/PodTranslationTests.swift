@@ -43,7 +43,7 @@ import Testing
     let failure = #expect(throws: RuntimeFailure.self) {
       try translation.sandbox(attempt: 0, inputs: SandboxInputs())
     }
-    #expect(failure?.reason == .unsupported)
+    #expect(failure == RuntimeFailure("hostUsers: false is not supported by this kubelet"))
   }
 
   @Test func `a container's security context overrides the pod's`() throws {
@@ -92,7 +92,7 @@ import Testing
 
     #expect(try !container(unconfined).linux.securityContext.hasApparmor)
     for spec in [standard, own] {
-      #expect(#expect(throws: RuntimeFailure.self) { try container(spec) }?.reason == .unsupported)
+      #expect(#expect(throws: RuntimeFailure.self) { try container(spec) }?.reason == .createContainerConfigError)
     }
     #expect(
       try container(own, node: MachineFeatures(hasAppArmor: true)).linux.securityContext.apparmor.localhostRef
