@@ -365,7 +365,7 @@ let modules: [Target] = [
     "ContainerRuntime", in: .node,
     [
       "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
-      "PodEnvironment", "TLS", "Timing", logging, nio, nioPosix, protobuf,
+      "PKI", "PodEnvironment", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
     ]),
   library(
     "KubeProxy", in: .node,

@@ -171,7 +171,8 @@ package final class CRIClient: Sendable {
     (try await images("ListImages", CRIEmpty()) as CRIListImagesResponse).images
   }
 
-  /// Has no deadline: the runtime gives up a pull that makes no progress. Returns the image's ID or digest.
+  /// Has no deadline, and not every runtime gives up a stalled pull, so the caller must.
+  /// Returns the image's ID or digest.
   package func pullImage(_ request: CRIPullImageRequest) async throws(GRPCStatus) -> String {
     (try await channel.call("/runtime.v1.ImageService/PullImage", request, timeout: nil) as CRIIdentifier).id
   }

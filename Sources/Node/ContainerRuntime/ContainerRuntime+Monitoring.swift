@@ -75,10 +75,14 @@ extension ContainerRuntime {
     }
   }
 
+  private func knownPods() async throws -> Set<String> {
+    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
+    return Set(onDisk).union(records.keys)
+  }
+
   /// A pod that has not been read is left out, since the kubelet would take its containers for lost.
   private func deliverPods() async throws {
-    let onDisk = await environment.podUIDs() + (try await Files.work { [logs] in logs.podUIDs() })
-    let pods = Set(onDisk).union(records.keys).subtracting(unreadPods).sorted().map { uid in
+    let pods = try await knownPods().subtracting(unreadPods).sorted().map { uid in
       RuntimePod(
         uid: uid, namespace: records[uid]?.namespace ?? "", name: records[uid]?.name ?? "",
         state: takeState(of: uid))
@@ -92,9 +96,7 @@ extension ContainerRuntime {
       group.addTask { try await self.followExits() }
       group.addTask { try await self.relist(every: Self.relistInterval) }
       group.addTask { try await self.followStatus() }
-      group.addTask { [interval = settings.housekeepingInterval] in
-        await repeating(every: interval) { await self.rotateLogs() }
-      }
+      group.addTask { await self.rotateLogs() }
       group.addTask {
         await repeating(every: .seconds(60)) {
           await self.images.collect(all: false, sandboxImage: self.runtime.sandboxImage)
@@ -139,8 +141,9 @@ extension ContainerRuntime {
 
   /// containerd announces an exit before it has cleaned up, and CRI shows it only then.
   private func awaitExit(of id: String) async {
-    guard let (podUID, record) = records.first(where: { $0.value.summary[id] != nil }) else { return }
+    guard let (podUID, record) = records.first(where: { $0.value.hasSandboxOrContainer(id) }) else { return }
     let isContainer = record.container(id) != nil
+    _ = try? await exitPolls.run(for: podUID) { [client] in
     for round in 1...60 {
       let isOver =
         isContainer
@@ -148,6 +151,7 @@ extension ContainerRuntime {
         : await (try? client.sandboxStatus(id))?.state != .ready
       if isOver { break }
       try? await Task.sleep(for: .milliseconds(5 + 2 * round))
+    }
     }
     // If this fails or comes too early, the next relist makes up for it.
     try? await report(podUID)
@@ -169,6 +173,7 @@ extension ContainerRuntime {
   /// The pods whose sandboxes or containers differ from their records.
   private func changedPods() async throws -> [String] {
     var summaries: [String: [String: Int]] = [:]
+    do throws(GRPCStatus) {
     for sandbox in try await client.listSandboxes() {
       summaries[sandbox.metadata.uid, default: [:]][sandbox.id] = sandbox.state.rawValue
     }
@@ -176,14 +181,30 @@ extension ContainerRuntime {
       guard let uid = container.labels[RuntimeLabels.podUID] else { continue }
       summaries[uid, default: [:]][container.id] = container.state.rawValue
     }
+    } catch {
+      // The lists hold annotations of pods, which can take them beyond the runtime's limit for one message.
+      guard error.code == .resourceExhausted else { throw error }
+      return try await knownPods().sorted()
+    }
     return Set(summaries.keys).union(records.keys).filter { summaries[$0] != records[$0]?.summary }.sorted()
   }
 
   // MARK: Logs
 
+  /// Each pod has its own task, since the runtime may hang when it is to reopen a log.
   private func rotateLogs() async {
-    for container in records.values.flatMap(\.containers)
-    where container.state == .running && !container.logPath.isEmpty {
+    await withDiscardingTaskGroup { group in
+      repeat {
+        for uid in records.keys where rotatingPods.insert(uid).inserted {
+          group.addTask { await self.rotateLogs(podUID: uid) }
+        }
+      } while (try? await Task.sleep(for: settings.housekeepingInterval)) != nil
+    }
+  }
+
+  private func rotateLogs(podUID: String) async {
+    defer { rotatingPods.remove(podUID) }
+    for container in records[podUID]?.containers ?? [] where container.state == .running && !container.logPath.isEmpty {
       do {
         try await rotateLog(of: container)
       } catch {

@@ -51,9 +51,12 @@ extension ContainerRuntime {
     case .removeSandboxes: try await removeEverything(podUID: pod.uid)
     case .findImage(let container): result.image = try await images.find(container.image)
     case .pullImage(let container):
+      let sandbox = try await translations.run(for: pod.uid) { [translation = translation(of: pod)] in
+        try translation.sandbox(attempt: 0, inputs: SandboxInputs())
+      }
       result.image = try await images.pull(
         container.image, credentials: await environment.pullCredentials(of: pod, image: container.image),
-        sandbox: translation(of: pod).sandbox(attempt: 0, inputs: SandboxInputs()))
+        sandbox: sandbox)
     case .createContainer(let container, let sandboxID, let attempt, let imageID):
       try await create(container, of: pod, sandboxID: sandboxID, attempt: attempt, imageID: imageID)
     case .startContainer(let id): try await client.startContainer(ContainerRecord.bareID(id))
@@ -61,7 +64,13 @@ extension ContainerRuntime {
       try await client.stopContainer(ContainerRecord.bareID(id), graceSeconds: timeout.secondsRoundedUp)
     case .removeContainer(let id): try await removeContainer(ContainerRecord.bareID(id), podUID: pod.uid)
     case .resize(let containers): try await resize(pod, containers)
-    case .probe(let id, _, let probe): result.output = try await prober(for: call, id: id).probe(probe)
+    case .probe(let id, _, let probe):
+      let prober = prober(for: call, id: id)
+      do {
+        result.output = try await probes.run(for: pod.uid) { try await prober.probe(probe) }
+      } catch {
+        throw RuntimeFailure(error, reason: Task.isCancelled ? .probeError : nil)
+      }
     case .runHook(let id, _, let hook, let timeout):
       try await prober(for: call, id: id).run(hook: hook, timeout: timeout)
     }
@@ -82,7 +91,7 @@ extension ContainerRuntime {
   private func prober(for call: RuntimeCall, id: String) -> Prober {
     Prober(
       client: client, eventLoop: eventLoop, userAgent: settings.userAgent,
-      container: PodContainer.all(of: call.pod).first { $0.name == call.container }?.spec ?? Container(),
+      container: call.containerSpec ?? Container(),
       containerID: ContainerRecord.bareID(id), podIP: addresses(of: call.pod).first)
   }
 
@@ -163,9 +172,13 @@ extension ContainerRuntime {
       context.targetID = try target(of: container, in: pod)
       context.inputs = try await environment.containerInputs(
         of: pod, container: container.spec, attempt: attempt, podIPs: addresses(of: pod))
-      config = try translation.container(container.spec, context)
-      sandboxConfig = try translation.sandbox(
-        attempt: Int(sandbox.metadata.attempt), inputs: try await environment.sandboxInputs(of: pod))
+      let inputs = try await environment.sandboxInputs(of: pod)
+      (config, sandboxConfig) = try await translations.run(for: pod.uid) { [context] in
+        (
+          try translation.container(container.spec, context),
+          try translation.sandbox(attempt: Int(sandbox.metadata.attempt), inputs: inputs)
+        )
+      }
     } catch {
       throw RuntimeFailure(error, reason: .createContainerConfigError)
     }
@@ -191,9 +204,11 @@ extension ContainerRuntime {
   }
 
   private func removeContainer(_ id: String, podUID: String) async throws {
-    let log = records[podUID]?.container(id)?.logPath
+    let pod = records[podUID]
     try await client.removeContainer(id)
-    if let log { try await Files.work { [logs] in logs.remove(log: log) } }
+    if let pod, let container = pod.container(id) {
+ try await Files.work { [logs] in logs.remove(container, of: pod) }
+ }
     guard records[podUID]?.sandboxes.count ?? 0 > 1 else { return }
     try await refresh(podUID)
     try await removeUnusedSandboxes(podUID: podUID)
@@ -211,9 +226,9 @@ extension ContainerRuntime {
     let podMemory = try await Files.work { [cgroups] in cgroups.tree.memory(of: cgroup, at: .current) }
     try Self.check(memoryLimit: limits.memoryBytes ?? 0, usage: podMemory?.workingSetBytes, of: "pod")
     if updates.contains(where: { $0.resources.memoryLimitInBytes > 0 }) {
-      let statistics = try await client.containerStats()
+      let statistics = Dictionary(grouping: try await client.containerStats(), by: \.attributes.id)
       for update in updates {
-        let usage = statistics.first { $0.attributes.id == update.id }?.memory.workingSetBytes.value
+        let usage = statistics[update.id]?.first?.memory.workingSetBytes.value
         try Self.check(
           memoryLimit: Int(update.resources.memoryLimitInBytes), usage: usage.map { Int(clamping: $0) },
           of: "container \"\(update.name)\"")

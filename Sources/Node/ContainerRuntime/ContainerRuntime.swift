@@ -13,10 +13,28 @@ package import PodEnvironment
 package actor ContainerRuntime {
   /// A call that may take long, and that the end of its pod or container makes pointless.
   private struct Interruptible {
-    var podUID: String
-    var containerID: String?
+    enum Purpose: Equatable {
+      /// It ends when the container asks for another image.
+      case image(container: String)
+      /// It ends when the instance exits.
+      case sleep(id: String)
+      /// A command or a request may well be what ends the instance, and has then succeeded. So it ends only when
+      /// the instance is removed.
+      case request(id: String)
+    }
+
+    var purpose: Purpose
     var task: Task<Void, Never>
   }
+
+  private struct Read {
+    var task: Task<Void, any Error>
+    var hasBegun = false
+  }
+
+  /// A read lists all instances of its pod. With more than this many, it first waits for more callers to share it.
+  private static let maxUnpacedInstances = 64
+  private static let readPausePerInstance = Duration.microseconds(100)
 
   let settings: Settings
   let environment: PodEnvironment
@@ -28,6 +46,10 @@ package actor ContainerRuntime {
   let node: MachineFeatures
   let logs: LogFiles
   nonisolated let images: ImageManager
+  /// By pod. A limit for the whole node would let probes that hang delay those of other pods.
+  let probes = ConcurrencyLimit(perOwner: 16, pauseAfterWaiting: .milliseconds(100))
+  /// By pod. A translation goes through all of its containers, so it runs outside this actor, on one thread.
+  let translations = ConcurrencyLimit(perOwner: 1)
   private let meter: UsageMeter
 
   var runtime = RuntimeDescription()
@@ -35,11 +57,17 @@ package actor ContainerRuntime {
   var status: RuntimeStatus?
   /// The pods that could not be read when the runtime was connected, nor since.
   var unreadPods: Set<String> = []
+  /// The pods whose logs are being rotated.
+  var rotatingPods: Set<String> = []
+  /// By pod, for the calls that wait for an exit to show.
+  let exitPolls = ConcurrencyLimit(perOwner: 8)
   private(set) var records: [String: PodRecord] = [:]
   /// The state that the kubelet has of each pod. One that is missing is empty.
   private var delivered: [String: PodRuntimeState] = [:]
-  private var reads: [String: Task<Void, any Error>] = [:]
-  private var interruptibles: [Int: Interruptible] = [:]
+  /// The newest read of each pod.
+  private var reads: [String: Read] = [:]
+  /// By pod, then by the number of the call.
+  private var interruptibles: [String: [Int: Interruptible]] = [:]
   private var nextCallNumber = 0
 
   /// Reads a few files of the kernel, but does not connect yet.
@@ -80,7 +108,7 @@ package actor ContainerRuntime {
         await repeating(every: interval) { self.deliver(.usage(await self.usage(onlyCPUAndMemory: false))) }
       }
     }
-    for call in interruptibles.values { call.task.cancel() }
+    for uid in interruptibles.keys { interruptCalls(of: uid) }
     client.close()
   }
 
@@ -108,45 +136,58 @@ package actor ContainerRuntime {
     nextCallNumber += 1
     let task = Task {
       var result = await perform(call)
-      interruptibles[number] = nil
+      interruptibles[call.podUID]?[number] = nil
+      if interruptibles[call.podUID]?.isEmpty == true { interruptibles[call.podUID] = nil }
       result.state = takeState(of: call.podUID)
       deliver(.runtimeResult(result))
     }
+    let purpose: Interruptible.Purpose
     switch call.operation {
-    case .runHook(let id, _, let hook, _):
-      // A command or a request may well be what ends the container, and has then succeeded.
-      let containerID = hook.sleep == nil ? nil : ContainerRecord.bareID(id)
-      interruptibles[number] = Interruptible(podUID: call.podUID, containerID: containerID, task: task)
-      interruptCallsOfEndedContainers(podUID: call.podUID)
-    case .pullImage:
-      interruptibles[number] = Interruptible(podUID: call.podUID, task: task)
-    default: break
+    case .runHook(let id, _, let hook, _) where hook.sleep != nil:
+      purpose = .sleep(id: ContainerRecord.bareID(id))
+    case .runHook(let id, _, _, _), .probe(let id, _, _):
+      purpose = .request(id: ContainerRecord.bareID(id))
+    case .findImage, .pullImage:
+      purpose = .image(container: call.container)
+      interruptCalls(of: call.podUID) { $0 == purpose }
+    default: return
     }
+    interruptibles[call.podUID, default: [:]][number] = Interruptible(purpose: purpose, task: task)
+    if isOver(purpose, podUID: call.podUID) { task.cancel() }
   }
 
-  func interruptCalls(of podUID: String) {
-    for call in interruptibles.values where call.podUID == podUID { call.task.cancel() }
+  func interruptCalls(of podUID: String) { interruptCalls(of: podUID) { _ in true } }
+
+  private func interruptCalls(of podUID: String, where matches: (Interruptible.Purpose) -> Bool) {
+    for (_, call) in interruptibles[podUID] ?? [:] where matches(call.purpose) { call.task.cancel() }
   }
 
-  private func interruptCallsOfEndedContainers(podUID: String) {
-    for call in interruptibles.values where call.podUID == podUID {
-      if let id = call.containerID, records[podUID]?.container(id)?.state != .running { call.task.cancel() }
+  private func isOver(_ purpose: Interruptible.Purpose, podUID: String) -> Bool {
+    switch purpose {
+    case .image: false
+    case .sleep(let id): records[podUID]?.container(id)?.state != .running
+    case .request(let id): records[podUID]?.container(id) == nil
     }
   }
 
   // MARK: State
 
-  /// Reads the pod from the runtime, after any read that has begun before.
+  /// Reads the pod from the runtime, after any read that has begun before. Callers share a read that has not begun.
   func refresh(_ podUID: String) async throws {
     let earlier = reads[podUID]
-    let read = Task {
-      _ = await earlier?.result
+    if let earlier, !earlier.hasBegun { return try await earlier.task.value }
+    let task = Task {
+      _ = await earlier?.task.result
+      if let count = records[podUID]?.containers.count, count > Self.maxUnpacedInstances {
+        try? await Task.sleep(for: Self.readPausePerInstance * count)
+      }
+      reads[podUID]?.hasBegun = true
       let reader = PodReader(client: client, environment: environment, runtimeName: runtime.name)
       store(try await reader.read(podUID: podUID, after: records[podUID] ?? PodRecord()), for: podUID)
     }
-    reads[podUID] = read
-    defer { if reads[podUID] == read { reads[podUID] = nil } }
-    try await read.value
+    reads[podUID] = Read(task: task)
+    defer { if reads[podUID]?.task == task { reads[podUID] = nil } }
+    try await task.value
   }
 
   /// Reads the pod, and tells the kubelet if it has changed.
@@ -166,7 +207,7 @@ package actor ContainerRuntime {
   private func store(_ record: PodRecord, for podUID: String) {
     let old = records[podUID]
     records[podUID] = record.isEmpty ? nil : record
-    interruptCallsOfEndedContainers(podUID: podUID)
+    interruptCalls(of: podUID) { isOver($0, podUID: podUID) }
     for container in record.containers where container.state != old?.container(container.id)?.state {
       if container.state == .unknown {
         // The runtime has lost track of it. Stopping it gives it a state from which it can be restarted.

@@ -70,6 +70,10 @@ extension Kubelet {
     case .reference:
       outcome = receiveReference(response, forPod: uid, at: time, &effects)
     case .status(let sentVersion):
+      if let entry = entries[uid], entry.isLarge {
+        let pause = min(stepPause(of: entry) * PodBudget.statusPauseFactor, KubeletEffects.timerHorizon)
+        entries[uid]?.gate.pause(until: time.uptime + pause, &effects)
+      }
       let written = RequestGate.Outcome(response, sentVersion: sentVersion)
       let isInvalid = if case .failure(let status) = response { status.code == 422 } else { false }
       if written != .settled, !isInvalid { entries[uid]?.isStatusFutile = false }

@@ -16,9 +16,13 @@ extension Kubelet {
     entry.predecessors.removeAll { uid in
       entries[uid].map { $0.worker.hasEnded && !$0.worker.isRemoved } ?? true
     }
-    if orphans != nil { entry.worker.step(startConditions(of: entry), &actions) }
+    if orphans != nil, !entry.isLarge || actions.hasReached(entry.budget.nextStepTime) {
+      entry.worker.step(startConditions(of: entry), &actions)
+      entry.budget.nextStepTime = time.uptime + stepPause(of: entry)
+    }
     effects.calls += actions.calls
-    if !entry.isOrphan { record(actions.events, about: entry.worker.pod, &effects) }
+    let events = actions.events.filter { entry.budget.takeEvent($0.type, at: time.uptime) }
+    if !entry.isOrphan { record(events, about: entry.worker.pod, &effects) }
     let hasEnded = entry.worker.hasEnded
     // The scheduler gives away the room of a pod as soon as the API shows it as finished or gone.
     if hasEnded || entry.worker.isRemoved || entry.worker.pod.isTerminal, admission.release(uid) {
@@ -67,6 +71,14 @@ extension Kubelet {
     for uid in entries.filter({ !$0.value.predecessors.isEmpty }).keys.sorted() {
       step(uid, at: time, &effects) { _, _ in }
     }
+  }
+
+  /// Large pods divide one share of the thread among them, however many there are.
+  func stepPause(of entry: Entry) -> Duration {
+    guard entry.isLarge else { return .zero }
+    let uid = entry.worker.pod.uid
+    let others = entries.count { $0.value.isLarge && $0.key != uid && !$0.value.worker.pod.isTerminal }
+    return PodBudget.stepPause * (entry.worker.containers.count * (others + 1))
   }
 
   private func startConditions(of entry: Entry) -> PodWorker.StartConditions {

@@ -65,6 +65,7 @@ package struct Kubelet: Sendable {
     var worker: PodWorker
     var references: PodReferences
     var gate: RequestGate
+    var budget = PodBudget()
     var request: Request?
     var isStatic = false
     var isOrphan = false
@@ -81,6 +82,7 @@ package struct Kubelet: Sendable {
       gate = RequestGate(.pod(uid: pod.uid))
     }
 
+    var isLarge: Bool { worker.containers.count > PodBudget.maxUnpacedContainers }
     var awaitsAdmission: Bool { worker.startTime == nil && worker.ending == nil && !worker.isRemoved }
   }
 

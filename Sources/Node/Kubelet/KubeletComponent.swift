@@ -76,9 +76,8 @@ package struct KubeletComponent: HostedComponent {
   }
 
   package func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
-    let pods = kubelet.pods
-    let running = pods.map { pod in
-      (pod.status.initContainerStatuses + pod.status.containerStatuses).count { $0.state.running != nil }
+    let running = kubelet.entries.values.filter { !$0.worker.isRemoved }.map { entry in
+      entry.worker.containers.count { $0.isRunning && $0.container.role != .ephemeral }
     }
     text.family("kubelet_node_name", .gauge, "The node's name. Always 1.")
     text.sample("kubelet_node_name", "node=\"\(MetricText.escaped(kubelet.name))\"", 1)

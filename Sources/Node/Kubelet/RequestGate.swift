@@ -34,13 +34,14 @@ struct RequestGate: Sendable {
   private var state = State.idle
   /// Something has changed since the last request was built.
   private var isDirty = false
+  private var pauseEnd: Duration?
   private(set) var failures = 0
 
   init(_ task: KubeletTask) { self.task = task }
 
   mutating func markDirty(_ effects: inout KubeletEffects) {
     isDirty = true
-    guard case .idle = state else { return }
+    guard case .idle = state, pauseEnd == nil else { return }
     state = .queued
     effects.readyTasks.append(task)
   }
@@ -60,6 +61,12 @@ struct RequestGate: Sendable {
 
   mutating func send() { state = .inFlight(hasSeenChange: false) }
 
+  /// Holds back the request after the one in flight until that uptime.
+  mutating func pause(until uptime: Duration, _ effects: inout KubeletEffects) {
+    pauseEnd = uptime
+    effects.timers.append((task, uptime))
+  }
+
   mutating func finish(_ outcome: Outcome, at uptime: Duration, _ effects: inout KubeletEffects) {
     guard case .inFlight(let hasSeenChange) = state else { return }
     failures = outcome == .failed ? failures + 1 : 0
@@ -77,6 +84,10 @@ struct RequestGate: Sendable {
   }
 
   mutating func wake(at uptime: Duration, _ effects: inout KubeletEffects) {
+    if let end = pauseEnd, end <= uptime {
+      pauseEnd = nil
+      if isDirty { markDirty(&effects) }
+    }
     guard case .backingOff(let retryTime) = state, retryTime <= uptime else { return }
     state = .idle
     markDirty(&effects)

@@ -91,8 +91,10 @@ package struct KubeletProcess: Sendable {
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
     let environment = PodEnvironment(
       settings: environmentSettings, client: link.client, on: link.loop, logger: logger)
+    // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
+    let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let runtime = ContainerRuntime(
-      runtimeSettings, environment: environment, on: link.loop, logger: logger, deliver: deliver)
+      runtimeSettings, environment: environment, on: runtimeLoop, logger: logger, deliver: deliver)
     let backend = NodeBackend(link: link, runtime: runtime, document: configuration.document)
     var server: KubeletServer?
     if configuration.servesAPI {

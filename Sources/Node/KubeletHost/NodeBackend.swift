@@ -14,7 +14,8 @@ struct NodeBackend: KubeletBackend {
   let runtime: ContainerRuntime
   let document: JSONValue
 
-  func pods() async -> [Pod] { await link.read { component, _ in component.kubelet.pods } }
+  /// The statuses are built from a copy, so that requests take no time of the kubelet's thread.
+  func pods() async -> [Pod] { await link.read { component, _ in component.kubelet }.pods }
 
   func usage(onlyCPUAndMemory: Bool) async -> ResourceUsage {
     await runtime.usage(onlyCPUAndMemory: onlyCPUAndMemory)

@@ -13,7 +13,8 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct RuntimeFailureTests {
   private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
-  @Test func `a pod that cannot be read is reported once it can, and hides no other`() async throws {
+  @Test(arguments: [false, true])
+  func `a pod that cannot be read is reported once it can, and hides no other`(isListTooLarge: Bool) async throws {
     let isDamaged = Mutex(true)
     let fake = FakeRuntime { method, request throws(GRPCStatus) in
       if method == "Subscribe" { throw GRPCStatus(.unimplemented, "no events") }
@@ -21,13 +22,14 @@ import Testing
         throw GRPCStatus(.unknown, "damaged")
       }
       guard method == "ListPodSandbox" else { return [] }
+      if isListTooLarge, !request.contains("uid") { throw GRPCStatus(.resourceExhausted, "too large") }
       let uids = ["bad", "good"].filter { !request.contains("uid") || request.contains($0) }
       return uids.flatMap { uid -> [UInt8] in
         let metadata = FakeRuntime.field(2, uid.utf8)
         return FakeRuntime.field(1, FakeRuntime.field(1, uid.utf8) + FakeRuntime.field(2, metadata))
       }
     }
-    let scratch = try Scratch(files: ["logs/default_web_bad/app/0.log": ""])
+    let scratch = try Scratch(files: ["logs/default_web_bad/app/0.log": "", "logs/default_web_good/app/0.log": ""])
     var settings = ContainerRuntime.Settings()
     (settings.rootDirectory, settings.cgroupMountPoint) = (scratch.path, scratch.path)
     settings.podLogsDirectory = scratch.path + "/logs"

@@ -11,7 +11,7 @@ actor ImageManager {
   private let settings: ContainerRuntime.Settings
   private let logger: Logger
   private let report: @Sendable ([RuntimeImage]) -> Void
-  private let pulls: ConcurrencyLimit
+  private let pulls: PullQueue
   private var collector: ImageCollector
   /// Saves a call when a container is created. The content of an ID never changes.
   private var byID: [String: CRIImage] = [:]
@@ -27,7 +27,7 @@ actor ImageManager {
     self.settings = settings
     self.logger = logger
     self.report = report
-    pulls = ConcurrencyLimit(settings.maxParallelImagePulls)
+    pulls = PullQueue(maxParallel: settings.maxParallelImagePulls)
     collector = ImageCollector(minimumAge: settings.imageMinimumGCAge)
   }
 
@@ -64,7 +64,7 @@ actor ImageManager {
     var problems: [String] = []
     for request in requests.isEmpty ? [request] : requests {
       do {
-        let id = try await pulls.run { [client] in try await client.pullImage(request) }
+        let id = try await pulls.run(image: name, namespace: sandbox.metadata.namespace) { [client] in try await client.pullImage(request) }
         guard let image = try await inspect(id) else { throw RuntimeFailure("it vanished after the pull") }
         Task { _ = try? await list() }
         return RuntimeImage(image)

@@ -26,19 +26,18 @@ struct LogFiles: Sendable {
 
   func link(_ container: ContainerRecord, of pod: PodRecord) throws(RuntimeFailure) {
     try Files.createDirectories(linksDirectory)
-    let name = "\(pod.name)_\(pod.namespace)_\(container.instance.name)-\(container.id)"
-    guard Files.isPathComponent(name) else { return }
-    let path = "\(linksDirectory)/\(name.prefix(Int(NAME_MAX) - 4)).log"
+    guard let path = linkPath(of: container, in: pod) else { return }
     guard symlink(container.logPath, path) == 0 || errno == EEXIST else {
       throw Files.failure("create", path)
     }
   }
 
   /// Removes one run's log, with its rotated files and its link.
-  func remove(log path: String) {
+  func remove(_ container: ContainerRecord, of pod: PodRecord) {
+    let path = container.logPath
     guard path.hasPrefix(podsDirectory + "/") else { return }
     for file in [path] + rotatedFiles(of: path) { unlink(file) }
-    removeLinks { $0 == path }
+    if let link = linkPath(of: container, in: pod), target(ofLink: link) == path { unlink(link) }
   }
 
   func remove(podUID: String) throws(RuntimeFailure) {
@@ -100,12 +99,20 @@ struct LogFiles: Sendable {
     Files.entries(of: Self.parent(of: path)).map(\.path).filter { $0.hasPrefix(path + ".") }
   }
 
-  private func removeLinks(where matches: (_ target: String) -> Bool) {
+  /// Long names are cut, so several instances can have the same path.
+  private func linkPath(of container: ContainerRecord, in pod: PodRecord) -> String? {
+    let name = "\(pod.name)_\(pod.namespace)_\(container.instance.name)-\(container.id)"
+    return Files.isPathComponent(name) ? "\(linksDirectory)/\(name.prefix(Int(NAME_MAX) - 4)).log" : nil
+  }
+
+  private func target(ofLink path: String) -> String {
     var buffer = [UInt8](repeating: 0, count: Int(PATH_MAX))
-    for entry in Files.entries(of: linksDirectory) {
-      let count = readlink(entry.path, &buffer, buffer.count)
-      if count > 0, matches(String(decoding: buffer[..<count], as: UTF8.self)) { unlink(entry.path) }
-    }
+    let count = readlink(path, &buffer, buffer.count)
+    return String(decoding: buffer.prefix(max(count, 0)), as: UTF8.self)
+  }
+
+  private func removeLinks(where matches: (_ target: String) -> Bool) {
+    for entry in Files.entries(of: linksDirectory) where matches(target(ofLink: entry.path)) { unlink(entry.path) }
   }
 
   private static func parent(of path: String) -> String {

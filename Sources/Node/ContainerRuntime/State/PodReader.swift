@@ -13,7 +13,8 @@ struct PodReader: Sendable {
   func read(podUID: String, after old: PodRecord) async throws -> PodRecord {
     let labels = [RuntimeLabels.podUID: podUID]
     async let listedContainers = client.listContainers(labels: labels)
-    var record = PodRecord()
+    var record = old
+    record.addresses = []
     record.sandboxes = try await client.listSandboxes(labels: labels).sorted {
       ($0.metadata.attempt, $0.createdAt, $0.id) < ($1.metadata.attempt, $1.createdAt, $1.id)
     }
@@ -25,16 +26,19 @@ struct PodReader: Sendable {
     let containers = try await listedContainers.sorted {
       ($0.metadata.name, $0.metadata.attempt, $0.id) < ($1.metadata.name, $1.metadata.attempt, $1.id)
     }
+    var read: [ContainerRecord] = []
     for listed in containers {
       if let known = old.container(listed.id), known.state == listed.state {
-        record.containers.append(known)
+        read.append(known)
       } else if let status = try await client.containerStatusIfPresent(listed.id) {
         let message = await terminationMessage(status, podUID: podUID)
-        record.containers.append(
+        read.append(
           ContainerRecord(
             status, sandboxID: listed.sandboxID, runtime: runtimeName, terminationMessage: message))
       }
     }
+    let isUnchanged = read.elementsEqual(old.containers) { $0.id == $1.id && $0.state == $1.state }
+    if !isUnchanged { record.containers = read }
     return record
   }
 

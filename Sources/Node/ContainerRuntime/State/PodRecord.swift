@@ -9,7 +9,15 @@ struct PodRecord: Sendable {
   /// Those of the newest sandbox.
   var addresses: [IPAddress] = []
   /// By name, then by attempt.
-  var containers: [ContainerRecord] = []
+  var containers: [ContainerRecord] = [] {
+    didSet {
+      instances = containers.map(\.instance)
+      indexes = Dictionary(zip(containers.map(\.id), containers.indices)) { first, _ in first }
+    }
+  }
+  /// Each result carries these. Since they share one buffer, the kubelet sees at once that they are unchanged.
+  private var instances: [ContainerInstance] = []
+  private var indexes: [String: Int] = [:]
 
   var isEmpty: Bool { sandboxes.isEmpty && containers.isEmpty }
   var name: String { sandboxes.last?.metadata.name ?? "" }
@@ -20,7 +28,7 @@ struct PodRecord: Sendable {
     state.sandbox = sandboxes.last.map {
       Sandbox(id: $0.id, attempt: Int($0.metadata.attempt), isReady: $0.state == .ready, addresses: addresses)
     }
-    state.containers = containers.map(\.instance)
+    state.containers = instances
     return state
   }
 
@@ -37,7 +45,9 @@ struct PodRecord: Sendable {
     sandboxes.dropLast().map(\.id).filter { id in !containers.contains { $0.instance.sandboxID == id } }
   }
 
-  func container(_ id: String) -> ContainerRecord? { containers.first { $0.id == id } }
+  func container(_ id: String) -> ContainerRecord? { indexes[id].map { containers[$0] } }
+
+  func hasSandboxOrContainer(_ id: String) -> Bool { indexes[id] != nil || sandboxes.contains { $0.id == id } }
 }
 
 struct ContainerRecord: Sendable {

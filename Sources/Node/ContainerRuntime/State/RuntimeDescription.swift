@@ -27,9 +27,15 @@ struct RuntimeDescription: Sendable {
   /// Why no pod can be started on this runtime.
   var incompatibility: String? {
     guard usesSystemdCgroups else { return nil }
-    return
-      "\(name) uses the systemd cgroup driver, but this kubelet has only cgroupfs. Set SystemdCgroup = false "
-      + "in the options of its runtime (usually in /etc/containerd/config.toml) and restart it"
+    let remedy =
+      switch name {
+      case "containerd":
+        "Set SystemdCgroup = false in the options of its runtime (usually in /etc/containerd/config.toml)"
+      case "cri-o":
+        #"Set cgroup_manager = "cgroupfs" and conmon_cgroup = "pod" in [crio.runtime] of a file in /etc/crio/crio.conf.d"#
+      default: "Set its cgroup driver to cgroupfs"
+      }
+    return "\(name) uses the systemd cgroup driver, but this kubelet has only cgroupfs. \(remedy) and restart it"
   }
 
   func status(_ response: CRIStatusResponse) -> RuntimeStatus {

@@ -1,32 +1,54 @@
-/// Lets a number of tasks work at a time. The others wait in order, and leave when they are cancelled.
+/// Lets a number of tasks work at a time. The others wait in a `FairQueue`, and leave when they are cancelled.
 actor ConcurrencyLimit {
-  private var free: Int
-  private var waiting: [(ticket: Int, continuation: CheckedContinuation<Void, any Error>)] = []
-  private var nextTicket = 0
+  private let slowAfter: Duration?
+  private let pauseAfterWaiting: Duration?
+  private var queue: FairQueue
+  private var waiters: [Int: CheckedContinuation<Void, any Error>] = [:]
 
-  init(_ count: Int) { free = max(count, 1) }
+  /// - Parameters:
+  ///   - slowAfter: A task that has worked for this long counts only against its owner's limit.
+  ///   - pauseAfterWaiting: Bounds the rate of an owner that always has tasks waiting.
+  init(total: Int = .max, perOwner: Int, slowAfter: Duration? = nil, pauseAfterWaiting: Duration? = nil) {
+    queue = FairQueue(total: total, perOwner: perOwner)
+    self.slowAfter = slowAfter
+    self.pauseAfterWaiting = pauseAfterWaiting
+  }
 
-  func run<Value: Sendable>(_ body: @Sendable () async throws -> Value) async throws -> Value {
-    try await acquire()
-    defer {
-      if waiting.isEmpty { free += 1 } else { waiting.removeFirst().continuation.resume() }
+  func run<Value: Sendable>(for owner: String, _ body: @Sendable () async throws -> Value) async throws -> Value {
+    let ticket = queue.add(for: owner)
+    // All others that can run do, so only this task can be next.
+    let waits = queue.next() == nil
+    if waits {
+      try await withTaskCancellationHandler {
+        try await withCheckedThrowingContinuation { waiters[ticket] = $0 }
+      } onCancel: {
+        Task { await self.leave(ticket, of: owner) }
+      }
     }
+    var timer: Task<Void, Never>?
+    if let slowAfter { timer = Task { await markSlow(ticket, after: slowAfter) } }
+    defer {
+      timer?.cancel()
+      queue.finish(ticket, of: owner)
+      resumeWaiters()
+    }
+    if waits, let pauseAfterWaiting { try await Task.sleep(for: pauseAfterWaiting) }
     return try await body()
   }
 
-  private func acquire() async throws {
-    guard free == 0 else { return free -= 1 }
-    let ticket = nextTicket
-    nextTicket += 1
-    try await withTaskCancellationHandler {
-      try await withCheckedThrowingContinuation { waiting.append((ticket, $0)) }
-    } onCancel: {
-      Task { await self.leave(ticket) }
-    }
+  private func markSlow(_ ticket: Int, after delay: Duration) async {
+    guard (try? await Task.sleep(for: delay)) != nil else { return }
+    queue.markSlow(ticket)
+    resumeWaiters()
   }
 
-  private func leave(_ ticket: Int) {
-    guard let index = waiting.firstIndex(where: { $0.ticket == ticket }) else { return }
-    waiting.remove(at: index).continuation.resume(throwing: CancellationError())
+  private func resumeWaiters() {
+    while let ticket = queue.next() { waiters.removeValue(forKey: ticket)?.resume() }
+  }
+
+  private func leave(_ ticket: Int, of owner: String) {
+    guard let waiter = waiters.removeValue(forKey: ticket) else { return }
+    queue.cancel(ticket, of: owner)
+    waiter.resume(throwing: CancellationError())
   }
 }

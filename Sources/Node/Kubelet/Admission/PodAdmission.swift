@@ -61,8 +61,7 @@ struct PodAdmission: Sendable {
     guard NodeMatcher(requiredBy: spec).matches(node) else {
       return predicate("NodeAffinity", "node(s) didn't match Pod's node affinity/selector")
     }
-    if spec.hostPorts.contains(where: { port in ports.values.joined().contains { port.conflicts(with: $0) } })
-    {
+    if isTaken(anyOf: spec.hostPorts) {
       return predicate("NodePorts", "node(s) didn't have free ports for the requested pod ports")
     }
     if spec.tolerations.firstUntolerated(of: node.spec.taints, effects: [.noExecute]) != nil {
@@ -102,6 +101,17 @@ struct PodAdmission: Sendable {
     guard suffices(victims) else { return [] }
     for uid in victims where suffices(victims.filter { $0 != uid }) { victims.removeAll { $0 == uid } }
     return victims
+  }
+
+  /// Pods can have thousands of ports each, so not every pair is compared.
+  private func isTaken(anyOf wanted: [HostPort]) -> Bool {
+    guard !wanted.isEmpty else { return false }
+    var addresses: [String: Set<String>] = [:]
+    for port in wanted { addresses["\(port.number)/\(port.transport)", default: []].insert(port.address) }
+    return ports.values.joined().contains { port in
+      guard let own = addresses["\(port.number)/\(port.transport)"] else { return false }
+      return port.address == "0.0.0.0" || own.contains("0.0.0.0") || own.contains(port.address)
+    }
   }
 
   private func held(by uid: String, of resource: String) -> Int64 {

@@ -96,6 +96,9 @@ struct ContainerWorker: Sendable {
     !isRunning && !mayHaveStarted && (callsInFlight == 0 || PlantedKubeletBug.endsBesideStart.isPlanted)
   }
 
+  /// The runtime is working towards its next instance.
+  var isStarting: Bool { !isRunning && (callsInFlight > 0 || fetch?.hasCallInFlight == true) }
+
   private var mayHaveStarted: Bool { run.hasUnconfirmedStart && !isRunning && current?.exit == nil }
 
   var hasStarted: Bool {
@@ -382,14 +385,14 @@ struct ContainerWorker: Sendable {
       return
     }
     run.postStart = .running
-    actions.call(.runHook(id: current.id, .postStart, hook, timeout: nil), container: container.name)
+    actions.call(.runHook(id: current.id, .postStart, hook, timeout: nil), for: container)
   }
 
   private mutating func probe(_ kind: ProbeKind, _ probe: Probe?, _ actions: inout PodActions) {
     guard let probe, let current, let start = current.startedAt,
       run[keyPath: Self.state(of: kind)].begin(probe, kind, containerStart: start, &actions)
     else { return }
-    actions.call(.probe(id: current.id, kind, probe), container: container.name)
+    actions.call(.probe(id: current.id, kind, probe), for: container)
   }
 
   // MARK: - Stopping
@@ -445,7 +448,7 @@ struct ContainerWorker: Sendable {
 
   private mutating func call(_ operation: RuntimeCall.Operation, _ actions: inout PodActions) {
     callsInFlight += 1
-    actions.call(operation, container: container.name)
+    actions.call(operation, for: container)
   }
 
   /// Returns whether this is news.

@@ -21,6 +21,8 @@ struct ImageFetch: Sendable {
 
   init(image: String) { self.image = image }
 
+  var hasCallInFlight: Bool { callTime != nil }
+
   /// The node's images have changed, so it may have this one by now.
   mutating func lookAgain() { isKnownMissing = false }
 
@@ -87,6 +89,6 @@ struct ImageFetch: Sendable {
     _ operation: RuntimeCall.Operation, _ container: PodContainer, _ actions: inout PodActions
   ) {
     callTime = actions.time.uptime
-    actions.call(operation, container: container.name)
+    actions.call(operation, for: container)
   }
 }

@@ -53,6 +53,12 @@ package struct RuntimeCall: Sendable {
   /// The name of the container. Empty for an operation on the whole pod.
   package var container: String
   package var operation: Operation
+  /// Saves each probe a search through the pod's containers.
+  var knownSpec: Container?
+
+  package var containerSpec: Container? {
+    knownSpec ?? PodContainer.all(of: pod).first { $0.name == container }?.spec
+  }
 
   package init(pod: Pod, container: String = "", operation: Operation) {
     self.pod = pod

@@ -25,4 +25,12 @@ import Testing
     #expect((shown.status(status).runtimeProblem != nil) == usesSystemd)
     #expect((told.status(status).runtimeProblem != nil) == usesSystemd)
   }
+
+  @Test(arguments: [("containerd", "SystemdCgroup"), ("cri-o", "conmon_cgroup"), ("other", "its cgroup driver")])
+  func `the remedy fits the runtime`(name: String, remedy: String) {
+    var runtime = RuntimeDescription()
+    (runtime.name, runtime.usesSystemdCgroups) = (name, true)
+
+    #expect(runtime.incompatibility?.contains(remedy) == true)
+  }
 }
