@@ -49,7 +49,10 @@ extension ContainerRuntime {
       // A pod that has ended no longer adds to the weight of its class. `removeSandboxes` reports a failure.
       try? await Files.work { [cgroups] in try cgroups.remove(podUID: pod.uid) }
     case .removeSandboxes: try await removeEverything(podUID: pod.uid)
-    case .findImage(let container): result.image = try await images.find(container.image)
+    case .findImage(let container):
+      result.image = try await images.find(container.image) { [environment] in
+        await environment.pullCredentials(of: pod, image: container.image)
+      }
     case .pullImage(let container):
       let sandbox = try await translations.run(for: pod.uid) { [translation = translation(of: pod)] in
         try translation.sandbox(attempt: 0, inputs: SandboxInputs())

@@ -23,6 +23,7 @@ extension ContainerRuntime {
     /// Containers without a seccomp profile get the runtime's default one (KEP-2413).
     package var seccompDefault = false
     package var maxParallelImagePulls = 5
+    package var imageVerification = ImageVerification()
     /// 100 turns the periodic collection of images off.
     package var imageGCHighThresholdPercent = 85
     package var imageGCLowThresholdPercent = 80

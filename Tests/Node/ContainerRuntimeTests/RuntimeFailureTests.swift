@@ -102,8 +102,12 @@ import Testing
       return ["first", "second"].flatMap { FakeRuntime.field(1, FakeRuntime.field(1, $0.utf8)) }
     }
 
+    let scratch = try Scratch()
+    var settings = ContainerRuntime.Settings()
+    settings.rootDirectory = scratch.path
+
     try await fake.serve { client in
-      let images = ImageManager(client: client, settings: .init(), logger: logger) { _ in }
+      let images = ImageManager(client: client, settings: settings, logger: logger) { _ in }
       await images.collect(all: true, sandboxImage: nil)
     }
 

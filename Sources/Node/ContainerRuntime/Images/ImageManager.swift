@@ -7,11 +7,20 @@ internal import PodEnvironment
 
 /// Finds, pulls, lists and removes the node's images.
 actor ImageManager {
+  /// The runtime may go on for a moment with a pull whose call has ended.
+  private static let abandonedPullDuration = Duration.seconds(30)
+
   private let client: CRIClient
   private let settings: ContainerRuntime.Settings
   private let logger: Logger
   private let report: @Sendable ([RuntimeImage]) -> Void
   private let pulls: PullQueue
+  private let file: PullRecordFile
+  private var records: PullRecords
+  /// What the file has, or is about to have. Nil after a write has failed.
+  private var savedRecords: PullRecords?
+  /// Pulls of unknown outcome, each with the time from which a list of images shows it.
+  private var abandonedPulls: [(intent: PullRecords.Intent, endTime: Duration)]
   private var collector: ImageCollector
   /// Saves a call when a container is created. The content of an ID never changes.
   private var byID: [String: CRIImage] = [:]
@@ -28,13 +37,33 @@ actor ImageManager {
     self.logger = logger
     self.report = report
     pulls = PullQueue(maxParallel: settings.maxParallelImagePulls)
+    let file = PullRecordFile(directory: settings.rootDirectory)
+    let records = file.read(logger: logger)
+    (self.file, self.records, savedRecords) = (file, records, records)
+    let endTime = Duration.nanoseconds(Clocks.monotonicNanoseconds()) + Self.abandonedPullDuration
+    abandonedPulls = records.intents.map { ($0, endTime) }
     collector = ImageCollector(minimumAge: settings.imageMinimumGCAge)
   }
 
   private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
 
-  func find(_ name: String) async throws -> RuntimeImage? {
-    try await inspect(Self.reference(name)).map(RuntimeImage.init)
+  /// An image that the pod may not use counts as missing, so that its registry decides (KEP-2535).
+  ///
+  /// - Parameter credentials: Returns those of the pod. It is called only if they are needed.
+  func find(_ name: String, credentials: @Sendable () async -> [RegistryCredential] = { [] }) async throws
+    -> RuntimeImage?
+  {
+    guard let image = try await inspect(Self.reference(name)).map(RuntimeImage.init) else { return nil }
+    if settings.imageVerification.exempts(name, isPreloaded: records.isPreloaded(image, as: name))
+      || records.allows(nil, image, as: name)
+    {
+      return image
+    }
+    let offered = await credentials()
+    guard let credential = offered.first(where: { records.allows($0, image, as: name) }) else { return nil }
+    records.grant(credential, image, as: name)
+    await saveOrWarn()
+    return image
   }
 
   func image(id: String) async throws -> CRIImage {
@@ -50,24 +79,20 @@ actor ImageManager {
     -> RuntimeImage
   {
     // Such an image was imported, and no registry has it. Without a tag, its pull policy is Always by default.
-    if name.hasPrefix("localhost/"), let imported = try await find(name) { return imported }
+    if name.hasPrefix("localhost/"), let imported = try await find(name, credentials: { credentials }) { return imported }
     var request = CRIPullImageRequest()
     request.image.image = try Self.reference(name)
     request.image.userSpecifiedImage = name
     request.sandboxConfig = sandbox
-    let requests = credentials.map { credential in
-      var request = request
-      request.auth.username = credential.username
-      request.auth.password = credential.password
-      return request
-    }
+    let attempts: [RegistryCredential?] = credentials.isEmpty ? [nil] : credentials
     var problems: [String] = []
-    for request in requests.isEmpty ? [request] : requests {
+    for credential in attempts {
       do {
-        let id = try await pulls.run(image: name, namespace: sandbox.metadata.namespace) { [client] in try await client.pullImage(request) }
-        guard let image = try await inspect(id) else { throw RuntimeFailure("it vanished after the pull") }
+        let image = try await pulls.run(image: name, namespace: sandbox.metadata.namespace) { [request] in
+          try await self.pull(request, with: credential)
+        }
         Task { _ = try? await list() }
-        return RuntimeImage(image)
+        return image
       } catch {
         let problem = RuntimeFailure(error).description
         if !problems.contains(problem) { problems.append(problem) }
@@ -79,17 +104,97 @@ actor ImageManager {
       message, reason: message.hasPrefix("RegistryUnavailable") ? .registryUnavailable : .errImagePull)
   }
 
+  private func pull(_ anonymous: CRIPullImageRequest, with credential: RegistryCredential?) async throws
+    -> RuntimeImage
+  {
+    var request = anonymous
+    var intent: PullRecords.Intent?
+    if let credential {
+      request.auth.username = credential.username
+      request.auth.password = credential.password
+      intent = try await recordIntent(toPull: request.image.image)
+    }
+    do {
+      let id = try await client.pullImage(request)
+      guard let image = try await inspect(id).map(RuntimeImage.init) else {
+        throw RuntimeFailure("it vanished after the pull")
+      }
+      records.grant(credential, image, as: request.image.image)
+      if let intent { records.end(intent) }
+      await saveOrWarn()
+      return image
+    } catch {
+      guard let intent else { throw error }
+      switch (error as? GRPCStatus)?.code {
+      case .unknown, .notFound, .permissionDenied, .unauthenticated, .invalidArgument, .deadlineExceeded:
+        // The runtime itself says that the pull has failed. The call has no deadline of its own.
+        records.end(intent)
+        await saveOrWarn()
+      default:
+        abandonedPulls.append((intent, now + Self.abandonedPullDuration))
+      }
+      throw error
+    }
+  }
+
+  /// Without this on disk, the image would pass for preloaded if the kubelet stopped during the pull.
+  private func recordIntent(toPull name: String) async throws -> PullRecords.Intent {
+    let repository = RegistryKeyring.repository(of: name)
+    let former = try await client.listImages().filter { RuntimeImage($0).repositories.contains(repository) }
+    let intent = PullRecords.Intent(repository: repository, formerIDs: former.map(\.id))
+    records.begin(intent)
+    do {
+      try await save()
+    } catch {
+      records.end(intent)
+      throw RuntimeFailure("cannot record the pull: \(error)")
+    }
+    return intent
+  }
+
+  private func save() async throws {
+    savedRecords = records
+    do {
+      try await file.write(records)
+    } catch {
+      savedRecords = nil
+      throw error
+    }
+  }
+
+  /// For changes whose loss only costs another pull.
+  private func saveOrWarn() async {
+    guard records != savedRecords else { return }
+    do {
+      try await save()
+    } catch {
+      logger.warning("cannot save the records of image pulls", metadata: ["error": "\(error)"])
+    }
+  }
+
+  /// Ends abandoned pulls, and forgets images that are gone. An image that was pulled after `listTime` is claimed.
+  private func updateRecords(_ recordedIDs: [String], from images: [RuntimeImage], listTime: Duration) {
+    for pull in abandonedPulls where pull.endTime <= listTime { records.end(pull.intent, suspecting: images) }
+    abandonedPulls.removeAll { $0.endTime <= listTime }
+    for id in Set(recordedIDs).subtracting(images.map(\.id)) where !collector.isClaimed(id, at: listTime) {
+      records.forget(imageID: id)
+    }
+  }
+
   /// Reports the images if they have changed.
   @discardableResult
   func list() async throws -> [CRIImage] {
+    let (listTime, recordedIDs) = (now, records.imageIDs)
     let images = try await client.listImages().sorted { $0.id < $1.id }
+    let current = images.map(RuntimeImage.init)
+    updateRecords(recordedIDs, from: current, listTime: listTime)
     collector.observe(images, at: now)
     byID = byID.filter { collector.isClaimed($0.key, at: now) }
-    let current = images.map(RuntimeImage.init)
     if current != reported {
       reported = current
       report(current)
     }
+    await saveOrWarn()
     return images
   }
 

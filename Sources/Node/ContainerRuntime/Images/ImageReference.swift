@@ -2,6 +2,8 @@
 package struct ImageReference: Equatable, Sendable {
   /// With the tag `latest` if it had neither tag nor digest.
   package let text: String
+  /// As it was written, without tag and digest.
+  let name: String
 
   package init?(_ given: String) {
     var rest = Array(given.utf8)[...]
@@ -20,6 +22,7 @@ package struct ImageReference: Equatable, Sendable {
     var parts = rest.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
     if parts.count > 1, Self.isRegistry(parts[0]) { parts.removeFirst() }
     guard rest.count <= 255, parts.allSatisfy(Self.isRepositoryPart) else { return nil }
+    name = String(decoding: rest, as: UTF8.self)
     text = tag == nil && digest == nil ? given + ":latest" : given
   }
 

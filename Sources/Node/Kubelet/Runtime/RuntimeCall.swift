@@ -19,7 +19,8 @@ package struct RuntimeCall: Sendable {
     case tearDownVolumes
     /// Removes all sandboxes of the pod with their containers, and its cgroup, logs and directory.
     case removeSandboxes
-    /// Looks for the container's image on the node. The result has no image if it is missing.
+    /// Looks for the container's image on the node. The result has no image if it is missing, or if the pod
+    /// has yet to show that it may pull it (KEP-2535).
     case findImage(Container)
     /// Pulls the container's image, whatever its pull policy says. The result has the image.
     case pullImage(Container)

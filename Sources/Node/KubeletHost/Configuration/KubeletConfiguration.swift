@@ -95,6 +95,7 @@ package struct KubeletConfiguration: Sendable {
     guard servingFiles.certificate.isEmpty == servingFiles.key.isEmpty else {
       throw Failure(description: "--tls-cert-file and --tls-private-key-file must be given together")
     }
+    if let problem = runtime.imageVerification.problem { throw Failure(description: problem) }
     guard runtime.imageGCLowThresholdPercent < runtime.imageGCHighThresholdPercent else {
       throw Failure(description: "imageGCLowThresholdPercent must be less than imageGCHighThresholdPercent")
     }
@@ -208,6 +209,10 @@ package struct KubeletConfiguration: Sendable {
     case "seccompDefault": runtime.seccompDefault = try field.required(field.bool())
     case "maxParallelImagePulls":
       runtime.maxParallelImagePulls = try field.required(field.integer(in: 1...100))
+    case "imagePullCredentialsVerificationPolicy":
+      let name = try field.required(field.choice(ImageVerification.Policy.allCases.map(\.rawValue) + [""]))
+      runtime.imageVerification.policy = .init(rawValue: name) ?? .neverVerifyPreloadedImages
+    case "preloadedImagesVerificationAllowlist": runtime.imageVerification.allowlist = try field.strings()
     case "imageGCHighThresholdPercent":
       runtime.imageGCHighThresholdPercent = try field.required(field.integer(in: 0...100))
     case "imageGCLowThresholdPercent":

@@ -40,16 +40,18 @@ package struct RegistryKeyring {
 
   /// Secrets of other types, and entries that are malformed, are ignored.
   package mutating func add(_ secret: Secret) {
+    let first = entries.count
     switch secret.type {
     case "kubernetes.io/dockerconfigjson": add(Self.parse(secret.data[".dockerconfigjson"])?["auths"])
     case "kubernetes.io/dockercfg": add(Self.parse(secret.data[".dockercfg"]))
     default: break
     }
+    for index in first..<entries.count { entries[index].credential.secretUID = secret.uid }
   }
 
   /// The logins to try for an image, the most specific first.
   package func credentials(for image: String) -> [RegistryCredential] {
-    let repository = Self.repository(of: image)
+    let repository = Location(Self.repository(of: image))
     var found = entries.filter { $0.location.covers(repository) }
     if found.isEmpty, repository.labels == ["docker", "io"], repository.port.isEmpty {
       found = entries.filter { $0.location.text == "index.docker.io" }
@@ -90,14 +92,14 @@ package struct RegistryKeyring {
   }
 
   /// The image's full name, without tag and digest.
-  private static func repository(of image: String) -> Location {
+  package static func repository(of image: String) -> String {
     var parts = image.prefix { $0 != "@" }.split(separator: "/")
     if let last = parts.popLast() { parts.append(last.prefix { $0 != ":" }) }
     let hasHost = parts.count > 1 && (parts[0] == "localhost" || parts[0].contains { $0 == "." || $0 == ":" })
     if !hasHost { parts.insert("docker.io", at: 0) }
     if parts[0] == "index.docker.io" { parts[0] = "docker.io" }
     if parts[0] == "docker.io", parts.count == 2 { parts.insert("library", at: 1) }
-    return Location(parts.joined(separator: "/"))
+    return parts.joined(separator: "/")
   }
 
   /// Matches one label of a host name against a pattern in which `*` stands for any text.

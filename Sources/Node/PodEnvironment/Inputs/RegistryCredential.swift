@@ -2,6 +2,7 @@
 package struct RegistryCredential: Sendable, Equatable {
   package var username: String
   package var password: String
+  package var secretUID = ""
 
   package init(username: String, password: String) {
     self.username = username

@@ -168,9 +168,21 @@ struct ContainerdTests {
 
       #expect(refusal?.reason == .errImagePull)
       #expect(pulled.names.contains(TestNode.privateImage) && imported.names.contains(BuiltInImages.demo))
+      let settings = await node.runtime.settings
+      let reloaded = ImageManager(client: node.runtime.client, settings: settings, logger: node.runtime.logger) { _ in }
+      for manager in [images, reloaded] {
+        for name in pulled.names + [pulled.id, String(pulled.id.prefix(20))] {
+          let found = try await manager.find(name) { [wrong] }
+          #expect(found == nil, "\(name)")
+        }
+        for name in pulled.names {
+          let found = try await manager.find(name) { [wrong, right] }
+          #expect(found?.id == pulled.id, "\(name)")
+        }
+      }
       // A kubelet that has just started has no claims on images.
       let restarted = ImageManager(
-        client: node.runtime.client, settings: .init(), logger: node.runtime.logger
+        client: node.runtime.client, settings: settings, logger: node.runtime.logger
       ) { _ in }
       await restarted.collect(all: true, sandboxImage: nil)
       #expect(
