@@ -144,14 +144,14 @@ extension ContainerRuntime {
     guard let (podUID, record) = records.first(where: { $0.value.hasSandboxOrContainer(id) }) else { return }
     let isContainer = record.container(id) != nil
     _ = try? await exitPolls.run(for: podUID) { [client] in
-    for round in 1...60 {
-      let isOver =
-        isContainer
-        ? await (try? client.containerStatus(id))?.state ?? .exited == .exited
-        : await (try? client.sandboxStatus(id))?.state != .ready
-      if isOver { break }
-      try? await Task.sleep(for: .milliseconds(5 + 2 * round))
-    }
+      for round in 1...60 {
+        let isOver =
+          isContainer
+          ? await (try? client.containerStatus(id))?.state ?? .exited == .exited
+          : await (try? client.sandboxStatus(id))?.state != .ready
+        if isOver { break }
+        try? await Task.sleep(for: .milliseconds(5 + 2 * round))
+      }
     }
     // If this fails or comes too early, the next relist makes up for it.
     try? await report(podUID)
@@ -174,13 +174,13 @@ extension ContainerRuntime {
   private func changedPods() async throws -> [String] {
     var summaries: [String: [String: Int]] = [:]
     do throws(GRPCStatus) {
-    for sandbox in try await client.listSandboxes() {
-      summaries[sandbox.metadata.uid, default: [:]][sandbox.id] = sandbox.state.rawValue
-    }
-    for container in try await client.listContainers() {
-      guard let uid = container.labels[RuntimeLabels.podUID] else { continue }
-      summaries[uid, default: [:]][container.id] = container.state.rawValue
-    }
+      for sandbox in try await client.listSandboxes() {
+        summaries[sandbox.metadata.uid, default: [:]][sandbox.id] = sandbox.state.rawValue
+      }
+      for container in try await client.listContainers() {
+        guard let uid = container.labels[RuntimeLabels.podUID] else { continue }
+        summaries[uid, default: [:]][container.id] = container.state.rawValue
+      }
     } catch {
       // The lists hold annotations of pods, which can take them beyond the runtime's limit for one message.
       guard error.code == .resourceExhausted else { throw error }
@@ -204,7 +204,8 @@ extension ContainerRuntime {
 
   private func rotateLogs(podUID: String) async {
     defer { rotatingPods.remove(podUID) }
-    for container in records[podUID]?.containers ?? [] where container.state == .running && !container.logPath.isEmpty {
+    for container in records[podUID]?.containers ?? []
+    where container.state == .running && !container.logPath.isEmpty {
       do {
         try await rotateLog(of: container)
       } catch {

@@ -210,8 +210,8 @@ extension ContainerRuntime {
     let pod = records[podUID]
     try await client.removeContainer(id)
     if let pod, let container = pod.container(id) {
- try await Files.work { [logs] in logs.remove(container, of: pod) }
- }
+      try await Files.work { [logs] in logs.remove(container, of: pod) }
+    }
     guard records[podUID]?.sandboxes.count ?? 0 > 1 else { return }
     try await refresh(podUID)
     try await removeUnusedSandboxes(podUID: podUID)

@@ -14,7 +14,9 @@ import Testing
   private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
 
   @Test(arguments: [false, true])
-  func `a pod that cannot be read is reported once it can, and hides no other`(isListTooLarge: Bool) async throws {
+  func `a pod that cannot be read is reported once it can, and hides no other`(isListTooLarge: Bool)
+    async throws
+  {
     let isDamaged = Mutex(true)
     let fake = FakeRuntime { method, request throws(GRPCStatus) in
       if method == "Subscribe" { throw GRPCStatus(.unimplemented, "no events") }
@@ -29,7 +31,9 @@ import Testing
         return FakeRuntime.field(1, FakeRuntime.field(1, uid.utf8) + FakeRuntime.field(2, metadata))
       }
     }
-    let scratch = try Scratch(files: ["logs/default_web_bad/app/0.log": "", "logs/default_web_good/app/0.log": ""])
+    let scratch = try Scratch(files: [
+      "logs/default_web_bad/app/0.log": "", "logs/default_web_good/app/0.log": "",
+    ])
     var settings = ContainerRuntime.Settings()
     (settings.rootDirectory, settings.cgroupMountPoint) = (scratch.path, scratch.path)
     settings.podLogsDirectory = scratch.path + "/logs"

@@ -79,7 +79,9 @@ actor ImageManager {
     -> RuntimeImage
   {
     // Such an image was imported, and no registry has it. Without a tag, its pull policy is Always by default.
-    if name.hasPrefix("localhost/"), let imported = try await find(name, credentials: { credentials }) { return imported }
+    if name.hasPrefix("localhost/"), let imported = try await find(name, credentials: { credentials }) {
+      return imported
+    }
     var request = CRIPullImageRequest()
     request.image.image = try Self.reference(name)
     request.image.userSpecifiedImage = name

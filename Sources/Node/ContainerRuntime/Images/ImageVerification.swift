@@ -20,7 +20,8 @@ package struct ImageVerification: Sendable {
     for pattern in allowlist {
       let example = pattern.hasSuffix("/*") ? String(pattern.dropLast()) + "a" : pattern
       guard ImageReference(example)?.name != example else { continue }
-      return "\(key): \(pattern.debugDescription) must be an image's name without tag and digest, or end in /*"
+      return
+        "\(key): \(pattern.debugDescription) must be an image's name without tag and digest, or end in /*"
     }
     return nil
   }

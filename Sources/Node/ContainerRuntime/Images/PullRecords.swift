@@ -59,7 +59,9 @@ struct PullRecords: Equatable, Sendable {
   mutating func end(_ intent: Intent, suspecting images: [RuntimeImage] = []) {
     if let index = intents.firstIndex(of: intent) { intents.remove(at: index) }
     for image in images {
-      for name in image.repositories where intent.covers(image.id, in: name) { add([], to: image.id, in: name) }
+      for name in image.repositories where intent.covers(image.id, in: name) {
+        add([], to: image.id, in: name)
+      }
     }
   }
 
@@ -76,7 +78,8 @@ struct PullRecords: Equatable, Sendable {
   private mutating func add(_ new: [String], to id: String, in repository: String) {
     let known = grants[id]?[repository] ?? []
     let all = known + new.filter { !known.contains($0) }
-    grants[id, default: [:]][repository] = all.contains(Self.anyone) ? [Self.anyone] : Array(all.suffix(Self.maxGrants))
+    grants[id, default: [:]][repository] =
+      all.contains(Self.anyone) ? [Self.anyone] : Array(all.suffix(Self.maxGrants))
   }
 
   /// A Secret stays good when its password is rotated, and a login when it is copied to another Secret.
@@ -93,7 +96,8 @@ struct PullRecords: Equatable, Sendable {
 extension PullRecords {
   /// Returns nil for anything that `json` could not have made.
   init?(_ json: JSONValue) {
-    guard json.int64(at: "version") == 1, let images = json["images"]?.object, let pending = json["intents"]?.array
+    guard json.int64(at: "version") == 1, let images = json["images"]?.object,
+      let pending = json["intents"]?.array
     else { return nil }
     self.init()
     for (id, repositories) in images.sorted() {

@@ -112,7 +112,9 @@ struct LogFiles: Sendable {
   }
 
   private func removeLinks(where matches: (_ target: String) -> Bool) {
-    for entry in Files.entries(of: linksDirectory) where matches(target(ofLink: entry.path)) { unlink(entry.path) }
+    for entry in Files.entries(of: linksDirectory) where matches(target(ofLink: entry.path)) {
+      unlink(entry.path)
+    }
   }
 
   private static func parent(of path: String) -> String {

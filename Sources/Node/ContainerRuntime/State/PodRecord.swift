@@ -47,7 +47,9 @@ struct PodRecord: Sendable {
 
   func container(_ id: String) -> ContainerRecord? { indexes[id].map { containers[$0] } }
 
-  func hasSandboxOrContainer(_ id: String) -> Bool { indexes[id] != nil || sandboxes.contains { $0.id == id } }
+  func hasSandboxOrContainer(_ id: String) -> Bool {
+    indexes[id] != nil || sandboxes.contains { $0.id == id }
+  }
 }
 
 struct ContainerRecord: Sendable {

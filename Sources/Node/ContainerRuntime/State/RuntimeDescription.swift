@@ -35,7 +35,8 @@ struct RuntimeDescription: Sendable {
         #"Set cgroup_manager = "cgroupfs" and conmon_cgroup = "pod" in [crio.runtime] of a file in /etc/crio/crio.conf.d"#
       default: "Set its cgroup driver to cgroupfs"
       }
-    return "\(name) uses the systemd cgroup driver, but this kubelet has only cgroupfs. \(remedy) and restart it"
+    return
+      "\(name) uses the systemd cgroup driver, but this kubelet has only cgroupfs. \(remedy) and restart it"
   }
 
   func status(_ response: CRIStatusResponse) -> RuntimeStatus {

@@ -14,7 +14,9 @@ actor ConcurrencyLimit {
     self.pauseAfterWaiting = pauseAfterWaiting
   }
 
-  func run<Value: Sendable>(for owner: String, _ body: @Sendable () async throws -> Value) async throws -> Value {
+  func run<Value: Sendable>(for owner: String, _ body: @Sendable () async throws -> Value) async throws
+    -> Value
+  {
     let ticket = queue.add(for: owner)
     // All others that can run do, so only this task can be next.
     let waits = queue.next() == nil

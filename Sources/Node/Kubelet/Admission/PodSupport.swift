@@ -15,10 +15,13 @@ enum PodSupport {
   ]
   private static let ipcSysctls = ["kernel.sem", "kernel.shm*", "kernel.msg*", "fs.mqueue.*"]
 
-  static func obstacle(to pod: Pod, runtime: RuntimeStatus?, _ settings: Kubelet.Settings) -> PodWorker.Failure? {
+  static func obstacle(to pod: Pod, runtime: RuntimeStatus?, _ settings: Kubelet.Settings) -> PodWorker
+    .Failure?
+  {
     let spec = pod.spec
     if runtime?.supportsAppArmor == false, needsAppArmor(pod) {
-      return .init(reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host")
+      return .init(
+        reason: "AppArmor", message: "Cannot enforce AppArmor: AppArmor is not enabled on the host")
     }
     if spec.securityContext?.supplementalGroupsPolicy == "Strict",
       runtime?.supportsSupplementalGroupsPolicy == false
@@ -40,7 +43,9 @@ enum PodSupport {
     let (spec, annotations) = (pod.spec, pod.annotations.dictionary)
     return (spec.initContainers + spec.containers).contains { container in
       if let own = container.securityContext?.appArmorProfile { return own.type != "Unconfined" }
-      if let name = annotations["container.apparmor.security.beta.kubernetes.io/\(container.name)"], !name.isEmpty {
+      if let name = annotations["container.apparmor.security.beta.kubernetes.io/\(container.name)"],
+        !name.isEmpty
+      {
         return name != "unconfined"
       }
       return spec.securityContext?.appArmorProfile.map { $0.type != "Unconfined" } ?? false

@@ -185,7 +185,9 @@ struct ContainerWorker: Sendable {
     }
     history.observe(instances, now: actions.time.now)
     run.resources = run.resources ?? container.spec.resources
-    if let last = status.lastState.terminated, last.reason == Self.resetReason, last.containerID == current?.id {
+    if let last = status.lastState.terminated, last.reason == Self.resetReason,
+      last.containerID == current?.id
+    {
       run.isReset = true
     }
     guard isRunning, status.containerID == current?.id else { return }

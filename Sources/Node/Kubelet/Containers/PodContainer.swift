@@ -49,7 +49,9 @@ package struct PodContainer: Sendable {
   /// One of its rules restarts all containers of the pod (KEP-5532).
   var mayRestartAll: Bool { spec.restartPolicyRules.contains { $0.action == "RestartAllContainers" } }
 
-  func restartsAll(afterExitCode code: Int) -> Bool { rule(forExitCode: code)?.action == "RestartAllContainers" }
+  func restartsAll(afterExitCode code: Int) -> Bool {
+    rule(forExitCode: code)?.action == "RestartAllContainers"
+  }
 
   private func rule(forExitCode code: Int) -> ContainerRestartRule? {
     spec.restartPolicyRules.first { rule in

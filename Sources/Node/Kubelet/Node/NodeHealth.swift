@@ -16,7 +16,10 @@ struct NodeHealth: Sendable {
   static let runtimeGracePeriod = Duration.seconds(30)
   private static let maxImages = 50
   private static let maxNamesOfImage = 5
-  private static let features = ["ExtendWebSocketsToKubelet", "InPlacePodVerticalScalingInitContainers", "RestartAllContainersOnContainerExits"]
+  private static let features = [
+    "ExtendWebSocketsToKubelet", "InPlacePodVerticalScalingInitContainers",
+    "RestartAllContainersOnContainerExits",
+  ]
 
   private(set) var runtime: RuntimeStatus?
   /// The uptime since which the runtime has had a problem.

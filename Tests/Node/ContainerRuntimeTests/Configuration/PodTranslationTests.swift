@@ -92,7 +92,8 @@ import Testing
 
     #expect(try !container(unconfined).linux.securityContext.hasApparmor)
     for spec in [standard, own] {
-      #expect(#expect(throws: RuntimeFailure.self) { try container(spec) }?.reason == .createContainerConfigError)
+      #expect(
+        #expect(throws: RuntimeFailure.self) { try container(spec) }?.reason == .createContainerConfigError)
     }
     #expect(
       try container(own, node: MachineFeatures(hasAppArmor: true)).linux.securityContext.apparmor.localhostRef

@@ -169,7 +169,9 @@ struct ContainerdTests {
       #expect(refusal?.reason == .errImagePull)
       #expect(pulled.names.contains(TestNode.privateImage) && imported.names.contains(BuiltInImages.demo))
       let settings = await node.runtime.settings
-      let reloaded = ImageManager(client: node.runtime.client, settings: settings, logger: node.runtime.logger) { _ in }
+      let reloaded = ImageManager(
+        client: node.runtime.client, settings: settings, logger: node.runtime.logger
+      ) { _ in }
       for manager in [images, reloaded] {
         for name in pulled.names + [pulled.id, String(pulled.id.prefix(20))] {
           let found = try await manager.find(name) { [wrong] }

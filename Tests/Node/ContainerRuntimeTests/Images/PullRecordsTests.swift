@@ -21,7 +21,9 @@ import Testing
 
     records.grant(login("word", secret: "s1"), image, as: "team/app:1")
 
-    let offered = [nil, login("guess", secret: "s2"), login("word", secret: "s2"), login("new", secret: "s1")]
+    let offered = [
+      nil, login("guess", secret: "s2"), login("word", secret: "s2"), login("new", secret: "s1"),
+    ]
     #expect(offered.map { records.allows($0, image, as: name) } == [false, false, true, true])
     #expect(!records.isPreloaded(image, as: name) && !records.isPreloaded(image, as: image.id))
   }
@@ -37,7 +39,9 @@ import Testing
     #expect(records.isPreloaded(copy, as: "localhost/app:1"))
   }
 
-  @Test func `the image of a pull that a restart interrupted is not preloaded, but older ones are`() async throws {
+  @Test func `the image of a pull that a restart interrupted is not preloaded, but older ones are`()
+    async throws
+  {
     let scratch = try Scratch()
     let file = PullRecordFile(directory: scratch.path)
     let older = RuntimeImage(id: "sha256:0", names: ["docker.io/team/app:0"])

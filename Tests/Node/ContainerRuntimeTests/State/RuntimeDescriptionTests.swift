@@ -26,7 +26,9 @@ import Testing
     #expect((told.status(status).runtimeProblem != nil) == usesSystemd)
   }
 
-  @Test(arguments: [("containerd", "SystemdCgroup"), ("cri-o", "conmon_cgroup"), ("other", "its cgroup driver")])
+  @Test(arguments: [
+    ("containerd", "SystemdCgroup"), ("cri-o", "conmon_cgroup"), ("other", "its cgroup driver"),
+  ])
   func `the remedy fits the runtime`(name: String, remedy: String) {
     var runtime = RuntimeDescription()
     (runtime.name, runtime.usesSystemdCgroups) = (name, true)

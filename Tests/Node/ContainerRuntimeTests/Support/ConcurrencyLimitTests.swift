@@ -25,7 +25,8 @@ import Testing
 
   @Test func `owners take turns, however many tasks each has`() {
     var queue = FairQueue(total: 1, perOwner: 9)
-    let owners = Dictionary(uniqueKeysWithValues: ["a", "a", "a", "b", "b", "c"].map { (queue.add(for: $0), $0) })
+    let owners = Dictionary(
+      uniqueKeysWithValues: ["a", "a", "a", "b", "b", "c"].map { (queue.add(for: $0), $0) })
 
     var order = ""
     while let ticket = queue.next(), let owner = owners[ticket] {
