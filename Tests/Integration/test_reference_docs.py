@@ -1,5 +1,6 @@
 """The reference pages list what the program accepts."""
 
+import hashlib
 import re
 import subprocess
 
@@ -14,6 +15,15 @@ def test_the_flag_reference_is_current():
     command = [ROOT / "scripts/generate-flag-reference", "--check", tern_binary()]
     done = subprocess.run(command, capture_output=True, text=True)
     assert done.returncode == 0, done.stderr
+
+
+def test_each_default_gate_is_listed_once():
+    section = (ROOT / "docs/compatibility.md").read_text().split("### Feature gates")[1].split("\n#")[0]
+    gates = sorted(", ".join(re.findall(r"(?m)^\| (?!Gates )(.*?) \|", section)).split(", "))
+
+    assert len(gates) == len(set(gates)) == 162
+    # Of the names whose last entry up to 1.36 in upstream's versioned_feature_list.yaml has `default: true`.
+    assert hashlib.sha256(" ".join(gates).encode()).hexdigest().startswith("34803c47cd205ba2")
 
 
 def test_the_kubelets_configuration_keys_are_listed():
