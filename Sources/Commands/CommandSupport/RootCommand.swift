@@ -25,11 +25,13 @@ extension RootCommand {
   {
     do {
       if try await first() { return }
-      var command = try await asyncParseAsRoot(arguments)
+      let command = try await asyncParseAsRoot(arguments)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {
-        try command.run()
+        // This task does not touch the command again.
+        nonisolated(unsafe) var command = command
+        try await BlockingThread.run { try command.run() }
       }
     } catch let failure as CommandFailure {
       if !failure.description.isEmpty { StandardError.print(failure.description) }

@@ -171,8 +171,10 @@ struct RealNodeOptions: ParsableArguments {
     let lock = try DirectoryLock(runDir)
     defer { withExtendedLifetime(lock) {} }
     await NodePreparation.prepare(&plan, logger: logger)
-    var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
-    try supervisor.run()
+    try await BlockingThread.run { [plan, runDir] in
+      var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
+      try supervisor.run()
+    }
   }
 
   private func clusterJoin(_ state: NodeState, _ logger: Logger) throws -> (

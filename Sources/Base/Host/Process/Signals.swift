@@ -44,40 +44,18 @@ package enum Signals {
   /// Calls `first` on the first signal that comes out of `pipe`, from a thread of its own. The second ends
   /// the process at once, with 128 + its number as shells have it: whoever asks twice doesn't want to wait.
   package static func watch(_ pipe: Int32, _ first: @escaping @Sendable (Int32) -> Void) {
-    let watcher = SignalWatcher(pipe: pipe, first: first)
-    var thread = pthread_t()
-    let context = Unmanaged.passRetained(watcher).toOpaque()
-    let status = pthread_create(
-      &thread, nil,
-      { context in
-        guard let context else { return nil }
-        Unmanaged<SignalWatcher>.fromOpaque(context).takeRetainedValue().run()
-        return nil
-      }, context)
-    precondition(status == 0, "cannot start the signal thread")
-    pthread_detach(thread)
-  }
-}
-
-private final class SignalWatcher: Sendable {
-  private let pipe: Int32
-  private let first: @Sendable (Int32) -> Void
-
-  init(pipe: Int32, first: @escaping @Sendable (Int32) -> Void) {
-    self.pipe = pipe
-    self.first = first
-  }
-
-  func run() {
-    var asked = false
-    while true {
-      var waiting = pollfd(fd: pipe, events: Int16(POLLIN), revents: 0)
-      guard poll(&waiting, 1, -1) > 0 else { continue }
-      for signal in Signals.drain(pipe) {
-        if asked { _exit(128 + signal) }
-        asked = true
-        first(signal)
+    let code = BlockingThread.start {
+      var asked = false
+      while true {
+        var waiting = pollfd(fd: pipe, events: Int16(POLLIN), revents: 0)
+        guard poll(&waiting, 1, -1) > 0 else { continue }
+        for signal in drain(pipe) {
+          if asked { _exit(128 + signal) }
+          asked = true
+          first(signal)
+        }
       }
     }
+    precondition(code == 0, "cannot start the signal thread")
   }
 }

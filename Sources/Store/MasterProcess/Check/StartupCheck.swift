@@ -11,7 +11,7 @@ enum StartupCheck {
     logger.warning("verifying data integrity before startup", metadata: ["reason": "\(reason)"])
     let process = CheckProcess()
     let outcome = try await withTaskCancellationHandler {
-      try process.run(["--held-directory", directory])
+      try await BlockingThread.run { try process.run(["--held-directory", directory]) }
     } onCancel: {
       process.cancel()
     }
