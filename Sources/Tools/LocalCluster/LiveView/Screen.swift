@@ -8,30 +8,53 @@ struct Screen {
   var width = 100
   var dashboardURL: String?
 
+  private static let margin = "    "
+  private static let memberColumns: [ColumnLayout.Column] = [
+    .init(title: "MEMBER", width: 8, importance: 7),
+    .init(title: "STATE", width: 13, importance: 6),
+    .init(title: "ENDPOINT", width: 17, importance: 1),
+    .init(title: "TERM", width: 4, isFigure: true, importance: 4),
+    .init(title: "COMMIT", width: 9, isFigure: true, importance: 5),
+    .init(title: "APPLIED", width: 9, isFigure: true, importance: 0),
+    .init(title: "LAG", width: 6, isFigure: true, importance: 3),
+    .init(title: "MEMORY", width: 9, isFigure: true, importance: 2),
+  ]
+  private static let serverColumns: [ColumnLayout.Column] = [
+    .init(title: "SERVER", width: 14, importance: 5),
+    .init(title: "STATE", width: 12, importance: 4),
+    .init(title: "ADDRESS", width: 17, importance: 3),
+    .init(title: "REQUESTS/S", width: 10, isFigure: true, importance: 2),
+    .init(title: "WATCHES", width: 9, isFigure: true, importance: 0),
+    .init(title: "MEMORY", width: 9, isFigure: true, importance: 1),
+  ]
+
   func lines(
     _ overview: Overview, servers: [ServerRow] = [], selected: Int,
     events: some BidirectionalCollection<String>, height: Int
   ) -> [String] {
-    var lines = [title(overview)] + dashboardLines + ["", header()]
+    let members = overview.rows.map(cells)
+    let memberLayout = ColumnLayout(Self.memberColumns, rows: members, width: width - Self.margin.count)
+    var lines = [title(overview)] + dashboardLines + ["", style(Self.margin + memberLayout.header, .dim)]
     for (index, row) in overview.rows.enumerated() {
-      lines.append(line(row, number: index + 1, isSelected: index == selected))
+      lines.append(line(members[index], memberLayout, color(row), index: index, selected: selected))
     }
-    if !servers.isEmpty { lines += ["", serverHeader()] }
+    let layout = ColumnLayout(Self.serverColumns, rows: servers.map(cells), width: width - Self.margin.count)
+    if !servers.isEmpty { lines += ["", style(Self.margin + layout.header, .dim)] }
     // On a low terminal the servers scroll with the selection. Five lines follow them.
     let room = max(3, height - lines.count - 5)
     let first = max(0, selected - overview.rows.count - room + 1)
     for (index, row) in servers.enumerated().dropFirst(first).prefix(room) {
-      let number = overview.rows.count + index
-      lines.append(line(row, number: number + 1, isSelected: number == selected))
+      let color: Style = row.isHealthy ? .cyan : row.hasExited ? .red : .yellow
+      lines.append(line(cells(row), layout, color, index: members.count + index, selected: selected))
     }
     lines += ["", style("  EVENTS", .dim)]
     let freeLines = max(1, height - lines.count - 3)
-    lines += events.suffix(freeLines).map { "  " + $0 }
+    lines += events.suffix(freeLines).flatMap(wrapped).suffix(freeLines)
     let names = overview.rows.map(\.name) + servers.map(\.name)
     let name = names.indices.contains(selected) ? names[selected] : ""
-    let keys =
-      "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): k kill -9 · p pause/resume · r restart · q quit"
-    lines += ["", style(keys, .dim)]
+    let selection = "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): "
+    let keys = selection + "k kill -9 · p pause/resume · r restart · q quit"
+    lines += ["", style(keys.count <= width ? keys : selection + "k kill · p pause · r restart · q quit", .dim)]
     return lines.map { clip($0) }
   }
 
@@ -65,42 +88,30 @@ struct Screen {
     grouped(UInt64(overview.rows.map(\.writesPerSecond).max() ?? 0))
   }
 
-  private func header() -> String {
-    let text =
-      "    " + padded("MEMBER", 10) + padded("STATE", 14) + padded("ENDPOINT", 22)
-      + right("TERM", 6) + right("COMMIT", 13) + right("APPLIED", 13) + right("LAG", 8)
-      + right("MEMORY", 10)
-    return style(text, .dim)
+  private func cells(_ row: Overview.Row) -> [String] {
+    let start = [row.name, word(row), row.endpoint]
+    guard let sample = row.sample else { return start }
+    let indexes = [sample.commitIndex, sample.appliedIndex, row.lag].map(grouped)
+    return start + ["\(sample.term)"] + indexes + ["\(sample.residentBytes >> 20) MiB"]
   }
 
-  private func line(_ row: Overview.Row, number: Int, isSelected: Bool) -> String {
-    let mark = isSelected ? "›" : " "
-    let start = " \(mark)\(number) " + padded(row.name, 10)
-    let state = style(padded(word(row), 14), color(row))
-    var rest = padded(row.endpoint, 22)
-    if let sample = row.sample {
-      rest += right("\(sample.term)", 6) + right(grouped(sample.commitIndex), 13)
-      rest += right(grouped(sample.appliedIndex), 13) + right(grouped(row.lag), 8)
-      rest += right("\(sample.residentBytes >> 20) MiB", 10)
-    }
-    return start + state + rest
+  private func cells(_ row: ServerRow) -> [String] {
+    let start = [row.name, row.state, row.address]
+    guard let sample = row.sample else { return start }
+    let rate = grouped(UInt64(sample.requestsPerSecond))
+    return start + [rate, "\(sample.watches)", "\(sample.residentBytes >> 20) MiB"]
   }
 
-  private func serverHeader() -> String {
-    style(
-      "    " + padded("SERVER", 14) + padded("STATE", 14) + padded("ADDRESS", 22) + right("REQUESTS/S", 12)
-        + right("WATCHES", 10) + right("MEMORY", 10), .dim)
+  /// The second cell is the state, which gets the colour.
+  private func line(_ cells: [String], _ layout: ColumnLayout, _ color: Style, index: Int, selected: Int) -> String {
+    let start = " \(index == selected ? "›" : " ")\(index >= 9 ? " " : "\(index + 1)") "
+    return start + layout.line(cells) { $0 == 1 ? style($1, color) : $1 }
   }
 
-  private func line(_ row: ServerRow, number: Int, isSelected: Bool) -> String {
-    var text = " \(isSelected ? "›" : " ")\(number > 9 ? " " : "\(number)") " + padded(row.name, 14)
-    text += style(padded(row.state, 14), row.isHealthy ? .cyan : row.hasExited ? .red : .yellow)
-    text += padded(row.address, 22)
-    if let sample = row.sample {
-      text += right(grouped(UInt64(sample.requestsPerSecond)), 12) + right("\(sample.watches)", 10)
-      text += right("\(sample.residentBytes >> 20) MiB", 10)
-    }
-    return text
+  /// Events have commands to copy, so a long one continues on the next lines.
+  private func wrapped(_ event: String) -> [String] {
+    let (text, step) = (Array("  " + event), max(1, width))
+    return stride(from: 0, to: text.count, by: step).map { String(text[$0...].prefix(step)) }
   }
 
   private func word(_ row: Overview.Row) -> String {
@@ -135,14 +146,6 @@ struct Screen {
 
   private func style(_ text: String, _ style: Style) -> String {
     hasColor ? "\u{1B}[\(style.rawValue)m\(text)\u{1B}[0m" : text
-  }
-
-  private func padded(_ text: String, _ width: Int) -> String {
-    text + String(repeating: " ", count: max(1, width - text.count))
-  }
-
-  private func right(_ text: String, _ width: Int) -> String {
-    String(repeating: " ", count: max(1, width - text.count)) + text
   }
 
   /// 1234567 as `1 234 567`.

@@ -375,7 +375,8 @@ final class UpSession {
   private func show() {
     if let terminal {
       let size = terminal.size
-      let screen = Screen(width: size.width, dashboardURL: dashboard.url)
+      // After a full line, terminals erase its last character together with the rest of the line.
+      let screen = Screen(width: size.width - 1, dashboardURL: dashboard.url)
       let rows =
         (apiServers?.rows(servers[memberCount..<firstClient]) ?? [])
         + (workloads?.rows(servers[firstClient...]) ?? [])
