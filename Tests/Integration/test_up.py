@@ -112,3 +112,14 @@ def test_masters_export_every_metric_that_the_live_view_reads(running):
 
     assert "etcd_mvcc_put_total" in read
     assert read <= set(re.findall(r"^\w+", page, re.MULTILINE))
+
+
+def test_down_fails_in_another_directory_and_status_names_the_cause_of_a_failure(running, tmp_path):
+    elsewhere = subprocess.run([running.binary, "down"], cwd=tmp_path, capture_output=True, text=True)
+    mistyped = tern(running, "down", "--data-dir", "dat")
+    kill(running.members[2])
+
+    assert elsewhere.returncode == 1 and f"there is no cluster in {tmp_path}/" in elsewhere.stderr
+    assert mistyped.returncode == 1 and f"listens on {running.members[0].endpoint}" in mistyped.stderr
+    status = tern(running, "status").stdout
+    assert f"cannot connect to {running.members[2].endpoint}: Connection refused" in status

@@ -11,7 +11,7 @@ struct DownCommand: ParsableCommand {
     discussion: """
       The cluster is found through its data directory, so pass the same --config or --data-dir as to `tern \
       up`. Members transfer leadership and shut down gracefully. A server that has not stopped after 15 \
-      seconds (20 for a detached cluster) is killed. Data is kept.
+      seconds (20 for a detached cluster) is killed. Data is kept. It fails in a directory that has no cluster.
 
       Of real nodes it removes every process, mount, link, route, packet filter rule and cgroup, also if \
       `tern up` was killed.
@@ -22,7 +22,7 @@ struct DownCommand: ParsableCommand {
   func run() throws {
     let selection = cluster.selection
     let directory = selection.dataDirectory(of: try selection.load())
-    try ClusterShutdown.run(dataDirectory: directory)
+    try ClusterShutdown.run(selection)
     try NodeHost(dataDirectory: directory).removeAll()
   }
 }

@@ -1,7 +1,6 @@
 import ArgumentParser
 import ClusterControl
 import CommandSupport
-import Configuration
 
 struct DownCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
@@ -10,13 +9,12 @@ struct DownCommand: ParsableCommand {
     discussion: """
       The cluster is found through its data directory, so pass the same --config or --data-dir as to `tern \
       up`. Members transfer leadership and shut down gracefully. A server that has not stopped after 15 \
-      seconds (20 for a detached cluster) is killed. Data is kept.
+      seconds (20 for a detached cluster) is killed. Data is kept. It fails in a directory that has no cluster.
       """)
 
   @OptionGroup var cluster: ClusterOptions
 
   func run() throws {
-    let selection = cluster.selection
-    try ClusterShutdown.run(dataDirectory: selection.dataDirectory(of: selection.load()))
+    try ClusterShutdown.run(cluster.selection)
   }
 }

@@ -20,6 +20,9 @@ package struct ClusterSelection: Sendable {
     return hasDefaultFile ? Self.defaultFile : "built-in example (./\(Self.defaultFile) not found)"
   }
 
+  /// False if the built-in example stands in for a configuration file.
+  package var hasFile: Bool { file != nil || hasDefaultFile }
+
   /// The options that select the same cluster in a child process.
   package var arguments: [String] {
     (file.map { ["--config", $0] } ?? []) + (dataDirectoryOverride.map { ["--data-dir", $0] } ?? [])

@@ -1,5 +1,6 @@
 package import NIOCore
 internal import NIOPosix
+internal import Sockets
 package import TLS
 
 /// What a client bounds on one connection.
@@ -78,6 +79,6 @@ package enum GRPCClientConnector {
 
   private static func refusal(_ error: any Error, by address: String) -> GRPCStatus {
     error as? GRPCStatus
-      ?? GRPCStatus(.unavailable, "cannot connect to \(address): \(error)", isUnprocessed: true)
+      ?? GRPCStatus(.unavailable, "cannot connect to \(address): \(SocketErrorText.of(error))", isUnprocessed: true)
   }
 }

@@ -1,3 +1,4 @@
+package import Configuration
 import Glibc
 package import Host
 
@@ -7,8 +8,11 @@ package enum ClusterShutdown {
   /// finishes its requests before it exits, and those need the store.
   package static let mastersDelaySeconds = 5
 
-  package static func run(dataDirectory directory: String) throws(CommandFailure) {
+  package static func run(_ cluster: ClusterSelection) throws(CommandFailure) {
+    let configuration = try cluster.load()
+    let directory = cluster.dataDirectory(of: configuration)
     guard let (state, isForeground) = try UpStateFile.read(in: directory) else {
+      try checkIsRightDirectory(cluster, configuration)
       StandardOutput.print("nothing to stop: found no cluster started by `tern up` in \(directory)")
       return
     }
@@ -28,6 +32,24 @@ package enum ClusterShutdown {
     if !state.directories.contains(dashboard.path) { dashboard.stopDashboard() }
     try stopMembers(in: state.directories)
     unlink(UpState.file(in: directory))
+  }
+
+  /// It is no error to stop a cluster that has stopped already, or that is configured here and has never run. In
+  /// any other directory, success would make the user believe that the cluster has stopped.
+  private static func checkIsRightDirectory(_ cluster: ClusterSelection, _ configuration: ClusterConfiguration)
+    throws(CommandFailure)
+  {
+    let members = configuration.members
+    let keyspaces = members.map { cluster.dataDirectory(of: $0, in: configuration) + "/keyspace" }
+    guard keyspaces.allSatisfy({ access($0, F_OK) != 0 }) else { return }
+    let busy = members.map(\.client).first { ListeningPorts.isInUse(host: $0.host, port: $0.port) }
+    guard busy != nil || !cluster.hasFile else { return }
+    let directory = cluster.dataDirectory(of: configuration)
+    let path = directory.hasPrefix("/") ? directory : "\(Directories.absolute("."))/\(directory)"
+    let listener = busy.map { ", but a server listens on \($0)" } ?? ""
+    throw CommandFailure(
+      "nothing was stopped: there is no cluster in \(path)\(listener). Run `tern down` in the directory where "
+        + "you ran `tern up`, or pass that cluster's --config and --data-dir.")
   }
 
   private static func terminate(_ process: Int32) throws(CommandFailure) {
