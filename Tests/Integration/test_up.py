@@ -123,3 +123,43 @@ def test_down_fails_in_another_directory_and_status_names_the_cause_of_a_failure
     assert mistyped.returncode == 1 and f"listens on {running.members[0].endpoint}" in mistyped.stderr
     status = tern(running, "status").stdout
     assert f"cannot connect to {running.members[2].endpoint}: Connection refused" in status
+
+
+def test_a_second_up_starts_a_killed_server_for_one_in_the_foreground():
+    cluster = Cluster(config='limits.log-segment-bytes = "4MiB"')
+    command = [cluster.binary, "up"]
+    first = subprocess.Popen(command, cwd=cluster.directory, stdout=subprocess.PIPE, text=True)
+    try:
+        assert any("the cluster is ready" in line for line in first.stdout)
+        dashboard = (cluster.directory / "data/dashboard/tern.pid").read_text()
+        kill(cluster.members[1])
+
+        done = tern(cluster, "up", "--detach", "--dashboard", "off")
+
+        assert done.returncode == 0, done.stdout + done.stderr
+        assert any("b was started by another process" in line for line in first.stdout)
+        assert (cluster.directory / "data/dashboard/tern.pid").read_text() == dashboard
+        assert tern(cluster, "up", "--detach").returncode == 75
+        assert "stopped `tern up`" in tern(cluster, "down").stdout
+        assert [process(member) for member in cluster.members] == [None, None, None]
+    finally:
+        first.terminate()
+        first.communicate()
+        cluster.close()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="hiding CPUs needs root")
+def test_up_works_on_one_cpu():
+    cluster = Cluster(size=1, config='limits.log-segment-bytes = "4MiB"')
+    (cluster.directory / "first-cpu").write_text("0\n")
+    # The C library counts the CPUs in these files, whatever the affinity mask says.
+    mounts = [f"mount --bind first-cpu /sys/devices/system/cpu/{name}" for name in ("online", "possible")]
+    script = " && ".join([*mounts, 'getconf _NPROCESSORS_ONLN && "$0" up --detach && "$0" status'])
+    try:
+        command = ["unshare", "--mount", "sh", "-c", script, cluster.binary]
+        output = subprocess.check_output(command, cwd=cluster.directory, text=True, timeout=90)
+
+        assert output.startswith("1\n") and "quorum: 1 of 1" in output
+    finally:
+        tern(cluster, "down")
+        cluster.close()

@@ -10,12 +10,15 @@ package struct UpState: Hashable {
   /// The `up` itself.
   var process: Int32
   /// The members' data directories, absolute.
-  var directories: [String]
+  package var directories: [String]
+  /// Whether the `up` has started each server once and stays, so that it follows those that others start.
+  package var isFollowing = false
 
   static func file(in dataDirectory: String) -> String { dataDirectory + "/tern.up" }
 
   var text: String {
-    (["up \(process)"] + directories.map { "member \($0)" }).joined(separator: "\n") + "\n"
+    let lines = ["up \(process)"] + directories.map { "member \($0)" } + (isFollowing ? ["following"] : [])
+    return lines.joined(separator: "\n") + "\n"
   }
 
   package init(process: Int32, directories: [String]) {
@@ -33,6 +36,7 @@ package struct UpState: Hashable {
     }
     lines.removeFirst()
     self.process = process
+    isFollowing = lines.contains("following")
     directories = lines.filter { $0.hasPrefix("member ") }.map { String($0.dropFirst("member ".count)) }
   }
 }
@@ -63,8 +67,9 @@ package final class UpStateFile {
 
   package func write(_ state: UpState) {
     let text = state.text
-    ftruncate(descriptor, 0)
+    // In this order, `tern down` never finds the file empty.
     _ = pwrite(descriptor, text, text.utf8.count, 0)
+    ftruncate(descriptor, text.utf8.count)
   }
 
   /// Lets another `up` take the file.
@@ -82,7 +87,7 @@ package final class UpStateFile {
   }
 
   /// What is written, and whether its `up` still runs; nil where there is none.
-  static func read(in dataDirectory: String) throws(CommandFailure) -> (state: UpState, isForeground: Bool)? {
+  package static func read(in dataDirectory: String) throws(CommandFailure) -> (state: UpState, isForeground: Bool)? {
     let path = UpState.file(in: dataDirectory)
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0, errno == ENOENT { return nil }

@@ -17,26 +17,32 @@ package enum ClusterStartup {
     let configuration = try cluster.load()
     let parent = cluster.dataDirectory(of: configuration)
     try Directories.create(parent)
-    let file = try UpStateFile(in: parent)
+    let other = detach && !restart ? try? UpStateFile.read(in: parent) : nil
+    let owner: UpSession.Owner =
+      if let other, other.isForeground, other.state.isFollowing {
+        .anotherProcess(other.state)
+      } else {
+        .thisProcess(try UpStateFile(in: parent))
+      }
     let host = NodeHost(dataDirectory: parent)
     let wasActive = host.isActive
     let session: UpSession
     do {
       session = try prepare(
-        cluster, configuration, on: host, file: file, detach: detach, restart: restart, dashboard: dashboard)
+        cluster, configuration, on: host, owner: owner, detach: detach, restart: restart, dashboard: dashboard)
     } catch {
       if !wasActive, host.isActive { try? host.removeAll() }
       throw error
     }
     guard session.run() else { throw CommandFailure() }
-    guard detach, restart else { return }
+    guard detach, restart, let file = owner.file else { return }
     let arguments = cluster.arguments + ["--dashboard", dashboard?.description ?? "off"]
     try startSupervisor(arguments, file, log: parent + "/up.log")
   }
 
   /// Creates the directories, credentials and network that the servers need, and starts none of them.
   private static func prepare(
-    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost, file: UpStateFile,
+    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost, owner: UpSession.Owner,
     detach: Bool, restart: Bool, dashboard: Address?
   ) throws -> UpSession {
     let parent = cluster.dataDirectory(of: configuration)
@@ -61,9 +67,14 @@ package enum ClusterStartup {
         nodes, runtime: runtime, api: api.address, apiServers: layout, directory: host.directory)
     }
     servers += workloads?.servers ?? []
+    if case .anotherProcess(let state) = owner, state.directories != servers.map(\.process.directory) {
+      throw CommandFailure(
+        "another `tern up` is running in \(parent), with other servers. Stop it with `tern down` first.",
+        status: .busy)
+    }
     try adoptRunning(&servers)
     if !restart, servers.allSatisfy(\.isRunning) {
-      let lacksDashboard = dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
+      let lacksDashboard = owner.file != nil && dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
       throw CommandFailure(
         "the cluster is already running: all \(servers.count) servers in \(parent) are up. "
           + "Stop it with `tern down`, or choose another directory with --data-dir."
@@ -79,7 +90,7 @@ package enum ClusterStartup {
         address: dashboard, servers: servers, clusterArguments: cluster.arguments,
         dataDirectory: host.directory),
       startArguments: cluster.arguments,
-      host: host, file: file, isDetached: detach, restarts: restart && !detach)
+      host: host, owner: owner, isDetached: detach, restarts: restart && !detach)
   }
 
   private static func adoptRunning(_ servers: inout [LocalServer]) throws(CommandFailure) {

@@ -46,6 +46,11 @@ struct LocalDashboard {
   /// A member that is named "dashboard" has the directory for itself.
   private var isDirectoryTaken: Bool { processes.entries.contains { $0.process.directory == directory.path } }
 
+  /// Makes this run neither start nor replace a dashboard, because another `tern up` does.
+  mutating func leaveAlone() {
+    state = directory.url.map { .serving(url: $0) } ?? .absent
+  }
+
   /// Starts the process if that is due, and returns what has gone wrong since the last call.
   mutating func refresh(at now: Duration, restarts: Bool) -> String? {
     if process.reap() {

@@ -9,6 +9,15 @@ import LocalNodes
 /// what it sees four times a second. The members come first in `servers`, then the API servers, then their
 /// clients.
 final class UpSession {
+  /// Who has the dashboard and the state file, and cleans up after the cluster.
+  enum Owner {
+    case thisProcess(UpStateFile)
+    /// A `tern up` in the foreground. This run only starts the servers that are down.
+    case anotherProcess(UpState)
+
+    var file: UpStateFile? { if case .thisProcess(let file) = self { file } else { nil } }
+  }
+
   private let configuration: ClusterConfiguration
   private var servers: [LocalServer]
   private let memberCount: Int
@@ -19,7 +28,8 @@ final class UpSession {
   private let pollers: [MemberPoller]
   private let startArguments: [String]
   private let host: NodeHost
-  private let file: UpStateFile
+  private let owner: Owner
+  private var state: UpState
   private let isDetached: Bool
   /// Whether servers that exit are started again.
   private let restarts: Bool
@@ -52,7 +62,7 @@ final class UpSession {
     configuration: ClusterConfiguration, servers: [LocalServer], pollers: [MemberPoller],
     apiServers: APIServerGroup?,
     workloads: WorkloadGroup?, dashboard: LocalDashboard, startArguments: [String], host: NodeHost,
-    file: UpStateFile, isDetached: Bool,
+    owner: Owner, isDetached: Bool,
     restarts: Bool
   ) {
     self.configuration = configuration
@@ -64,7 +74,9 @@ final class UpSession {
     firstClient = servers.count - (workloads?.servers.count ?? 0)
     self.startArguments = startArguments
     self.host = host
-    self.file = file
+    self.owner = owner
+    state = UpState(process: getpid(), directories: servers.map(\.process.directory))
+    if owner.file == nil { self.dashboard.leaveAlone() }
     self.restarts = restarts
     self.isDetached = isDetached
     self.pollers = pollers
@@ -74,7 +86,7 @@ final class UpSession {
   /// True when all went well: it was asked to stop and did, or (detached) the cluster serves.
   func run() -> Bool {
     let signals = Signals.pipe([SIGTERM, SIGINT, SIGHUP])
-    file.write(UpState(process: getpid(), directories: servers.map(\.process.directory)))
+    owner.file?.write(state)
     let missing = servers.indices.filter { !servers[$0].isRunning }
     if missing.count < servers.count {
       let names = missing.map { servers[$0].name }.joined(separator: ", ")
@@ -139,6 +151,10 @@ final class UpSession {
         failedClient = servers[index].name
       }
       deferred = []
+    }
+    if deferred.isEmpty, !isDetached, !state.isFollowing {
+      state.isFollowing = true
+      owner.file?.write(state)
     }
     let isReady = wasReady || unready.isEmpty
     // A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
@@ -316,7 +332,7 @@ final class UpSession {
       for index in stopping { servers[index].process.kill() }
     }
     let left = servers.filter(\.isRunning).map(\.name)
-    if left.isEmpty {
+    if left.isEmpty, let file = owner.file {
       do {
         try host.removeAll()
       } catch {
