@@ -35,7 +35,8 @@ from polling import eventually
 DEMO = "localhost/tern-demo"
 TOOLS = ROOT / ".build-tools"
 KUBERNETES_BIN = Path(os.environ.get("KUBERNETES_BIN", TOOLS / "kubernetes/bin"))
-UPSTREAM_NODE = Path(__file__).with_name("upstream-node.sh").read_text()
+# A node does not inherit the variable.
+UPSTREAM_NODE = Path(__file__).with_name("upstream-node.sh").read_text().replace("$KUBERNETES_BIN", str(KUBERNETES_BIN))
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 # Process 1 of the host. It reaps orphans, and when the test has ended in any way it stops the cluster,
@@ -99,7 +100,8 @@ class RealCluster:
             "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin:{TOOLS}/usr/bin",
             "HOME": str(self.directory),
             "KUBECONFIG": str(self.kubeconfig),
-            "KUBERNETES_BIN": str(KUBERNETES_BIN),
+            # As after a login. With it, containerd would fail every exec, because nodes have their own /run.
+            "XDG_RUNTIME_DIR": "/run/user/0",
         }
         script = '#!/bin/sh\nexec "$@" ' + " ".join(f"'{argument}'" for argument in node_arguments)
         for name in self.nodes if node_arguments else []:

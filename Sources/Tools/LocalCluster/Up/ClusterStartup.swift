@@ -55,6 +55,7 @@ package enum ClusterStartup {
         kind: .master, addresses: [member.client, member.peer, member.metrics])
     }
     let runtime = try NodeRuntime.prepare(configuration, on: host)
+    if let plan = runtime.plan { NodeEnvironment.exemptFromProxies(plan) }
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(
         kubernetes, store: configuration, evictionDelay: configuration.nodes?.evictionDelay,

@@ -7,6 +7,7 @@ struct ContainerdConfiguration {
 
   var cniDirectory: String
   var snapshotter: String
+  var canLowerOOMScores = false
 
   /// Version 2 of the format serves containerd 1 and 2.
   var text: String {
@@ -22,7 +23,7 @@ struct ContainerdConfiguration {
       [plugins."io.containerd.grpc.v1.cri"]
         sandbox_image = "\(BuiltInImages.pause)"
         # Without CAP_SYS_RESOURCE, a negative score would fail every sandbox.
-        restrict_oom_score_adj = true
+        restrict_oom_score_adj = \(!canLowerOOMScores)
       [plugins."io.containerd.grpc.v1.cri".containerd]
         snapshotter = "\(snapshotter)"
       [plugins."io.containerd.grpc.v1.cri".cni]

@@ -12,16 +12,22 @@ struct NodeFileSystem {
 
   let node: LocalNode
   let address: IPAddress
+  let canLowerOOMScores: Bool
 
   func mount() throws(CommandFailure) {
     let hierarchies = CgroupHierarchy.mounted
     let resolver = ResolverConfiguration.ofThisMachine
     let cniDirectory = Directories.absolute(NodePrograms.cniDirectory ?? "/opt/cni/bin")
+    let hasAppArmor = access("/sys/kernel/security/apparmor", F_OK) == 0
     // Nothing that is mounted from here on may reach the machine.
     try mount("none", at: "/", flags: MS_REC | MS_SLAVE)
     try check(chdir(node.directory), "enter \(node.directory)")
     umount2("/sys", Int32(MNT_DETACH))
     try mount("sysfs", at: "/sys", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+    // Without it, containerd and the kubelet conclude that the kernel has no AppArmor.
+    if hasAppArmor {
+      try mount("securityfs", at: "/sys/kernel/security", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+    }
     try mountCgroups(hierarchies)
     try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
     try bind(".", at: Self.nodeDirectory)
@@ -31,7 +37,7 @@ struct NodeFileSystem {
     try bind("cni", at: "/etc/cni/net.d")
     try bind("kubernetes", at: LocalNode.kubernetesMountPoint)
     try check(chdir("/"), "enter /")
-    let containerd = ContainerdConfiguration(cniDirectory: cniDirectory, snapshotter: snapshotter())
+    let containerd = ContainerdConfiguration(cniDirectory: cniDirectory, snapshotter: snapshotter(), canLowerOOMScores: canLowerOOMScores)
     // `ctr` unpacks imported images for the snapshotter that this names.
     setenv("CONTAINERD_SNAPSHOTTER", containerd.snapshotter, 1)
     try createDirectory("/etc/containerd")

@@ -35,10 +35,11 @@ package struct NodeInit {
     Signals.ignoreBrokenPipes()
     let signals = Signals.pipe([SIGCHLD])
     umask(0o022)
-    setenv("PATH", ProgramDirectories.all.joined(separator: ":"), 1)
+    // The services inherit the score that systemd's units give them, so that the kernel kills pods first.
+    let canLowerOOMScores = (try? SystemFile.write("-999", to: "/proc/self/oom_score_adj")) != nil
     let link = try node.link()
     try check(sethostname(node.name, node.name.utf8.count), "set the host name")
-    try NodeFileSystem(node: node, address: link.address).mount()
+    try NodeFileSystem(node: node, address: link.address, canLowerOOMScores: canLowerOOMScores).mount()
     try link.configureInside()
     let log = try check(
       open("/var/log/containerd.log", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o644),

@@ -1,6 +1,7 @@
 import CLinux
 import Glibc
 package import Host
+import Images
 import KubeObject
 
 /// The process that stands for a node outside it. It creates the node's cgroup, namespaces and link, and holds
@@ -67,8 +68,8 @@ package struct NodeMachine {
       cgroups.append(try check(open(directory + "/cgroup.procs", O_WRONLY | O_CLOEXEC), "open \(directory)"))
     }
     return try Executable.tern.start(
-      arguments, files: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO, power.readEnd], cgroups: cgroups,
-      isolated: true)
+      arguments, files: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO, power.readEnd],
+      environment: NodeEnvironment.entries(path: ProgramDirectories.all), cgroups: cgroups,      isolated: true)
   }
 
   /// The node's CNI configuration says which pod range it has been given.

@@ -20,17 +20,20 @@ struct Executable {
     self.path = path
   }
 
-  /// See `tern_spawn` for the parameters.
+  /// See `tern_spawn` for the parameters. Without `environment` the child inherits ours.
   func start(
     _ arguments: [String], files: [Int32] = [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO],
-    cgroups: [Int32] = [],
+    environment: [String]? = nil, cgroups: [Int32] = [],
     isolated: Bool = false
   ) throws(CommandFailure) -> Int32 {
     let argv = ([path] + arguments).map { strdup($0) } + [nil]
-    defer { for text in argv { free(text) } }
+    let entries = (environment ?? []).map { strdup($0) } + [nil]
+    defer { for text in argv + entries { free(text) } }
+    func spawn(_ entries: UnsafePointer<UnsafeMutablePointer<CChar>?>) -> Int32 {
+      tern_spawn(path, argv, entries, files, Int32(files.count), cgroups, Int32(cgroups.count), isolated)
+    }
     return try check(
-      tern_spawn(path, argv, environ, files, Int32(files.count), cgroups, Int32(cgroups.count), isolated),
-      isolated ? "create namespaces" : "start \(path)")
+      environment == nil ? spawn(environ) : spawn(entries), isolated ? "create namespaces" : "start \(path)")
   }
 
   /// Returns its output, and throws with it unless it exits with 0. The input must fit into a pipe.
