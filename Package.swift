@@ -483,7 +483,8 @@ let modules: [Target] = [
       "HTTP", "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", "Timing", nio,
       nioPosix,
     ]),
-  library("LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "PKI"]),
+  library(
+    "LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "Netlink", "PKI"]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,

@@ -33,10 +33,14 @@ from node_images import Image, Registry
 from polling import eventually
 
 DEMO = "localhost/tern-demo"
+# The user who has run `tern up` through sudo.
+INVOKING_USER = 61001
 TOOLS = ROOT / ".build-tools"
 KUBERNETES_BIN = Path(os.environ.get("KUBERNETES_BIN", TOOLS / "kubernetes/bin"))
 # A node does not inherit the variable.
-UPSTREAM_NODE = Path(__file__).with_name("upstream-node.sh").read_text().replace("$KUBERNETES_BIN", str(KUBERNETES_BIN))
+UPSTREAM_NODE = (
+    Path(__file__).with_name("upstream-node.sh").read_text().replace("$KUBERNETES_BIN", str(KUBERNETES_BIN))
+)
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 # Process 1 of the host. It reaps orphans, and when the test has ended in any way it stops the cluster,
@@ -100,6 +104,7 @@ class RealCluster:
             "PATH": f"{os.environ['PATH']}:/usr/sbin:/sbin:{TOOLS}/usr/bin",
             "HOME": str(self.directory),
             "KUBECONFIG": str(self.kubeconfig),
+            "SUDO_UID": str(INVOKING_USER),
             # As after a login. With it, containerd would fail every exec, because nodes have their own /run.
             "XDG_RUNTIME_DIR": "/run/user/0",
         }

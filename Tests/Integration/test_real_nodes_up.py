@@ -121,7 +121,7 @@ def test_the_live_view_kills_and_restarts_a_node_and_cleans_up(cluster):
     with cluster.running(cluster.binary, "up", stdin=terminal, stdout=terminal) as up:
         wait_shown("172.30.0.11, 0 pods")
         wait_shown("1 node is ready")
-        assert cluster.output("nft", "list", "ruleset") == ""
+        assert "masquerade" not in cluster.output("nft", "list", "ruleset")
         first = cluster.init_process("node-1")
 
         # Up from the first row selects the last.

@@ -321,8 +321,12 @@ package struct ClusterCredentials: Sendable {
 
   private func write(_ key: PrivateKey, to file: String) throws { try write(key.pem, to: file, mode: 0o600) }
 
-  /// A symbolic link stays, and its target is replaced.
+  /// A symbolic link stays, and its target is replaced. A file that root renews keeps its owner.
   private func write(_ text: String, to file: String, mode: UInt32) throws {
-    try SmallFile.replace(Directories.absolute(file), with: Array(text.utf8), mode: mode)
+    let path = Directories.absolute(file)
+    var before = stat()
+    let hasOwner = stat(path, &before) == 0
+    try SmallFile.replace(path, with: Array(text.utf8), mode: mode)
+    if hasOwner, geteuid() == 0 { lchown(path, before.st_uid, before.st_gid) }
   }
 }

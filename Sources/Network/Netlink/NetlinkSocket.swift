@@ -104,7 +104,7 @@ package final class NetlinkSocket {
   }
 
   /// `groups` is a mask of the multicast groups to join.
-  static func open(_ family: Family, groups: UInt32) throws(NetlinkError) -> (Int32, portID: UInt32) {
+  package static func open(_ family: Family, groups: UInt32) throws(NetlinkError) -> (Int32, portID: UInt32) {
     let descriptor = socket(AF_NETLINK, Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue), family.rawValue)
     guard descriptor >= 0 else { throw NetlinkError(code: errno) }
     // This is a `struct sockaddr_nl`: the family, padding, the port and the groups.

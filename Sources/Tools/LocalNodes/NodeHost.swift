@@ -6,7 +6,7 @@ import PKI
 
 /// This machine as the host of one cluster's real nodes.
 ///
-/// Invariant: the names of the bridge, the links, the nftables table and the cgroups follow from the data
+/// Invariant: the names of the bridge, the links, the nftables tables and the cgroups follow from the data
 /// directory. So clusters do not collide, and any process can remove what another has left.
 package struct NodeHost: Sendable {
   /// The cluster's data directory, absolute.
@@ -19,7 +19,10 @@ package struct NodeHost: Sendable {
     name = "tern-" + Hex.encode(SHA256.hash(Array(directory.utf8)).prefix(3))
   }
 
-  var bridge: NodeBridge { NodeBridge(name: name) }
+  var bridge: NodeBridge { NodeBridge(name: name, directory: directory) }
+  var storeTable: HostTable {
+    HostTable(name: "inet \(name)-store", file: directory + "/tern.store.nft", markers: ["skuid", "jump"])
+  }
   private var planFile: String { directory + "/tern.network" }
 
   /// Whether the nodes' network exists, as it does from `tern up` until `tern down`.
@@ -63,7 +66,7 @@ package struct NodeHost: Sendable {
   /// Creates the nodes' network, or completes the one that exists.
   /// - Parameter hasServices: Whether API servers have run in this data directory before.
   package func createNetwork(
-    _ nodes: NodeConfiguration, apiServers: Int, hasServices: Bool
+    _ nodes: NodeConfiguration, apiServers: Int, hasServices: Bool, store: StoreFilter
   ) throws(CommandFailure) -> AddressPlan {
     let lock = try NetworkLock()
     defer { withExtendedLifetime(lock) {} }
@@ -83,6 +86,7 @@ package struct NodeHost: Sendable {
       throw CommandFailure("\(error)")
     }
     try bridge.create(plan, apiServers: apiServers, masquerades: nodes.masquerades)
+    try storeTable.set(store.chains)
     do {
       try BridgeFilter.load()
     } catch {
@@ -100,6 +104,7 @@ package struct NodeHost: Sendable {
     guard isActive else { return }
     let lock = try NetworkLock()
     defer { withExtendedLifetime(lock) {} }
+    try storeTable.set(nil)
     try bridge.remove()
   }
 }

@@ -13,7 +13,8 @@ struct ScreenTests {
     let servers = [
       ServerRow(
         name: "apiserver-1", address: "172.30.0.2:16443", process: .running(2), isReady: true,
-        sample: APIServerSample(isReady: true, requestsPerSecond: 4567, watches: 89, residentBytes: 654 << 20)),
+        sample: APIServerSample(isReady: true, requestsPerSecond: 4567, watches: 89, residentBytes: 654 << 20)
+      ),
       ServerRow(name: "controllers-1", address: "", process: .running(3), isReady: true),
     ]
     return Screen(hasColor: false, width: width)

@@ -75,7 +75,7 @@ struct MachineFilesTests {
       }
       """
 
-    let warnings = NodeBridge(name: "b").firewallWarnings(chains: chains)
+    let warnings = NodeBridge(name: "b", directory: "data").firewallWarnings(chains: chains)
 
     #expect(
       warnings.map { $0.split(separator: "`").last } == [

@@ -26,7 +26,8 @@ struct NodeEnvironmentTests {
     #expect(NodeEnvironment.noProxy(plan) { _ in nil } == nil)
   }
 
-  @Test("given a machine that allows negative OOM scores, then containerd applies them", arguments: [true, false])
+  @Test(
+    "given a machine that allows negative OOM scores, then containerd applies them", arguments: [true, false])
   func oomScores(isAllowed: Bool) {
     let configuration = ContainerdConfiguration(
       cniDirectory: "/cni", snapshotter: "overlayfs", canLowerOOMScores: isAllowed)

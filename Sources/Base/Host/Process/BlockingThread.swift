@@ -4,11 +4,13 @@ import Glibc
 /// task that blocks stops all others, including those that it may be waiting for.
 package enum BlockingThread {
   /// Runs `body` on a new thread, which ends with it. Cancelling the task does not interrupt it.
-  package static func run<Value: Sendable>(_ body: sending @escaping () throws -> Value) async throws -> Value {
+  package static func run<Value: Sendable>(_ body: sending @escaping () throws -> Value) async throws -> Value
+  {
     try await withCheckedThrowingContinuation { continuation in
       let code = start { continuation.resume(with: Result(catching: body)) }
       guard code != 0 else { return }
-      continuation.resume(throwing: CommandFailure("cannot start a thread: \(String(cString: strerror(code)))"))
+      continuation.resume(
+        throwing: CommandFailure("cannot start a thread: \(String(cString: strerror(code)))"))
     }
   }
 

@@ -79,6 +79,7 @@ package enum GRPCClientConnector {
 
   private static func refusal(_ error: any Error, by address: String) -> GRPCStatus {
     error as? GRPCStatus
-      ?? GRPCStatus(.unavailable, "cannot connect to \(address): \(SocketErrorText.of(error))", isUnprocessed: true)
+      ?? GRPCStatus(
+        .unavailable, "cannot connect to \(address): \(SocketErrorText.of(error))", isUnprocessed: true)
   }
 }

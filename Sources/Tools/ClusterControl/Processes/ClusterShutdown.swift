@@ -36,7 +36,9 @@ package enum ClusterShutdown {
 
   /// It is no error to stop a cluster that has stopped already, or that is configured here and has never run. In
   /// any other directory, success would make the user believe that the cluster has stopped.
-  private static func checkIsRightDirectory(_ cluster: ClusterSelection, _ configuration: ClusterConfiguration)
+  private static func checkIsRightDirectory(
+    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration
+  )
     throws(CommandFailure)
   {
     let members = configuration.members

@@ -87,7 +87,9 @@ package final class UpStateFile {
   }
 
   /// What is written, and whether its `up` still runs; nil where there is none.
-  package static func read(in dataDirectory: String) throws(CommandFailure) -> (state: UpState, isForeground: Bool)? {
+  package static func read(in dataDirectory: String) throws(CommandFailure) -> (
+    state: UpState, isForeground: Bool
+  )? {
     let path = UpState.file(in: dataDirectory)
     let descriptor = open(path, O_RDONLY | O_CLOEXEC)
     if descriptor < 0, errno == ENOENT { return nil }

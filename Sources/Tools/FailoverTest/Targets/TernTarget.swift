@@ -1,6 +1,7 @@
 import ClusterControl
 import Configuration
 import EtcdClient
+import Glibc
 import Host
 
 /// The cluster that `tern up` or `tern master` runs on this machine.
@@ -18,9 +19,14 @@ struct TernTarget: TargetCluster {
     self.store = store
     self.selection = selection
     cluster = try selection.load()
+    for member in cluster.members {
+      try DirectoryLock.checkReadable(directory(of: member.name))
+      guard let process = process(of: member.name), kill(process, 0) != 0, errno == EPERM else { continue }
+      throw CommandFailure(
+        "cannot kill member \(member.name), which runs as another user. Run this with sudo.")
+    }
     for member in cluster.members where process(of: member.name) == nil {
       throw CommandFailure(
-
         "member \(member.name) is not running on this machine: "
           + "no process has locked \(directory(of: member.name)). "
           + "Start the cluster with `tern up --detach`, using the same --config and --data-dir.")

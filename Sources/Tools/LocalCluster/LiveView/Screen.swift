@@ -54,7 +54,9 @@ struct Screen {
     let name = names.indices.contains(selected) ? names[selected] : ""
     let selection = "  1-\(min(names.count, 9)) ↑ ↓ select · \(name): "
     let keys = selection + "k kill -9 · p pause/resume · r restart · q quit"
-    lines += ["", style(keys.count <= width ? keys : selection + "k kill · p pause · r restart · q quit", .dim)]
+    lines += [
+      "", style(keys.count <= width ? keys : selection + "k kill · p pause · r restart · q quit", .dim),
+    ]
     return lines.map { clip($0) }
   }
 
@@ -103,7 +105,9 @@ struct Screen {
   }
 
   /// The second cell is the state, which gets the colour.
-  private func line(_ cells: [String], _ layout: ColumnLayout, _ color: Style, index: Int, selected: Int) -> String {
+  private func line(_ cells: [String], _ layout: ColumnLayout, _ color: Style, index: Int, selected: Int)
+    -> String
+  {
     let start = " \(index == selected ? "›" : " ")\(index >= 9 ? " " : "\(index + 1)") "
     return start + layout.line(cells) { $0 == 1 ? style($1, color) : $1 }
   }

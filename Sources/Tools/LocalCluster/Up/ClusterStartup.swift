@@ -29,7 +29,8 @@ package enum ClusterStartup {
     let session: UpSession
     do {
       session = try prepare(
-        cluster, configuration, on: host, owner: owner, detach: detach, restart: restart, dashboard: dashboard)
+        cluster, configuration, on: host, owner: owner, detach: detach, restart: restart, dashboard: dashboard
+      )
     } catch {
       if !wasActive, host.isActive { try? host.removeAll() }
       throw error
@@ -42,7 +43,8 @@ package enum ClusterStartup {
 
   /// Creates the directories, credentials and network that the servers need, and starts none of them.
   private static func prepare(
-    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost, owner: UpSession.Owner,
+    _ cluster: ClusterSelection, _ configuration: ClusterConfiguration, on host: NodeHost,
+    owner: UpSession.Owner,
     detach: Bool, restart: Bool, dashboard: Address?
   ) throws -> UpSession {
     let parent = cluster.dataDirectory(of: configuration)
@@ -54,7 +56,8 @@ package enum ClusterStartup {
         ServerProcess(name: member.name, directory: Directories.absolute(directory)),
         kind: .master, addresses: [member.client, member.peer, member.metrics])
     }
-    let runtime = try NodeRuntime.prepare(configuration, on: host)
+    let user = InvokingUser(dataDirectory: parent)
+    let runtime = try NodeRuntime.prepare(configuration, on: host, user: user)
     if let plan = runtime.plan { NodeEnvironment.exemptFromProxies(plan) }
     let apiServers = try configuration.kubernetes.map { kubernetes in
       try APIServerGroup(
@@ -74,8 +77,10 @@ package enum ClusterStartup {
         status: .busy)
     }
     try adoptRunning(&servers)
+    user?.grantAccess(through: [parent] + servers.map(\.process.directory))
     if !restart, servers.allSatisfy(\.isRunning) {
-      let lacksDashboard = owner.file != nil && dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
+      let lacksDashboard =
+        owner.file != nil && dashboard != nil && DashboardDirectory(dataDirectory: parent).url == nil
       throw CommandFailure(
         "the cluster is already running: all \(servers.count) servers in \(parent) are up. "
           + "Stop it with `tern down`, or choose another directory with --data-dir."

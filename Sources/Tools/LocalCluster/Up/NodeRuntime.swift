@@ -16,7 +16,8 @@ enum NodeRuntime: Sendable {
   var plan: AddressPlan? { if case .containerd(_, let plan) = self { plan } else { nil } }
 
   /// Chooses the runtime and, for real nodes, creates their network.
-  static func prepare(_ configuration: ClusterConfiguration, on host: NodeHost) throws(CommandFailure)
+  static func prepare(_ configuration: ClusterConfiguration, on host: NodeHost, user: InvokingUser?)
+    throws(CommandFailure)
     -> NodeRuntime
   {
     let credentials = ClusterCredentials(directory: host.directory + "/kubernetes")
@@ -53,15 +54,12 @@ enum NodeRuntime: Sendable {
         "warning: the store asks for no certificate. Whoever reaches \(address), as every pod does, controls the "
           + "cluster and is root on this machine. Add a [tls] section, or give the members loopback addresses."
       )
-    } else if !configuration.unprotectedAddresses.isEmpty {
-      StandardError.print(
-        "note: the store asks for no certificate, so every user of this machine can run pods, and through them "
-          + "become root. To prevent that, enable the [tls] section of cluster.conf.")
     }
     return .containerd(
       host,
       try host.createNetwork(
-        nodes, apiServers: api.replicas.count, hasServices: access(credentials.accountKeyFile, F_OK) == 0))
+        nodes, apiServers: api.replicas.count, hasServices: access(credentials.accountKeyFile, F_OK) == 0,
+        store: StoreFilter(addresses: configuration.unprotectedAddresses, user: user?.id)))
   }
 
   private static func obstacle(_ api: KubernetesConfiguration, on host: NodeHost) -> String? {

@@ -29,7 +29,8 @@ package enum NodeEnvironment {
     guard proxies.contains(where: { caller($0) != nil }) else { return nil }
     let present = (caller("NO_PROXY") ?? caller("no_proxy") ?? "").split(separator: ",").map(String.init)
     let ranges = [plan.nodes, plan.pods, plan.services, plan.loadBalancers].map(\.text)
-    return (present + (ranges + [".svc", ".cluster.local"]).filter { !present.contains($0) }).joined(separator: ",")
+    return (present + (ranges + [".svc", ".cluster.local"]).filter { !present.contains($0) }).joined(
+      separator: ",")
   }
 
   static func variable(_ name: String) -> String? {

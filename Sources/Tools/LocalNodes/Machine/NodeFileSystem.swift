@@ -37,7 +37,8 @@ struct NodeFileSystem {
     try bind("cni", at: "/etc/cni/net.d")
     try bind("kubernetes", at: LocalNode.kubernetesMountPoint)
     try check(chdir("/"), "enter /")
-    let containerd = ContainerdConfiguration(cniDirectory: cniDirectory, snapshotter: snapshotter(), canLowerOOMScores: canLowerOOMScores)
+    let containerd = ContainerdConfiguration(
+      cniDirectory: cniDirectory, snapshotter: snapshotter(), canLowerOOMScores: canLowerOOMScores)
     // `ctr` unpacks imported images for the snapshotter that this names.
     setenv("CONTAINERD_SNAPSHOTTER", containerd.snapshotter, 1)
     try createDirectory("/etc/containerd")

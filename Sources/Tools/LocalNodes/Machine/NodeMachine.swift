@@ -35,6 +35,7 @@ package struct NodeMachine {
     try check(
       inotify_add_watch(changes, node.cniDirectory, UInt32(IN_CLOSE_WRITE | IN_MOVED_TO)),
       "watch \(node.cniDirectory)")
+    let tables = try HostTableMonitor(node.host)
     let power = try Pipe()
     defer { withExtendedLifetime(power) {} }
     let process = try startInit(initArguments, power: power)
@@ -45,9 +46,12 @@ package struct NodeMachine {
     var status: Int32 = 0
     while waitpid(process, &status, WNOHANG) != process {
       addRoutes()
-      var waiting = [signals, changes].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+      var waiting = [signals, changes, tables.changes].map {
+        pollfd(fd: $0, events: Int16(POLLIN), revents: 0)
+      }
       // An init that does not react ends with its cgroup.
-      if poll(&waiting, 2, isStopping ? 5000 : -1) == 0 { return }
+      if poll(&waiting, isStopping ? 2 : 3, isStopping ? 5000 : -1) == 0 { return }
+      if waiting[2].revents != 0 { tables.repair() }
       var events = [UInt8](repeating: 0, count: 4096)
       _ = read(changes, &events, events.count)
       if Signals.drain(signals).contains(where: { $0 != SIGCHLD }) {
@@ -69,7 +73,7 @@ package struct NodeMachine {
     }
     return try Executable.tern.start(
       arguments, files: [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO, power.readEnd],
-      environment: NodeEnvironment.entries(path: ProgramDirectories.all), cgroups: cgroups,      isolated: true)
+      environment: NodeEnvironment.entries(path: ProgramDirectories.all), cgroups: cgroups, isolated: true)
   }
 
   /// The node's CNI configuration says which pod range it has been given.

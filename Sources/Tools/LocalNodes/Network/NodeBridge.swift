@@ -8,9 +8,16 @@ import KubeObject
 /// exception is IP forwarding. A bridge's alias says if it was off before, so that the last cluster turns it off.
 struct NodeBridge {
   let name: String
+  /// The cluster's data directory.
+  let directory: String
 
   private static let forwardingFile = "/proc/sys/net/ipv4/ip_forward"
   private static let forwardingAlias = "tern-turned-forwarding-on"
+
+  var table: HostTable {
+    HostTable(
+      name: "ip " + name, file: directory + "/tern.bridge.nft", markers: ["masquerade", "drop", "iifkind"])
+  }
 
   var exists: Bool { Self.linkExists(name) }
 
@@ -39,7 +46,7 @@ struct NodeBridge {
     guard masquerades else { return try stopMasquerading() }
     let owners = try Self.forwardingOwners()
     let wasForwarding = SystemFile.words(Self.forwardingFile) != ["0"] && owners.isEmpty
-    try Executable("nft").run(["-f", "-"], input: deletion + rules(plan, wasForwarding: wasForwarding))
+    try table.set(rules(plan, wasForwarding: wasForwarding))
     guard !wasForwarding else { return }
     try Executable.ip(["link set \(name) alias \(Self.forwardingAlias)"])
     try SystemFile.write("1", to: Self.forwardingFile)
@@ -52,12 +59,18 @@ struct NodeBridge {
   }
 
   /// Finds, in the output of `nft list chains`, those that drop packets unless a rule accepts them. No table of
-  /// ours can overrule them. Docker and ufw make such chains, in the table of iptables.
+  /// ours can overrule them. Docker and ufw make such chains, in the table of iptables. Those of firewalld have the
+  /// policy `accept`, and end with a rule that rejects.
   func firewallWarnings(chains: String) -> [String] {
     var table = ""
     var warnings: [String] = []
     for words in chains.split(separator: "\n").map({ $0.split(whereSeparator: \.isWhitespace) }) {
       if words.first == "table" { table = words.dropLast().joined(separator: " ") }
+      if words.starts(with: ["table", "inet", "firewalld"]) {
+        warnings.append(
+          "firewalld rejects packets of unknown links, which may cut the nodes off. Let it accept those of "
+            + "\(name): `firewall-cmd --zone=trusted --add-interface=\(name)`")
+      }
       guard words.last == "drop;", !table.hasPrefix("table ip6"),
         let hook = words.first(where: { $0 == "forward" || $0 == "input" })
       else { continue }
@@ -75,7 +88,7 @@ struct NodeBridge {
     let owners = try Self.forwardingOwners()
     if owners == [name] { try SystemFile.write("0", to: Self.forwardingFile) }
     if owners.contains(name) { try Executable("ip").run(["link", "set", name, "alias", ""]) }
-    try Executable("nft").run(["-f", "-"], input: deletion)
+    try table.set(nil)
   }
 
   private static func forwardingOwners() throws(CommandFailure) -> [String] {
@@ -84,31 +97,25 @@ struct NodeBridge {
     return bridges.filter { $0.string(at: "ifalias") == forwardingAlias }.map { $0.string(at: "ifname") }
   }
 
-  /// Adding the table first makes its deletion succeed where there was none.
-  private var deletion: String { "add table ip \(name)\ndelete table ip \(name)\n" }
-
   /// A machine that was no router must not become one between its other links. The rules let all bridges pass,
   /// because other clusters and container engines have theirs.
   func rules(_ plan: AddressPlan, wasForwarding: Bool) -> String {
     """
-    table ip \(name) {
-      chain postrouting {
-        type nat hook postrouting priority srcnat;
-        ip saddr { \(plan.nodes.text), \(plan.pods.text) } ip daddr != \(plan.services.text) oifname != { "\(name)", "lo" } masquerade
-      }
-      chain input {
-        type filter hook input priority filter;
-        iifname != { "\(name)", "lo" } ip daddr \(plan.nodes.text) ct state new drop
-      }
-      chain forward {
-        type filter hook forward priority filter;
-        iifname != "\(name)" ip daddr { \(plan.nodes.text), \(plan.pods.text), \(plan.services.text) } ct state new drop
-        meta iifkind "bridge" accept
-        meta oifkind "bridge" accept
-        \(wasForwarding ? "accept" : "drop")
-      }
+    chain postrouting {
+      type nat hook postrouting priority srcnat;
+      ip saddr { \(plan.nodes.text), \(plan.pods.text) } ip daddr != \(plan.services.text) oifname != { "\(name)", "lo" } masquerade
     }
-
+    chain input {
+      type filter hook input priority filter;
+      iifname != { "\(name)", "lo" } ip daddr \(plan.nodes.text) ct state new drop
+    }
+    chain forward {
+      type filter hook forward priority filter;
+      iifname != "\(name)" ip daddr { \(plan.nodes.text), \(plan.pods.text), \(plan.services.text) } ct state new drop
+      meta iifkind "bridge" accept
+      meta oifkind "bridge" accept
+      \(wasForwarding ? "accept" : "drop")
+    }
     """
   }
 }

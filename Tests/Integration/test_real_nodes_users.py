@@ -1,0 +1,80 @@
+"""Which local users can use a cluster with real nodes, and through it become root."""
+
+import contextlib
+import socket
+
+import pytest
+
+from real_nodes import INVOKING_USER, LIBC, RealCluster, wait_for
+
+pytestmark = pytest.mark.real_nodes
+
+STRANGER = INVOKING_USER + 1
+CLIENT, PEER = 12379, 12380
+
+
+@contextlib.contextmanager
+def socket_of(cluster, user, family=socket.AF_INET):
+    # A socket belongs to the file system user of the thread that creates it.
+    with cluster.network():
+        LIBC.setfsuid(user)
+        try:
+            created = socket.socket(family)
+        finally:
+            LIBC.setfsuid(0)
+    with created:
+        yield created
+
+
+def connects(cluster, user, port, host="127.0.0.1", timeout=30):
+    with socket_of(cluster, user, socket.AF_INET6 if ":" in host else socket.AF_INET) as client:
+        client.settimeout(timeout)
+        return client.connect_ex((host, port)) == 0
+
+
+@pytest.mark.parametrize("host", ["127.0.0.1", "0.0.0.0", "::ffff:127.0.0.1"])
+@pytest.mark.parametrize("port", [CLIENT, PEER])
+def test_only_root_and_the_invoking_user_reach_the_store(real_cluster, host, port):
+    admitted = [user for user in (0, INVOKING_USER, STRANGER) if connects(real_cluster, user, port, host)]
+
+    assert admitted == [0, INVOKING_USER]
+
+
+def test_only_the_invoking_user_reads_the_kubeconfig(real_cluster):
+    real_cluster.directory.chmod(0o711)
+
+    def reads(user, file):
+        identity = ["setpriv", f"--reuid={user}", f"--regid={user}", "--clear-groups"]
+        return real_cluster.run(*identity, "cat", f"data/kubernetes/{file}").returncode == 0
+
+    assert reads(INVOKING_USER, "admin.conf")
+    assert not reads(INVOKING_USER, "ca.key")
+    assert not reads(STRANGER, "admin.conf")
+
+
+def test_a_firewall_reload_never_opens_the_store_and_the_tables_return(real_cluster):
+    def ruleset():
+        return sorted(real_cluster.output("nft", "list", "ruleset").splitlines())
+
+    before = ruleset()
+    # The processes that would restore the tables are paused. The nodes themselves run on.
+    real_cluster.kill(*real_cluster.nodes, signal="STOP")
+    try:
+        real_cluster.output("nft", "flush", "ruleset")
+        assert ruleset() != before
+        assert not connects(real_cluster, STRANGER, CLIENT)
+    finally:
+        real_cluster.kill(*real_cluster.nodes, signal="CONT")
+
+    wait_for(lambda: ruleset() == before)
+
+
+@pytest.mark.slow
+def test_a_stranger_cannot_stand_in_for_a_killed_master():
+    with RealCluster(nodes=1) as cluster, socket_of(cluster, STRANGER) as impostor:
+        cluster.kill("a")
+        impostor.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        wait_for(lambda: impostor.bind(("127.0.0.1", CLIENT)) is None)
+        impostor.listen()
+
+        assert not connects(cluster, 0, CLIENT, timeout=2)
