@@ -41,29 +41,7 @@ package struct NetlinkMonitor: Sendable {
 
   /// Attaches a classic BPF program that looks at the sender's port in the first header of each datagram.
   private static func ignore(_ portID: UInt32, on descriptor: Int32) {
-    struct Instruction {
-      var code: UInt16
-      var ifTrue: UInt8 = 0
-      var ifFalse: UInt8 = 0
-      var operand: UInt32
-    }
-    struct Filter {
-      var count: UInt16
-      var instructions: UnsafePointer<Instruction>?
-    }
-    let (loadWord, jumpIfEqual, accept): (UInt16, UInt16, UInt16) = (0x20, 0x15, 0x06)
-    let program = [
-      Instruction(code: loadWord, operand: 12),
-      Instruction(code: jumpIfEqual, ifFalse: 1, operand: portID.bigEndian),
-      Instruction(code: accept, operand: 0),
-      Instruction(code: accept, operand: .max),
-    ]
-    program.withUnsafeBufferPointer { buffer in
-      let filter = Filter(count: UInt16(buffer.count), instructions: buffer.baseAddress)
-      withUnsafeBytes(of: filter) {
-        _ = setsockopt(descriptor, SOL_SOCKET, SO_ATTACH_FILTER, $0.baseAddress, socklen_t($0.count))
-      }
-    }
+    SocketFilter.attach([.loadWord(at: 12), .skip(1, unless: portID.bigEndian), .drop, .accept], to: descriptor)
   }
 }
 
