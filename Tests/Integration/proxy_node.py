@@ -53,10 +53,10 @@ def returning():
 class Namespace:
     """It has no name, and goes with its last socket and process."""
 
-    def __init__(self):
+    def __init__(self, existing=None):
         with returning():
-            checked(LIBC.unshare(CLONE_NEWNET))
-            self.descriptor = os.open("/proc/thread-self/ns/net", os.O_RDONLY)
+            checked(0 if existing else LIBC.unshare(CLONE_NEWNET))
+            self.descriptor = os.open(existing or "/proc/thread-self/ns/net", os.O_RDONLY)
         self.path = f"/proc/{os.getpid()}/fd/{self.descriptor}"
         self.set("ipv6/conf/default/accept_dad", 0)
         self.ip("link set lo up")
@@ -120,6 +120,27 @@ class Namespace:
                 return int(head.split()[1]) if head else 0, body
         except ConnectionError:
             return 0, ""
+
+
+def reaches_loopback(node):
+    """Whether a new neighbor's datagram to a loopback address gets in, with `route_localnet` on."""
+    neighbor = Namespace()
+    with contextlib.ExitStack() as stack:
+        stack.callback(os.close, neighbor.descriptor)
+        node.ip(f"link add probe type veth peer name eth0 netns {neighbor.path}")
+        stack.callback(node.ip, "link delete probe")
+        node.ip("address add 198.51.100.1/24 dev probe", "link set probe up")
+        node.set("ipv4/conf/probe/route_localnet", 1)
+        neighbor.set("ipv4/conf/eth0/route_localnet", 1)
+        neighbor.ip("address delete 127.0.0.1/8 dev lo", "address add 198.51.100.2/24 dev eth0")
+        neighbor.ip("link set eth0 up", "route add default via 198.51.100.1")
+        server, client = (stack.enter_context(each.socket("", "UDP")) for each in (node, neighbor))
+        server.bind(("", 0))
+        server.settimeout(30)
+        # They take the same path, so the second arrives first only if the first was dropped.
+        for address in ("127.0.0.1", "198.51.100.1"):
+            client.sendto(address.encode(), (address, server.getsockname()[1]))
+        return server.recv(100) == b"127.0.0.1"
 
 
 def exchange(connection):

@@ -21,7 +21,7 @@ from cluster import ROOT, tern_binary
 from control_plane import ControlPlane, has_condition
 from isolation import own
 from polling import eventually
-from proxy_node import Namespace
+from proxy_node import Namespace, reaches_loopback
 
 UNPACKED_CNI = ROOT / ".build-tools/usr/lib/cni"
 CNI = UNPACKED_CNI if UNPACKED_CNI.exists() else Path("/usr/lib/cni")
@@ -257,6 +257,47 @@ def test_a_deleted_route_returns_and_a_stale_one_goes(network):
     assert "10.9.0.0/24" in node.run("ip", "route")
 
 
+def namespace_of(network, host):
+    namespace = Namespace(existing=host.namespace)
+    network.stack.callback(os.close, namespace.descriptor)
+    return namespace
+
+
+@needs_root
+@pytest.mark.parametrize("what", ["ruleset", "table inet tern-network", "chain inet tern-network postrouting"])
+def test_flushed_rules_return(network, what):
+    node = network.nodes[0]
+
+    node.run("nft", f"flush {what}")
+
+    eventually(lambda: "masquerade" in node.run("nft", "list ruleset"), 30, "the table is repaired")
+    assert network.pods[0].ask(HUB) == f"hub {node.address}"
+    assert not reaches_loopback(namespace_of(network, node))
+
+
+@needs_root
+def test_host_ports_work_without_the_rules_of_the_plugin(network):
+    node, pod, api = network.nodes[0], network.pods[0], network.plane.api
+    pods = "/api/v1/namespaces/default/pods"
+    ports = [{"hostPort": 8001}, {"hostPort": 8002, "hostIP": "127.0.0.1"}, {"hostPort": 8001, "protocol": "UDP"}]
+    container = {"name": "c", "image": "c", "ports": [{"containerPort": 80, **port} for port in ports]}
+    # This is all that a flush leaves of the plugin's work.
+    namespace_of(network, node).set("ipv4/conf/cni0/route_localnet", 1)
+    eventually(lambda: network.plane.items("/api/v1/namespaces/default/serviceaccounts"), 30, "pods are admitted")
+
+    api.done("POST", pods, {"metadata": {"name": "p"}, "spec": {"nodeName": node.name, "containers": [container]}})
+    api.done("PATCH", f"{pods}/p/status", {"status": {"podIPs": [{"ip": pod.address}, {"ip": pod.address6}]}})
+
+    eventually(lambda: who_answers(node.address, 8001) == pod.name, 30, "the port is served")
+    assert who_answers(node.address6, 8001) == pod.name
+    assert who_answers(node.address, 8002) is ConnectionRefusedError
+    for client, address, port in [(pod, node.address, 8001), (node, "127.0.0.1", 8002)]:
+        with namespace_of(network, client).entered():
+            assert who_answers(address, port) == pod.name
+    api.done("DELETE", f"{pods}/p?gracePeriodSeconds=0")
+    eventually(lambda: who_answers(node.address, 8001) is ConnectionRefusedError, 30, "the port is closed")
+
+
 @needs_root
 @pytest.mark.parametrize("transport", ["+notcp", "+tcp"])
 def test_dns_answers_for_services_and_forwards_only_for_the_cluster(network, transport):
@@ -321,6 +362,19 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     eventually(is_announced, 20, "the neighbors are told")
     assert [who_answers(address) for address in addresses] == [second.name] * 2
 
+    # A node that the API's packets no longer reach hears that another has taken over.
+    second.run("nft", "table inet cut { chain input { type filter hook input priority 0; tcp sport 6443 drop; }; }")
+    network.set_ready(first.name, "True")
+    network.set_ready(second.name, "Unknown")
+    eventually(lambda: not lifetimes(second), 60, "the node that is cut off yields")
+    assert len(lifetimes(first)) == 2
+
+
+def lifetimes(node):
+    """The seconds that each of the node's LoadBalancer addresses has left."""
+    (link,) = json.loads(node.run("ip", "-json", "address", "show", "eth0"))
+    return [entry["valid_life_time"] for entry in link["addr_info"] if entry.get("metric") == 1116]
+
 
 @needs_root
 @own("network")
@@ -334,8 +388,11 @@ def test_the_loss_of_the_control_plane_removes_nothing_but_cleanup_does(network)
     network.balancer.kill()
     node.agent.process.terminate()
     assert node.agent.process.wait(30) == 0
+    assert lifetimes(node)[0] <= 65
+    node.ip("address replace 192.0.2.200/32 dev eth0 metric 1116 valid_lft 40 preferred_lft 40")
     agent = network.start(node, "node-network", f"--cni-conf-dir={node.cni}")
     eventually(lambda: "cannot watch" in agent.log_tail(), 90, "it has started again")
+    eventually(lambda: lifetimes(node)[0] > 40, 30, "the address is renewed")
 
     assert one.ask(two.address) == f"pod-2 {one.address}"
     assert one.dig(node.address, "+short", "kubernetes.default.svc.cluster.local")

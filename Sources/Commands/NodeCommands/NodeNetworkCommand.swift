@@ -10,7 +10,8 @@ struct NodeNetworkCommand: AsyncParsableCommand {
     discussion: """
       It writes the CNI configuration for the Node's pod CIDRs, keeps routes to the other nodes' pod CIDRs, and \
       masquerades pod traffic that leaves the cluster. All nodes must be on one link. It needs root, ip and nft. \
-      What it has set up stays in place when it stops. It has a health port only with --secure-port.
+      What it has set up stays in place when it stops, but LoadBalancer addresses expire after a minute. \
+      It has a health port only with --secure-port.
       """)
 
   @OptionGroup var node: NodeNetworkOptions

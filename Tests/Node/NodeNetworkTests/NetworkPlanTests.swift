@@ -6,7 +6,8 @@ import Testing
 @Suite struct NetworkPlanTests {
   private static let links = """
     [{"ifindex": 2, "ifname": "eth0", "mtu": 1450, "link_type": "ether", "address": "02:00:00:00:00:0a", "addr_info": [
-        {"local": "192.0.2.11", "prefixlen": 24}, {"local": "192.0.2.200", "prefixlen": 32, "metric": 1116}, {}]},
+        {"local": "192.0.2.11", "prefixlen": 24},
+        {"local": "192.0.2.200", "prefixlen": 32, "metric": 1116, "valid_life_time": 65}, {}]},
      {"ifindex": 3, "ifname": "eth1", "mtu": 1500, "link_type": "ether", "address": "02:00:00:00:00:0b", "addr_info": [
         {"local": "198.51.100.11", "prefixlen": 24}]}]
     """
@@ -68,17 +69,18 @@ import Testing
 
     #expect(
       plan.commands == [
-        "address add 198.51.100.200/32 dev eth1 metric 1116 noprefixroute",
-        "address add 203.0.113.1/32 dev eth0 metric 1116 noprefixroute",
+        "address replace 198.51.100.200/32 dev eth1 metric 1116 noprefixroute valid_lft 65 preferred_lft 65",
+        "address replace 203.0.113.1/32 dev eth0 metric 1116 noprefixroute valid_lft 65 preferred_lft 65",
       ])
     #expect(plan.announcements.map(\.linkIndex) == [3, 2])
-    #expect(plan.problems.count == 1 && plan.ruleset?.contains("198.51.100.11") == false)
+    #expect(plan.problems.count == 1 && plan.ruleset?.script.contains("198.51.100.11") == false)
   }
 
   @Test func `pods get the node's range and the MTU of its link`() throws {
     let json = try JSONValue.parse(try #require(NetworkPlan(desired, on: host).cniConfiguration))
 
     let bridge = try #require(json["plugins"]?[0])
+    #expect(json["cniVersion"]?.string == "0.4.0")
     #expect(bridge["mtu"]?.int == 1450)
     #expect(bridge.at("ipam", "ranges")?.text == #"[[{"subnet":"10.244.1.0/24"}]]"#)
   }
@@ -95,5 +97,37 @@ import Testing
 
   @Test func `the checksum is that of RFC 1071's example`() {
     #expect(Announcement.checksum(of: [0, 1, 0xf2, 3, 0xf4, 0xf5, 0xf6, 0xf7]) == ~0xddf2)
+  }
+
+  @Test(arguments: ["55", "4294967295"])
+  func `without the API an address gets a new lifetime, unless it is yielded`(secondsLeft: String) throws {
+    let links = Self.links.replacing(": 65", with: ": \(secondsLeft)")
+    let host = HostNetwork(addresses: try JSONValue.parse(Array(links.utf8)), routes: .null)
+
+    let renewal = NetworkPlan(renewing: host, except: [])
+    let release = NetworkPlan(renewing: host, except: [IPAddress("192.0.2.200")!])
+
+    #expect(renewal.commands == ["address replace 192.0.2.200/32 dev eth0 metric 1116 noprefixroute valid_lft 65 preferred_lft 65"])
+    #expect(renewal.announcements == [] && renewal.holdings.count == 1)
+    #expect(release.commands == ["address delete 192.0.2.200/32 dev eth0"])
+  }
+
+  @Test mutating func `a part of the nodes' network is neither routed nor spared from masquerading`() {
+    desired.clusterRanges = []
+    desired.routes.append(PodRoute(destination: CIDR("192.0.2.128/25")!, nextHop: IPAddress("192.0.2.14")!))
+
+    let plan = NetworkPlan(desired, on: host)
+
+    #expect(plan.commands == [] && plan.problems.count == 1)
+    #expect(plan.ruleset?.script.contains("!= { 10.244.2.0/24, 10.244.3.1/32, 10.244.1.0/24, 224.0.0.0/4 }") == true)
+  }
+
+  @Test(arguments: ["192.0.2.200", "2001:db8::200"])
+  func `an announcement is recognized with padding, but not in part`(text: String) {
+    let sent = Announcement(address: IPAddress(text)!, linkIndex: 2, hardwareAddress: [2, 0, 0, 0, 0, 1])
+    func parse(_ bytes: [UInt8]) -> Announcement? { Announcement(payload: bytes, family: sent.address.family, linkIndex: 2) }
+
+    #expect(parse(sent.payload + [0, 0]) == sent)
+    #expect(sent.payload.indices.allSatisfy { parse(Array(sent.payload[..<$0])) == nil })
   }
 }

@@ -36,6 +36,7 @@ import Testing
       """)
   }
 
+  private static let address = IPAddress("192.0.2.200")!
   private static let own = node("a", "10.244.1.0/24", at: "192.0.2.11")
 
   private mutating func deliver(nodes update: WatchUpdate) {
@@ -46,9 +47,20 @@ import Testing
     _ = agent.handle(.watch(SubscriptionID(1), update), at: time)
   }
 
+  private mutating func deliver(pods update: WatchUpdate) {
+    _ = agent.handle(.watch(SubscriptionID(2), update), at: time)
+  }
+
+  private mutating func holdAddress() {
+    sync(Self.own)
+    deliver(services: .put(Self.service("192.0.2.200", heldBy: "a")))
+    _ = run(for: 3)
+  }
+
   private mutating func sync(_ nodes: PackedObject...) {
     deliver(nodes: .replace(nodes, resourceVersion: "1"))
     deliver(services: .replace([], resourceVersion: "1"))
+    deliver(pods: .replace([], resourceVersion: "1"))
   }
 
   /// Returns the passes of the period, each of which ends at once.
@@ -74,13 +86,13 @@ import Testing
     outputs.compactMap { if case .send(_, let request, _) = $0 { request } else { nil } }
   }
 
-  @Test mutating func `nothing is touched before nodes and services are synced`() {
+  @Test mutating func `addresses are only renewed before nodes and services are synced`() {
     deliver(nodes: .replace([Self.own], resourceVersion: "1"))
     _ = agent.hostChanged(at: time)
 
     let passes = run(for: 600)
 
-    #expect(passes.isEmpty)
+    #expect(passes.count == 61 && passes.allSatisfy { $0.network == nil })
   }
 
   @Test mutating func `the ranges are reported once they are set up, and again after a failure`() {
@@ -113,7 +125,7 @@ import Testing
 
     let passes = run(for: 100)
 
-    #expect(passes.last?.network.routes.map(\.destination.text) == ["10.244.2.0/24"])
+    #expect(passes.last?.network?.routes.map(\.destination.text) == ["10.244.2.0/24"])
     #expect(warnings.count == 3)
   }
 
@@ -125,19 +137,19 @@ import Testing
 
     let passes = run(for: 1)
 
-    #expect(passes.last?.network.routes.map(\.nextHop.text) == [hop])
+    #expect(passes.last?.network?.routes.map(\.nextHop.text) == [hop])
   }
 
   @Test mutating func `a new address is announced three times, and released when it moves`() {
     sync(Self.own)
     deliver(services: .put(Self.service("192.0.2.200", heldBy: "a")))
-    let holding = run(for: 10)
+    let holding = run(for: 5)
 
     deliver(services: .put(Self.service("192.0.2.200", heldBy: "b")))
-    let releasing = run(for: 10)
+    let releasing = run(for: 1)
 
     #expect(holding.map(\.announced.count) == [1, 1, 1])
-    #expect(releasing.map(\.network.heldAddresses) == [[]])
+    #expect(releasing.map(\.network?.heldAddresses) == [[]])
   }
 
   @Test mutating func `a node that is cut off keeps its address, but stops announcing it`() {
@@ -149,7 +161,7 @@ import Testing
     let cutOff = run(for: 60)
 
     #expect(connected.last?.announced.count == 1)
-    #expect(cutOff.map(\.announced) == [[]] && cutOff.first?.network.heldAddresses.count == 1)
+    #expect(cutOff.count == 6 && cutOff.allSatisfy { $0.announced.isEmpty && $0.network?.heldAddresses.count == 1 })
   }
 
   @Test mutating func `the pods of a deleted Node keep their network`() {
@@ -158,7 +170,7 @@ import Testing
     deliver(nodes: .remove(Self.own))
     let passes = run(for: 1)
 
-    #expect(passes.last?.network.podRanges.map(\.text) == ["10.244.1.0/24"])
+    #expect(passes.last?.network?.podRanges.map(\.text) == ["10.244.1.0/24"])
   }
 
   @Test mutating func `a failure is retried with back-off and logged once`() {
@@ -168,5 +180,81 @@ import Testing
 
     #expect(passes.count == 6)
     #expect(warnings == ["no nft"])
+  }
+
+  @Test(arguments: [true, false])
+  mutating func `a node that is cut off yields to another holder until the API says otherwise`(knowsIt: Bool) {
+    holdAddress()
+    if knowsIt { deliver(services: .disconnected(.serviceUnavailable("away"))) }
+
+    _ = agent.heardAnnouncements(of: [Self.address], at: time)
+    let cutOff = run(for: knowsIt ? 0 : 2)
+    deliver(services: .connected)
+    let lagging = run(for: 100)
+    deliver(services: .synchronized)
+    let current = run(for: 1)
+
+    #expect(cutOff.last?.network?.heldAddresses == [] && lagging.last?.network?.heldAddresses == [])
+    #expect(current.first?.announced == [Self.address])
+  }
+
+  @Test mutating func `a holder that the API confirms keeps its address, and announces it again`() {
+    holdAddress()
+
+    let barriers = agent.heardAnnouncements(of: [Self.address], at: time)
+    deliver(services: .synchronized)
+    let passes = run(for: 5)
+
+    #expect(barriers.count == 1 && passes.map(\.announced) == [[Self.address]])
+  }
+
+  @Test mutating func `a deleted Node holds no address`() {
+    holdAddress()
+
+    deliver(nodes: .remove(Self.own))
+    let passes = run(for: 1)
+
+    #expect(passes.last?.network?.heldAddresses == [])
+  }
+
+  @Test(arguments: ["10.244.2.7", "192.0.2.200", "192.0.2.12", "192.0.2.11"])
+  mutating func `an address that a node lists takes nothing from others`(listed: String) {
+    holdAddress()
+
+    deliver(nodes: .put(Self.node("b", "10.244.2.0/24", at: "192.0.2.12")))
+    deliver(nodes: .put(Self.node("c", "10.244.3.0/24", at: listed)))
+    let network = run(for: 1).last?.network
+
+    #expect(network?.routes.first?.destination.text == "10.244.2.0/24" && network?.heldAddresses.count == 1)
+  }
+
+  @Test(arguments: ["0.0.0.0/5", "127.0.0.0/24", "169.254.0.0/16", "203.0.113.0/24", "10.244.2.0/25"])
+  mutating func `a range that cannot be a new node's gets no route`(range: String) {
+    let withoutAddress = Self.object("{metadata: {name: b}, spec: {podCIDRs: [10.244.2.0/24]}}")
+    sync(Self.own, withoutAddress, Self.node("c", range, at: "192.0.2.13"))
+
+    let passes = run(for: 1)
+
+    #expect(passes.last?.network?.routes == [] && warnings.count == 1)
+  }
+
+  @Test(arguments: [("Running", [80, 80, 81]), ("Succeeded", [])] as [(String, [UInt16])])
+  mutating func `a pod has its host ports in each family while it runs`(phase: String, ports: [UInt16]) {
+    sync(Self.own)
+    let pod = Self.object(
+      """
+      metadata: {name: web}
+      spec:
+        initContainers: [{ports: [{containerPort: 1, hostPort: 79, protocol: TCP}]}]
+        containers:
+        - ports: [{containerPort: 1, hostPort: 80, protocol: TCP}, {containerPort: 2, protocol: TCP}]
+        - ports: [{containerPort: 3, hostPort: 81, hostIP: 127.0.0.1, protocol: UDP}]
+      status: {phase: \(phase), podIPs: [{ip: 10.244.1.2}, {ip: 'fd00:1::2'}]}
+      """)
+
+    deliver(pods: .put(pod))
+    let passes = run(for: 1)
+
+    #expect(passes.last?.network?.portMappings.map(\.frontend.port.number) == ports)
   }
 }

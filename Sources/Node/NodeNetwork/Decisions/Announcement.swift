@@ -40,3 +40,15 @@ struct Announcement: Equatable, Sendable {
     return ~UInt16(sum)
   }
 }
+
+extension Announcement {
+  /// Parses what follows the Ethernet header. Fails unless it has the form that a node sends.
+  init?(payload: [UInt8], family: IPAddress.Family, linkIndex: Int32) {
+    let (addressBytes, hardwareBytes) = family == .v4 ? (14..<18, 8..<14) : (48..<64, 66..<72)
+    guard payload.count >= max(addressBytes.upperBound, hardwareBytes.upperBound),
+      let address = IPAddress(bytes: Array(payload[addressBytes]))
+    else { return nil }
+    self.init(address: address, linkIndex: linkIndex, hardwareAddress: Array(payload[hardwareBytes]))
+    guard payload.starts(with: self.payload) else { return nil }
+  }
+}

@@ -15,6 +15,7 @@ enum CNIConfiguration {
     if let mtu { bridge.set("mtu", to: .integer(Int64(mtu))) }
     bridge.set("ipam", to: ["type": "host-local", "ranges": .array(ranges), "routes": .array(routes)])
     let portmap: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
-    return ["cniVersion": "1.0.0", "name": "tern", "plugins": [bridge, portmap]]
+    // Plugins before 1.0, as in Ubuntu 22.04, know no later version.
+    return ["cniVersion": "0.4.0", "name": "tern", "plugins": [bridge, portmap]]
   }
 }

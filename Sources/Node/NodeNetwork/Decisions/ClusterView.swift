@@ -2,7 +2,9 @@ internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
-/// The parts of Nodes and Services that decide a node's network. A heartbeat changes none of them.
+/// The parts of Nodes, Services and Pods that decide a node's network. A heartbeat changes none of them.
+///
+/// A node can list any address as its own, so another node's addresses decide only where that node's range is routed.
 struct ClusterView: Equatable, Sendable {
   struct Member: Equatable, Sendable {
     var uid: String
@@ -22,26 +24,31 @@ struct ClusterView: Equatable, Sendable {
     }
   }
 
+  /// Only a proxy in user space needs open ports, and each change of the table loads them all.
+  static let maxOpenPorts = 1024
+  /// Ranges that the Internet does not route (RFC 6890).
+  private static let privateRanges = [
+    "10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15", "240.0.0.0/4", "fc00::/7",
+  ].compactMap { CIDR($0) }
+
   var nodes: [String: Member] = [:]
   /// Only the Services whose addresses this node holds.
   var services: [ObjectKey: [HeldAddress]] = [:]
+  /// Only this node's pods that have host ports.
+  var pods: [ObjectKey: [PortMapping]] = [:]
 
   static func addresses(of service: Service, heldBy node: String) -> [HeldAddress]? {
     guard service.spec.type == "LoadBalancer", service.addressHolder == node else { return nil }
-    let ports = service.spec.ports.compactMap { port -> TransportPort? in
-      guard let transport = TransportPort.Transport(rawValue: port.protocol.lowercased()),
-        let number = UInt16(exactly: port.port)
-      else { return nil }
-      return TransportPort(transport: transport, number: number)
-    }
-    return service.loadBalancerAddresses.filter(\.isRoutable).map { HeldAddress(address: $0, ports: ports) }
+    let ports = service.spec.ports.prefix(maxOpenPorts).compactMap { TransportPort($0.protocol, $0.port) }
+    // The pool gives a Service one address of each family.
+    return service.loadBalancerAddresses.filter(\.isRoutable).prefix(2).map { HeldAddress(address: $0, ports: ports) }
   }
 
   /// Also returns why ranges of other nodes have no route. `own` outlives the Node, whose pods may still run.
   func desiredNetwork(of name: String, own: Member?, clusterRanges: [CIDR]) -> (DesiredNetwork, [String]) {
-    var network = DesiredNetwork(nodeAddresses: own?.addresses ?? [], podRanges: own?.podRanges ?? [])
+    var network = DesiredNetwork(
+      nodeAddresses: own?.addresses ?? [], podRanges: own?.podRanges ?? [], clusterRanges: clusterRanges)
     var problems: [String] = []
-    let nodeAddresses = (nodes.values.flatMap(\.addresses) + network.nodeAddresses).sorted()
     var taken = DisjointRanges()
     for range in network.podRanges { _ = taken.insert(range) }
     // A node can register with any range, so the older of two keeps its traffic.
@@ -50,33 +57,47 @@ struct ClusterView: Equatable, Sendable {
     }
     for (other, node) in others {
       for range in node.podRanges {
-        // A node that has only just registered has no address yet.
-        guard let hop = node.nextHops.first(where: { $0.family == range.address.family }) else { continue }
         let prefix = "no route to \(range.text) of node \(other): "
-        let next = nodeAddresses.firstIndex(notBefore: range.network, by: { $0 })
-        if !clusterRanges.isEmpty, !clusterRanges.contains(where: { $0.covers(range) }) {
-          problems.append(prefix + "it is outside --cluster-cidr")
-        } else if next < nodeAddresses.count, range.contains(nodeAddresses[next]) {
-          problems.append(prefix + "it contains the node address \(nodeAddresses[next].text)")
+        // A node that has only just registered has no address yet.
+        let hop = node.nextHops.first { $0.family == range.address.family }
+        if let objection = Self.objection(to: range, in: network) {
+          problems.append(prefix + objection)
         } else if !taken.insert(range) {
           problems.append(prefix + "it overlaps the range of another node")
-        } else if !network.nodeAddresses.contains(hop) {
+        } else if let hop, !network.nodeAddresses.contains(hop) {
           network.routes.append(PodRoute(destination: range, nextHop: hop))
         }
       }
     }
-    network.clusterRanges = clusterRanges.isEmpty ? taken.ranges : clusterRanges + network.podRanges
-    // An address of a node is never taken over, whatever the pool says.
-    var seen = Set(nodeAddresses)
-    network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)
-      .filter { seen.insert($0.address).inserted }
+    if nodes[name] != nil {
+      var seen = Set(network.nodeAddresses)
+      network.heldAddresses = services.sorted { $0.key < $1.key }.flatMap(\.value)
+        .filter { seen.insert($0.address).inserted }
+    }
+    var frontends: Set<PortMapping.Frontend> = []
+    network.portMappings = pods.sorted { $0.key < $1.key }.flatMap(\.value)
+      .filter { frontends.insert($0.frontend).inserted }
     return (network, problems)
+  }
+
+  /// Why this cannot be the range of another node's pods, or nil if it can.
+  private static func objection(to range: CIDR, in network: DesiredNetwork) -> String? {
+    if let address = network.nodeAddresses.first(where: range.contains) {
+      return "it contains the node address \(address.text)"
+    }
+    guard network.clusterRanges.isEmpty else {
+      return network.clusterRanges.contains { $0.covers(range) } ? nil : "it is outside --cluster-cidr"
+    }
+    guard range.prefix >= 8, range.network.isRoutable else { return "pods cannot have such addresses" }
+    let nearby = network.podRanges.compactMap { CIDR(address: $0.address, prefix: $0.address.family.bits / 4) }
+    if nearby.isEmpty || (nearby + privateRanges).contains(where: { $0.covers(range) }) { return nil }
+    return "it is public and far from this node's range; if it is right, give --cluster-cidr"
   }
 }
 
 /// Ranges that do not overlap, in ascending order.
 private struct DisjointRanges {
-  private(set) var ranges: [CIDR] = []
+  var ranges: [CIDR] = []
 
   /// Returns false, and changes nothing, if the range overlaps one of the others.
   mutating func insert(_ range: CIDR) -> Bool {

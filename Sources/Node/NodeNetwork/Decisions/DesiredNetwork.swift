@@ -4,10 +4,12 @@ package import KubeObject
 package struct DesiredNetwork: Equatable, Sendable {
   package var nodeAddresses: [IPAddress] = []
   package var podRanges: [CIDR] = []
-  /// Pod traffic to these ranges keeps its source address.
+  /// Pod traffic to these ranges keeps its source address. If there are none, those with a route count.
   package var clusterRanges: [CIDR] = []
   package var routes: [PodRoute] = []
   package var heldAddresses: [HeldAddress] = []
+  /// No two have the same host address and port.
+  var portMappings: [PortMapping] = []
 }
 
 /// The route to a pod range of another node.
@@ -22,7 +24,7 @@ package struct HeldAddress: Equatable, Sendable {
   package var ports: [TransportPort]
 }
 
-package struct TransportPort: Equatable, Sendable {
+package struct TransportPort: Hashable, Sendable {
   /// The raw values are the names in nftables.
   package enum Transport: String, Sendable {
     case tcp, udp, sctp
@@ -32,10 +34,22 @@ package struct TransportPort: Equatable, Sendable {
   package var number: UInt16
 }
 
+extension TransportPort {
+  /// Fails unless these are a protocol and a port of the API.
+  init?(_ transport: String, _ number: Int) {
+    guard let transport = Transport(rawValue: transport.lowercased()), let number = UInt16(exactly: number),
+      number > 0
+    else { return nil }
+    self.init(transport: transport, number: number)
+  }
+}
+
 extension CIDR {
   var lastAddress: IPAddress { IPAddress(address.family, address.number | hostMask) }
 
   var canonical: CIDR { CIDR(address: network, prefix: prefix) ?? self }
 
   func covers(_ other: CIDR) -> Bool { prefix <= other.prefix && contains(other.network) }
+
+  func overlaps(_ other: CIDR) -> Bool { covers(other) || other.covers(self) }
 }

@@ -11,12 +11,17 @@ struct HostNetwork: Equatable, Sendable {
     /// The addresses that are not ours, with the lengths of their networks.
     var networks: [CIDR] = []
     var heldAddresses: [IPAddress] = []
+    /// The held addresses whose lifetime should start again.
+    var dueAddresses: Set<IPAddress> = []
   }
 
   /// Marks our routes. No routing daemon has this number in rtnetlink.h.
   static let routeProtocol: UInt8 = 116
   /// Marks our addresses. On a route it lets any ordinary route to the same range stay, and take precedence.
   static let metric = 1116
+  /// The kernel removes a held address that is not renewed for this long, so a machine whose node was stopped does not
+  /// answer beside the next holder for good. That outlasts a restart, and the time until the Node is not ready.
+  static let addressLifetimeSeconds = 65
 
   var links: [Link] = []
   var routes: [PodRoute] = []
@@ -67,6 +72,9 @@ extension HostNetwork.Link {
       else { continue }
       if entry["metric"]?.int == HostNetwork.metric, network.prefix == address.family.bits {
         heldAddresses.append(address)
+        // A renewal causes a notice and so another pass, which must not renew again.
+        let fresh = (HostNetwork.addressLifetimeSeconds - 5)...HostNetwork.addressLifetimeSeconds
+        if !fresh.contains(entry["valid_life_time"]?.int ?? 0) { dueAddresses.insert(address) }
       } else {
         networks.append(network)
       }

@@ -5,25 +5,55 @@ struct NetworkPlan: Equatable, Sendable {
   /// Lines for `ip -batch`.
   private(set) var commands: [String] = []
   /// Nil leaves the table as it is.
-  private(set) var ruleset: String?
+  private(set) var ruleset: Ruleset?
   /// Nil leaves the file as it is.
   private(set) var cniConfiguration: [UInt8]?
   private(set) var forwardedFamilies: [IPAddress.Family] = []
   private(set) var announcements: [Announcement] = []
+  /// How this host would announce each address that it holds afterwards.
+  private(set) var holdings: [Announcement] = []
   private(set) var problems: [String] = []
 
   init(_ desired: DesiredNetwork, on host: HostNetwork, announcing announced: [IPAddress] = []) {
     let held = planAddresses(desired, on: host, announcing: Set(announced))
-    planRoutes(desired.routes, on: host)
+    let routes = harmlessRoutes(of: desired, on: host)
+    planRoutes(routes, on: host)
     // While the Node is missing, its pods may still run and need their masquerading.
     if !desired.podRanges.isEmpty || !held.isEmpty {
-      ruleset = Ruleset.text(podRanges: desired.podRanges, clusterRanges: desired.clusterRanges, held: held)
+      let others = desired.clusterRanges.isEmpty ? routes.map(\.destination) : desired.clusterRanges
+      ruleset = Ruleset(
+        podRanges: desired.podRanges, clusterRanges: others + desired.podRanges, held: held,
+        portMappings: desired.portMappings)
     }
     if !desired.podRanges.isEmpty {
       let mtu = host.link(withOneOf: desired.nodeAddresses)?.mtu
       cniConfiguration = CNIConfiguration.json(podRanges: desired.podRanges, mtu: mtu).pretty()
     }
     forwardedFamilies = desired.podRanges.map(\.address.family)
+  }
+
+  /// Keeps the addresses that a former process has left, while it is unknown what is desired.
+  init(renewing host: HostNetwork, except yielded: Set<IPAddress>) {
+    for link in host.links {
+      for address in link.heldAddresses {
+        if yielded.contains(address) { release(address, on: link) } else { hold(address, on: link, announcing: false) }
+      }
+    }
+  }
+
+  /// Leaves out the routes that would take traffic from machines on the nodes' link. The host knows that link's
+  /// network, whatever the Nodes say.
+  private mutating func harmlessRoutes(of desired: DesiredNetwork, on host: HostNetwork) -> [PodRoute] {
+    // The pod network may be a part of the link's network on purpose.
+    let intended = desired.clusterRanges.isEmpty ? desired.podRanges : desired.clusterRanges
+    let networks = host.links.flatMap(\.networks).filter { !intended.contains(where: $0.covers) }
+    return desired.routes.filter { route in
+      let machines = desired.nodeAddresses + [route.nextHop]
+      let harmed = networks.first { $0.overlaps(route.destination) && machines.contains(where: $0.contains) }
+      guard let harmed else { return true }
+      problems.append("no route to \(route.destination.text): it overlaps the nodes' network \(harmed.text)")
+      return false
+    }
   }
 
   private mutating func planRoutes(_ routes: [PodRoute], on host: HostNetwork) {
@@ -43,7 +73,6 @@ struct NetworkPlan: Equatable, Sendable {
   ) -> [HeldAddress] {
     var held: [HeldAddress] = []
     var linkNames: [IPAddress: String] = [:]
-    var additions: [String] = []
     for entry in desired.heldAddresses {
       let address = entry.address
       guard host.link(withOneOf: [address]) == nil else {
@@ -56,27 +85,33 @@ struct NetworkPlan: Equatable, Sendable {
       }
       held.append(entry)
       linkNames[address] = link.name
-      let isNew = !link.heldAddresses.contains(address)
-      if isNew {
-        // The former holder may still have it, so there is no duplicate detection. A deprecated address is not
-        // chosen as the source of the host's own connections.
-        let flags = address.isIPv6 ? " nodad preferred_lft 0" : ""
-        additions.append(
-          "address add \(Self.text(address)) dev \(link.name) metric \(HostNetwork.metric) noprefixroute\(flags)"
-        )
-      }
-      if isNew || announced.contains(address), let hardwareAddress = link.hardwareAddress {
-        announcements.append(
-          Announcement(address: address, linkIndex: link.index, hardwareAddress: hardwareAddress))
-      }
+      hold(address, on: link, announcing: announced.contains(address))
     }
     for link in host.links {
-      for address in link.heldAddresses where linkNames[address] != link.name {
-        commands.append("address delete \(Self.text(address)) dev \(link.name)")
-      }
+      for address in link.heldAddresses where linkNames[address] != link.name { release(address, on: link) }
     }
-    commands += additions
     return held
+  }
+
+  private mutating func hold(_ address: IPAddress, on link: HostNetwork.Link, announcing: Bool) {
+    let isNew = !link.heldAddresses.contains(address)
+    if isNew || link.dueAddresses.contains(address) {
+      let lifetime = HostNetwork.addressLifetimeSeconds
+      // The former holder may still have it, so there is no duplicate detection. A deprecated address is not
+      // chosen as the source of the host's own connections.
+      let flags = address.isIPv6 ? "preferred_lft 0 nodad" : "preferred_lft \(lifetime)"
+      commands.append(
+        "address replace \(Self.text(address)) dev \(link.name) metric \(HostNetwork.metric) noprefixroute "
+          + "valid_lft \(lifetime) \(flags)")
+    }
+    guard let hardwareAddress = link.hardwareAddress else { return }
+    let announcement = Announcement(address: address, linkIndex: link.index, hardwareAddress: hardwareAddress)
+    holdings.append(announcement)
+    if isNew || announcing { announcements.append(announcement) }
+  }
+
+  private mutating func release(_ address: IPAddress, on link: HostNetwork.Link) {
+    commands.append("address delete \(Self.text(address)) dev \(link.name)")
   }
 
   private static func text(_ address: IPAddress) -> String { "\(address.text)/\(address.family.bits)" }

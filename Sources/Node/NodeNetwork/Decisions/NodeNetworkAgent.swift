@@ -8,16 +8,17 @@ internal import Timing
 
 /// Decides when a node's network is brought in line with the API, and reports on the Node that it is set up.
 ///
-/// At most one pass is in progress. There is none before Nodes and Services are synced, so a start without a control
-/// plane removes nothing.
+/// At most one pass is in progress. Until the watches are synced, a pass only renews the addresses that the host holds,
+/// so a start without a control plane removes nothing.
 package struct NodeNetworkAgent: HostedComponent {
   /// One comparison of the host with the API, with the changes that follow from it.
   package struct Pass: Sendable {
-    package var network: DesiredNetwork
+    /// Nil until the watches are synced.
+    package var network: DesiredNetwork?
     /// The addresses to tell the neighbors about.
-    package var announced: [IPAddress]
-    /// Also check what the kernel sends no notice about: the nftables table.
-    package var isResync: Bool
+    package var announced: [IPAddress] = []
+    /// The addresses that another node has taken over. `network` has none of them.
+    package var yielded: Set<IPAddress>
   }
 
   package struct Outcome: Sendable {
@@ -33,7 +34,12 @@ package struct NodeNetworkAgent: HostedComponent {
 
   private static let nodes = SubscriptionID(0)
   private static let services = SubscriptionID(1)
+  private static let pods = SubscriptionID(2)
   private static let resyncPeriod = Duration.seconds(60)
+  /// The resync period of a node that may hold addresses. Each resync renews and announces them.
+  private static let renewalPeriod = Duration.seconds(10)
+  /// How long a watch that seems connected has to confirm an address that another machine announces.
+  private static let confirmationTimeout = Duration.seconds(2)
   /// Changes that come faster are carried out together.
   private static let minimumInterval = Duration.milliseconds(50)
   /// An announcement can be lost, so a new address gets three, a second apart (RFC 4861, section 7.2.6).
@@ -43,10 +49,11 @@ package struct NodeNetworkAgent: HostedComponent {
   private let clusterRanges: [CIDR]
   private var view = ClusterView()
   private var own: ClusterView.Member?
-  private var unsynced: Set = [nodes, services]
+  private var unsynced: Set = [nodes, services, pods]
   private var isServiceWatchBroken = false
   private var effects: [Pass] = []
-  private var inProgress: DesiredNetwork?
+  private var inProgress: Pass?
+  private var conflicts = AddressConflicts()
   private var dueAt: Duration?
   private var notBefore = Duration.zero
   private var resyncAt = Duration.zero
@@ -66,11 +73,11 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   package var deadline: Duration? {
-    guard unsynced.isEmpty, inProgress == nil else { return nil }
+    guard inProgress == nil else { return nil }
     return min(passAt, reportAt ?? passAt)
   }
 
-  private var passAt: Duration { max(min(dueAt ?? resyncAt, resyncAt), notBefore) }
+  private var passAt: Duration { max(min(dueAt ?? resyncAt, conflicts.deadline ?? resyncAt, resyncAt), notBefore) }
 
   package var unreadyReasons: [String] {
     configuredRanges?.isEmpty == false ? [] : ["the pod network of node \(nodeName) is not set up"]
@@ -84,10 +91,18 @@ package struct NodeNetworkAgent: HostedComponent {
       return [
         .subscribe(Self.nodes, Subscription(Node.resource)),
         .subscribe(Self.services, Subscription(Service.resource, fieldSelector: "spec.type=LoadBalancer")),
+        .subscribe(Self.pods, Subscription(Pod.resource, fieldSelector: "spec.nodeName=\(nodeName)")),
       ]
+    case .watch(_, .synchronized):
+      // The neighbors have heard the other machine, so an address that stays is announced again.
+      for address in conflicts.endBarrier() where announcementsLeft[address] == 0 { announcementsLeft[address] = 1 }
+      schedule(at: time.uptime)
+      return conflicts.beginBarrier() ? [.synchronize(Self.services)] : []
     case .watch(let id, let update):
-      if case .replace = update { unsynced.remove(id) }
-      if id == Self.nodes ? updateNodes(update) : updateServices(update) { schedule(at: time.uptime) }
+      let wasSynced = unsynced.isEmpty
+      let hasChanged = apply(update, of: id)
+      if unsynced.isEmpty, hasChanged || !wasSynced { schedule(at: time.uptime) }
+      if unsynced.isEmpty, !wasSynced { resyncAt = time.uptime }
       own = view.nodes[nodeName] ?? own
       return []
     case .response(_, let response):
@@ -105,14 +120,21 @@ package struct NodeNetworkAgent: HostedComponent {
     }
   }
 
-  /// A route or an address of the host has changed.
+  /// A route, an address or a rule of the host has changed.
   package mutating func hostChanged(at time: ComponentTime) -> [ComponentOutput] {
     schedule(at: time.uptime + .milliseconds(100))
     return []
   }
 
+  /// Another machine has announced these addresses, which the host holds.
+  package mutating func heardAnnouncements(of addresses: [IPAddress], at time: ComponentTime) -> [ComponentOutput] {
+    let timeout = isServiceWatchBroken ? .zero : Self.confirmationTimeout
+    for address in addresses { conflicts.insert(address, yieldingAt: time.uptime + timeout) }
+    return conflicts.beginBarrier() ? [.synchronize(Self.services)] : []
+  }
+
   package mutating func finished(_ outcome: Outcome, at time: ComponentTime) -> [ComponentOutput] {
-    guard let network = inProgress.take() else { preconditionFailure("no pass is in progress") }
+    guard let pass = inProgress.take() else { preconditionFailure("no pass is in progress") }
     notBefore = time.uptime + Self.minimumInterval
     if outcome.problems.isEmpty {
       backoff = .zero
@@ -122,7 +144,7 @@ package struct NodeNetworkAgent: HostedComponent {
     }
     if announcementsLeft.values.contains(where: { $0 > 0 }) { schedule(at: time.uptime + .seconds(1)) }
     var outputs = Self.log(outcome.problems, replacing: &hostProblems)
-    if outcome.isPodNetworkReady, configuredRanges != network.podRanges {
+    if let network = pass.network, outcome.isPodNetworkReady, configuredRanges != network.podRanges {
       configuredRanges = network.podRanges
       let message =
         network.podRanges.isEmpty
@@ -136,23 +158,34 @@ package struct NodeNetworkAgent: HostedComponent {
   private mutating func schedule(at uptime: Duration) { dueAt = min(dueAt ?? uptime, uptime) }
 
   private mutating func startPass(at uptime: Duration) -> [ComponentOutput] {
-    let (network, problems) = view.desiredNetwork(of: nodeName, own: own, clusterRanges: clusterRanges)
-    var outputs = Self.log(problems, replacing: &rangeProblems)
+    var outputs = conflicts.expire(at: uptime).map { address -> ComponentOutput in
+      .log(.warning, "another machine announces \(address.text), so it is given up until an API server responds")
+    }
     let isResync = resyncAt <= uptime
     if isResync { resyncAt = uptime + Self.resyncPeriod }
+    var pass = Pass(yielded: conflicts.yielded)
+    if unsynced.isEmpty { outputs += plan(&pass, isResync: isResync) }
+    if pass.network?.heldAddresses.isEmpty != true { resyncAt = min(resyncAt, uptime + Self.renewalPeriod) }
+    dueAt = nil
+    inProgress = pass
+    effects.append(pass)
+    return outputs
+  }
+
+  private mutating func plan(_ pass: inout Pass, isResync: Bool) -> [ComponentOutput] {
+    var (network, problems) = view.desiredNetwork(of: nodeName, own: own, clusterRanges: clusterRanges)
+    network.heldAddresses.removeAll { pass.yielded.contains($0.address) }
+    pass.network = network
+    var outputs = Self.log(problems, replacing: &rangeProblems)
     var before = exchange(&announcementsLeft, with: [:])
-    var announced: [IPAddress] = []
     for address in network.heldAddresses.map(\.address) {
       let left = before.removeValue(forKey: address)
       if left == nil { outputs.append(.log(.info, "holding the LoadBalancer address \(address.text)")) }
       // A node that is cut off from the API must not take an address back from its new holder.
-      if left != 0 || (isResync && !isServiceWatchBroken) { announced.append(address) }
+      if left != 0 || (isResync && !isServiceWatchBroken), !conflicts.contains(address) { pass.announced.append(address) }
       announcementsLeft[address] = max((left ?? Self.announcementCount) - 1, 0)
     }
     outputs += before.keys.sorted().map { .log(.info, "releasing the LoadBalancer address \($0.text)") }
-    dueAt = nil
-    inProgress = network
-    effects.append(Pass(network: network, announced: announced, isResync: isResync))
     return outputs
   }
 
@@ -178,14 +211,22 @@ package struct NodeNetworkAgent: HostedComponent {
 
   // MARK: Watches
 
-  private mutating func updateNodes(_ update: WatchUpdate) -> Bool {
-    Self.apply(update, to: &view.nodes) { (Node($0).name, ClusterView.Member(Node($0))) }
-  }
-
-  private mutating func updateServices(_ update: WatchUpdate) -> Bool {
-    isServiceWatchBroken = if case .disconnected = update { true } else { false }
-    return Self.apply(update, to: &view.services) { [nodeName] in
-      (Service($0).key, ClusterView.addresses(of: Service($0), heldBy: nodeName))
+  /// Returns whether the view has changed.
+  private mutating func apply(_ update: WatchUpdate, of id: SubscriptionID) -> Bool {
+    if case .replace = update { unsynced.remove(id) }
+    switch id {
+    case Self.nodes:
+      return Self.apply(update, to: &view.nodes) { (Node($0).name, ClusterView.Member(Node($0))) }
+    case Self.services:
+      isServiceWatchBroken = if case .disconnected = update { true } else { false }
+      return Self.apply(update, to: &view.services) { [nodeName] in
+        (Service($0).key, ClusterView.addresses(of: Service($0), heldBy: nodeName))
+      }
+    default:
+      // Without the right to read pods, only the copy of their host ports is missing. Any failure counts, because
+      // only the first in a row is reported.
+      if case .disconnected = update { unsynced.remove(id) }
+      return Self.apply(update, to: &view.pods) { (Pod($0).key, PortMapping.all(of: Pod($0))) }
     }
   }
 

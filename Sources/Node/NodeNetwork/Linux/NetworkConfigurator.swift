@@ -1,17 +1,22 @@
 package import ComponentHost
+internal import ControllerRuntime
 internal import Glibc
 internal import Host
 internal import KubeObject
 internal import NIOCore
+internal import Netlink
 internal import Programs
 
 /// Carries out the passes of a `NodeNetworkAgent` on this host.
-package struct NetworkConfigurator: Sendable {
+package actor NetworkConfigurator {
   private static let ip = Program("ip")
   private static let nft = Program("nft")
+  /// The table is polled, because the notifications of nftables would also bring each change of the proxy's table.
+  private static let pollInterval = Duration.seconds(1)
 
   private let cniDirectory: String
-  private var loadedRuleset: String?
+  private var loadedRuleset: Ruleset?
+  private var announcer = Announcer()
 
   package init(cniDirectory: String) { self.cniDirectory = cniDirectory }
 
@@ -21,14 +26,26 @@ package struct NetworkConfigurator: Sendable {
   package func run(_ link: ComponentLink<NodeNetworkAgent>) async throws {
     try await withThrowingDiscardingTaskGroup { group in
       group.addTask { try await KernelNotices.watch(on: link.loop) { link.send { $0.hostChanged(at: $1) } } }
-      group.addTask { await carryOutPasses(of: link) }
+      group.addTask { await self.carryOutPasses(of: link) }
+      group.addTask { await self.poll(for: link) }
+    }
+  }
+
+  private func poll(for link: ComponentLink<NodeNetworkAgent>) async {
+    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+      if loadedRuleset?.differsFromKernel == true {
+        loadedRuleset = nil
+        let message = "another program has changed the table \(Ruleset.tableName), so it is replaced"
+        link.send { $0.hostChanged(at: $1) + [.log(.warning, message)] }
+      }
+      let contested = announcer.takeContested()
+      if !contested.isEmpty { link.send { $0.heardAnnouncements(of: contested, at: $1) } }
     }
   }
 
   private func carryOutPasses(of link: ComponentLink<NodeNetworkAgent>) async {
-    var configurator = self
     for await pass in link.effects {
-      let outcome = await configurator.carryOut(pass)
+      let outcome = await carryOut(pass)
       if Task.isCancelled { return }
       link.send { $0.finished(outcome, at: $1) }
     }
@@ -42,21 +59,22 @@ package struct NetworkConfigurator: Sendable {
   }
 
   /// A step that fails does not hold up the others.
-  private mutating func carryOut(_ pass: NodeNetworkAgent.Pass) async -> NodeNetworkAgent.Outcome {
+  private func carryOut(_ pass: NodeNetworkAgent.Pass) async -> NodeNetworkAgent.Outcome {
     let plan: NetworkPlan
     do {
-      plan = NetworkPlan(pass.network, on: try await Self.readHost(), announcing: pass.announced)
+      let host = try await Self.readHost()
+      plan =
+        pass.network.map { NetworkPlan($0, on: host, announcing: pass.announced) }
+        ?? NetworkPlan(renewing: host, except: pass.yielded)
     } catch {
       return .init(isPodNetworkReady: false, problems: ["cannot read the host's network: \(error)"])
     }
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
-    do { try await load(plan.ruleset, verifying: pass.isResync) } catch {
+    do { try await load(plan.ruleset) } catch {
       outcome.problems.append("pods cannot reach addresses outside the cluster: \(error)")
     }
     do { try await Self.run(plan.commands) } catch { outcome.problems.append("\(error)") }
-    for announcement in plan.announcements {
-      do { try announcement.send() } catch { outcome.problems.append("\(error)") }
-    }
+    outcome.problems += announcer.carryOut(plan)
     for family in plan.forwardedFamilies {
       do { try Self.enableForwarding(family) } catch { outcome.problems.append("\(error)") }
     }
@@ -96,26 +114,18 @@ package struct NetworkConfigurator: Sendable {
     }
   }
 
-  private mutating func load(_ ruleset: String?, verifying: Bool) async throws {
-    guard let ruleset else { return }
-    if verifying, loadedRuleset != nil, (try? await Self.nft.run(["list table \(Ruleset.table)"])) == nil {
-      loadedRuleset = nil
-    }
-    guard ruleset != loadedRuleset else { return }
+  private func load(_ ruleset: Ruleset?) async throws {
+    guard let ruleset, ruleset != loadedRuleset else { return }
     loadedRuleset = nil
-    try await Self.nft.run(["-f", "-"], input: Array(ruleset.utf8))
+    // The held addresses must not expire while nft hangs.
+    try await Self.nft.run(["-f", "-"], input: Array(ruleset.script.utf8), timeout: .seconds(25))
     loadedRuleset = ruleset
   }
 
   /// The bridge plugin does this too, but a node forwards Service traffic before it has a pod. The setting belongs
   /// to the network namespace.
   private static func enableForwarding(_ family: IPAddress.Family) throws {
-    let path = family == .v4 ? "/proc/sys/net/ipv4/ip_forward" : "/proc/sys/net/ipv6/conf/all/forwarding"
-    guard try SmallFile.read(path).first == UInt8(ascii: "0") else { return }
-    let descriptor = open(path, O_WRONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw SystemFailure("open \(path)") }
-    defer { close(descriptor) }
-    guard Glibc.write(descriptor, "1", 1) == 1 else { throw SystemFailure("write \(path)") }
+    try NetworkSysctl(family == .v4 ? "ipv4/ip_forward" : "ipv6/conf/all/forwarding").set(to: 1)
   }
 
   private static func write(_ bytes: [UInt8], to path: String, in directory: String) throws {

@@ -1,0 +1,10 @@
+/// The nftables chain that keeps pods and neighbors away from a node's loopback addresses (CVE-2020-8558).
+///
+/// The kernel does that itself until `route_localnet` is on, which the portmap plugin sees to. The chain comes before
+/// address translation, so it also guards a host port on 127.0.0.1, and lets the replies of that port's pod pass.
+/// Both the proxy and the node network have it, because a node may run only one of them.
+package enum LoopbackGuard {
+  package static let name = "loopback-guard"
+  package static let hook = "filter hook prerouting priority -300"
+  package static let rules = ["ip daddr 127.0.0.0/8 iif != lo drop", "ip saddr 127.0.0.0/8 iif != lo drop"]
+}

@@ -1,0 +1,17 @@
+internal import Netlink
+
+extension Ruleset {
+  /// Whether the kernel's table has another number of rules. It is one small request, and starts no process.
+  var differsFromKernel: Bool {
+    // `NFT_MSG_GETRULE` for the family inet, with the attribute `NFTA_RULE_TABLE`.
+    var request = NetlinkMessage(type: 10 << 8 | 7, header: [1, 0, 0, 0])
+    request.add(1, text: Self.tableName)
+    var count = 0
+    do {
+      try NetlinkSocket(.netfilter).dump(request) { _ in count += 1 }
+    } catch {
+      return error.isNotFound
+    }
+    return count != ruleCount
+  }
+}
