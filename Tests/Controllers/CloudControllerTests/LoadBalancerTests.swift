@@ -70,6 +70,30 @@ import Testing
       })
   }
 
+  @Test func `an address leaves a cordoned node while there is another`() throws {
+    try cluster.addService("a")
+    try cluster.settle()
+    var holders = [service("a").addressHolder]
+
+    for _ in 1...2 {
+      try cluster.patch(Node.self, service("a").addressHolder ?? "", "spec: {unschedulable: true}")
+      try cluster.settle()
+      holders.append(service("a").addressHolder)
+    }
+
+    #expect(!holders.contains(nil) && holders[0] != holders[1] && holders[1] == holders[2])
+  }
+
+  @Test func `a node cannot empty the pool by listing its addresses`() throws {
+    let all = (1...4).map { "{type: InternalIP, address: 192.0.2.\($0)}" }.joined(separator: ", ")
+    try cluster.patch(Node.self, "node-1", subresource: "status", "status: {addresses: [\(all)]}")
+
+    for name in ["a", "b"] { try cluster.addService(name) }
+    try cluster.settle()
+
+    #expect((addresses("a") + addresses("b")).sorted() == ["192.0.2.3", "192.0.2.4"])
+  }
+
   @Test func `an address moves from a node that is not ready, and does not move back`() throws {
     try cluster.addNode("without-agent")
     try cluster.addService("a")

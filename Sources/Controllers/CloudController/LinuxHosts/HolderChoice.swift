@@ -12,6 +12,8 @@ enum HolderChoice {
   /// By the name of a family, the nodes that can hold an address of it.
   static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }
 
+  static let cordonedNodes = CacheIndex<Node>("load-balancer-cordoned") { $0.spec.unschedulable ? ["true"] : [] }
+
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
     service(of: $0).map { [$0.description] } ?? []
   }
@@ -38,6 +40,9 @@ enum HolderChoice {
     if service.spec.externalTrafficPolicy == "Local" {
       candidates = withEndpoints(candidates, of: service, in: cache)
     }
+    // A node is drained before it is stopped, and only while it runs can it hand an address over without a gap.
+    let cordoned = Set(cache.keys(cordonedNodes, "true").map(\.name))
+    if !candidates.allSatisfy(cordoned.contains) { candidates.removeAll(where: cordoned.contains) }
     if let present = service.addressHolder, candidates.contains(present) { return present }
     // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
     return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name

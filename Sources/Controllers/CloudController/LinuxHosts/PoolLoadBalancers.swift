@@ -21,6 +21,19 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     return isComplete ? ["all"] : ["all", "waiting"]
   }
 
+  private static let nodesByAddress = CacheIndex<Node>("load-balancer-node-address") {
+    Set(reservedAddresses(of: $0)).sorted().map(\.text)
+  }
+
+  /// The addresses of a node that no Service gets: its first of each type and family. A node writes its own list, and
+  /// could otherwise empty the pool.
+  private static func reservedAddresses(of node: Node) -> [IPAddress] {
+    ["InternalIP", "ExternalIP"].flatMap { type -> [IPAddress] in
+      let addresses = node.ipAddresses(ofType: type)
+      return [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
+    }
+  }
+
   let pool: AddressPool
 
   var controllers: [any Reconciler] { [AddressClaimCollector()] }
@@ -29,10 +42,15 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(Self.services)
     watches.index(AddressClaim.byService)
     watches.index(HolderChoice.eligibleNodes)
+    watches.index(HolderChoice.cordonedNodes)
+    watches.index(Self.nodesByAddress)
     watches.index(HolderChoice.slicesByService)
     watches.watch(Node.self) { old, new, cache in
-      let isSame = old.map(HolderChoice.families) == new.map(HolderChoice.families)
-      return isSame ? [] : cache.keys(Self.services, "all")
+      let isSame = old.map(HolderChoice.families) == new.map(HolderChoice.families) && old?.spec.unschedulable == new?.spec.unschedulable
+      guard isSame else { return cache.keys(Self.services, "all") }
+      let before = old.map(Self.reservedAddresses) ?? []
+      let mayRelease = before.contains(where: pool.contains) && before != new.map(Self.reservedAddresses)
+      return mayRelease ? cache.keys(Self.services, "waiting") : []
     }
     watches.watch(EndpointSlice.self) { old, new, cache in
       [old, new].compactMap { $0.flatMap(HolderChoice.service) }.filter {
@@ -148,8 +166,7 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       if isUnclaimed(address) { return .free(address) }
     }
     if let address = usable.first { return .usable(address) }
-    let nodeAddresses = Set(cache.list(Node.self).flatMap(\.ipAddresses))
-    func isFree(_ address: IPAddress) -> Bool { isUnclaimed(address) && !nodeAddresses.contains(address) }
+    func isFree(_ address: IPAddress) -> Bool { isUnclaimed(address) && cache.count(Self.nodesByAddress, address.text) == 0 }
     if let requested {
       return isFree(requested)
         ? .free(requested)
