@@ -264,7 +264,9 @@ def namespace_of(network, host):
 
 
 @needs_root
-@pytest.mark.parametrize("what", ["ruleset", "table inet tern-network", "chain inet tern-network postrouting"])
+@pytest.mark.parametrize(
+    "what", ["ruleset", "table inet tern-network", "chain inet tern-network postrouting"]
+)
 def test_flushed_rules_return(network, what):
     node = network.nodes[0]
 
@@ -279,13 +281,21 @@ def test_flushed_rules_return(network, what):
 def test_host_ports_work_without_the_rules_of_the_plugin(network):
     node, pod, api = network.nodes[0], network.pods[0], network.plane.api
     pods = "/api/v1/namespaces/default/pods"
-    ports = [{"hostPort": 8001}, {"hostPort": 8002, "hostIP": "127.0.0.1"}, {"hostPort": 8001, "protocol": "UDP"}]
+    ports = [
+        {"hostPort": 8001},
+        {"hostPort": 8002, "hostIP": "127.0.0.1"},
+        {"hostPort": 8001, "protocol": "UDP"},
+    ]
     container = {"name": "c", "image": "c", "ports": [{"containerPort": 80, **port} for port in ports]}
     # This is all that a flush leaves of the plugin's work.
     namespace_of(network, node).set("ipv4/conf/cni0/route_localnet", 1)
-    eventually(lambda: network.plane.items("/api/v1/namespaces/default/serviceaccounts"), 30, "pods are admitted")
+    eventually(
+        lambda: network.plane.items("/api/v1/namespaces/default/serviceaccounts"), 30, "pods are admitted"
+    )
 
-    api.done("POST", pods, {"metadata": {"name": "p"}, "spec": {"nodeName": node.name, "containers": [container]}})
+    api.done(
+        "POST", pods, {"metadata": {"name": "p"}, "spec": {"nodeName": node.name, "containers": [container]}}
+    )
     api.done("PATCH", f"{pods}/p/status", {"status": {"podIPs": [{"ip": pod.address}, {"ip": pod.address6}]}})
 
     eventually(lambda: who_answers(node.address, 8001) == pod.name, 30, "the port is served")
@@ -363,7 +373,9 @@ def test_load_balancer_addresses_move_when_their_node_is_not_ready(network):
     assert [who_answers(address) for address in addresses] == [second.name] * 2
 
     # A node that the API's packets no longer reach hears that another has taken over.
-    second.run("nft", "table inet cut { chain input { type filter hook input priority 0; tcp sport 6443 drop; }; }")
+    second.run(
+        "nft", "table inet cut { chain input { type filter hook input priority 0; tcp sport 6443 drop; }; }"
+    )
     network.set_ready(first.name, "True")
     network.set_ready(second.name, "Unknown")
     eventually(lambda: not lifetimes(second), 60, "the node that is cut off yields")

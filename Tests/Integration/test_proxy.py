@@ -7,6 +7,7 @@ import shutil
 import signal
 import socket
 import struct
+import subprocess
 import threading
 
 import pytest
@@ -22,9 +23,11 @@ from proxy_node import (
     REFUSED,
     SERVICES,
     SILENT,
+    SLICES,
     ProxyNode,
     endpoint,
     exchange,
+    reaches_loopback,
 )
 from upstream import binary
 
@@ -389,6 +392,7 @@ def test_a_service_with_many_endpoints_changes_without_a_replacement(net):
 @in_nftables
 def test_options_limit_node_ports_and_masquerade_all(net):
     spec = net.create("options", ["b"], type="NodePort")
+    checked = net.create("options-checked", ["b"], type="LoadBalancer", externalTrafficPolicy="Local")
     reaches(net, net.a, GATEWAY, "b", port=node_port(spec))
     assert net.proxy.stop() == 0
     try:
@@ -398,9 +402,83 @@ def test_options_limit_node_ports_and_masquerade_all(net):
         assert reaches(net, net.a, spec["clusterIP"], "b") == {GATEWAY}
         reaches(net, net.a, NODE, "b", port=node_port(spec))
         assert net.a.ask(GATEWAY, node_port(spec))[0] == REFUSED
+        port = checked["healthCheckNodePort"]
+        net.until(lambda: net.a.get(NODE, port, "/")[0] == 200, "the health check is served")
+        assert net.a.get(GATEWAY, port, "/")[0] == 0
     finally:
         net.kill_proxy()
         net.start_proxy("nftables")
+
+
+@in_nftables
+def test_connection_tracking_gets_upstreams_defaults_and_the_flags(net):
+    names = "tcp_timeout_established tcp_timeout_close_wait tcp_be_liberal udp_timeout udp_timeout_stream"
+    paths = [f"/proc/sys/net/netfilter/nf_conntrack_{name}" for name in names.split()]
+    assert net.node.run("cat", *paths[:2]).split() == ["86400", "3600"]
+    flags = "tcp-timeout-established=0 tcp-timeout-close-wait=2h tcp-be-liberal udp-timeout=31s"
+    net.kill_proxy()
+    try:
+        net.start_proxy("nftables", *(f"--conntrack-{f}" for f in [*flags.split(), "udp-timeout-stream=3m"]))
+        assert net.node.run("cat", *paths).split() == ["86400", "7200", "1", "31", "180"]
+    finally:
+        net.kill_proxy()
+        net.node.set("netfilter/nf_conntrack_tcp_be_liberal", 0)
+        net.start_proxy("nftables")
+
+
+@pytest.mark.parametrize(
+    "flag",
+    ["--conntrack-min=-1", "--conntrack-udp-timeout=999h", "--max-service-entries=0", "--config=/none"],
+)
+def test_a_setting_that_cannot_be_honored_is_refused(flag):
+    command = [tern_binary(), "proxy", flag, "--kubeconfig=/none"]
+    result = subprocess.run(command, capture_output=True, text=True, timeout=60)
+    assert result.returncode == 64 and flag.split("=")[0] in result.stderr.splitlines()[0]
+
+
+@in_nftables
+def test_the_loopback_addresses_are_guarded(net):
+    assert reaches_loopback(net.namespace()) and not reaches_loopback(net.node)
+
+
+@in_nftables
+def test_a_service_goes_before_a_host_port(net):
+    net.create("before-host-port", ["b"], externalIPs=["172.31.0.77"])
+    chain = f"type nat hook prerouting priority dstnat; tcp dport 80 dnat to {A}:8080;"
+    net.node.run("nft", f"table ip portmap {{ chain host-ports {{ {chain} }}; }}")
+    try:
+        reaches(net, net.outside, "172.31.0.77", "b")
+    finally:
+        net.node.run("nft", "delete table ip portmap")
+
+
+@pytest.mark.slow
+@in_nftables
+@pytest.mark.parametrize("affinity", ["None", "ClientIP"])
+@pytest.mark.parametrize("factor", ["addresses", "endpoints", "ranges"])
+def test_a_huge_service_is_served_in_part_beside_others(net, factor, affinity):
+    name = f"huge-{factor}-{affinity.lower()}"
+    many = [f"198.18.{n // 250}.{1 + n % 250}" for n in range(1000)]
+    ports = [{"name": f"p{n}", "port": 80 + n} for n in range(1000)]
+    spec = {"type": "LoadBalancer", "allocateLoadBalancerNodePorts": False, "internalTrafficPolicy": "Local"}
+    spec["externalIPs"] = many if factor == "addresses" else []
+    spec["loadBalancerSourceRanges"] = [f"{each}/32" for each in many] if factor == "ranges" else []
+    others = [{"addresses": [each], "nodeName": "other"} for each in many[1:] if factor == "endpoints"]
+    address = net.create(name, [*others, "b"], ports=ports, sessionAffinity=affinity, **spec)["clusterIP"]
+    try:
+        net.api.done("PATCH", f"{SLICES}/{name}-ipv4", {"ports": [{**port, "port": 8080} for port in ports]})
+        net.set_ingress(name, {"ip": "172.31.0.78"})
+
+        reaches(net, net.a, net.create(f"beside-{name}", ["b"])["clusterIP"], "b")
+
+        reaches(net, net.a, address, "b")
+        path = f"/api/v1/namespaces/default/events?fieldSelector=involvedObject.name={name}"
+        events = net.until(lambda: net.api.done("GET", path)["items"], "the owner is told")
+        assert events[0]["reason"] == "ServiceTooLarge"
+        assert metric(net, "sync_proxy_rules_nftables_sync_failures_total") == 0
+    finally:
+        net.api.done("DELETE", f"{SERVICES}/{name}")
+        reaches(net, net.a, address, SILENT)
 
 
 @in_nftables
@@ -499,6 +577,22 @@ def test_user_space_relays_the_response_to_a_client_that_has_finished_sending(ne
         connection.sendall(b"?" * 5000)
         connection.shutdown(socket.SHUT_WR)
         assert stream.read() == f"b {GATEWAY}".encode() * 5000
+
+
+@systems("userspace")
+def test_user_space_keeps_a_request_that_ended_before_the_endpoint_was_connected(net):
+    address = net.create("early", ["b"])["clusterIP"]
+    reaches(net, net.a, address, "b")
+    # The endpoint misses the first attempt to connect.
+    chain = "type filter hook input priority 0; tcp flags == syn numgen inc mod 1000 0 drop;"
+    net.b.run("nft", f"table ip lossy {{ chain input {{ {chain} }}; }}")
+    try:
+        with net.a.connect(address, 80, timeout=30) as connection, connection.makefile("rb") as stream:
+            connection.sendall(b"??")
+            connection.shutdown(socket.SHUT_WR)
+            assert stream.read() == f"b {GATEWAY}".encode() * 2
+    finally:
+        net.b.run("nft", "delete table ip lossy")
 
 
 @systems("nftables", "userspace")

@@ -17,7 +17,7 @@ struct ProxyCommand: AsyncParsableCommand {
       It keeps the nftables table `inet tern-proxy`, and touches no other. The table stays in force when the \
       process ends, until the next one replaces it or --cleanup removes it. Where nftables cannot be used, it \
       forwards TCP and UDP in user space. It needs the rights of the role system:node-proxier. Options that \
-      kube-proxy also has use its names and ports.
+      kube-proxy also has use its names and ports. \(DurationArgument.help)
       """)
 
   @Option(help: ArgumentHelp("Name of this node. Defaults to the host name.", valueName: "name"))
@@ -53,9 +53,20 @@ struct ProxyCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Bit of the packet mark that asks for masquerading, 0 to 31.", valueName: "bit"))
   var iptablesMasqueradeBit = 14
 
+  @Option(
+    help: ArgumentHelp(
+      "Limit of one Service's ports times addresses times endpoints. A larger one is served in part.",
+      valueName: "count"))
+  var maxServiceEntries = ProxySettings.defaultServiceEntries
+
+  @Option(
+    help: ArgumentHelp("The same limit for all Services of one namespace together.", valueName: "count"))
+  var maxNamespaceEntries = ProxySettings.defaultNamespaceEntries
+
   @Flag(help: "Remove the table and the addresses that the proxy has made, and exit.")
   var cleanup = false
 
+  @OptionGroup(title: "Connection tracking (0 leaves a setting as it is)") var conntrack: ConntrackOptions
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
   @OptionGroup(title: "Health, metrics and log") var serving: Serving
 
@@ -98,6 +109,7 @@ struct ProxyCommand: AsyncParsableCommand {
 
   private func process(logger: Logger) throws -> ProxyProcess {
     var process = ProxyProcess(try settings(), logger: logger)
+    process.conntrack = try conntrack.settings()
     process.mode = ProxyMode(rawValue: proxyMode)
     guard process.mode != nil || proxyMode == "auto" else {
       throw ValidationError("--proxy-mode must be auto, nftables or userspace, not '\(proxyMode)'")
@@ -118,6 +130,16 @@ struct ProxyCommand: AsyncParsableCommand {
       throw ValidationError(
         "--iptables-masquerade-bit must be between 0 and 31, not \(iptablesMasqueradeBit)")
     }
+    let limits = ProxySettings.entryLimits
+    for (flag, value) in [
+      ("--max-service-entries", maxServiceEntries), ("--max-namespace-entries", maxNamespaceEntries),
+    ]
+    where !limits.contains(value) {
+      throw ValidationError(
+        "\(flag) must be between \(limits.lowerBound) and \(limits.upperBound), not \(value)")
+    }
+    settings.maxServiceEntries = maxServiceEntries
+    settings.maxNamespaceEntries = maxNamespaceEntries
     settings.podDetection = detection
     settings.masqueradeBit = iptablesMasqueradeBit
     settings.masqueradesAll = masqueradeAll

@@ -41,7 +41,8 @@ package struct NetlinkMonitor: Sendable {
 
   /// Attaches a classic BPF program that looks at the sender's port in the first header of each datagram.
   private static func ignore(_ portID: UInt32, on descriptor: Int32) {
-    SocketFilter.attach([.loadWord(at: 12), .skip(1, unless: portID.bigEndian), .drop, .accept], to: descriptor)
+    SocketFilter.attach(
+      [.loadWord(at: 12), .skip(1, unless: portID.bigEndian), .drop, .accept], to: descriptor)
   }
 }
 

@@ -20,7 +20,9 @@ package enum SocketFilter {
       Self(code: 0x15, ifFalse: count, operand: value)
     }
 
-    package static func skipUnlessIndex(_ count: UInt8) -> Self { Self(code: 0x1d, ifFalse: count, operand: 0) }
+    package static func skipUnlessIndex(_ count: UInt8) -> Self {
+      Self(code: 0x1d, ifFalse: count, operand: 0)
+    }
   }
 
   private struct Program {

@@ -20,6 +20,7 @@ package struct ProxyProcess: Sendable {
   package var settings: ProxySettings
   /// Nil for nftables where that works, and user space elsewhere.
   package var mode: ProxyMode?
+  package var conntrack = ConntrackSettings()
   package var healthAddress: ListenAddress?
   package var metricsAddress: ListenAddress?
   private let logger: Logger
@@ -41,8 +42,11 @@ package struct ProxyProcess: Sendable {
   /// Runs until the task is cancelled.
   package func run(on host: ComponentHost) async throws {
     // Anyone can connect to the health check ports, and nft cannot be started without descriptors.
-    FileLimit.raise()
+    let descriptors = FileLimit.raise()
     let mode = try await chooseMode()
+    var settings = settings
+    // There each frontend has a socket, and costs at least five entries.
+    if mode == .userspace { settings.maxNamespaceEntries = min(settings.maxNamespaceEntries, descriptors) }
     try await host.run(ServiceProxy(settings)) { link in
       let endpoints = ProxyEndpoints(link: link, metrics: metrics, mode: mode)
       let servers = [
@@ -55,6 +59,7 @@ package struct ProxyProcess: Sendable {
       let forwarder = try makeForwarder(mode, link)
       for await update in link.effects {
         await apply(update, with: forwarder, link)
+        if let layout = update.layout { healthChecks.yield(.ranges(layout.nodePortRanges)) }
         if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
       }
       await forwarder.stop()
@@ -119,13 +124,18 @@ package struct ProxyProcess: Sendable {
         return [.log(.error, "cannot update the rules, and will replace them all: \(error)")]
       }
     }
-    let elapsed = Clocks.monotonicNanoseconds() - start
+    // A reload of the firewall can also load the kernel module anew, with its defaults.
+    if update.layout != nil { conntrack.apply(logger: logger) }
+    let applied = Clocks.monotonicNanoseconds()
+    forwarder.delete(update.staleFlows)
+    let end = Clocks.monotonicNanoseconds()
+    let elapsed = end - start
     metrics.updateDurations.record(nanoseconds: elapsed)
     let (verb, count) = (update.layout == nil ? "changed" : "loaded", update.changes.count)
     logger.log(
       level: update.layout == nil ? .debug : .info, "\(verb) \(count) routes in \(elapsed / 1_000_000) ms")
     link.send { proxy, time in
-      proxy.updateSucceeded(at: time)
+      proxy.updateSucceeded(at: time, flowSearch: .nanoseconds(end - applied))
       return []
     }
   }

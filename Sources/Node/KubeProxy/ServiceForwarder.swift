@@ -3,6 +3,9 @@ protocol ServiceForwarder: AnyObject {
   /// After a failure, the next update replaces everything.
   func apply(_ update: ProxyUpdate) async throws
 
+  /// Forgets these flows, so that their next packets get another endpoint.
+  func delete(_ flows: StaleFlows)
+
   /// Releases what the process holds. Rules in the kernel stay in force.
   func stop() async
 }

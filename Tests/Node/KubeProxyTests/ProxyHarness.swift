@@ -54,8 +54,11 @@ struct ProxyHarness {
 
   var time: ComponentTime { ComponentTime(now: Timestamp(seconds: 1), uptime: uptime) }
 
-  init(services: [PackedObject] = [], slices: [PackedObject] = [], synced: Bool = true) throws {
-    proxy = ServiceProxy(ProxySettings(nodeName: "node"))
+  init(
+    services: [PackedObject] = [], slices: [PackedObject] = [], synced: Bool = true,
+    settings: ProxySettings = ProxySettings(nodeName: "node")
+  ) throws {
+    proxy = ServiceProxy(settings)
     guard synced else { return }
     let node = try object(
       """

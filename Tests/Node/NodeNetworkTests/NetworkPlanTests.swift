@@ -107,7 +107,10 @@ import Testing
     let renewal = NetworkPlan(renewing: host, except: [])
     let release = NetworkPlan(renewing: host, except: [IPAddress("192.0.2.200")!])
 
-    #expect(renewal.commands == ["address replace 192.0.2.200/32 dev eth0 metric 1116 noprefixroute valid_lft 65 preferred_lft 65"])
+    #expect(
+      renewal.commands == [
+        "address replace 192.0.2.200/32 dev eth0 metric 1116 noprefixroute valid_lft 65 preferred_lft 65"
+      ])
     #expect(renewal.announcements == [] && renewal.holdings.count == 1)
     #expect(release.commands == ["address delete 192.0.2.200/32 dev eth0"])
   }
@@ -119,13 +122,17 @@ import Testing
     let plan = NetworkPlan(desired, on: host)
 
     #expect(plan.commands == [] && plan.problems.count == 1)
-    #expect(plan.ruleset?.script.contains("!= { 10.244.2.0/24, 10.244.3.1/32, 10.244.1.0/24, 224.0.0.0/4 }") == true)
+    #expect(
+      plan.ruleset?.script.contains("!= { 10.244.2.0/24, 10.244.3.1/32, 10.244.1.0/24, 224.0.0.0/4 }") == true
+    )
   }
 
   @Test(arguments: ["192.0.2.200", "2001:db8::200"])
   func `an announcement is recognized with padding, but not in part`(text: String) {
     let sent = Announcement(address: IPAddress(text)!, linkIndex: 2, hardwareAddress: [2, 0, 0, 0, 0, 1])
-    func parse(_ bytes: [UInt8]) -> Announcement? { Announcement(payload: bytes, family: sent.address.family, linkIndex: 2) }
+    func parse(_ bytes: [UInt8]) -> Announcement? {
+      Announcement(payload: bytes, family: sent.address.family, linkIndex: 2)
+    }
 
     #expect(parse(sent.payload + [0, 0]) == sent)
     #expect(sent.payload.indices.allSatisfy { parse(Array(sent.payload[..<$0])) == nil })

@@ -161,7 +161,8 @@ import Testing
     let cutOff = run(for: 60)
 
     #expect(connected.last?.announced.count == 1)
-    #expect(cutOff.count == 6 && cutOff.allSatisfy { $0.announced.isEmpty && $0.network?.heldAddresses.count == 1 })
+    #expect(
+      cutOff.count == 6 && cutOff.allSatisfy { $0.announced.isEmpty && $0.network?.heldAddresses.count == 1 })
   }
 
   @Test mutating func `the pods of a deleted Node keep their network`() {
@@ -183,7 +184,8 @@ import Testing
   }
 
   @Test(arguments: [true, false])
-  mutating func `a node that is cut off yields to another holder until the API says otherwise`(knowsIt: Bool) {
+  mutating func `a node that is cut off yields to another holder until the API says otherwise`(knowsIt: Bool)
+  {
     holdAddress()
     if knowsIt { deliver(services: .disconnected(.serviceUnavailable("away"))) }
 

@@ -12,7 +12,9 @@ enum HolderChoice {
   /// By the name of a family, the nodes that can hold an address of it.
   static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }
 
-  static let cordonedNodes = CacheIndex<Node>("load-balancer-cordoned") { $0.spec.unschedulable ? ["true"] : [] }
+  static let cordonedNodes = CacheIndex<Node>("load-balancer-cordoned") {
+    $0.spec.unschedulable ? ["true"] : []
+  }
 
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
     service(of: $0).map { [$0.description] } ?? []

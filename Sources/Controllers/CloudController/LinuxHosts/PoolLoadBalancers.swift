@@ -46,7 +46,9 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(Self.nodesByAddress)
     watches.index(HolderChoice.slicesByService)
     watches.watch(Node.self) { old, new, cache in
-      let isSame = old.map(HolderChoice.families) == new.map(HolderChoice.families) && old?.spec.unschedulable == new?.spec.unschedulable
+      let isSame =
+        old.map(HolderChoice.families) == new.map(HolderChoice.families)
+        && old?.spec.unschedulable == new?.spec.unschedulable
       guard isSame else { return cache.keys(Self.services, "all") }
       let before = old.map(Self.reservedAddresses) ?? []
       let mayRelease = before.contains(where: pool.contains) && before != new.map(Self.reservedAddresses)
@@ -166,7 +168,9 @@ struct PoolLoadBalancers: LoadBalancerProvider {
       if isUnclaimed(address) { return .free(address) }
     }
     if let address = usable.first { return .usable(address) }
-    func isFree(_ address: IPAddress) -> Bool { isUnclaimed(address) && cache.count(Self.nodesByAddress, address.text) == 0 }
+    func isFree(_ address: IPAddress) -> Bool {
+      isUnclaimed(address) && cache.count(Self.nodesByAddress, address.text) == 0
+    }
     if let requested {
       return isFree(requested)
         ? .free(requested)

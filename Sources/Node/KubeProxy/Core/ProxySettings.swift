@@ -14,6 +14,10 @@ package struct ProxySettings: Sendable {
     case nodeCIDR = "NodeCIDR"
   }
 
+  package static let defaultServiceEntries = 50_000
+  package static let defaultNamespaceEntries = 250_000
+  package static let entryLimits: ClosedRange<Int> = NamespaceBudget.minimumAllowance...100_000_000
+
   package var nodeName: String
   package var clusterRanges: [CIDR] = []
   package var podDetection = PodDetection.clusterCIDR
@@ -21,6 +25,9 @@ package struct ProxySettings: Sendable {
   package var masqueradesAll = false
   /// The bit of the packet mark that asks for masquerading, from 0 to 31.
   package var masqueradeBit = 14
+  /// The limits of `ServiceSize.cost`, for one Service and for those of one namespace together.
+  package var maxServiceEntries = defaultServiceEntries
+  package var maxNamespaceEntries = defaultNamespaceEntries
 
   package init(nodeName: String) { self.nodeName = nodeName }
 }

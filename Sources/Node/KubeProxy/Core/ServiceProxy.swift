@@ -1,3 +1,4 @@
+internal import Bytes
 internal import ControllerRuntime
 internal import KubeObject
 internal import KubeSchema
@@ -27,6 +28,10 @@ struct ServiceProxy: HostedComponent {
   /// After this long without a failure, the next one is repaired at once.
   private static let calmPeriod = Duration.seconds(10)
   private static let repairBackoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
+  /// An update takes no further Service once it has this many entries, so that others' changes come in between.
+  private static let entriesPerUpdate = 5000
+  /// After a search for stale flows that has taken longer than this, the next waits four times as long as it took.
+  private static let slowFlowSearch = Duration.milliseconds(250)
 
   private let settings: ProxySettings
   private var directory: ServiceDirectory
@@ -34,9 +39,14 @@ struct ServiceProxy: HostedComponent {
   private var serviceRanges: [String: [CIDR]] = [:]
   private var unsynced = Set(Watch.allCases)
 
+  private var limiter: ServiceLimiter
+  /// What is in `table` for each Service, because removing that is work too.
+  private var entries: [ObjectKey: Int] = [:]
   private var table = RouteTable()
   private(set) var healthChecks: [ObjectKey: HealthCheck] = [:]
   private var staleFlows = StaleFlows()
+  private var isDeletingFlows = false
+  private var nextFlowSearch = Duration.zero
   private var layout = NetworkLayout()
   private var needsReplacement = true
   private var phase = Phase.idle
@@ -51,11 +61,15 @@ struct ServiceProxy: HostedComponent {
   init(_ settings: ProxySettings) {
     self.settings = settings
     directory = ServiceDirectory(nodeName: settings.nodeName)
+    limiter = ServiceLimiter(settings)
   }
 
   var deadline: Duration? {
-    guard case .backingOff(let until) = phase else { return nil }
-    return until
+    guard limiter.reports.isEmpty else { return uptime }
+    if case .backingOff(let until) = phase { return until }
+    guard phase == .idle, unsynced.isEmpty else { return nil }
+    guard directory.changed.isEmpty else { return uptime }
+    return staleFlows.isEmpty ? nil : nextFlowSearch
   }
 
   func isHealthy(at uptime: Duration) -> Bool {
@@ -72,18 +86,20 @@ struct ServiceProxy: HostedComponent {
     case .watch(let id, let update):
       if let watch = Watch(rawValue: id.rawValue) { return handle(update, of: watch) }
     case .timer:
-      if let deadline, deadline <= uptime { phase = .idle }
+      if case .backingOff(let until) = phase, until <= uptime { phase = .idle }
+      return limiter.takeReports()
     case .response, .becameLeader, .lostLeadership:
       break
     }
     return []
   }
 
-  /// The last update is in force.
-  mutating func updateSucceeded(at time: ComponentTime) {
+  /// The last update is in force. `flowSearch` is how long it took to delete its stale flows.
+  mutating func updateSucceeded(at time: ComponentTime, flowSearch: Duration = .zero) {
     uptime = time.uptime
     lastUpdated = time.now
-    staleFlows = StaleFlows()
+    if isDeletingFlows { staleFlows = StaleFlows() }
+    if flowSearch > Self.slowFlowSearch { nextFlowSearch = uptime + flowSearch * 4 }
     pendingSince = nil
     phase = .idle
     if needsReplacement { backOff() }
@@ -189,11 +205,13 @@ struct ServiceProxy: HostedComponent {
     let ranges = serviceRanges.sorted { $0.key < $1.key }.flatMap(\.value)
     let current = NetworkLayout(settings, node: node, serviceRanges: ranges)
     let replaces = needsReplacement || current != layout
-    guard replaces || directory.hasChanges else { return [] }
+    isDeletingFlows = nextFlowSearch <= uptime
+    let isDue = replaces || (isDeletingFlows && !staleFlows.isEmpty)
+    guard isDue || !directory.changed.isEmpty else { return [] }
 
     let portsChanged = reconcileChangedServices()
     var update = ProxyUpdate(changes: table.takeChanges())
-    guard replaces || portsChanged || !update.changes.isEmpty else { return [] }
+    guard isDue || portsChanged || !update.changes.isEmpty else { return [] }
     for change in update.changes { staleFlows.note(change) }
     if replaces {
       (layout, needsReplacement) = (current, false)
@@ -203,7 +221,7 @@ struct ServiceProxy: HostedComponent {
     if replaces || portsChanged {
       update.healthCheckPorts = Dictionary(healthChecks.map { ($1.port, $0) }, uniquingKeysWith: min)
     }
-    update.staleFlows = staleFlows
+    if isDeletingFlows { update.staleFlows = staleFlows }
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]
@@ -211,15 +229,52 @@ struct ServiceProxy: HostedComponent {
 
   /// Returns whether a health check node port has changed.
   private mutating func reconcileChangedServices() -> Bool {
-    var portsChanged = false
-    for key in directory.takeChanged() {
-      let (service, slices) = (directory.services[key], directory.slices[key] ?? [])
-      table.set(service?.routes(of: key, slices: slices, node: node) ?? [], of: key)
-      let check = service.flatMap { HealthCheck($0, slices: slices) }
-      if check?.port != healthChecks[key]?.port { portsChanged = true }
-      healthChecks[key] = check
+    // The first update replaces the table of a former process, so it must have every Service.
+    let isFirst = lastUpdated == nil
+    if isFirst {
+      for key in directory.changed.members.sorted() { _ = measure(key) }
+    }
+    var (portsChanged, total) = (false, 0)
+    for namespace in directory.changed.beginRound() {
+      while isFirst || total < Self.entriesPerUpdate, let key = directory.changed.take(from: namespace) {
+        let port = healthChecks[key]?.port
+        let work = reconcile(key)
+        directory.changed.charge(work, to: namespace)
+        total += work
+        if healthChecks[key]?.port != port { portsChanged = true }
+      }
     }
     return portsChanged
+  }
+
+  /// Enters the Service into its namespace's budget. The size is nil if the Service is gone.
+  private mutating func measure(_ key: ObjectKey) -> (size: ServiceSize?, slices: [SliceInfo], unread: Int) {
+    let (slices, unread) = directory.slices(of: key, limit: settings.maxServiceEntries)
+    let size = directory.services[key].map { ServiceSize($0, slices: slices) }
+    for other in limiter.record(size, of: key) { directory.changed.insert(other) }
+    return (size, slices, unread)
+  }
+
+  /// Returns the work, in entries.
+  private mutating func reconcile(_ key: ObjectKey) -> Int {
+    let (size, slices, unread) = measure(key)
+    var work = 1 + unread + (entries.removeValue(forKey: key) ?? 0)
+    for slice in slices { work += 1 + slice.ports.count + slice.members.count }
+    guard let size, let service = directory.services[key] else {
+      table.set([], of: key)
+      healthChecks[key] = nil
+      return work
+    }
+    let served = limiter.admit(size, of: key, uid: service.uid, unreadSlices: unread)
+    var subset: EndpointSelection.Subset?
+    if served[.endpoints] < size[.endpoints] {
+      subset = EndpointSelection.Subset(count: served[.endpoints], seed: FNV1a.hash64(settings.nodeName.utf8))
+    }
+    table.set(
+      service.reduced(to: served).routes(of: key, slices: slices, node: node, subset: subset), of: key)
+    healthChecks[key] = HealthCheck(service, slices: slices)
+    entries[key] = served.cost
+    return work + served.cost
   }
 
   func writeMetrics(into text: inout MetricText, at time: ComponentTime) {
@@ -231,5 +286,10 @@ struct ServiceProxy: HostedComponent {
     write("endpoint_changes_total", .counter, "Changes of EndpointSlices.", Double(changeCounts.slices))
     let last = lastUpdated.map { Double($0.seconds) + Double($0.nanoseconds) / 1e9 } ?? 0
     write("last_timestamp_seconds", .gauge, "When the rules were last updated.", last)
+    write(
+      "service_changes_pending", .gauge, "Services that wait for their turn.",
+      Double(directory.changed.members.count))
+    text.family("tern_proxy_reduced_services", .gauge, "Services that are too large to be served in full.")
+    text.sample("tern_proxy_reduced_services", "", Double(limiter.reducedCount))
   }
 }

@@ -55,10 +55,14 @@ struct KernelTable {
     try commit(Self.messages(.deleteElement, removed) + Self.messages(.newElement, added))
   }
 
-  func deleteChain(_ name: String) throws(NetlinkError) {
-    var message = Self.message(.deleteChain)
-    message.add(Attribute.chainName, text: name)
-    try commit([message])
+  /// Deletes all or none.
+  func deleteChains(_ names: [String]) throws(NetlinkError) {
+    let messages = names.map { name in
+      var message = Self.message(.deleteChain)
+      message.add(Attribute.chainName, text: name)
+      return message
+    }
+    try commit(messages)
   }
 
   /// It is no error if there is no table.

@@ -15,7 +15,8 @@ final class NFTablesForwarder: ServiceForwarder {
   private let onLoss: @Sendable (_ reason: String) -> Void
   private var ruleset = Ruleset(NetworkLayout())
   private var monitor: NetlinkMonitor?
-  private var unusedChains: [String] = []
+  /// Those of one update are deleted together, because the kernel visits every chain at each commit.
+  private var unusedChains: [[String]] = []
 
   /// `onLoss` is called when another program may have deleted something from the table.
   init(
@@ -41,8 +42,11 @@ final class NFTablesForwarder: ServiceForwarder {
     } else {
       try await change(ruleset.apply(update.changes))
     }
+  }
+
+  func delete(_ flows: StaleFlows) {
     do {
-      metrics.deletedFlows.add(try Conntrack(socket: table.socket).delete(update.staleFlows))
+      metrics.deletedFlows.add(try Conntrack(socket: table.socket).delete(flows))
     } catch {
       logger.warning(
         "cannot delete stale conntrack entries, so some clients may get no response: \(error)")
@@ -85,7 +89,7 @@ final class NFTablesForwarder: ServiceForwarder {
     }
     try table.change(removing: transaction.removed, adding: transaction.added)
     // Before Linux 6.2 a chain stays in use for a moment after its last element is gone.
-    unusedChains = (unusedChains + transaction.unusedChains).filter { (try? table.deleteChain($0)) == nil }
+    unusedChains = (unusedChains + [transaction.unusedChains]).filter { (try? table.deleteChains($0)) == nil }
     guard !transaction.unusedAffinityTags.isEmpty else { return }
     let clients = table.affinityEntries().filter { transaction.unusedAffinityTags.contains($0.tag) }
     // This fails if an entry has just expired. The others then expire too, and no rule looks at them meanwhile.

@@ -31,8 +31,11 @@ struct TCPListener: Sendable {
 
   private func accept(_ client: any Channel) {
     guard let address = client.remoteAddress?.ip,
-      case .endpoints(let endpoints) = forwarder.choose(frontend, client: address)
+      case .endpoints(let endpoints) = forwarder.choose(frontend, client: address),
+      (try? client.pipeline.syncOperations.addHandler(EarlyInput())) != nil,
+      let namespace = forwarder.acquireShare(of: frontend)
     else { return client.close(promise: nil) }
+    client.closeFuture.whenComplete { _ in forwarder.releaseShare(of: frontend, for: namespace) }
     connect(client, from: address, to: endpoints[...])
   }
 
@@ -55,6 +58,7 @@ struct TCPListener: Sendable {
         // The protocol is unknown, so a quiet connection must not be taken for an idle one.
         forwarder.connectionLimit.slot(of: client)?.markBusy()
         Relay.join(client, server)
+        client.pipeline.fireUserInboundEventTriggered(EarlyInput.Release())
       }
   }
 }

@@ -12,6 +12,7 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
   private struct Flow {
     var endpoint: Destination
     var socket: EventLoopFuture<any Channel>
+    var namespace: String
     var wasUsed = true
   }
 
@@ -63,9 +64,9 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
   }
 
   private func begin(_ client: SocketAddress, listener: any Channel) -> Flow? {
-    guard forwarder.flowCount < forwarder.maxFlows, let address = client.ip,
+    guard let address = client.ip,
       case .endpoints(let endpoints) = forwarder.choose(frontend, client: address),
-      let endpoint = endpoints.first
+      let endpoint = endpoints.first, let namespace = forwarder.acquireShare(of: frontend)
     else { return nil }
     let replies = ReplyReader { [self] reply in
       flows[client]?.wasUsed = true
@@ -73,15 +74,14 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
     } onClose: { [self] socket in
       flows[client]?.socket.whenSuccess { if $0 === socket { self.end(client) } }
     }
-    forwarder.flowCount += 1
     scheduleSweep()
     let socket = Self.bootstrap(on: forwarder.loop, replies).connect(to: endpoint.socketAddress)
-    return Flow(endpoint: endpoint, socket: socket)
+    return Flow(endpoint: endpoint, socket: socket, namespace: namespace)
   }
 
   private func end(_ client: SocketAddress) {
     guard let flow = flows.removeValue(forKey: client) else { return }
-    forwarder.flowCount -= 1
+    forwarder.releaseShare(of: frontend, for: flow.namespace)
     flow.socket.whenSuccess { $0.close(promise: nil) }
   }
 

@@ -15,8 +15,8 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   let loop: any EventLoop
   /// A TCP connection takes two descriptors, and a UDP flow one. The rest is for listeners.
   let connectionLimit: ConnectionLimit
-  let maxFlows: Int
-  var flowCount = 0
+  private var connectionShares: SocketShares
+  private var flowShares: SocketShares
   private let logger: Logger
   private var layout = NetworkLayout()
   private var routes: [Frontend: Route] = [:]
@@ -29,14 +29,17 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   private var picker = EndpointPicker()
   private var turns: [Frontend: Int] = [:]
   private var refresh: RepeatedTask?
+  private var nextShareWarning = Duration.zero
   private var hasWarnedOfAddresses = false
 
   init(on loop: any EventLoop, logger: Logger) {
     self.loop = loop
     self.logger = logger
     let descriptors = FileLimit.raise()
-    maxFlows = min(max(8, descriptors / 4), 16_384)
-    connectionLimit = ConnectionLimit(maximum: min(max(8, descriptors / 4), 65_536)) {
+    let maxConnections = min(max(8, descriptors / 4), 65_536)
+    flowShares = SocketShares(capacity: min(maxConnections, 16_384))
+    connectionShares = SocketShares(capacity: maxConnections)
+    connectionLimit = ConnectionLimit(maximum: maxConnections) {
       logger.warning("connections are refused at the limit of open files; raise it, or use nftables")
     }
   }
@@ -48,6 +51,9 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     }.get()
   }
 
+  /// A listener checks the endpoint of a flow at each datagram.
+  func delete(_ flows: StaleFlows) {}
+
   func stop() async {
     try? await loop.submit {
       self.refresh.take()?.cancel()
@@ -58,6 +64,29 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   // MARK: Connections
 
   func route(of frontend: Frontend) -> Route? { routes[frontend] }
+
+  /// Counts a new connection or flow. Returns the namespace to release it for, or nil if it must be refused.
+  func acquireShare(of frontend: Frontend) -> String? {
+    guard let namespace = routes[frontend]?.namespace else { return nil }
+    let isAcquired =
+      frontend.transport == .tcp
+      ? connectionShares.acquire(for: namespace) : flowShares.acquire(for: namespace)
+    if !isAcquired, nextShareWarning <= Self.now {
+      nextShareWarning = Self.now + .seconds(60)
+      logger.warning(
+        "connections are refused: namespace \(namespace) has its share of open files; raise their limit, or use nftables"
+      )
+    }
+    return isAcquired ? namespace : nil
+  }
+
+  func releaseShare(of frontend: Frontend, for namespace: String) {
+    if frontend.transport == .tcp {
+      connectionShares.release(for: namespace)
+    } else {
+      flowShares.release(for: namespace)
+    }
+  }
 
   func choose(_ frontend: Frontend, client: IPAddress) -> EndpointPicker.Choice {
     guard let route = routes[frontend] else { return .refuse }

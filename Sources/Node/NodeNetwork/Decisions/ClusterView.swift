@@ -28,7 +28,8 @@ struct ClusterView: Equatable, Sendable {
   static let maxOpenPorts = 1024
   /// Ranges that the Internet does not route (RFC 6890).
   private static let privateRanges = [
-    "10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15", "240.0.0.0/4", "fc00::/7",
+    "10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15", "240.0.0.0/4",
+    "fc00::/7",
   ].compactMap { CIDR($0) }
 
   var nodes: [String: Member] = [:]
@@ -41,7 +42,9 @@ struct ClusterView: Equatable, Sendable {
     guard service.spec.type == "LoadBalancer", service.addressHolder == node else { return nil }
     let ports = service.spec.ports.prefix(maxOpenPorts).compactMap { TransportPort($0.protocol, $0.port) }
     // The pool gives a Service one address of each family.
-    return service.loadBalancerAddresses.filter(\.isRoutable).prefix(2).map { HeldAddress(address: $0, ports: ports) }
+    return service.loadBalancerAddresses.filter(\.isRoutable).prefix(2).map {
+      HeldAddress(address: $0, ports: ports)
+    }
   }
 
   /// Also returns why ranges of other nodes have no route. `own` outlives the Node, whose pods may still run.
@@ -89,7 +92,9 @@ struct ClusterView: Equatable, Sendable {
       return network.clusterRanges.contains { $0.covers(range) } ? nil : "it is outside --cluster-cidr"
     }
     guard range.prefix >= 8, range.network.isRoutable else { return "pods cannot have such addresses" }
-    let nearby = network.podRanges.compactMap { CIDR(address: $0.address, prefix: $0.address.family.bits / 4) }
+    let nearby = network.podRanges.compactMap {
+      CIDR(address: $0.address, prefix: $0.address.family.bits / 4)
+    }
     if nearby.isEmpty || (nearby + privateRanges).contains(where: { $0.covers(range) }) { return nil }
     return "it is public and far from this node's range; if it is right, give --cluster-cidr"
   }

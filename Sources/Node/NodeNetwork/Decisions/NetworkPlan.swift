@@ -36,7 +36,11 @@ struct NetworkPlan: Equatable, Sendable {
   init(renewing host: HostNetwork, except yielded: Set<IPAddress>) {
     for link in host.links {
       for address in link.heldAddresses {
-        if yielded.contains(address) { release(address, on: link) } else { hold(address, on: link, announcing: false) }
+        if yielded.contains(address) {
+          release(address, on: link)
+        } else {
+          hold(address, on: link, announcing: false)
+        }
       }
     }
   }

@@ -77,7 +77,9 @@ package struct NodeNetworkAgent: HostedComponent {
     return min(passAt, reportAt ?? passAt)
   }
 
-  private var passAt: Duration { max(min(dueAt ?? resyncAt, conflicts.deadline ?? resyncAt, resyncAt), notBefore) }
+  private var passAt: Duration {
+    max(min(dueAt ?? resyncAt, conflicts.deadline ?? resyncAt, resyncAt), notBefore)
+  }
 
   package var unreadyReasons: [String] {
     configuredRanges?.isEmpty == false ? [] : ["the pod network of node \(nodeName) is not set up"]
@@ -95,7 +97,9 @@ package struct NodeNetworkAgent: HostedComponent {
       ]
     case .watch(_, .synchronized):
       // The neighbors have heard the other machine, so an address that stays is announced again.
-      for address in conflicts.endBarrier() where announcementsLeft[address] == 0 { announcementsLeft[address] = 1 }
+      for address in conflicts.endBarrier() where announcementsLeft[address] == 0 {
+        announcementsLeft[address] = 1
+      }
       schedule(at: time.uptime)
       return conflicts.beginBarrier() ? [.synchronize(Self.services)] : []
     case .watch(let id, let update):
@@ -127,7 +131,9 @@ package struct NodeNetworkAgent: HostedComponent {
   }
 
   /// Another machine has announced these addresses, which the host holds.
-  package mutating func heardAnnouncements(of addresses: [IPAddress], at time: ComponentTime) -> [ComponentOutput] {
+  package mutating func heardAnnouncements(of addresses: [IPAddress], at time: ComponentTime)
+    -> [ComponentOutput]
+  {
     let timeout = isServiceWatchBroken ? .zero : Self.confirmationTimeout
     for address in addresses { conflicts.insert(address, yieldingAt: time.uptime + timeout) }
     return conflicts.beginBarrier() ? [.synchronize(Self.services)] : []
@@ -159,7 +165,8 @@ package struct NodeNetworkAgent: HostedComponent {
 
   private mutating func startPass(at uptime: Duration) -> [ComponentOutput] {
     var outputs = conflicts.expire(at: uptime).map { address -> ComponentOutput in
-      .log(.warning, "another machine announces \(address.text), so it is given up until an API server responds")
+      .log(
+        .warning, "another machine announces \(address.text), so it is given up until an API server responds")
     }
     let isResync = resyncAt <= uptime
     if isResync { resyncAt = uptime + Self.resyncPeriod }
@@ -182,7 +189,9 @@ package struct NodeNetworkAgent: HostedComponent {
       let left = before.removeValue(forKey: address)
       if left == nil { outputs.append(.log(.info, "holding the LoadBalancer address \(address.text)")) }
       // A node that is cut off from the API must not take an address back from its new holder.
-      if left != 0 || (isResync && !isServiceWatchBroken), !conflicts.contains(address) { pass.announced.append(address) }
+      if left != 0 || (isResync && !isServiceWatchBroken), !conflicts.contains(address) {
+        pass.announced.append(address)
+      }
       announcementsLeft[address] = max((left ?? Self.announcementCount) - 1, 0)
     }
     outputs += before.keys.sorted().map { .log(.info, "releasing the LoadBalancer address \($0.text)") }

@@ -22,7 +22,8 @@ struct PortMapping: Equatable, Sendable {
     let (spec, status) = (pod.spec, pod.status)
     guard !spec.hostNetwork, status.phase != .succeeded, status.phase != .failed else { return nil }
     // The address of a sandbox that has stopped may be another pod's by now.
-    guard !status.conditions.contains(where: { $0.type == "PodReadyToStartContainers" && $0.status == .false })
+    guard
+      !status.conditions.contains(where: { $0.type == "PodReadyToStartContainers" && $0.status == .false })
     else { return nil }
     let addresses = status.podIPs.prefix(2).compactMap { IPAddress($0.ip) }
     let containers = spec.initContainers.filter { $0.restartPolicy == "Always" } + spec.containers
@@ -35,7 +36,8 @@ struct PortMapping: Equatable, Sendable {
         let host = port.hostIP.isEmpty ? IPAddress(address.family, 0) : IPAddress(port.hostIP)
         guard let host, host.family == address.family else { continue }
         mappings.append(
-          PortMapping(frontend: Frontend(address: host, port: hostPort), podAddress: address, podPort: podPort))
+          PortMapping(
+            frontend: Frontend(address: host, port: hostPort), podAddress: address, podPort: podPort))
       }
     }
     return mappings.isEmpty ? nil : mappings

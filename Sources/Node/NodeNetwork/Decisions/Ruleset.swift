@@ -44,7 +44,9 @@ struct Ruleset: Equatable, Sendable {
     ruleCount += rules.count
   }
 
-  private static func masqueradeRules(for range: CIDR, clusterRanges: [CIDR], mappings: [PortMapping]) -> [String] {
+  private static func masqueradeRules(for range: CIDR, clusterRanges: [CIDR], mappings: [PortMapping])
+    -> [String]
+  {
     let ip = keyword(range.address)
     let multicast = range.address.isIPv6 ? "ff00::/8" : "224.0.0.0/4"
     let exempt = clusterRanges.filter { $0.address.family == range.address.family }.map(\.text) + [multicast]
@@ -53,7 +55,9 @@ struct Ruleset: Equatable, Sendable {
       // A pod's reply to itself, or to a loopback address, would never leave the pod.
       let hairpins = Set(mappings.map(\.podAddress)).sorted().map { "\($0.text) . \($0.text)" }
       matches.append("ct status dnat \(ip) saddr . \(ip) daddr \(literal(hairpins))")
-      if !range.address.isIPv6 { matches.append("ct status dnat ip saddr 127.0.0.0/8 ip daddr \(range.text)") }
+      if !range.address.isIPv6 {
+        matches.append("ct status dnat ip saddr 127.0.0.0/8 ip daddr \(range.text)")
+      }
     }
     return matches.map { "\($0) masquerade fully-random" }
   }

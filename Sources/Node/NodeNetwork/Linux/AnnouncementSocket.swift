@@ -28,12 +28,14 @@ final class AnnouncementSocket: Sendable {
   /// Opens the socket for the announcement's link and family.
   init(for announcement: Announcement) throws(SystemFailure) {
     // With the protocol 0 the socket receives nothing until it is bound.
-    let descriptor = socket(AF_PACKET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
+    let descriptor = socket(
+      AF_PACKET, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
     guard descriptor >= 0 else { throw SystemFailure("open a packet socket to announce addresses") }
     self.descriptor = descriptor
     binding = announcement.binding
     var size = Self.maxQueuedBytes
-    setsockopt(descriptor, SOL_SOCKET, Self.forcedReceiveBufferOption, &size, socklen_t(MemoryLayout<Int32>.size))
+    setsockopt(
+      descriptor, SOL_SOCKET, Self.forcedReceiveBufferOption, &size, socklen_t(MemoryLayout<Int32>.size))
     SocketFilter.attach(binding.family == .v4 ? Self.arpFilter : Self.ipv6Filter, to: descriptor)
     guard Self.withLinkAddress(of: announcement, { bind(descriptor, $0, $1) }) == 0 else {
       throw SystemFailure("bind a packet socket to announce addresses")
@@ -55,7 +57,8 @@ final class AnnouncementSocket: Sendable {
     for _ in 0..<Self.maxPacketsPerRead {
       let count = recv(descriptor, &buffer, buffer.count, 0)
       guard count >= 0 else { break }
-      let parsed = Announcement(payload: Array(buffer[..<count]), family: binding.family, linkIndex: binding.linkIndex)
+      let parsed = Announcement(
+        payload: Array(buffer[..<count]), family: binding.family, linkIndex: binding.linkIndex)
       if let parsed { announcements.append(parsed) }
     }
     return announcements
@@ -69,7 +72,9 @@ final class AnnouncementSocket: Sendable {
     bytes += announcement.linkIndex.hostBytes
     bytes += [0, 0, 0, 6]
     bytes += announcement.destination + [0, 0]
-    return bytes.withUnsafeBytes { body($0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count)) }
+    return bytes.withUnsafeBytes {
+      body($0.baseAddress?.assumingMemoryBound(to: sockaddr.self), socklen_t($0.count))
+    }
   }
 }
 

@@ -15,7 +15,9 @@ struct Announcer: Sendable {
     sockets = sockets.filter { bindings.contains($0.key) }
     var problems: Set<String> = []
     for holding in plan.holdings where sockets[holding.binding] == nil {
-      do { sockets[holding.binding] = try AnnouncementSocket(for: holding) } catch { problems.insert("\(error)") }
+      do { sockets[holding.binding] = try AnnouncementSocket(for: holding) } catch {
+        problems.insert("\(error)")
+      }
     }
     for announcement in plan.announcements {
       do { try sockets[announcement.binding]?.send(announcement) } catch { problems.insert("\(error)") }
@@ -31,7 +33,9 @@ struct Announcer: Sendable {
 
   private mutating func receive() {
     for heard in sockets.values.flatMap({ $0.receive() }) {
-      guard let own = holdings[heard.address], own.linkIndex == heard.linkIndex, own != heard else { continue }
+      guard let own = holdings[heard.address], own.linkIndex == heard.linkIndex, own != heard else {
+        continue
+      }
       contested.insert(heard.address)
     }
   }

@@ -80,4 +80,22 @@ import Testing
     #expect(harness.routes == fresh.routes)
     #expect(content(harness) == content(fresh))
   }
+
+  @Test(arguments: [
+    (" 10.0.0.0/8", "10.0.0.0/8"), ("::ffff:10.0.0.0/104", "10.0.0.0/8"), ("010.0.0.0/8", "0.0.0.0/32"),
+  ])
+  func `one chain guards all ports of an address, whatever the form of its range`(text: String, range: String)
+    throws
+  {
+    let guarded = try object(
+      """
+      metadata: {name: web, annotations: {service.beta.kubernetes.io/load-balancer-source-ranges: '\(text)'}}
+      spec: {clusterIP: 10.96.0.1, ports: [{name: a, port: 80}, {name: b, port: 81}]}
+      status: {loadBalancer: {ingress: [{ip: 1.1.1.1}]}}
+      """)
+    var harness = try ProxyHarness(services: [guarded])
+    #expect(harness.lastTransaction.newChains.map(\.rules) == [["ip saddr \(range) return", "drop"]])
+    harness.change(.remove(guarded), .services)
+    #expect(harness.chains == ["refuse"])
+  }
 }

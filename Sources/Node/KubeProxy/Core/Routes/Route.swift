@@ -85,6 +85,8 @@ struct Route: Equatable, Sendable {
   var servingEndpoints: [Destination] = []
   /// False if the cluster has not given the frontend to this Service, as with an external IP.
   var isAllocated = true
+  /// The Service's namespace, whose share its connections take in user space.
+  var namespace = ""
 }
 
 struct RouteChange: Equatable, Sendable {

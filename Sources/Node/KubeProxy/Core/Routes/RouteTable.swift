@@ -7,13 +7,10 @@ struct RouteTable: Sendable {
   private struct Claim {
     var service: ObjectKey
     var route: Route
-
-    /// An external IP cannot take over an allocated address. Otherwise names decide, so that all nodes agree.
-    var precedence: (Int, ObjectKey) { (route.kind == .clusterIP ? 0 : route.isAllocated ? 1 : 2, service) }
   }
 
   private var claims: [Frontend: [Claim]] = [:]
-  private var frontends: [ObjectKey: [Frontend]] = [:]
+  private var frontends: [ObjectKey: [(frontend: Frontend, rank: Int)]] = [:]
   /// What the touched frontends had at the last `takeChanges`.
   private var previous: [Frontend: Route?] = [:]
 
@@ -26,32 +23,55 @@ struct RouteTable: Sendable {
 
   subscript(frontend: Frontend) -> Route? { claims[frontend]?.first?.route }
 
-  /// Replaces the Service's routes. If it has a frontend twice, the first route counts.
+  /// Replaces the Service's routes. If it has a frontend twice, the first route of the best rank counts.
   mutating func set(_ routes: [(Frontend, Route)], of service: ObjectKey) {
-    for frontend in frontends[service] ?? [] {
-      modify(frontend) { $0.removeAll { $0.service == service } }
+    for (frontend, rank) in frontends[service] ?? [] {
+      modify(frontend) { claims in _ = claims.remove(at: Self.position(of: service, rank: rank, in: claims)) }
     }
+    var claimed: [(frontend: Frontend, rank: Int)] = []
     for (frontend, route) in routes {
       modify(frontend) { claims in
-        guard !claims.contains(where: { $0.service == service }) else { return }
-        let claim = Claim(service: service, route: route)
-        claims.insert(claim, at: claims.firstIndex { claim.precedence < $0.precedence } ?? claims.count)
+        let index = Self.position(of: service, rank: route.rank, in: claims)
+        if index < claims.count, claims[index].service == service, claims[index].route.rank == route.rank {
+          return
+        }
+        claims.insert(Claim(service: service, route: route), at: index)
+        claimed.append((frontend, route.rank))
       }
     }
-    frontends[service] = routes.isEmpty ? nil : routes.map(\.0)
+    frontends[service] = claimed.isEmpty ? nil : claimed
   }
 
   mutating func takeChanges() -> [RouteChange] {
     defer { previous = [:] }
-    return previous.keys.sorted()
-      .map { RouteChange(frontend: $0, old: previous[$0] ?? nil, new: self[$0]) }
-      .filter { $0.old != $0.new }
+    return previous.map { RouteChange(frontend: $0.key, old: $0.value, new: self[$0.key]) }
+      .filter { $0.old != $0.new }.sorted { $0.frontend < $1.frontend }
   }
 
   private mutating func modify(_ frontend: Frontend, _ change: (inout [Claim]) -> Void) {
     if previous.index(forKey: frontend) == nil { previous.updateValue(self[frontend], forKey: frontend) }
-    var list = claims[frontend] ?? []
+    var list = claims.removeValue(forKey: frontend) ?? []
     change(&list)
-    claims[frontend] = list.isEmpty ? nil : list
+    if !list.isEmpty { claims[frontend] = list }
   }
+
+  /// A binary search, because thousands of Services can claim one frontend. Among equal ranks names decide, so that
+  /// all nodes agree.
+  private static func position(of service: ObjectKey, rank: Int, in claims: [Claim]) -> Int {
+    var (low, high) = (0, claims.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if (claims[middle].route.rank, claims[middle].service) < (rank, service) {
+        low = middle + 1
+      } else {
+        high = middle
+      }
+    }
+    return low
+  }
+}
+
+extension Route {
+  /// The lowest takes precedence, so an external IP cannot take over an allocated address.
+  fileprivate var rank: Int { kind == .clusterIP ? 0 : isAllocated ? 1 : 2 }
 }

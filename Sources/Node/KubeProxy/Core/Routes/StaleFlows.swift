@@ -9,6 +9,8 @@ struct StaleFlows: Equatable, Sendable {
   /// The endpoints that each frontend's flows may have, or nil if the frontend is gone.
   private var allowed: [Frontend: Set<Destination>?] = [:]
 
+  var isEmpty: Bool { allowed.isEmpty }
+
   /// The families in which flows of this protocol may be stale.
   func families(of transport: TransportProtocol) -> [IPAddress.Family] {
     [.v4, .v6].filter { family in
@@ -18,12 +20,11 @@ struct StaleFlows: Equatable, Sendable {
 
   mutating func note(_ change: RouteChange) {
     let transport = change.frontend.transport
-    guard transport == .udp || (transport == .tcp && change.old != nil) else { return }
+    let isNoted = allowed.index(forKey: change.frontend) != nil
+    guard isNoted || transport == .udp || (transport == .tcp && change.old != nil) else { return }
     let serving = change.new.map { Set($0.servingEndpoints) }
     // Looking through the kernel's flows is costly, and an added endpoint makes none of them stale.
-    if let old = change.old, serving?.isSuperset(of: old.servingEndpoints) == true,
-      allowed.index(forKey: change.frontend) == nil
-    {
+    if let old = change.old, serving?.isSuperset(of: old.servingEndpoints) == true, !isNoted {
       return
     }
     allowed.updateValue(serving, forKey: change.frontend)

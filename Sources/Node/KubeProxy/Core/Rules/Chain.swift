@@ -1,10 +1,11 @@
 internal import Bytes
+internal import HostNetworking
 internal import KubeObject
 
 /// A chain of the table. It is never changed: a route that needs other rules is given another chain.
 struct Chain: Equatable, Sendable {
   var name: String
-  /// The hook and priority of a base chain, in the syntax of nft.
+  /// The type, hook and priority of a base chain, in the syntax of nft.
   var hook: String?
   var rules: [String]
 }
@@ -25,8 +26,8 @@ enum Traffic: String, Sendable {
 extension NetworkLayout {
   private var markRule: String { "meta mark set meta mark | \(masqueradeMark)" }
 
-  /// The chains that do not depend on any Service. All hooks are of the type `nat`, which only the first packet
-  /// of a connection passes.
+  /// The chains that do not depend on any Service. Only the first packet of a connection passes those of the type
+  /// `nat`. They come just before those of iptables, or a pod's host port could take a Service's traffic.
   var fixedChains: [Chain] {
     let dispatch = "jump \(TableSchema.dispatchChain)"
     let masquerade =
@@ -40,9 +41,10 @@ extension NetworkLayout {
       + TableSchema.all.map { Chain(name: "node-ports-\($0.name)", rules: lookups($0, nodePorts: true)) }
       + [
         Chain(name: TableSchema.dispatchChain, rules: TableSchema.all.flatMap(dispatchRules)),
-        Chain(name: "prerouting", hook: "prerouting priority -100", rules: [dispatch]),
-        Chain(name: "output", hook: "output priority -100", rules: [dispatch]),
-        Chain(name: "postrouting", hook: "postrouting priority 100", rules: [masquerade] + hairpins),
+        Chain(name: "prerouting", hook: "nat hook prerouting priority -101", rules: [dispatch]),
+        Chain(name: "output", hook: "nat hook output priority -101", rules: [dispatch]),
+        Chain(name: "postrouting", hook: "nat hook postrouting priority 100", rules: [masquerade] + hairpins),
+        Chain(name: LoopbackGuard.name, hook: LoopbackGuard.hook, rules: LoopbackGuard.rules),
       ]
   }
 

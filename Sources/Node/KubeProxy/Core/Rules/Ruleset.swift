@@ -7,20 +7,26 @@ struct Ruleset: Sendable {
     case clusterIP(IPAddress)
     case hairpin(IPAddress)
     case affinityTag(UInt32)
+    case rangeChain(SourceRanges)
   }
 
-  /// The chains that belong to one frontend.
-  private struct OwnChains: Equatable {
-    var sourceRanges: String?
-    var affinity: [Traffic: String] = [:]
+  /// All ports of a load balancer's address share one chain.
+  private struct SourceRanges: Hashable {
+    var address: IPAddress
+    var ranges: [CIDR]
 
-    var names: [String] { ((sourceRanges.map { [$0] } ?? []) + affinity.values).sorted() }
+    /// The list can be long, and an address rarely has two.
+    func hash(into hasher: inout Hasher) { hasher.combine(address) }
   }
+
+  /// The chains of one frontend with session affinity.
+  private typealias OwnChains = [Traffic: String]
 
   let layout: NetworkLayout
   /// Invariant: no count is 0.
   private var references: [Shared: Int] = [:]
   private var ownChains: [Frontend: OwnChains] = [:]
+  private var rangeChains: [SourceRanges: String] = [:]
   /// These stay when they fall out of use, because counts of endpoints come back.
   private var pickChains: Set<String> = []
   private var chainsMade = 0
@@ -34,13 +40,13 @@ struct Ruleset: Sendable {
     var transaction = TableTransaction()
     for change in changes {
       let frontend = change.frontend
-      let oldChains = ownChains[frontend] ?? OwnChains()
-      let newChains = makeChains(for: change, keeping: oldChains, into: &transaction)
-      ownChains[frontend] = newChains == OwnChains() ? nil : newChains
-      transaction.unusedChains += oldChains.names.filter { !newChains.names.contains($0) }
+      let oldChains = ownChains[frontend] ?? [:]
+      let newChains = makeChains(for: change, into: &transaction)
+      ownChains[frontend] = newChains.isEmpty ? nil : newChains
+      transaction.unusedChains += oldChains.values.sorted()
 
-      let old = change.old.map { Self.elements(frontend, $0, oldChains) } ?? []
-      let new = change.new.map { Self.elements(frontend, $0, newChains) } ?? []
+      let old = change.old.map { elements(frontend, $0, oldChains) } ?? []
+      let new = change.new.map { elements(frontend, $0, newChains) } ?? []
       let kept = old.isEmpty ? [] : Set(old).intersection(new)
       transaction.removed += old.filter { !kept.contains($0) }
       transaction.added += new.filter { !kept.contains($0) }
@@ -58,22 +64,21 @@ struct Ruleset: Sendable {
   // MARK: Chains
 
   private mutating func makeChains(
-    for change: RouteChange, keeping old: OwnChains, into transaction: inout TableTransaction
+    for change: RouteChange, into transaction: inout TableTransaction
   ) -> OwnChains {
     guard let route = change.new else { return OwnChains() }
     let frontend = change.frontend
     var chains = OwnChains()
-    if route.sourceRanges == change.old?.sourceRanges {
-      chains.sourceRanges = old.sourceRanges
-    } else if !route.sourceRanges.isEmpty {
+    let ranges = SourceRanges(address: frontend.address, ranges: route.sourceRanges)
+    if !route.sourceRanges.isEmpty, rangeChains[ranges] == nil {
       let ip = TableSchema(frontend.address.family).ip
       let rules = route.sourceRanges.map { "\(ip) saddr \($0.text) return" } + ["drop"]
-      chains.sourceRanges = addChain("source-ranges", rules, to: &transaction)
+      rangeChains[ranges] = addChain("source-ranges", rules, to: &transaction)
     }
     for (traffic, endpoints) in route.targets where !endpoints.isEmpty {
       if let affinity = route.affinity {
         let rules = layout.affinityRules(for: frontend, traffic, endpoints: endpoints, affinity: affinity)
-        chains.affinity[traffic] = addChain("affinity", rules, to: &transaction)
+        chains[traffic] = addChain("affinity", rules, to: &transaction)
       } else {
         let name = Self.pickChain(frontend, traffic, count: endpoints.count)
         guard pickChains.insert(name).inserted else { continue }
@@ -101,22 +106,22 @@ struct Ruleset: Sendable {
 
   // MARK: Elements
 
-  private static func elements(_ frontend: Frontend, _ route: Route, _ chains: OwnChains) -> [SetElement] {
+  private func elements(_ frontend: Frontend, _ route: Route, _ chains: OwnChains) -> [SetElement] {
     let schema = TableSchema(frontend.address.family)
     let address: [SetElement.Field] = frontend.isNodePort ? [] : [.address(frontend.address)]
     let key = address + [.transport(frontend.transport), .port(frontend.port)]
     var elements: [SetElement] = []
-    if let chain = chains.sourceRanges {
+    if let chain = rangeChains[SourceRanges(address: frontend.address, ranges: route.sourceRanges)] {
       elements.append(SetElement(set: schema.sourceRanges, key: key, value: .jump(chain)))
     }
     for (traffic, endpoints) in route.targets {
       let verdict: SetElement.Value
       if endpoints.isEmpty {
         verdict = route.hasEndpointsAnywhere ? .drop : .goto(TableSchema.refuseChain)
-      } else if let chain = chains.affinity[traffic] {
+      } else if let chain = chains[traffic] {
         verdict = .goto(chain)
       } else {
-        verdict = .goto(pickChain(frontend, traffic, count: endpoints.count))
+        verdict = .goto(Self.pickChain(frontend, traffic, count: endpoints.count))
         let map = schema.endpoints(frontend.transport, nodePorts: frontend.isNodePort)
         for (index, endpoint) in zip(traffic.firstIndex..., endpoints) {
           let value = SetElement.Value.data([.address(endpoint.address), .port(endpoint.port)])
@@ -134,6 +139,9 @@ struct Ruleset: Sendable {
     guard let route else { return [] }
     var shared = route.hairpinAddresses.map(Shared.hairpin)
     if route.kind == .clusterIP { shared.append(.clusterIP(frontend.address)) }
+    if !route.sourceRanges.isEmpty {
+      shared.append(.rangeChain(SourceRanges(address: frontend.address, ranges: route.sourceRanges)))
+    }
     if let affinity = route.affinity {
       shared += route.targets.flatMap(\.endpoints).map { .affinityTag(affinity.tag(of: $0)) }
     }
@@ -153,6 +161,9 @@ struct Ruleset: Sendable {
     guard count == 1 else { return }
     if let element = Self.element(shared) { transaction.removed.append(element) }
     if case .affinityTag(let tag) = shared { transaction.unusedAffinityTags.insert(tag) }
+    if case .rangeChain(let ranges) = shared, let name = rangeChains.removeValue(forKey: ranges) {
+      transaction.unusedChains.append(name)
+    }
   }
 
   private static func element(_ shared: Shared) -> SetElement? {
@@ -160,7 +171,7 @@ struct Ruleset: Sendable {
     case .clusterIP(let ip): SetElement(set: TableSchema(ip.family).clusterIPs, key: [.address(ip)])
     case .hairpin(let ip):
       SetElement(set: TableSchema(ip.family).hairpins, key: [.address(ip), .address(ip)])
-    case .affinityTag: nil
+    case .affinityTag, .rangeChain: nil
     }
   }
 }

@@ -35,7 +35,7 @@ struct TableTransaction: Equatable, Sendable {
     var text = "table inet \(TableSchema.table) {\n"
     for line in declarations { text += "  \(line)\n" }
     for chain in chains {
-      let lines = (chain.hook.map { ["type nat hook \($0);"] } ?? []) + chain.rules
+      let lines = (chain.hook.map { ["type \($0);"] } ?? []) + chain.rules
       text += "  chain \(chain.name) {\n\(lines.map { "    \($0)\n" }.joined())  }\n"
     }
     return text + "}\n"

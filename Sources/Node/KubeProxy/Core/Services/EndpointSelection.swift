@@ -1,7 +1,21 @@
+internal import Bytes
 internal import KubeObject
 
 /// The endpoints of one port of a Service in one address family, as the traffic policies see them.
 struct EndpointSelection {
+  struct Key: Hashable {
+    var name: String
+    var transport: TransportProtocol
+    var family: IPAddress.Family
+  }
+
+  /// Which endpoints a node keeps of a port that has too many.
+  struct Subset {
+    var count: Int
+    /// Differs between nodes, so that together they use all endpoints.
+    var seed: UInt64
+  }
+
   private typealias Candidate = (destination: Destination, member: SliceInfo.Member)
 
   /// For the policy `Cluster`, after topology hints.
@@ -11,15 +25,44 @@ struct EndpointSelection {
   let serving: [Destination]
   let hairpinAddresses: [IPAddress]
 
-  init(_ slices: [SliceInfo], port: ServiceInfo.Port, family: IPAddress.Family, zone: String) {
-    var candidates: [Candidate] = []
-    for slice in slices {
-      guard let target = slice.ports.first(where: { $0.name == port.name && $0.transport == port.transport })
-      else { continue }
-      for member in slice.members where member.address.family == family {
-        candidates.append((Destination(address: member.address, port: target.port), member))
+  /// Has an entry for each key. The work grows with the slices and with the result, but not with their product.
+  static func all(_ keys: [Key], from slices: [SliceInfo], zone: String, subset: Subset?) -> [Key:
+    EndpointSelection]
+  {
+    let indexes = Dictionary(zip(keys, 0...)) { first, _ in first }
+    var candidates = [[Candidate]](repeating: [], count: keys.count)
+    // For each slice, the ports that take further endpoints.
+    var open: [[(index: Int, port: UInt16)]] = slices.map { slice in
+      slice.targets.compactMap { target in indexes[target.key].map { ($0, target.port) } }
+    }
+    var members: [(rank: UInt64, slice: Int, member: SliceInfo.Member)] = []
+    for (index, slice) in slices.enumerated() {
+      for member in slice.members {
+        members.append((subset.map { rank(of: member, zone: zone, seed: $0.seed) } ?? 0, index, member))
       }
     }
+    if subset != nil { members.sort { $0.rank < $1.rank } }
+    for (_, slice, member) in members {
+      if let subset { open[slice].removeAll { candidates[$0.index].count >= subset.count } }
+      for (index, port) in open[slice] {
+        candidates[index].append((Destination(address: member.address, port: port), member))
+      }
+    }
+    return indexes.mapValues { EndpointSelection(candidates[$0], zone: zone) }
+  }
+
+  /// What the traffic policies and hints prefer comes first. The hash keeps a subset while other endpoints change.
+  private static func rank(of member: SliceInfo.Member, zone: String, seed: UInt64) -> UInt64 {
+    let isHinted = member.isHintedForNode == true || member.zoneHints.contains(zone)
+    let distance: UInt64 = member.location == .thisNode ? 0 : isHinted ? 1 : 2
+    let group: UInt64 = member.isReady ? distance : distance + 3
+    let number = member.address.number
+    let hash = SplitMix64.mixed(
+      SplitMix64.mixed(seed ^ UInt64(number >> 64)) ^ UInt64(truncatingIfNeeded: number))
+    return group << 61 | hash >> 3
+  }
+
+  private init(_ candidates: [Candidate], zone: String) {
     let ready = candidates.filter(\.member.isReady)
     let onNode = candidates.filter { $0.member.location == .thisNode }
     let readyOnNode = onNode.filter(\.member.isReady)

@@ -8,21 +8,27 @@ struct ServiceDirectory: Sendable {
   private static let ownerLabel = "kubernetes.io/service-name"
 
   private(set) var services: [ObjectKey: ServiceInfo] = [:]
-  private(set) var slices: [ObjectKey: [SliceInfo]] = [:]
+  private var slices: [ObjectKey: [String: SliceInfo]] = [:]
   private var sliceOwners: [ObjectKey: ObjectKey] = [:]
-  private var changed: Set<ObjectKey> = []
+  var changed = ChangeQueue()
   private let nodeName: String
 
   init(nodeName: String) { self.nodeName = nodeName }
 
-  var hasChanges: Bool { !changed.isEmpty }
-
-  mutating func takeChanged() -> [ObjectKey] {
-    defer { changed = [] }
-    return changed.sorted()
+  /// The Service's first slices by name, until they have `limit` endpoints and ports, and how many others it has.
+  func slices(of service: ObjectKey, limit: Int) -> (read: [SliceInfo], unread: Int) {
+    let all = (slices[service] ?? [:]).sorted { $0.key < $1.key }
+    var (read, size): ([SliceInfo], Int) = ([], 0)
+    for (_, slice) in all where size < limit {
+      read.append(slice)
+      size += slice.ports.count + slice.members.count
+    }
+    return (read, all.count - read.count)
   }
 
-  mutating func markAllChanged() { changed.formUnion(services.keys) }
+  mutating func markAllChanged() {
+    for key in services.keys.sorted() { changed.insert(key) }
+  }
 
   mutating func put(_ service: Service) { set(ServiceInfo(service), for: service.key) }
 
@@ -34,7 +40,7 @@ struct ServiceDirectory: Sendable {
       gone.remove(service.key)
       put(service)
     }
-    for key in gone { removeService(key) }
+    for key in gone.sorted() { removeService(key) }
   }
 
   mutating func put(_ slice: EndpointSlice) {
@@ -42,17 +48,17 @@ struct ServiceDirectory: Sendable {
     guard let ownerName = slice.labels[Self.ownerLabel] else { return removeSlice(key) }
     let owner = ObjectKey(namespace: key.namespace, name: ownerName)
     let info = SliceInfo(slice, nodeName: nodeName)
-    guard slices[owner]?.contains(info) != true else { return }
+    guard slices[owner]?[key.name] != info else { return }
     removeSlice(key)
     sliceOwners[key] = owner
-    slices[owner, default: []].append(info)
+    slices[owner, default: [:]][key.name] = info
     changed.insert(owner)
   }
 
   mutating func removeSlice(_ key: ObjectKey) {
     guard let owner = sliceOwners.removeValue(forKey: key) else { return }
-    let rest = slices[owner]?.filter { $0.name != key.name } ?? []
-    slices[owner] = rest.isEmpty ? nil : rest
+    slices[owner]?[key.name] = nil
+    if slices[owner]?.isEmpty == true { slices[owner] = nil }
     changed.insert(owner)
   }
 
@@ -62,7 +68,7 @@ struct ServiceDirectory: Sendable {
       gone.remove(slice.key)
       put(slice)
     }
-    for key in gone { removeSlice(key) }
+    for key in gone.sorted() { removeSlice(key) }
   }
 
   private mutating func set(_ info: ServiceInfo?, for key: ObjectKey) {

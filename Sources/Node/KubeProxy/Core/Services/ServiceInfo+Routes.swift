@@ -1,17 +1,27 @@
 internal import KubeObject
 
 extension ServiceInfo {
-  func routes(of key: ObjectKey, slices: [SliceInfo], node: NodeInfo) -> [(Frontend, Route)] {
-    clusterIPs.flatMap { clusterIP in
-      ports.flatMap { port in
-        let selection = EndpointSelection(slices, port: port, family: clusterIP.family, zone: node.zone)
-        return routes(of: key, port: port, clusterIP: clusterIP, selection: selection, node: node)
+  func routes(
+    of key: ObjectKey, slices: [SliceInfo], node: NodeInfo, subset: EndpointSelection.Subset?
+  ) -> [(Frontend, Route)] {
+    clusterIPs.flatMap { clusterIP -> [(Frontend, Route)] in
+      let family = clusterIP.family
+      let keys = ports.map { EndpointSelection.Key(name: $0.name, transport: $0.transport, family: family) }
+      let selections = EndpointSelection.all(keys, from: slices, zone: node.zone, subset: subset)
+      let balancers = loadBalancerIPs.filter { $0.family == family }.map {
+        ($0, allowedSources(of: $0, node: node))
+      }
+      return zip(ports, keys).flatMap { port, portKey -> [(Frontend, Route)] in
+        guard let selection = selections[portKey] else { return [] }
+        return routes(
+          of: key, port: port, clusterIP: clusterIP, balancers: balancers, selection: selection, node: node)
       }
     }
   }
 
   private func routes(
-    of key: ObjectKey, port: Port, clusterIP: IPAddress, selection: EndpointSelection, node: NodeInfo
+    of key: ObjectKey, port: Port, clusterIP: IPAddress, balancers: [(IPAddress, [CIDR])],
+    selection: EndpointSelection, node: NodeInfo
   ) -> [(Frontend, Route)] {
     func frontend(_ address: IPAddress, _ number: UInt16) -> Frontend {
       Frontend(address: address, transport: port.transport, port: number)
@@ -23,20 +33,19 @@ extension ServiceInfo {
       affinity: affinitySeconds.map {
         Route.Affinity(servicePort: "\(key):\(port.name)", timeoutSeconds: $0)
       },
-      hairpinAddresses: selection.hairpinAddresses, servingEndpoints: selection.serving)
+      hairpinAddresses: selection.hairpinAddresses, servingEndpoints: selection.serving,
+      namespace: key.namespace)
     var outer = inner
     outer.kind = isExternalLocal ? .externalLocal(inside: selection.cluster) : .external
     outer.endpoints = isExternalLocal ? selection.local : selection.cluster
 
     var routes = [(frontend(clusterIP, port.port), inner)]
-    for address in loadBalancerIPs where address.family == family {
+    for (address, ranges) in balancers {
       var guarded = outer
-      guarded.sourceRanges = allowedSources(of: address, node: node)
+      guarded.sourceRanges = ranges
       routes.append((frontend(address, port.port), guarded))
       // A node that holds the address serves node ports on it, which would be a way around the ranges.
-      if let nodePort = port.nodePort, !guarded.sourceRanges.isEmpty, !node.addresses.contains(address),
-        !ports.contains(where: { $0.port == nodePort && $0.transport == port.transport })
-      {
+      if let nodePort = port.nodePort, !guarded.sourceRanges.isEmpty, !node.addresses.contains(address) {
         guarded.isAllocated = false
         routes.append((frontend(address, nodePort), guarded))
       }

@@ -12,7 +12,9 @@ struct ServiceInfo: Equatable, Sendable {
 
   private static let defaultAffinitySeconds = 10_800
   private static let maxAffinitySeconds = 86_400
+  private static let rangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges"
 
+  var uid: String
   /// At most one of each family.
   var clusterIPs: [IPAddress]
   var ports: [Port]
@@ -27,6 +29,7 @@ struct ServiceInfo: Equatable, Sendable {
   /// Fails for a Service that is not proxied: one that is headless or an ExternalName.
   init?(_ service: Service) {
     let spec = service.spec
+    uid = service.uid
     let addresses = Self.usable(spec.clusterIPs.isEmpty ? [spec.clusterIP] : spec.clusterIPs)
     clusterIPs = [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
     guard spec.type != "ExternalName", !clusterIPs.isEmpty else { return nil }
@@ -39,7 +42,7 @@ struct ServiceInfo: Equatable, Sendable {
     // A load balancer in the mode `Proxy` must see its traffic, also that of pods (KEP-1860).
     loadBalancerIPs = Self.usable(
       service.status.loadBalancer.ingress.filter { $0.ipMode != "Proxy" }.map(\.ip))
-    sourceRanges = spec.loadBalancerSourceRanges.compactMap { CIDR($0.filter { !$0.isWhitespace }) }
+    sourceRanges = Self.sourceRanges(of: service)
     isInternalLocal = spec.internalTrafficPolicy == "Local"
     isExternalLocal = spec.externalTrafficPolicy == "Local"
     if spec.sessionAffinity == "ClientIP" {
@@ -48,6 +51,21 @@ struct ServiceInfo: Equatable, Sendable {
     }
     if spec.type == "LoadBalancer", isExternalLocal {
       healthCheckPort = UInt16(port: spec.healthCheckNodePort)
+    }
+  }
+
+  /// Upstream leaves the older annotation to the cloud's load balancer. On plain hosts the proxy is that balancer.
+  private static func sourceRanges(of service: Service) -> [CIDR] {
+    var texts = service.spec.loadBalancerSourceRanges
+    if texts.isEmpty {
+      texts = (service.annotations[rangesAnnotation] ?? "").split(separator: ",").map { String($0) }
+    }
+    return texts.map { text -> String in text.filter { !$0.isWhitespace } }.filter { !$0.isEmpty }.map {
+      text in
+      // A range that cannot be read admits nobody. To skip it would admit everybody if it is the only one.
+      guard let range = CIDR(text) else { return CIDR(host: IPAddress(text.contains(":") ? .v6 : .v4, 0)) }
+      guard range.address.unmapped != range.address else { return range }
+      return CIDR(address: range.address.unmapped, prefix: range.prefix - 96) ?? range
     }
   }
 

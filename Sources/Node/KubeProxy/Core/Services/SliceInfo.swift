@@ -25,12 +25,18 @@ struct SliceInfo: Equatable, Sendable {
     var isReady: Bool
   }
 
-  var name: String
   var ports: [Port]
   var members: [Member]
 
+  /// The ports of a Service that the members serve, each with their own port for it.
+  var targets: [(key: EndpointSelection.Key, port: UInt16)] {
+    guard let family = members.first?.address.family else { return [] }
+    return ports.map {
+      (EndpointSelection.Key(name: $0.name, transport: $0.transport, family: family), $0.port)
+    }
+  }
+
   init(_ slice: EndpointSlice, nodeName: String) {
-    name = slice.name
     ports = slice.ports.compactMap { port in
       guard let transport = TransportProtocol(field: port.protocol ?? ""),
         let number = UInt16(port: port.port ?? 0)
