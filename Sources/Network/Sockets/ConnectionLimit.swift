@@ -46,6 +46,7 @@ package final class ConnectionLimit: Sendable {
   /// Counts `channel` until it closes. Returns false if there is no room, and the caller must then close it.
   func admit(_ channel: any Channel, now: NIODeadline) -> Bool {
     let key = ObjectIdentifier(channel)
+    let slot = ConnectionSlot(channel, acceptedAt: now)
     var evicted: [ConnectionSlot] = []
     var shouldReport = false
     let isAdmitted = state.withLock { state in
@@ -56,7 +57,7 @@ package final class ConnectionLimit: Sendable {
       }
       let hasRoom =
         state.slots.count - state.closing.count < maximum && state.slots.count < maximum + Self.overshoot
-      state.slots[key] = ConnectionSlot(channel, acceptedAt: now)
+      state.slots[key] = slot
       if !hasRoom { state.closing.insert(key) }
       return hasRoom
     }
@@ -86,6 +87,7 @@ package final class ConnectionLimit: Sendable {
     let count = max(1, maximum / 32)
     let chosen: [ConnectionSlot]
     if unused.count > count || idle.isEmpty {
+      unused = Self.ofHeaviestAddresses(unused)
       // The oldest were there before the flood, and the newest have had no time for a request yet.
       unused.sort { $0.acceptedAt < $1.acceptedAt }
       chosen = Array(unused.dropFirst(max(0, unused.count - count) / 2).prefix(count))
@@ -95,6 +97,14 @@ package final class ConnectionLimit: Sendable {
     if chosen.isEmpty { state.nextSearch = now + Self.searchPause }
     for slot in chosen { state.closing.insert(ObjectIdentifier(slot.channel)) }
     return chosen
+  }
+
+  /// Returns the connections of the addresses that have more than half as many as the one with the most, so that a
+  /// flood does not displace another client's handshake.
+  private static func ofHeaviestAddresses(_ slots: [ConnectionSlot]) -> [ConnectionSlot] {
+    let groups = Dictionary(grouping: slots, by: \.address).values
+    let most = groups.map(\.count).max() ?? 0
+    return groups.filter { 2 * $0.count > most }.flatMap { $0 }
   }
 
   private func evict(_ slot: ConnectionSlot) {

@@ -16,12 +16,15 @@ package final class ConnectionSlot: Sendable {
 
   let channel: any Channel
   let acceptedAt: NIODeadline
+  /// The client's IP address, if it has one.
+  let address: String?
   /// One of the two marks, or the uptime in nanoseconds at which the connection became idle.
   private let mark = Atomic(ConnectionSlot.unusedMark)
 
   init(_ channel: any Channel, acceptedAt: NIODeadline) {
     self.channel = channel
     self.acceptedAt = acceptedAt
+    address = channel.remoteAddress?.ipAddress
   }
 
   var activity: Activity {

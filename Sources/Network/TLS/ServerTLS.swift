@@ -29,7 +29,7 @@ package final class ServerTLS: Sendable {
     /// Whether connections without TLS are served too, while a cluster moves to TLS.
     package var acceptsPlain = false
     package var handshakeTimeout = TimeAmount.seconds(10)
-    /// Bounds the CPU time that strangers can take from the listener's event loops.
+    /// Bounds the CPU time that strangers can take from the listener's event loops: see `HandshakeBudget`.
     package var maxHandshakesPerSecond = Int.max
 
     /// As in etcd, naming a CA requires client certificates.
@@ -42,11 +42,12 @@ package final class ServerTLS: Sendable {
   package let options: Options
   let credentials: LiveCredentials<TLSContextHandle>
   private let rejections: RejectionLog
-  private let handshakes = Mutex((second: UInt64(0), count: 0))
+  private let handshakes: Mutex<HandshakeBudget>
 
   /// The error names the file that cannot be used, and the cause.
   package init(_ options: Options, logger: Logger) throws(TLSError) {
     self.options = options
+    handshakes = Mutex(HandshakeBudget(rate: options.maxHandshakesPerSecond))
     rejections = .handshakes("rejected a connection", logger: logger)
     credentials = try LiveCredentials(options.files, logger: logger) { identity, cas throws(TLSError) in
       try Self.makeContext(identity, cas, options)
@@ -62,14 +63,15 @@ package final class ServerTLS: Sendable {
     try channel.pipeline.syncOperations.addHandler(TLSAdmission(self, serve: serve))
   }
 
-  func makeSession() throws(TLSError) -> TLSSession {
+  /// Keeps strangers from using up the handshakes of an address at which a client has identified itself.
+  package func reserveHandshakes(for address: String) {
+    handshakes.withLock { $0.trust(address) }
+  }
+
+  func makeSession(for address: String) throws(TLSError) -> TLSSession {
     let now = Clocks.monotonicNanoseconds() / 1_000_000_000
-    let count = handshakes.withLock { state in
-      state = (now, state.second == now ? state.count + 1 : 1)
-      return state.count
-    }
-    guard count <= options.maxHandshakesPerSecond else {
-      throw TLSError("more than \(options.maxHandshakesPerSecond) handshakes in one second")
+    guard handshakes.withLock({ $0.admit(address, second: now) }) else {
+      throw TLSError("too many handshakes in one second")
     }
     let (context, revoked) = credentials.current
     return try TLSSession(

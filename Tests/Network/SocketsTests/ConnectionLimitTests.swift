@@ -17,10 +17,10 @@ struct ConnectionLimitTests {
       socket = EmbeddedChannel(handler: AcceptLimiter(limit), loop: loop)
     }
 
-    func accept(_ count: Int, busy: Bool = false) throws {
+    func accept(_ count: Int, busy: Bool = false, from address: String = "127.0.0.1") throws {
       for _ in 0..<count {
         let connection = EmbeddedChannel(loop: loop)
-        connection.connect(to: try SocketAddress(ipAddress: "127.0.0.1", port: 1), promise: nil)
+        connection.connect(to: try SocketAddress(ipAddress: address, port: 1), promise: nil)
         connections.append(connection)
         socket.pipeline.fireChannelRead(connection)
         if busy { limit.slot(of: connection)?.markBusy() }
@@ -41,6 +41,16 @@ struct ConnectionLimitTests {
     try listener.accept(100)
 
     #expect(listener.open == [0, 1, 97, 98, 99])
+  }
+
+  @Test func `a flood from one address spares the unused connection of another`() throws {
+    let listener = Listener(maximum: 5)
+    try listener.accept(10)
+    try listener.accept(1, from: "127.0.0.2")
+
+    try listener.accept(100)
+
+    #expect(listener.open.contains(10) && listener.open.count == 5)
   }
 
   @Test func `a new connection is closed while all are busy, and admitted once one has closed`() throws {

@@ -87,7 +87,7 @@ final class TLSAdmission: ChannelInboundHandler {
     }
     guard held.readableBytes >= hello.count else { return }
     do {
-      let handler = TLSHandler(try server.makeSession(), isServer: true)
+      let handler = TLSHandler(try server.makeSession(for: remote), isServer: true)
       handler.observer = { self.observe($0, context) }
       try context.pipeline.syncOperations.addHandler(handler, position: .before(self))
     } catch {

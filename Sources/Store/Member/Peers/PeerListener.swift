@@ -36,6 +36,7 @@ final class PeerListener {
   private static let handshakeFrameLength: UInt32 = 64 << 10
   /// Each peer dials its connections one at a time, so it needs only a few.
   private static let connectionLimit = 256
+  private static let warningsPerSecond = 10
 
   private let eventLoop: any EventLoop
   private let logger: Logger
@@ -47,6 +48,8 @@ final class PeerListener {
   private var connections: [ObjectIdentifier: Connection] = [:]
   /// The last consensus connection of each peer.
   private var newest: [MemberID: Connection] = [:]
+  /// Anybody can send invalid frames, and the log is written on the consensus loop, so its rate is bounded.
+  private var warnings = (since: NIODeadline.distantPast, count: 0)
 
   init(
     eventLoop: any EventLoop, logger: Logger, owner: any PeerListenerOwner, traffic: PeerTraffic? = nil,
@@ -103,7 +106,7 @@ final class PeerListener {
       self.received(frame, on: connection)
       guard !wasGreeted, let hello = connection.hello else { return }
       receiver.maximumFrameLength = PeerFrame.maximumLength
-      if hello.purpose != .inquiry { receiver.counters = traffic?[hello.from] }
+      receiver.counters = traffic?[hello.from]
     }
     receiver.onReceivedAll = { [unowned self] in
       connection.lastHeard = eventLoop.now
@@ -118,7 +121,7 @@ final class PeerListener {
   }
 
   private func closed(_ connection: Connection, failure: PeerFrameError?) {
-    if let failure {
+    if let failure, connection.hello != nil || mayWarnOfStranger() {
       logger.warning(
         "closing connection after an invalid peer frame",
         metadata: [
@@ -135,6 +138,12 @@ final class PeerListener {
     }
   }
 
+  private func mayWarnOfStranger() -> Bool {
+    if eventLoop.now >= warnings.since + .seconds(1) { warnings = (eventLoop.now, 0) }
+    warnings.count += 1
+    return warnings.count <= Self.warningsPerSecond
+  }
+
   private func received(_ frame: PeerFrame, on connection: Connection) {
     if let hello = connection.hello {
       switch hello.purpose {
@@ -148,7 +157,8 @@ final class PeerListener {
     let welcome = owner?.receivedHello(hello) ?? .refused(reason: "the peer is shutting down")
     connection.send(speaksVersion4 && hello.offersVersion4 ? .welcomeVersion4(welcome) : .welcome(welcome))
     Failpoints.reach(.peerWelcomeSent)
-    guard case .accepted = welcome else { return connection.close() }
+    // An inquiry does not say who asks, so it must not keep a connection that peers may need.
+    guard case .accepted = welcome, hello.purpose != .inquiry else { return connection.close() }
     connection.hello = hello
     connection.connection.markEstablished()
     if hello.purpose == .consensus {

@@ -89,7 +89,7 @@ struct SocketNetwork: PeerNetwork {
       .childChannelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
           let serve = {
-            let connection = SocketConnection(slot: limit.slot(of: channel))
+            let connection = SocketConnection(slot: limit.slot(of: channel), server: server)
             try channel.pipeline.syncOperations.addHandler(connection)
             guard let receiver = bound.value(connection) else { throw ChannelError.connectPending }
             connection.receiver = receiver
@@ -110,9 +110,11 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
   /// Is called if the first bytes are those that a TLS listener sends to a plain client.
   var onTLSRequired: (() -> Void)?
   private let slot: ConnectionSlot?
+  private let server: ServerTLS?
   private var context: ChannelHandlerContext?
 
-  init(slot: ConnectionSlot?) {
+  init(slot: ConnectionSlot?, server: ServerTLS? = nil) {
+    self.server = server
     self.slot = slot
   }
 
@@ -138,6 +140,7 @@ private final class SocketConnection: ChannelInboundHandler, PeerConnection {
 
   func markEstablished() {
     slot?.markBusy()
+    if let address = context?.remoteAddress?.ipAddress { server?.reserveHandshakes(for: address) }
     // NIO's default shrinks with every few heartbeats, and then takes many reads for one append.
     let buffers = FixedSizeRecvByteBufferAllocator(capacity: 256 << 10)
     try? context?.channel.syncOptions?.setOption(.recvAllocator, value: buffers)
