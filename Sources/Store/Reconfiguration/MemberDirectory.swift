@@ -2,8 +2,8 @@ package import Configuration
 package import MemberTable
 package import Raft
 
-/// The members that one member knows of, and where to reach them. They come from the member table, or from the
-/// configuration while the table is empty.
+/// The members that one member knows of, and where to reach them. They come from the member table. While that is
+/// empty, they come from the restore that wrote the data directory, or else from the configuration.
 package struct MemberDirectory: Sendable {
   /// One line of `member list`.
   package struct Listing: Hashable, Sendable {
@@ -21,7 +21,8 @@ package struct MemberDirectory: Sendable {
 
   /// `ownSlot` is the initial ID of the slot that this member's data directory holds.
   package init(
-    table: MemberTable, configuration: ClusterConfiguration, own: MemberConfiguration, ownSlot: MemberID
+    table: MemberTable, configuration: ClusterConfiguration, own: MemberConfiguration, ownSlot: MemberID,
+    restored: [MemberRecord] = []
   ) {
     self.table = table
     self.configuration = configuration
@@ -31,6 +32,17 @@ package struct MemberDirectory: Sendable {
         (configuration.members.firstIndex { $0.name == record.name } ?? .max, record.id)
       }
       records = table.members.sorted { place($0) < place($1) }
+      return
+    }
+    if configuration.isOnlyInitial, !restored.isEmpty {
+      records = restored.sorted { $0.name < $1.name }.map { record in
+        var record = record
+        if record.holds(ownSlot) {
+          record.name = own.name
+          record.clientURLs = own.clientURLs.map(\.description)
+        }
+        return record
+      }
       return
     }
     records = configuration.members.map { member in

@@ -132,7 +132,8 @@ final class ConsensusLoop: @unchecked Sendable {
     appliedTerm = 0
     leadership = LeadershipHistory(revision: parts.keyspace.position.revision)
     let cached = parts.cachedTable
-    reconfiguration = ReconfigurationState(cached: cached)
+    // The list of a restore stays on disk until a member table replaces it.
+    reconfiguration = ReconfigurationState(cached: cached?.isFromRestore == true ? nil : cached)
     view = MemberView(
       configuration: parts.configuration, own: parts.member, identity: parts.identity,
       system: parts.keyspace.system, appliedIndex: parts.restored.applied, cached: cached,

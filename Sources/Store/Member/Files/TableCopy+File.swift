@@ -3,7 +3,7 @@ internal import Host
 internal import MemberTable
 
 /// Each member keeps its newest copy in the file `members`, so that it finds its peers when its keyspace is
-/// corrupt. The file is only a cache, and exists only at level `.v2`.
+/// corrupt. The file exists only at level `.v2`, or after a restore for etcd's flags, which lists the members there.
 extension TableCopy {
   static let fileName = "members"
 

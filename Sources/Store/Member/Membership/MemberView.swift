@@ -20,6 +20,7 @@ struct MemberView {
   private var ownSlot: MemberSlot
   private let configuration: ClusterConfiguration
   private let own: MemberConfiguration
+  private let restored: [MemberRecord]
 
   init(
     configuration: ClusterConfiguration, own: MemberConfiguration, identity: DataIdentity,
@@ -33,9 +34,11 @@ struct MemberView {
     downgradeIndex = system.isDowngrading ? appliedIndex : nil
     hasRunPreviousRelease = system.isDowngrading && !hasDowngradeMarker
     known = TableCopy(clusterID: identity.clusterID, index: appliedIndex, table: system.members)
-    if let cached, cached.clusterID == identity.clusterID, cached.index > appliedIndex { known = cached }
+    let stored = cached?.clusterID == identity.clusterID ? cached : nil
+    if let stored, stored.index > appliedIndex { known = stored }
+    restored = stored.flatMap { $0.isFromRestore ? $0.table.members : nil } ?? []
     directory = MemberDirectory(
-      table: known.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID)
+      table: known.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID, restored: restored)
   }
 
   /// The log index up to which `known` is current.
@@ -75,6 +78,6 @@ struct MemberView {
   private mutating func replace(_ copy: TableCopy) {
     known = copy
     directory = MemberDirectory(
-      table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID)
+      table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID, restored: restored)
   }
 }

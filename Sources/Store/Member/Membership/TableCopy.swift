@@ -14,6 +14,9 @@ package struct TableCopy: Hashable, Sendable {
     self.table = table
   }
 
+  /// Whether a restore has listed these members. No log holds such a table.
+  var isFromRestore: Bool { index == 0 && !table.isEmpty }
+
   init(from reader: inout ByteReader) throws(ByteReaderError) {
     self.init(clusterID: try reader.fixed(), index: try reader.fixed(), table: try MemberTable(from: &reader))
   }

@@ -1,6 +1,7 @@
 package import Configuration
 internal import Host
 internal import Keyspace
+internal import MemberTable
 internal import Raft
 internal import WriteAheadLog
 
@@ -95,6 +96,7 @@ package struct RestoredData {
     try log.close()
     // A --force-new-cluster that was left on would split this member from the other restored ones.
     try DurableFile.write([], to: "\(directory)/\(ForcedCluster.markerName)")
+    if configuration.isOnlyInitial { try saveMembers(of: cluster) }
     try DataIdentity.createRestored(
       directory: directory, clusterID: cluster.id, slot: configuration.slot(of: member),
       incarnation: incarnation, initialVoters: voters,
@@ -115,6 +117,23 @@ package struct RestoredData {
     try removeData()
     try DurableFile.syncDirectory(of: marker)
     try commit()
+  }
+
+  /// etcd's `--initial-*` flags do not count once there is data, so the member may be started without them. The
+  /// list stays out of the keyspace, which must be equal on members whose commands spell a URL differently.
+  private func saveMembers(of cluster: Cluster) throws {
+    let records = cluster.configuration.members.map {
+      MemberRecord(
+        id: cluster.configuration.memberID(of: $0), name: $0.name, peerURLs: $0.peerURLs.map(\.description),
+        isInitial: true)
+    }
+    var table = MemberTable()
+    do {
+      try table.apply(.bootstrap(records))
+    } catch {
+      throw RecoveryError("--initial-cluster is not a valid list of members (\(error)). Correct its names and URLs.")
+    }
+    try TableCopy(clusterID: cluster.id, table: table).save(in: directory)
   }
 
   private func rewriteKeyspace(membership: Membership, bump: Int64) throws -> LogPosition {
@@ -145,8 +164,10 @@ package struct RestoredData {
       rmdir(path)
     }
     try DurableFile.remove("\(directory)/\(ForcedCluster.markerName)")
-    try DurableFile.remove(directory + "/identity")
-    try DurableFile.remove(directory + "/identity.new")
+    for name in ["identity", TableCopy.fileName] {
+      try DurableFile.remove("\(directory)/\(name)")
+      try DurableFile.remove("\(directory)/\(name).new")
+    }
   }
 
   private func contents(of path: String) throws -> [String] {
