@@ -86,6 +86,25 @@ def test_store_serves_released_data_and_keeps_it_through_writes_and_restarts(rel
         assert_enforces_users(cluster)
 
 
+@pytest.mark.parametrize("release", [r for r in RELEASES if r.name == "17090a3"], ids=lambda r: r.name)
+def test_member_that_died_before_the_upgrade_is_removed_and_the_new_formats_follow(release, cluster):
+    *living, dead = cluster.members
+    for member in living:
+        member.start()
+    cluster.wait_healthy(living)
+    control = cluster.etcdctl(*(m for m in living if not m.is_leader()), flags=["--command-timeout=30s"])
+    ids = {member["name"]: member["ID"] for member in control.json("member", "list")["members"]}
+
+    control("member", "remove", f"{ids[dead.name]:x}")
+
+    control("role", "add", "new")
+    assert [m["name"] for m in control.json("member", "list")["members"]] == [m.name for m in living]
+    assert [Store(m).keys() for m in living] == [archives.expectation(release)["store"]["keys"]] * 2
+    dead.start()
+    assert dead.process.wait(60) == 0
+    assert "permanently removed" in dead.log_tail()
+
+
 @pytest.mark.parametrize("release", releases_with("snapshot.db.xz"), ids=lambda release: release.name)
 def test_released_snapshot_restores_keys_history_leases_and_users(release):
     expected = archives.expectation(release)

@@ -83,4 +83,19 @@ struct MembershipTests {
       #expect(Housekeeping.mayRaiseLevel(system, announcements: announcements) == expected)
     }
   }
+
+  @Test("A removal raises the level only if its target is down, and all others that run are an upgraded quorum")
+  func levelForRemoval() {
+    func id(_ slot: UInt64) -> MemberID { MemberID(slot << 40 | 1) }
+    let membership = Membership(voters: [id(0), id(1), id(2), id(3), id(4)])
+    let cases: [(target: UInt64, levels: [FeatureLevel], Bool)] = [
+      (4, [.v2, .v2, .v2, .v2], true), (4, [.v2, .v2, .v2], true), (4, [.v2, .v2], false),
+      (4, [.v2, .v2, .v2, .v1], false), (3, [.v2, .v2, .v2, .v2], false), (9, [.v2, .v2, .v2], false),
+    ]
+    for (target, levels, expected) in cases {
+      var connected: [MemberID: FeatureLevel] = [:]
+      for (slot, level) in levels.enumerated() { connected[id(UInt64(slot))] = level }
+      #expect(Housekeeping.mayRaiseLevel(toRemove: id(target), from: membership, connected: connected) == expected)
+    }
+  }
 }

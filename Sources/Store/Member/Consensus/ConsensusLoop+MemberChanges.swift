@@ -2,6 +2,7 @@ internal import Auth
 internal import Bytes
 internal import Configuration
 internal import Keyspace
+internal import Logging
 internal import MemberTable
 internal import NIOCore
 internal import Raft
@@ -60,11 +61,35 @@ extension ConsensusLoop {
   func start(_ request: PendingMemberChange) {
     confirmed(until: request.deadline) { [self] result in
       if case .failure(let error) = result { return request.complete(.failure(error)) }
-      awaitLevel(until: request.deadline, isReady: { [self] in !view.system.members.isEmpty }) { [self] in
+      let hasTable = { [self] in !view.system.members.isEmpty }
+      let proceed: (RequestError?) -> Void = { [self] in
         if let error = $0 { request.complete(.failure(error)) } else { submit(request) }
+      }
+      if raiseLevel(for: request) {
+        wait(until: request.deadline, isReady: hasTable, completion: proceed)
+      } else {
+        awaitLevel(until: request.deadline, isReady: hasTable, completion: proceed)
       }
       endTurn()
     }
+  }
+
+  /// A dead member holds the level down, and only level `.v2` can remove it. So the request to remove it raises
+  /// the level. Returns whether that was proposed.
+  private func raiseLevel(for request: PendingMemberChange) -> Bool {
+    guard view.system.level == .v1, case .remove(let id) = request.change,
+      (try? changeCheck.changes(for: request.change, newID: 0)) != nil
+    else { return false }
+    var connected = [myself: parts.maxLevel]
+    for peer in peers.links.compactMap(\.peer) { connected[peer] = peers.level(of: peer) ?? .v1 }
+    guard let leader = status.leader, connected[leader] != nil,
+      Housekeeping.mayRaiseLevel(toRemove: MemberID(id), from: appliedMembership, connected: connected)
+    else { return false }
+    logger.notice(
+      "switching to the new formats in order to remove a member that is down",
+      metadata: ["peer": "\(name(of: MemberID(id)))"])
+    propose(.setLevel(.latest), by: .system, until: request.deadline) { _ in }
+    return true
   }
 
   private func submit(_ request: PendingMemberChange) {

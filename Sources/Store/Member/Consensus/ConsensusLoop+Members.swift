@@ -32,6 +32,7 @@ extension ConsensusLoop {
   private static let tickInterval = TimeAmount.seconds(1)
   /// An unchanged announcement is repeated, so that nothing depends on the delivery of one frame.
   private static let ticksPerAnnouncement = 5
+  private static let ticksPerWarning = 60
   private static let drainTime = TimeAmount.seconds(1)
   /// Lets the response to a member's own removal leave before the member stops.
   private static let removalGrace = TimeAmount.milliseconds(500)
@@ -121,6 +122,7 @@ extension ConsensusLoop {
       self.peers.broadcast(.ping(self.now.nanoseconds))
       self.reconfiguration.ticks += 1
       if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }
+      if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerWarning) { self.warnIfLevelIsHeld() }
       self.reconcile()
       self.endTurn()
       self.scheduleTick()
@@ -164,6 +166,17 @@ extension ConsensusLoop {
     }
     if Housekeeping.mayRaiseLevel(view.system, announcements: announcements) {
       proposeHousekeeping(.setLevel(.latest))
+    }
+  }
+
+  private func warnIfLevelIsHeld() {
+    guard status.role == .leader, view.system.level < parts.maxLevel, !view.system.isDowngrading else { return }
+    for id in appliedMembership.all where id != myself && link(to: id) == nil {
+      logger.warning(
+        """
+        the cluster keeps the old formats while a member is down. Start it with this release, or remove it with \
+        `tern member remove` while cluster.conf still lists it
+        """, metadata: ["peer": "\(name(of: id))"])
     }
   }
 

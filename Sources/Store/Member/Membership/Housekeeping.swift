@@ -31,6 +31,15 @@ struct Housekeeping {
     return announcements.allSatisfy { ($0?.level ?? .v1) >= .latest } || Planted.has(.levelRaisedEarly)
   }
 
+  /// Returns whether the removal of `target` may raise the level without the members that are down. `connected` has
+  /// the level of this member and of each connected one.
+  static func mayRaiseLevel(
+    toRemove target: MemberID, from membership: Membership, connected: [MemberID: FeatureLevel]
+  ) -> Bool {
+    membership.contains(target) && !connected.keys.contains(where: target.sharesSlot)
+      && connected.values.allSatisfy { $0 >= .latest } && membership.hasQuorum { connected[$0] != nil }
+  }
+
   /// Returns the first member table, or nil if the configuration lacks a slot of the membership.
   static func bootstrap(
     _ directory: MemberDirectory, _ membership: Membership, _ identity: DataIdentity
