@@ -587,7 +587,7 @@ let moduleTests: [Target] = [
   tests(
     "Member", in: .store,
     [
-      "Auth", "Bytes", "Configuration", "Keyspace", "MemberTable", "Metrics", "Raft", "Sockets",
+      "Auth", "Bytes", "Configuration", "Keyspace", "MemberTable", "Metrics", "Monitoring", "Raft", "Sockets",
       "TestSupport", "WriteAheadLog", logging, nio, nioEmbedded, nioPosix,
     ]),
   tests("Monitoring", in: .store),

@@ -38,7 +38,10 @@ package enum Simulation {
     let story = Story(limit: storyLines)
     story.echo = echo
     let world = try World(options, folder: own, story: story)
-    for member in world.members { member.start() }
+    for member in world.members.dropLast(options.lateFounders) { member.start() }
+    for member in world.members.suffix(options.lateFounders) {
+      world.timeline.plan(after: (3 + options.seed % 5) * second) { member.start() }
+    }
     for client in world.clients { client.start() }
     for watcher in world.watchers { watcher.start() }
     world.authAdministrator?.start()

@@ -72,6 +72,15 @@ package struct SimulationOptions: Sendable, Hashable {
   /// The machines that run a member, or stand by for one that is added.
   var hosts: Int { members + (faults.contains(.membership) ? 2 : 0) }
 
+  /// Whether etcd's flags stand in for a file, as in every other cluster whose members change. The previous release
+  /// has no such flags.
+  var usesEtcdFlags: Bool {
+    !faults.contains(.upgrade) && seed % (faults.contains(.membership) ? 2 : 16) == 0
+  }
+
+  /// How many of the founding members first start after the others have had time to bootstrap the cluster.
+  var lateFounders: Int { usesEtcdFlags && !faults.contains(.membership) ? (members - 1) / 2 : 0 }
+
   private static func drawLimits(_ random: inout SplitMix64) -> Limits {
     func pick<T>(_ choices: [T]) -> T { choices[random.below(choices.count)] }
     var limits = Limits()

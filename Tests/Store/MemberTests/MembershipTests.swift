@@ -84,7 +84,8 @@ struct MembershipTests {
     }
   }
 
-  @Test("A removal raises the level only if its target is down, and all others that run are an upgraded quorum")
+  @Test(
+    "A removal raises the level only if its target is down, and all others that run are an upgraded quorum")
   func levelForRemoval() {
     func id(_ slot: UInt64) -> MemberID { MemberID(slot << 40 | 1) }
     let membership = Membership(voters: [id(0), id(1), id(2), id(3), id(4)])
@@ -95,7 +96,8 @@ struct MembershipTests {
     for (target, levels, expected) in cases {
       var connected: [MemberID: FeatureLevel] = [:]
       for (slot, level) in levels.enumerated() { connected[id(UInt64(slot))] = level }
-      #expect(Housekeeping.mayRaiseLevel(toRemove: id(target), from: membership, connected: connected) == expected)
+      #expect(
+        Housekeeping.mayRaiseLevel(toRemove: id(target), from: membership, connected: connected) == expected)
     }
   }
 }

@@ -12,6 +12,10 @@ internal import Synchronization
 struct AdmissionState {
   /// The peers that have recorded this directory under its initial ID.
   var admittedBy: Set<MemberSlot> = []
+  /// How many of them there were when the wait was last logged.
+  var loggedCount: Int?
+  /// The seconds since the start, or since the last handshake that suggested an existing cluster.
+  var quietTicks = 0
   /// The last directory that was refused in each slot, so that each is logged once.
   var refusedIncarnations: [MemberID: UInt64] = [:]
   /// Configured slots that the membership lacks, so that each is logged once.
@@ -20,6 +24,10 @@ struct AdmissionState {
 
 /// Carries out what `HandshakeRules` and `JoinStep` decide about the peers' data directories and this one.
 extension ConsensusLoop {
+  /// The time that a member with data gets to show itself, before a majority bootstraps without it. It covers one
+  /// attempt to connect and shake hands.
+  private static let bootstrapGraceTicks = 3
+
   var membershipState: Hello.MembershipState {
     if identity.hasInitialID, !identity.isAdmitted { return .bootstrapping }
     let applied = parts.applier.appliedMembership.withLock { $0 }
@@ -33,7 +41,8 @@ extension ConsensusLoop {
   var handshakeRules: HandshakeRules {
     HandshakeRules(
       identity: identity, ownState: membershipState, isBlank: isBlank, speaksVersion4: speaksVersion4,
-      configuredClusterID: parts.configuration.clusterID, view: view, guests: peers.guests,
+      configuredClusterID: parts.configuration.clusterID,
+      admitsLateFounders: parts.configuration.isOnlyInitial, view: view, guests: peers.guests,
       membership: appliedMembership, appliedIndex: appliedIndex)
   }
 
@@ -118,20 +127,57 @@ extension ConsensusLoop {
     if !identity.isAdmitted {
       // Only the log can admit a directory under the ID of an added member.
       guard identity.isFounder || !identity.hasInitialID else { return }
-      let founders = parts.configuration.initialVoters
-      let needed =
-        identity.isFounder
-        ? DataIdentity.admissionsNeeded(members: founders.count, quorum: founders.count / 2 + 1) : 0
-      let count = admission.admittedBy.count { founders.contains($0.initialID) }
-      guard count >= needed else {
-        logger.info(
-          "first start: waiting for peers to record this member's identity before voting",
-          metadata: ["known by": "\(count)", "needed": "\(needed)"])
-        return
+      guard !identity.isFounder || mayVoteAsFounder() else { return }
+      do { try identity.admit(initialVoters: parts.configuration.initialVoters) } catch {
+        return parts.onFatal(error)
       }
-      do { try identity.admit(initialVoters: founders) } catch { return parts.onFatal(error) }
     }
     startCore()
+  }
+
+  private func mayVoteAsFounder() -> Bool {
+    let founders = parts.configuration.initialVoters
+    let links = peers.links.filter { founders.contains($0.slot.initialID) }
+    admission.admittedBy.formUnion(links.filter(vouches).map(\.slot))
+    let count = admission.admittedBy.count
+    let needed = DataIdentity.admissionsNeeded(members: founders.count, quorum: founders.count / 2 + 1)
+    if count >= needed { return true }
+    if admission.quietTicks >= Self.bootstrapGraceTicks, !lineages.peers.values.contains(where: \.hasHistory),
+      lineage?.isNewMajority(with: links.compactMap(\.peer).map { lineages.peers[$0] }) == true
+    {
+      let absent = links.filter { $0.peer == nil }.map { name(of: $0.slot.initialID) }
+      logger.notice(
+        "bootstrapping a new cluster with a majority of its members",
+        metadata: ["absent": "\(absent.joined(separator: " "))"])
+      return true
+    }
+    if exchange(&admission.loggedCount, with: count) != count {
+      logger.info(
+        "first start: waiting for peers to record this member's identity before voting",
+        metadata: ["known by": "\(count)", "needed": "\(needed)"])
+    }
+    return false
+  }
+
+  /// Whether the peer has recorded this directory, as a member of the same initial cluster.
+  private func vouches(_ link: PeerLink) -> Bool {
+    guard let peer = link.peer else { return false }
+    guard mayStartIncomplete, link.speaksVersion4 else { return true }
+    // If the peer sends a lineage, that precedes its announcement.
+    return peers.announcements[peer] != nil
+      && lineages.peers[peer]?.contradicts(initialVoters: parts.configuration.initialVoters) != true
+  }
+
+  /// To be called once a second.
+  func tickAdmission() {
+    guard parts.configuration.isOnlyInitial, identity.isFounder, !identity.isAdmitted else { return }
+    admission.quietTicks += 1
+    let founders = parts.configuration.initialVoters
+    // With a wrong list it would count quorums wrongly. Under an ID of its own, it learns the voters from the leader.
+    if let peer = lineages.peers.filter({ $0.value.contradicts(initialVoters: founders) }).keys.min() {
+      return takeOwnID(refusedBy: name(of: peer))
+    }
+    startVotingIfAdmitted()
   }
 
   /// Acts on the member table that a peer sent with a refusal. Returns the reason to log, if it was of no help.
@@ -141,7 +187,7 @@ extension ConsensusLoop {
       let table = copy.table
       let knowsMe =
         table.wasRemoved(myself.rawValue) || (table.members + table.leaving).contains { $0.holds(myself) }
-      guard isOwnCluster, knowsMe, copy.index > view.index else { return reason }
+      guard isOwnCluster, knowsMe, copy.index > view.index, !isOfOtherHistory(table) else { return reason }
       view.learn(copy)
       viewChanged()
       return nil
@@ -225,6 +271,7 @@ extension ConsensusLoop {
     parts.applier.appliedMembership.withLock { $0 = (.none, 0) }
     restored.snapshot.membership = .none
     admission = AdmissionState()
+    lineages = LineageState()
     view.moved(identity)
     peers.guests = []
     peers.dropConnections()

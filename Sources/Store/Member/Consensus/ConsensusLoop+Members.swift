@@ -121,6 +121,7 @@ extension ConsensusLoop {
     reconfiguration.tickTimer = eventLoop.scheduleTask(in: Self.tickInterval) {
       self.peers.broadcast(.ping(self.now.nanoseconds))
       self.reconfiguration.ticks += 1
+      self.tickAdmission()
       if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerAnnouncement) { self.peers.announced = nil }
       if self.reconfiguration.ticks.isMultiple(of: Self.ticksPerWarning) { self.warnIfLevelIsHeld() }
       self.reconcile()
@@ -161,7 +162,9 @@ extension ConsensusLoop {
       }
       return
     }
-    let announcements = membership.all.map { id in
+    // Only a member that may run the previous release is worth waiting for.
+    let awaited = membership.all.filter { !mayStartIncomplete || $0 == myself || link(to: $0) != nil }
+    let announcements = awaited.map { id in
       id == myself ? announcement : link(to: id)?.speaksVersion4 == true ? peers.announcements[id] : nil
     }
     if Housekeeping.mayRaiseLevel(view.system, announcements: announcements) {
@@ -170,7 +173,9 @@ extension ConsensusLoop {
   }
 
   private func warnIfLevelIsHeld() {
-    guard status.role == .leader, view.system.level < parts.maxLevel, !view.system.isDowngrading else { return }
+    guard status.role == .leader, view.system.level < parts.maxLevel, !view.system.isDowngrading else {
+      return
+    }
     for id in appliedMembership.all where id != myself && link(to: id) == nil {
       logger.warning(
         """

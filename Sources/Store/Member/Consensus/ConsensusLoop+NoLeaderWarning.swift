@@ -80,10 +80,18 @@ extension ConsensusLoop {
   }
 
   private func advice(canBeEnough: Bool) -> Logger.Message {
+    if lineages.conflicting.contains(where: { link(to: $0) != nil }) { return Self.splitAdvice }
     if isBlank, !identity.isFounder, peers.links.allSatisfy({ $0.peer == nil }) {
       return """
         waiting to join the cluster. Check that its members are running and can be reached, and that this \
         member has been added with `tern member add`
+        """
+    }
+    if identity.isFounder, !identity.isAdmitted, parts.configuration.isOnlyInitial {
+      return """
+        this new member cannot vote yet. A new cluster needs a majority of its members, all with the same \
+        --initial-cluster. A cluster that has run needs a majority without this member. Start the members that \
+        are not connected. If their data is lost, restart a surviving member with --force-new-cluster
         """
     }
     if identity.isFounder, !identity.isAdmitted {

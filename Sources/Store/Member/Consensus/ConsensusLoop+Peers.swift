@@ -78,6 +78,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func announce() {
+    announceLineage(evenIfUnchanged: peers.announced == nil)
     let announcement = announcement
     guard announcement != peers.announced else { return }
     peers.announced = announcement
@@ -138,9 +139,12 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func linkOpened(_ link: PeerLink, to peer: MemberID) {
     Failpoints.reach(.peerLinkOpened)
-    if identity.isFounder { admission.admittedBy.insert(link.slot) }
     logger.info("connected to peer", metadata: ["peer": "\(name(of: peer))"])
-    if link.speaksVersion4 { link.send(.announce(announcement)) }
+    if link.speaksVersion4 {
+      // The lineage goes first, so that the peer can judge all that follows.
+      if let lineage { link.send(.report(lineage.report)) }
+      link.send(.announce(announcement))
+    }
     startVotingIfAdmitted()
     step(.connectionOpened(peer))
     resendForwarded(to: peer)
@@ -167,6 +171,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       guard exchange(&link.loggedRefusal, with: reason) != reason else { return }
       logger.error("peer rejected the connection", metadata: ["peer": "\(peer)", "reason": "\(reason)"])
     }
+    admission.quietTicks = 0
     switch refusal {
     case .refusedIncarnation where identity.hasInitialID && !identity.isAdmitted: takeOwnID(refusedBy: peer)
     case .refusedIncarnation: parts.onFatal(RefusedIdentity(name: parts.member.name, peer: peer))
@@ -182,6 +187,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
   }
 
   func receivedHello(_ hello: Hello) -> Welcome {
+    if hello.membershipState != .bootstrapping, identity.slot.holds(hello.to) { admission.quietTicks = 0 }
     let refusal = perform(
       handshakeRules.verdict(on: hello), on: hello.from, hello.membershipState,
       incarnation: hello.incarnation,
@@ -214,6 +220,10 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   func received(_ frame: PeerFrame, from peer: MemberID) {
     Failpoints.reach(.peerReceived)
+    if case .report(let report) = frame, let theirs = try? Lineage(report: report) {
+      return received(theirs, from: peer)
+    }
+    guard !lineages.conflicting.contains(peer) else { return }
     switch frame {
     case .consensus(let bytes):
       do {
@@ -242,6 +252,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
 
   private func received(_ announcement: Announcement, from peer: MemberID) {
     peers.announcements[peer] = announcement
+    if peers.isListening { startVotingIfAdmitted() }
     if let link = peers.link(toSlotOf: peer), link.announcedURLs != announcement.peerURLs {
       link.announcedURLs = announcement.peerURLs
       updateLinks()

@@ -85,6 +85,7 @@ final class ConsensusLoop: @unchecked Sendable {
   /// The persistent state from which Raft starts.
   var restored: RestoredState
   var admission = AdmissionState()
+  var lineages = LineageState()
   let peers = PeerSet()
   var view: MemberView
   var reconfiguration: ReconfigurationState

@@ -14,7 +14,7 @@ internal import Reconfiguration
 /// every quorum with this ID includes one of them (`admissionsNeeded`). If an earlier directory had taken
 /// part in a quorum, one of those peers would have refused the new one. A record made by a directory that is
 /// not a member yet does not count against a member, because it may describe another directory that was just
-/// as new.
+/// as new. Under etcd's flags, a majority of new directories may also admit each other (`Lineage`).
 ///
 /// A directory that is refused, or that replaces corrupt data, takes an ID of its own (`MemberSlot`), under
 /// which nobody has ever voted. It needs no admission. It starts without a membership, so it counts for

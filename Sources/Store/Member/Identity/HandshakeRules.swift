@@ -31,6 +31,8 @@ struct HandshakeRules {
   var speaksVersion4: Bool
   /// The cluster ID that follows from the configuration.
   var configuredClusterID: UInt64
+  /// Whether an initial member may first start after the others have bootstrapped the cluster.
+  var admitsLateFounders: Bool
   var view: MemberView
   var guests: [Announcement]
   /// The applied membership, which is at least as new as `appliedIndex`.
@@ -69,7 +71,7 @@ struct HandshakeRules {
         """
       return isVersion4 ? .refuse(.redirected(reason: reason, view.known)) : refusal(reason)
     }
-    if isVersion4, isRedirected(hello.membershipState) {
+    if isVersion4, isRedirected(hello.from, hello.membershipState, incarnation: hello.incarnation) {
       let record = table.member(holding: hello.from.rawValue)
       if let record, record.id == hello.from.rawValue, !record.isInitial, record.incarnation == nil {
         return .claim
@@ -84,7 +86,9 @@ struct HandshakeRules {
     onWelcomeFrom peer: MemberID, _ state: Hello.MembershipState, incarnation: UInt64, in slot: MemberSlot,
     isVersion4: Bool
   ) -> Verdict {
-    guard slot.holds(peer), !isRedirected(state), isVersion4 || !isAboveLevel(ofVersion3: state) else {
+    guard slot.holds(peer), !isRedirected(peer, state, incarnation: incarnation),
+      isVersion4 || !isAboveLevel(ofVersion3: state)
+    else {
       return refusal("the peer cannot take part yet")
     }
     return verdict(on: peer, state, incarnation: incarnation, in: slot)
@@ -158,9 +162,18 @@ struct HandshakeRules {
       && !table.wasRemoved(hello.from.rawValue) && guests.count < MemberTable.maxMembers
   }
 
-  /// Once there is a member table, it decides who may use an initial ID, and peers no longer vouch for anyone.
-  private func isRedirected(_ state: Hello.MembershipState) -> Bool {
-    state == .bootstrapping && !table.isEmpty && !Planted.has(.trustsNewDirectory)
+  /// Once there is a member table, it decides who may use an initial ID, and peers vouch only for late founders.
+  private func isRedirected(_ peer: MemberID, _ state: Hello.MembershipState, incarnation: UInt64) -> Bool {
+    state == .bootstrapping && !table.isEmpty && !isLateFounder(peer, incarnation: incarnation)
+      && !Planted.has(.trustsNewDirectory)
+  }
+
+  /// Whether the members are still the initial ones, and no other directory is known under the peer's ID.
+  private func isLateFounder(_ peer: MemberID, incarnation: UInt64) -> Bool {
+    guard admitsLateFounders, identity.isFounder, table.isInitial, membership.isVoter(peer),
+      let record = table.member(holding: peer.rawValue)
+    else { return false }
+    return [record.incarnation, identity.knownPeers[peer]].allSatisfy { $0 == nil || $0 == incarnation }
   }
 
   /// A member of the previous release that is ahead of this one proves a downgrade that this one has missed.

@@ -9,7 +9,8 @@ package struct RefusedIdentity: Error, CustomStringConvertible {
     """
     member \(name) was rejected: its data directory is not the one that member \(peer) has recorded for \
     it. Put the original directory back, or start the member with an empty one: it then rejoins as a \
-    learner and receives all data from the cluster.
+    learner and receives all data from the cluster. Keep a copy of this directory: if it has served \
+    clients, it may hold writes that member \(peer) lacks.
     """
   }
 }

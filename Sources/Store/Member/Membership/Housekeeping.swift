@@ -21,8 +21,8 @@ struct Housekeeping {
     return true
   }
 
-  /// Returns whether a leader may raise the level. `announcements` has one element for each member of Raft's
-  /// membership, which is nil if that member is not connected or runs the previous release.
+  /// Returns whether a leader may raise the level. `announcements` has one element for each member that must
+  /// agree, which is nil if that member is not connected or runs the previous release.
   static func mayRaiseLevel(_ system: SystemState, announcements: [Announcement?]) -> Bool {
     guard system.level < .latest else { return false }
     guard !system.isDowngrading || announcements.contains(where: { $0?.hasRunPreviousRelease == true }) else {

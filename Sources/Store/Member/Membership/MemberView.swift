@@ -38,7 +38,8 @@ struct MemberView {
     if let stored, stored.index > appliedIndex { known = stored }
     restored = stored.flatMap { $0.isFromRestore ? $0.table.members : nil } ?? []
     directory = MemberDirectory(
-      table: known.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID, restored: restored)
+      table: known.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID,
+      restored: restored)
   }
 
   /// The log index up to which `known` is current.
@@ -78,6 +79,7 @@ struct MemberView {
   private mutating func replace(_ copy: TableCopy) {
     known = copy
     directory = MemberDirectory(
-      table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID, restored: restored)
+      table: copy.table, configuration: configuration, own: own, ownSlot: ownSlot.initialID,
+      restored: restored)
   }
 }

@@ -131,7 +131,8 @@ package struct RestoredData {
     do {
       try table.apply(.bootstrap(records))
     } catch {
-      throw RecoveryError("--initial-cluster is not a valid list of members (\(error)). Correct its names and URLs.")
+      throw RecoveryError(
+        "--initial-cluster is not a valid list of members (\(error)). Correct its names and URLs.")
     }
     try TableCopy(clusterID: cluster.id, table: table).save(in: directory)
   }

@@ -272,7 +272,9 @@ final class SimulatedMember {
   func noteJoining() {
     guard let member else { return }
     lastID = member.identity.memberID
-    if member.mayVote { hasJoined = true }
+    guard !hasJoined, member.mayVote else { return }
+    // Under etcd's flags, a member without history would bootstrap the cluster again with one that lost its data.
+    hasJoined = !settings.isOnlyInitial || !member.keyspace.system.members.isEmpty
   }
 
   func jumpClock(by nanoseconds: UInt64) {

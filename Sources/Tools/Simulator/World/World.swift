@@ -109,8 +109,7 @@ final class World {
       limits: limits)
     // What rots while it is in use is hardly ever read by chance within so short a run.
     if options.faults.contains(.bitRot) { configuration.checkInterval = .seconds(5) }
-    // Every other cluster whose members change runs with etcd's flags in place of a file.
-    configuration.isOnlyInitial = options.faults.contains(.membership) && options.seed % 2 == 0
+    configuration.isOnlyInitial = options.usesEtcdFlags
     configuration.hashCheckInterval = .seconds(3)
     return configuration
   }
