@@ -291,3 +291,29 @@ def test_a_certificate_does_not_authenticate_a_client_of_the_gateway():
             client.get("a")
 
         assert "CommonName" in refusal.value.detail_text
+
+
+def test_the_requests_of_patroni(member):
+    def call(path, **body):
+        status, text = post(member, f"/v3/{path}", body, {"Content-Type": "application/json"})
+        assert status == 200, text
+        return json.loads(text)
+
+    assert json.loads(post(member, "/version", {}, method="GET")[1])["etcdcluster"].startswith("3.")
+    assert call("cluster/member/list")["members"][0]["clientURLs"]
+    lease = call("lease/grant", TTL=300)["ID"]
+    key = b64("/service/pg/leader")
+    take = {
+        "compare": [{"key": key, "target": "CREATE", "create_revision": "0"}],
+        "success": [{"request_put": {"key": key, "value": b64("pg1"), "lease": lease}}],
+    }
+    assert [call("kv/txn", **take).get("succeeded") for _ in range(2)] == [True, None]
+    assert call("lease/keepalive", ID=lease)["result"]["TTL"] == "300"
+    scope = {"key": b64("/service/pg/"), "range_end": b64("/service/pg0")}
+    (leader,) = call("kv/range", **scope, serializable=True)["kvs"]
+    with connect(member) as connection:
+        watch = {"create_request": {**scope, "start_revision": leader["mod_revision"], "filters": []}}
+        connection.request("POST", "/v3/watch", json.dumps(watch))
+        lines = connection.getresponse()
+        assert json.loads(lines.readline())["result"]["created"]
+        assert json.loads(lines.readline())["result"]["events"] == [{"kv": leader}]

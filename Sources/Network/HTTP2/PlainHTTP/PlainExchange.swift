@@ -34,13 +34,11 @@ extension PlainExchange {
     finish()
   }
 
-  /// Responds to a request that no router took, with a page of `responder`.
-  func servePage(from responder: PlainHTTPResponder?, hasBody: Bool) {
+  /// Responds to a request that no router took, with a page of `responder`. A body is discarded, as in Go:
+  /// Patroni sends one with `GET /version`.
+  func servePage(from responder: PlainHTTPResponder?) {
     guard request.method == "GET" || request.method == "HEAD" else {
       return respond(PlainResponse(status: 405, text: "Only GET and HEAD are allowed.\n"))
-    }
-    guard !hasBody else {
-      return respond(PlainResponse(status: 413, text: "This request must not have a body.\n"))
     }
     guard let responder else {
       return respond(PlainResponse(status: 400, text: "This port speaks gRPC over HTTP/2.\n"))

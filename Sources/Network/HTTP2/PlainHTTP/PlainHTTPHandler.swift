@@ -166,7 +166,7 @@ final class PlainHTTPHandler: ChannelDuplexHandler {
     guard let handler else {
       exchange.keepsAlive = false
       close(after: Self.pageTimeout)
-      return exchange.servePage(from: responder, hasBody: head.framing != .none)
+      return exchange.servePage(from: responder)
     }
     exchange.handler = handler
     if exchange.isRequestComplete {

@@ -220,7 +220,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     slot?.markBusy()
     let handler = router.handler(for: exchange)
     guard !call.isEnded else { return }
-    guard let handler else { return exchange.servePage(from: plainHTTP, hasBody: !endStream) }
+    guard let handler else { return exchange.servePage(from: plainHTTP) }
     call.handler = handler
     if endStream { handler.receivedEnd() }
   }

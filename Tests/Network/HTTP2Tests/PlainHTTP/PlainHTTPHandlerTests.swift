@@ -37,8 +37,6 @@ struct PlainHTTPHandlerTests {
 
   @Test(arguments: [
     ("POST / HTTP/1.1\r\n\r\n", 405),
-    ("GET / HTTP/1.1\r\nContent-Length: 3\r\n\r\n", 413),
-    ("GET / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", 413),
     ("GET / HTTP/1.1\r\nTransfer-Encoding: gzip\r\n\r\n", 501),
     ("GET / HTTP/2.0\r\n\r\n", 400),
     ("GET  / HTTP/1.1\r\n\r\n", 400),
@@ -47,8 +45,19 @@ struct PlainHTTPHandlerTests {
     ("\u{16}\u{3}\u{1}", 400),
     ("GET /" + String(repeating: "a", count: 9000), 431),
   ])
-  func `anything but a GET without a body is refused`(request: String, status: Int) throws {
+  func `anything but a valid GET is refused`(request: String, status: Int) throws {
     #expect(try response(to: [Array(request.utf8)]).hasPrefix("HTTP/1.1 \(status) "))
+  }
+
+  @Test(arguments: [
+    "Content-Length: 2\r\n\r\n{}", "Content-Length: 19\r\n\r\nGET /b HTTP/1.1\r\n\r\n",
+    "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n", "Content-Length: 2\r\n\r\n",
+  ])
+  func `the body of a GET is ignored`(rest: String) throws {
+    let response = try response(to: [Array("GET /a HTTP/1.1\r\n\(rest)".utf8)])
+
+    #expect(response.hasPrefix("HTTP/1.1 200 OK\r\n"))
+    #expect(response.contains("GET /a") && !response.contains("GET /b"))
   }
 
   @Test func `an incomplete request times out`() throws {
