@@ -317,3 +317,13 @@ def test_the_requests_of_patroni(member):
         lines = connection.getresponse()
         assert json.loads(lines.readline())["result"]["created"]
         assert json.loads(lines.readline())["result"]["events"] == [{"kv": leader}]
+
+
+def test_the_kernel_probes_a_quiet_client_within_15_seconds(member):
+    def keepalive_timers(port):
+        with open("/proc/net/tcp") as table:
+            timers = [row[5] for row in map(str.split, table) if row[2].endswith(f":{port:04X}")]
+        return [int(timer[3:], 16) / 100 for timer in timers if timer.startswith("02:")]
+
+    with socket.create_connection((member.address, member.client)) as client:
+        assert max(eventually(lambda: keepalive_timers(client.getsockname()[1]))) <= 15

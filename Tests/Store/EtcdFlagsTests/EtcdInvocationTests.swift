@@ -44,6 +44,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     "compaction \(compaction)", "progress \(cluster.progressNotifyInterval ?? .zero)",
     "strict \(cluster.checksReconfigurationStrictly)", "client \(tls(cluster.tls.client))",
     "peer \(tls(cluster.tls.peer))", "ttl \(cluster.auth.tokenTTL)",
+    "keepalive \(cluster.keepaliveInterval ?? .zero) \(cluster.keepaliveTimeout ?? .zero)",
     "request \(cluster.limits.maxRequestBytes)",
     "log \(cluster.logging.level) \(cluster.logging.format) \(settings.logOutput)",
     "warnings \(settings.warnings.count)", "bootstrap \(settings.bootstrapError?.origin ?? "fine")",
@@ -79,6 +80,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     ("--listen-client-urls http://0.0.0.0:1", "advertise [http://localhost:1]; warnings 1"),
     ("--log-level warn --log-format console --log-output stdout", "log warning text standardOutput"),
     ("--log-outputs stderr,/l", "log info json file(\"/l\"); warnings 1"),
+    ("--grpc-keepalive-interval 1ms --grpc-keepalive-timeout 3s", "keepalive 1.0 seconds 3.0 seconds; warnings 0"),
     ("--auth-token-ttl 7", "ttl 7.0 seconds"),
     ("--auth-token jwt,priv-key=k,sign-method=ES256,ttl=1m", "ttl 60.0 seconds"),
     (

@@ -61,7 +61,7 @@ package struct WebServer: Sendable {
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 1024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.socketOption(.so_keepalive), value: 1)
+      .withTCPKeepalive()
       // A channel keeps one receive buffer for each read of a turn, for as long as it lives.
       .childChannelOption(.maxMessagesPerRead, value: 1)
       .childChannelOption(

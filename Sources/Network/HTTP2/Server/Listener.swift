@@ -37,7 +37,7 @@ struct Listener: Sendable {
     let bound =
       host.contains("/")
       ? options(bootstrap).bind(unixDomainSocketPath: host, cleanupExistingSocketFile: true)
-      : options(bootstrap).bind(host: host, port: port)
+      : options(bootstrap).withTCPKeepalive().bind(host: host, port: port)
     return bound.flatMapThrowing { socket in
       guard let address = socket.localAddress else {
         throw GRPCStatus(.internalError, "the listening socket has no address")

@@ -530,6 +530,8 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     guard !isClosing else { return }
     if http2.isAwaitingPreface {
       context?.close(promise: nil)
+    } else if hasReceivedMessage {
+      checkKeepalive()
     } else {
       scheduleFirstCallCheck(after: limits.firstCallTimeout - limits.prefaceTimeout)
     }

@@ -18,7 +18,7 @@ struct TCPListener: Sendable {
       .serverChannelOption(.freeBind, value: 1)
       .serverChannelOption(.backlog, value: 1024)
       .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
-      .childChannelOption(.socketOption(.so_keepalive), value: 1)
+      .withTCPKeepalive()
       .childChannelOption(.maxMessagesPerRead, value: 1)
       .childChannelOption(.autoRead, value: false)
       .childChannelOption(.allowRemoteHalfClosure, value: true)

@@ -34,6 +34,9 @@ package struct ClusterConfiguration: Hashable, Sendable {
   package var autoCompaction: AutoCompaction?
   /// How often an idle watch that asked for progress notifications gets one; nil for the server's default.
   package var progressNotifyInterval: Duration?
+  /// The silence after which a gRPC client is pinged, and the time that it has to respond. Only etcd's flags set them.
+  package var keepaliveInterval: Duration?
+  package var keepaliveTimeout: Duration?
   /// How often members compare their hashes; nil for the monitor's default.
   package var hashCheckInterval: Duration?
   /// Whether a change of membership that would lose the quorum is refused.

@@ -50,6 +50,8 @@ package struct EtcdSettings: Sendable {
       max($0, shortest)
     }
     configuration.hashCheckInterval = values.duration(.corruptCheckTime).map { max($0, shortest) }
+    configuration.keepaliveInterval = values.duration(.grpcKeepaliveInterval).map { max($0, .seconds(1)) }
+    configuration.keepaliveTimeout = values.duration(.grpcKeepaliveTimeout)
     configuration.checksReconfigurationStrictly = values.boolean(.strictReconfigCheck) ?? true
     forcesNewCluster = values.boolean(.forceNewCluster) ?? false
     logOutput = values.logOutput()

@@ -21,6 +21,8 @@ enum Flag: String, CaseIterable {
   case maxRequestBytes = "max-request-bytes"
   case maxTxnOps = "max-txn-ops"
   case maxConcurrentStreams = "max-concurrent-streams"
+  case grpcKeepaliveInterval = "grpc-keepalive-interval"
+  case grpcKeepaliveTimeout = "grpc-keepalive-timeout"
   case autoCompactionMode = "auto-compaction-mode"
   case autoCompactionRetention = "auto-compaction-retention"
   case watchProgressNotifyInterval = "watch-progress-notify-interval"
@@ -83,6 +85,8 @@ enum Flag: String, CaseIterable {
     case .maxRequestBytes: (.count, "The largest request (1572864)")
     case .maxTxnOps: (.count, "The most operations in a transaction (128)")
     case .maxConcurrentStreams: (.count, "The most calls at a time on a connection (8192)")
+    case .grpcKeepaliveInterval: (.duration, "The silence after which a client is pinged (2h)")
+    case .grpcKeepaliveTimeout: (.duration, "How long it may take to respond (20s)")
     case .autoCompactionMode: (.text, "periodic or revision (periodic)")
     case .autoCompactionRetention: (.text, "Hours, a duration, or a number of revisions (0: keep all)")
     case .watchProgressNotifyInterval: (.duration, "Between progress notifications of a watch (10m)")

@@ -40,7 +40,7 @@ enum IgnoredFlags {
       """
       backend-batch-interval compact-hash-check-time compaction-sleep-interval discovery-dial-timeout
       discovery-keepalive-time discovery-keepalive-timeout discovery-request-timeout downgrade-check-time
-      grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout raft-read-timeout
+      grpc-keepalive-min-time raft-read-timeout
       raft-write-timeout warning-apply-duration warning-unary-request-duration
       """
     ),

@@ -26,6 +26,10 @@ extension EtcdServerConfiguration {
     limits.quotaBytes = cluster.quotaBytes
     limits.configurationSource = cluster.isOnlyInitial ? .etcdFlags : .file(clusterID: cluster.clusterID)
     if let interval = cluster.progressNotifyInterval { limits.progressInterval = TimeAmount(interval) }
+    // The upper bound keeps the sum of the two from overflowing.
+    let year = Duration.seconds(365 * 86400)
+    if let time = cluster.keepaliveInterval { transport.keepaliveInterval = TimeAmount(min(time, year)) }
+    if let time = cluster.keepaliveTimeout { transport.keepaliveTimeout = TimeAmount(min(time, year)) }
     transport.maxConcurrentStreams = UInt32(clamping: cluster.limits.maxConcurrentStreams)
     transport.maxMessageBytes = cluster.limits.maxRequestBytes + (512 << 10)
     do {
