@@ -74,7 +74,8 @@ package final class LoadBalancer: Sendable {
         balancer.carry(client, tried: [])
         return client.eventLoop.makeSucceededVoidFuture()
       }
-      .bind(host: host, port: port).get()
+      .bind(host: host, port: port)
+      .flatMapErrorThrowing { throw BindError($0, host: host, port: port) }.get()
     return (balancer, socket)
   }
 

@@ -1,20 +1,15 @@
-import Glibc
 import HTTP2
 import Logging
 import Member
 import NIOCore
 import Sockets
 
-/// An address that could not be listened on. The system's error names none.
+/// An address that could not be listened on.
 package struct ListenError: Error, CustomStringConvertible {
   package let description: String
 
   package init(_ error: any Error, role: String, address: String) {
-    let reason = (error as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(error)"
-    description = """
-      cannot listen on \(role) \(address): \(reason). Find the process that uses the port with `ss -ltnp`, or \
-      configure another address.
-      """
+    description = "cannot listen on \(role) \(address): \(BindError(error, address: address))"
   }
 }
 

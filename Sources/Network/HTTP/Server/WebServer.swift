@@ -82,7 +82,8 @@ package struct WebServer: Sendable {
           connections.add(channel)
         }
       }
-      .bind(host: host, port: port).get()
+      .bind(host: host, port: port)
+      .flatMapErrorThrowing { throw BindError($0, host: host, port: port) }.get()
     guard let address = socket.localAddress else { throw WebError.connect("the socket has no address") }
     return WebServer(socket: socket, connections: connections, address: address)
   }
