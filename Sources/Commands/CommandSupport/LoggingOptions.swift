@@ -24,12 +24,12 @@ package struct LoggingOptions: ParsableArguments {
 
 extension Logger {
   /// A logger that writes to standard error, with `name` in every line.
-  package init(label: String, name: String, _ configuration: LogConfiguration) {
+  package init(label: String, name: String, _ configuration: LogConfiguration, hasEtcdKeys: Bool = false) {
     let level = Level(rawValue: configuration.level.rawValue) ?? .info
     let format: StandardErrorLogHandler.Format =
       switch configuration.format {
       case .text: .text
-      case .json: .json
+      case .json: hasEtcdKeys ? .etcdJSON : .json
       }
     self.init(label: label) { _ in StandardErrorLogHandler(name: name, format: format, logLevel: level) }
   }

@@ -34,7 +34,7 @@ struct EtcdCommand: ParsableCommand {
     case .version: StandardOutput.print(EtcdMaster.versionText(version: TernVersion.current, commit: commit))
     case .serve(let settings):
       try await EtcdMaster.run(settings, version: TernVersion.current) {
-        Logger(label: "tern.master", name: settings.member.name, $0)
+        Logger(label: "tern.master", name: settings.member.name, $0, hasEtcdKeys: true)
       }
     }
   }

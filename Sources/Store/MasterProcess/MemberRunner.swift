@@ -6,6 +6,7 @@ import Host
 import Keyspace
 import Logging
 import Member
+import MemberTable
 import Metrics
 import NIOCore
 import NIOPosix
@@ -70,9 +71,7 @@ func runMember(
       "metrics": "\(list(own.listenMetricsURLs))",
     ])
   let scheduling = Task { await scheduler?.run() }
-  while launch.waitsForLeader, member.status.raft.leader == nil, !Task.isCancelled {
-    try? await Task.sleep(for: .milliseconds(20))
-  }
+  if launch.waitsForLeader { await announceReadiness(of: member, own, logger) }
   if !Task.isCancelled { ServiceManager.notify(.ready, logger: logger) }
   for await _ in leaving.stream {}
   // A cancelled task's awaits would end at once where they look at it; the way down must not.
@@ -99,6 +98,21 @@ func runMember(
     await member.stop()
     try? await group.shutdownGracefully()
   }.value
+}
+
+/// Logs the words that test frameworks and containers wait for. As in etcd, the member has a leader by then, and
+/// has published its client URLs. The second wait is bounded, because the oldest formats have no member table.
+private func announceReadiness(of member: Member, _ own: MemberConfiguration, _ logger: Logger) async {
+  var deadline = ContinuousClock.now + .seconds(3)
+  while !Task.isCancelled {
+    let record = member.keyspace.system.members.member(holding: member.identity.memberID.rawValue)
+    if member.status.raft.leader == nil {
+      deadline = .now + .seconds(3)
+    } else if record?.clientURLs == own.clientURLs.map(\.description) || .now >= deadline {
+      return logger.info("ready to serve client requests")
+    }
+    try? await Task.sleep(for: .milliseconds(20))
+  }
 }
 
 private func list(_ urls: [MemberURL]) -> String {

@@ -57,4 +57,14 @@ struct StandardErrorLogHandlerTests {
     #expect(json.contains("\"<\(escaped)>\""))
     #expect(try JSONDecoder().decode([String: String].self, from: Data(json.utf8))["message"] == "<\(text)>")
   }
+
+  @Test(
+    "given metadata named like a key of the line, then both values survive",
+    arguments: [("level", "warning"), ("member", "a"), ("message", "text"), ("msg", "text")])
+  func repeatedKey(key: String, value: String) throws {
+    let json = line(.etcdJSON, "text", [key: "2"])
+
+    let fields = try JSONDecoder().decode([String: String].self, from: Data(json.utf8))
+    #expect(fields[key] == value && fields["fields." + key] == "2")
+  }
 }

@@ -4,6 +4,8 @@ package import Logging
 package struct StandardErrorLogHandler: LogHandler {
   package enum Format: Sendable {
     case text, json
+    /// JSON that also has `ts`, `caller` and `msg`, which the collectors of etcd's logs read.
+    case etcdJSON
   }
 
   private let format: Format
@@ -32,7 +34,7 @@ package struct StandardErrorLogHandler: LogHandler {
     if let error = event.error { all.append((key: "error", value: "\(error)")) }
     switch format {
     case .text: return text(event, at: time, all)
-    case .json: return json(event, at: time, all)
+    case .json, .etcdJSON: return json(event, at: time, all)
     }
   }
 
@@ -48,9 +50,16 @@ package struct StandardErrorLogHandler: LogHandler {
   private func json(
     _ event: LogEvent, at time: String, _ metadata: [(key: String, value: Logger.MetadataValue)]
   ) -> String {
-    var line = "{\"time\":\"\(time)\",\"level\":\"\(event.level)\",\"member\":\(name.quotedAsJSON)"
-    line += ",\"message\":\(event.message.description.quotedAsJSON)"
-    for (key, value) in metadata { line += ",\(key.quotedAsJSON):\(value.description.quotedAsJSON)" }
-    return line + "}"
+    let message = event.message.description
+    var fields = [("time", time), ("level", "\(event.level)"), ("member", name), ("message", message)]
+    if format == .etcdJSON {
+      fields += [("ts", time), ("caller", "\(event.file):\(event.line)"), ("msg", message)]
+    }
+    for (var key, value) in metadata {
+      // A collector keeps only the last value of a repeated key.
+      while fields.contains(where: { $0.0 == key }) { key = "fields." + key }
+      fields.append((key, value.description))
+    }
+    return "{" + fields.map { "\($0.quotedAsJSON):\($1.quotedAsJSON)" }.joined(separator: ",") + "}"
   }
 }
