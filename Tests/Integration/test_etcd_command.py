@@ -135,6 +135,20 @@ def test_a_configuration_file_with_empty_keys_and_self_signed_certificates(tmp_p
     assert (tmp_path / "sample.etcd").is_dir()
 
 
+def test_only_a_port_listed_with_both_schemes_serves_both_once_the_ready_line_is_logged(tmp_path):
+    both, secure = (f"127.0.0.1:{port}" for port in free_ports(2))
+    urls = f"--listen-client-urls=http://{both},https://{both},https://{secure}"
+
+    def serves(url):
+        return subprocess.run(["curl", "-skf", "--noproxy", "*", f"{url}/health"], check=False).returncode == 0
+
+    with unit(tmp_path, [tern_binary(), "etcd", *ANY_PORTS, urls, "--auto-tls", "--log-outputs=log"]):
+        assert '"msg":"ready to serve client requests"' in (tmp_path / "log").read_text()
+        served = [serves(f"{scheme}://{port}") for port in (both, secure) for scheme in ("http", "https")]
+
+    assert served == [True, True, False, True]
+
+
 def identities(control):
     listed = control.json("member", "list")
     return listed["header"]["cluster_id"], sorted(

@@ -24,7 +24,7 @@ struct MemberLaunch: Sendable {
       try EtcdData.refuse(in: directory)
       lock = try DirectoryLock(directory)
       tls = try MemberTLS(configuration, of: member, logger: logger)
-      server = try EtcdServerConfiguration(configuration, of: member, tls: tls.client)
+      server = try EtcdServerConfiguration(configuration, of: member, tls: tls)
     } catch {
       logger.critical("\(error)")
       throw CommandFailure(status: error.status)

@@ -81,6 +81,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     ("--log-level warn --log-format console --log-output stdout", "log warning text standardOutput"),
     ("--log-outputs stderr,/l", "log info json file(\"/l\"); warnings 1"),
     ("--grpc-keepalive-interval 1ms --grpc-keepalive-timeout 3s", "keepalive 1.0 seconds 3.0 seconds; warnings 0"),
+    ("--advertise-client-urls http://0.0.0.0:0", "advertise [http://0.0.0.0:0]"),
     ("--auth-token-ttl 7", "ttl 7.0 seconds"),
     ("--auth-token jwt,priv-key=k,sign-method=ES256,ttl=1m", "ttl 60.0 seconds"),
     (

@@ -30,7 +30,7 @@ extension FlagValues {
     let isPeer = flag == .listenPeerURLs || flag == .initialAdvertisePeerURLs
     var urls: [MemberURL] = []
     for item in list(flag) {
-      let mayUseAnyPort = flag != .initialAdvertisePeerURLs && flag != .advertiseClientURLs
+      let mayUseAnyPort = flag != .initialAdvertisePeerURLs
       let other = mayUseAnyPort ? Self.anyPort(item) : nil
       guard let url = MemberURL(item) ?? other ?? (isPeer ? nil : MemberURL(socket: item)) else {
         throw error(

@@ -8,6 +8,8 @@ import TLS
 struct MemberTLS: Sendable {
   /// For client and metrics URLs.
   private(set) var client: ServerTLS?
+  /// For an address that is listed with both `http` and `https`.
+  private(set) var clientOrPlain: ServerTLS?
   private(set) var peer: PeerTLS?
 
   init(_ cluster: ClusterConfiguration, of member: MemberConfiguration, logger: Logger)
@@ -22,7 +24,12 @@ struct MemberTLS: Sendable {
     do {
       if let settings = tls.client {
         logger[metadataKey: "listener"] = "client"
-        client = try ServerTLS(Self.options(settings, protocols, member.clientURLs), logger: logger)
+        var options = try Self.options(settings, protocols, member.clientURLs)
+        client = try ServerTLS(options, logger: logger)
+        if [member.listenClientURLs, member.listenMetricsURLs].contains(where: { !$0.sharedAddresses.isEmpty }) {
+          options.acceptsPlain = true
+          clientOrPlain = try ServerTLS(options, logger: logger)
+        }
       }
       if let settings = tls.peer {
         logger[metadataKey: "listener"] = "peer"
@@ -65,4 +72,9 @@ struct MemberTLS: Sendable {
     options.acceptsPlain = settings.isOptional
     return options
   }
+}
+
+extension [MemberURL] {
+  /// The addresses that are listed both with TLS and without.
+  var sharedAddresses: [Address] { filter { $0.usesTLS && contains(MemberURL($0.address)) }.map(\.address) }
 }

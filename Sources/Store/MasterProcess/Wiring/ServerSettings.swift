@@ -8,11 +8,13 @@ import TLS
 
 extension EtcdServerConfiguration {
   /// Reads the files that `cluster` names, so that a mistake shows before any data is opened.
-  init(_ cluster: ClusterConfiguration, of member: MemberConfiguration, tls: ServerTLS?)
+  init(_ cluster: ClusterConfiguration, of member: MemberConfiguration, tls: MemberTLS)
     throws(CommandFailure)
   {
     func addresses(_ urls: [MemberURL]) -> [Address] {
-      urls.map { url in
+      let shared = urls.sharedAddresses
+      return urls.filter { $0.usesTLS || !shared.contains($0.address) }.map { url in
+        let tls = shared.contains(url.address) ? tls.clientOrPlain : tls.client
         precondition(!url.usesTLS || tls != nil, "an https URL has no certificate")
         return Address(host: url.address.host, port: url.address.port, tls: url.usesTLS ? tls : nil)
       }
