@@ -63,6 +63,33 @@ def test_a_lock_passes_in_order_and_skips_a_caller_that_cancelled(clients):
     assert first.call("Lock", {"name": b"order", "lease": leases[2]})["key"] == held["key"]
 
 
+@pytest.mark.parametrize("method", ["Lock", "Campaign"])
+def test_a_cancelled_call_leaves_the_key_to_its_retry(clients, method):
+    client, other, _ = clients
+    name, holder, waiter = f"retry-{method}".encode(), lease(client), lease(client)
+    key = b"%s/%x" % (name, waiter)
+    client.call(method, {"name": name, "lease": holder})
+    with waiting(client, method, name, waiter) as first, waiting(other, method, name, waiter) as retry:
+        eventually(lambda: client.call("Range", {"key": key})["kvs"][0]["version"] == 2)
+
+        first.responses.cancel()
+        client.call("LeaseRevoke", {"ID": holder})
+
+        assert not isinstance(retry.receive(), Failure)
+    assert queue(client, name) == [key]
+
+
+def test_two_calls_with_one_lease_both_get_the_lock(client):
+    held, waiter = client.call("Lock", {"name": b"twice"}), lease(client)
+    key = b"twice/%x" % waiter
+    with waiting(client, "Lock", b"twice", waiter) as one, waiting(client, "Lock", b"twice", waiter) as other:
+        eventually(lambda: client.call("Range", {"key": key})["kvs"][0]["version"] == 2)
+
+        client.call("Unlock", {"key": held["key"]})
+
+        assert [one.receive()["key"], other.receive()["key"]] == [key, key]
+
+
 def test_the_service_and_the_go_library_exclude_each_other(cluster, client):
     held = client.call("Lock", {"name": b"shared", "lease": lease(client)})
     with cluster.etcdctl().background("lock", "shared") as library:

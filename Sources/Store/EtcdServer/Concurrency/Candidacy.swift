@@ -6,13 +6,17 @@ import SwiftProtobuf
 /// A `Lock` or `Campaign` call: it joins a ``WaitQueue`` and waits until it is first.
 ///
 /// If the client cancels, its key is deleted. If this member fails or stops, the key stays, so the client keeps
-/// its place by calling another member with the same lease. A deletion that came late could take the lock from
-/// that second call, which is why none is retried.
+/// its place by calling another member with the same lease.
+///
+/// Invariant: a call wins only if it was the last to write the key, and a cancelled call deletes the key only on the
+/// same condition. So a deletion that comes late cannot take the lock from another call with the same lease.
 final class Candidacy {
   struct Place {
     var key: Data
     var lease: Int64
     var createRevision: Int64
+    /// When this call wrote the key.
+    var modRevision: Int64
     /// The header from when the key was created or found.
     var header: Etcdserverpb_ResponseHeader
   }
@@ -27,7 +31,7 @@ final class Candidacy {
   private let won: (Place, Etcdserverpb_ResponseHeader) -> Void
 
   /// - Parameters:
-  ///   - value: It replaces that of a key which the lease already has. With nil, that key stays as it is.
+  ///   - value: It replaces that of a key which the lease already has. With nil, that key keeps its value.
   ///   - lost: The status if the key disappears during the wait, as when its lease expires.
   init(
     _ call: ConcurrencyCall, name: Data, value: Data?, lost: GRPCStatus,
@@ -53,21 +57,14 @@ final class Candidacy {
     let reads: [Etcdserverpb_RequestOp] = [.get(.with { $0.key = key }), .get(queue.first)]
     let put = Etcdserverpb_RequestOp.put(key, value ?? Data(), lease: lease)
     var txn = Etcdserverpb_TxnRequest(if: key, createdAt: 0, then: reads + [put])
-    txn.failure = reads
-    if let value {
-      let update = Etcdserverpb_TxnRequest.with {
-        $0.compare = [.with { ($0.key, $0.target, $0.result, $0.value) = (key, .value, .notEqual, value) }]
-        $0.success = [put]
-      }
-      txn.failure.append(.with { $0.requestTxn = update })
-    }
+    txn.failure = reads + [value == nil ? .touch(key) : put]
     var isCancelled = false
     call.onCancel = { isCancelled = true }
     call.txn(txn) { [self] response in
       // The reads came before the put, so a new key is in neither.
       let created = response.keyValue(at: 0)?.createRevision ?? response.header.revision
-      var place = Place(key: key, lease: lease, createRevision: created, header: response.header)
-      if response.responses.last?.responseTxn.succeeded == true { place.header.revision -= 1 }
+      var place = Place(key: key, lease: lease, createRevision: created, modRevision: response.header.revision, header: response.header)
+      if !response.succeeded { place.header.revision -= 1 }
       let isFirst = (response.keyValue(at: 1)?.key ?? key) == key
       guard call.isOpen else {
         // A lock that the lease held before this call is not this call's to release.
@@ -83,8 +80,12 @@ final class Candidacy {
   private func wait(at place: Place) {
     call.read([.with { $0.key = place.key }, queue.predecessor(of: place.createRevision)]) {
       [self] response in
-      guard response.keyValue(at: 0)?.createRevision == place.createRevision else { return call.end(lost) }
-      guard let ahead = response.keyValue(at: 1) else { return won(place, response.header) }
+      guard let own = response.keyValue(at: 0), own.createRevision == place.createRevision else {
+        return call.end(lost)
+      }
+      guard let ahead = response.keyValue(at: 1) else {
+        return own.modRevision == place.modRevision ? won(place, response.header) : reclaim(place)
+      }
       let deletions = [ahead.key, place.key].map { key in
         Etcdserverpb_WatchCreateRequest.with {
           ($0.key, $0.startRevision, $0.filters) = (key, response.header.revision + 1, [.noput])
@@ -94,7 +95,14 @@ final class Candidacy {
     }
   }
 
+  /// Takes the first place back from another call with the same lease.
+  private func reclaim(_ place: Place) {
+    call.txn(.init(if: place.key, createdAt: place.createRevision, then: [.touch(place.key)])) { [self] in
+      if $0.succeeded { won(place, $0.header) } else { call.end(lost) }
+    }
+  }
+
   private func leave(_ place: Place) {
-    call.txn(.init(if: place.key, createdAt: place.createRevision, then: [.delete(place.key)])) { _ in }
+    call.txn(.init(if: place.key, modifiedAt: place.modRevision, then: [.delete(place.key)])) { _ in }
   }
 }

@@ -46,6 +46,11 @@ extension Etcdserverpb_RequestOp {
     }
   }
 
+  /// Changes only the key's revision and version.
+  static func touch(_ key: Data) -> Self {
+    .with { $0.requestPut = .with { ($0.key, $0.ignoreValue, $0.ignoreLease) = (key, true, true) } }
+  }
+
   static func delete(_ key: Data) -> Self {
     .with { $0.requestDeleteRange.key = key }
   }
@@ -56,6 +61,12 @@ extension Etcdserverpb_TxnRequest {
   init(if key: Data, createdAt revision: Int64, then operations: [Etcdserverpb_RequestOp]) {
     self.init()
     compare = [.with { ($0.key, $0.target, $0.createRevision) = (key, .create, revision) }]
+    success = operations
+  }
+
+  init(if key: Data, modifiedAt revision: Int64, then operations: [Etcdserverpb_RequestOp]) {
+    self.init()
+    compare = [.with { ($0.key, $0.target, $0.modRevision) = (key, .mod, revision) }]
     success = operations
   }
 }
