@@ -28,6 +28,7 @@ package enum EtcdInvocation: Sendable {
       throw EtcdFlagError(values.origin(of: .configFile), "\(error).")
     }
     var fromFile = try FlagValues(yaml: text, file: path)
+    try fromFile.requireRestrictions(of: values, environment, file: path)
     let replaced =
       values.origins(except: .configFile)
       + environment.keys.filter { $0.hasPrefix("ETCD_") && $0 != "ETCD_CONFIG_FILE" }.sorted()

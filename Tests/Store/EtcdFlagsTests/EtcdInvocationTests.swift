@@ -129,6 +129,8 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     ("--listen-peer-urls unix://a", "--listen-peer-urls: 'u"),
     ("--listen-client-urls https://h:1", "--cert-file: is missing"),
     ("--listen-metrics-urls https://h:1", "--cert-file: is missing"),
+    ("--config-file f --client-cert-auth", "--client-cert-auth: would restrict nobody"),
+    ("--config-file f ETCD_PEER_CRL_FILE=c", "ETCD_PEER_CRL_FILE: would restrict nobody"),
     ("--peer-key-file k", "--peer-cert-file: is missing"),
     ("--peer-auto-tls --peer-cert-allowed-cn x", "--peer-cert-allowed-cn: would restrict nobody"),
     ("--tls-min-version TLS1.1", "--tls-min-version: 'TLS1.1'"),
@@ -148,6 +150,7 @@ private func facts(_ settings: EtcdSettings) -> [String] {
 
   static let files: [(String, String)] = [
     ("", "directory default.etcd; warnings 1"),
+    ("---\nname: a\n---\n# The end.\n", "directory a.etcd"),
     ("Name: a\r\ndata-dir: ~\r\nwal-dir:\r\n", "directory a.etcd"),
     (
       #"{"quota-backend-bytes": 8.589934592e+09, "strict-reconfig-check": no}"#,
@@ -171,6 +174,15 @@ private func facts(_ settings: EtcdSettings) -> [String] {
 
   @Test(arguments: [
     ("ETCD_NAME=a", "f:1: is not a YAML mapping"), ("a: 1\n\tb: 2", "f:2: invalid YAML"),
+    ("name: a\nName: b", "f:2: repeats the key 'Name' of line 1"),
+    ("peer-transport-security: {auto-tls: true}\npeer-transport-security:", "f:2: repeats"),
+    ("client-transport-security:\n  client-cert-auth: true\n  client-cert-auth: false", "f:3: repeats"),
+    ("client-transport-security: {client-cert-auth: true}\nclient-cert-auth: no", "f:2: client-cert-auth: contradicts"),
+    ("name: a\n---\nclient-cert-auth: true", "f:3: begins a second"), ("---\n---\nname: a", "f:3: begins a second"),
+    ("<<: {name: a}", "f:1: has a merge key"), ("allowed-cn: a", "f:1: allowed-cn: is not"),
+    ("tls_min_version: TLS1.3", "f:1: tls_min_version: is not"),
+    ("tls: {trusted-ca-file: a}", "f:1: tls.trusted-ca-file: is not"),
+    ("peer-transport-security: {allowed-cn: ['a, b']}", "f:1: peer-transport-security.allowed-cn: has a name"),
     ("a: &x 1\nb: *x", "f:2: has an alias"), ("a: [[1]]", "f:1: has a list"),
     ("a: {b: {c: {d: {e: 1}}}}", "f:1: is nested"), ("\nmax-txn-ops: many", "f:2: max-txn-ops: 'many'"),
     ("client-transport-security:\n  client-auth: true", "f:2: client-transport-security.client-auth: is not"),

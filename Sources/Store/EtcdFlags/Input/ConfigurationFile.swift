@@ -1,3 +1,5 @@
+import Configuration
+
 extension FlagValues {
   /// Reads etcd's configuration file. Its keys are the names of the flags, except in a few sections.
   init(yaml text: String, file: String) throws(EtcdFlagError) {
@@ -7,14 +9,45 @@ extension FlagValues {
       guard !text.isEmpty else { continue }
       let origin = "\(file):\(entry.line): \(entry.keys.map { $0.prefix(100) }.joined(separator: "."))"
       if let flag = FlagKind.lookUp(Self.flagName(of: entry.keys)) {
-        try set(flag, to: Self.flagForm(of: text, flag.kind), origin: origin)
-      } else if entry.keys[0].hasSuffix("-transport-security") {
+        let value = Self.flagForm(of: text, flag.kind)
+        if Flag(rawValue: flag.name)?.isSecuritySetting == true {
+          if let other = self.origin(ofName: flag.name), self.text(named: flag.name) != value {
+            throw EtcdFlagError(origin, "contradicts \(other). Keep one of the two.")
+          }
+          if entry.hasCommaInItem, flag.name.contains("-allowed-") {
+            throw EtcdFlagError(origin, "has a name with a comma, which is not supported. Give one name an item.")
+          }
+        }
+        try set(flag, to: value, origin: origin)
+      } else if entry.keys.contains(where: Self.resemblesSecuritySetting) {
         throw EtcdFlagError(
           origin, "is not a known key, and may be meant to restrict access. Correct or remove it.")
       } else {
         unknown.append(origin)
       }
     }
+  }
+
+  /// Refuses a restriction among the flags or variables that the file, which replaces them, would drop.
+  func requireRestrictions(of flags: FlagValues, _ environment: [String: String], file: String) throws(EtcdFlagError) {
+    for flag in Flag.restrictions where text(flag) == nil {
+      let variable = "ETCD_" + String(flag.rawValue.uppercased().map { $0 == "-" ? "_" : $0 })
+      guard let value = flags.text(flag) ?? environment[variable], !["", "*", "TLS1.2"].contains(value),
+        flag.row.kind != .boolean || FlagKind.boolean(value) != false
+      else { continue }
+      throw EtcdFlagError(
+        flags.origin(ofName: flag.rawValue) ?? variable,
+        "would restrict nobody, because \(file) replaces all flags and variables. Move it there, or remove it.")
+    }
+  }
+
+  /// Whether the key is such a setting that is misspelled or wrongly indented.
+  private static func resemblesSecuritySetting(_ key: String) -> Bool {
+    let names =
+      Flag.restrictions.map(\.rawValue) + [
+        "client-transport-security", "peer-transport-security", "allowed-cn", "allowed-hostname", "crl-file",
+      ]
+    return key.hasSuffix("-transport-security") || Suggestion.nearest(to: String(key.prefix(100)), among: names) != nil
   }
 
   private static func flagName(of keys: [String]) -> String {

@@ -9,6 +9,8 @@ struct YAMLEntries {
     /// The items of a list are joined by commas. Null is empty.
     var text: String
     var line: Int
+    /// Whether an item of the list has a comma of its own.
+    var hasCommaInItem = false
   }
 
   private enum Event {
@@ -28,7 +30,7 @@ struct YAMLEntries {
     self.file = file
   }
 
-  /// Reads the first document.
+  /// Refuses a repeated key and a further document, because part of the file would have no effect.
   static func read(_ text: String, file: String) throws(EtcdFlagError) -> [Entry] {
     let bytes = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: text.utf8.count + 1)
     defer { bytes.deallocate() }
@@ -45,14 +47,30 @@ struct YAMLEntries {
     case .scalar, .sequence:
       throw reader.failure("is not a YAML mapping. Write one key on each line, such as name: a.")
     }
+    try reader.readEmptyDocuments()
     return reader.entries
+  }
+
+  private mutating func readEmptyDocuments() throws(EtcdFlagError) {
+    while true {
+      switch try next() {
+      case .end: return
+      case .scalar(""): continue
+      default: throw failure("begins a second YAML document. Merge it into the first.")
+      }
+    }
   }
 
   private func failure(_ problem: String) -> EtcdFlagError { EtcdFlagError("\(file):\(line)", problem) }
 
   private mutating func readMapping(under parents: [String]) throws(EtcdFlagError) {
     guard parents.count < Self.maximumDepth else { throw failure("is nested too deeply.") }
+    var seen: [String: Int] = [:]
     while let key = try scalar() {
+      guard key != "<<" else { throw failure("has a merge key, which is not supported. Write its keys in its place.") }
+      if let first = seen.updateValue(line, forKey: key.lowercased()) {
+        throw failure("repeats the key '\(key.prefix(100))' of line \(first). Keep one of the two.")
+      }
       let (keys, line) = (parents + [key.lowercased()], line)
       switch try next() {
       case .mapping: try readMapping(under: keys)
@@ -60,7 +78,7 @@ struct YAMLEntries {
       case .sequence:
         var items: [String] = []
         while let item = try scalar() { items.append(item) }
-        entries.append(Entry(keys: keys, text: items.joined(separator: ","), line: line))
+        entries.append(Entry(keys: keys, text: items.joined(separator: ","), line: line, hasCommaInItem: items.contains { $0.contains(",") }))
       case .end: throw failure("ends after a key.")
       }
     }
@@ -84,7 +102,7 @@ struct YAMLEntries {
     defer { yaml_event_delete(&event) }
     line = event.start_mark.line + 1
     switch event.type {
-    case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT: return try next()
+    case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT, YAML_DOCUMENT_END_EVENT: return try next()
     case YAML_SCALAR_EVENT:
       let scalar = event.data.scalar
       let text = String(

@@ -61,6 +61,15 @@ enum Flag: String, CaseIterable {
   case logOutputs = "log-outputs"
   case debug
 
+  /// The flags without which more clients or peers get in.
+  static let restrictions: [Flag] = [
+    .trustedCAFile, .clientCertAuth, .clientCRLFile, .clientCertAllowedCN, .clientCertAllowedHostname,
+    .peerTrustedCAFile, .peerClientCertAuth, .peerCRLFile, .peerCertAllowedCN, .peerCertAllowedHostname,
+    .tlsMinVersion, .cipherSuites, .hostWhitelist,
+  ]
+
+  var isSecuritySetting: Bool { Self.restrictions.contains(self) || self == .peerSkipClientSANVerification }
+
   /// The type of the value, and the line of `--help`.
   var row: (kind: FlagKind, help: String) {
     switch self {
