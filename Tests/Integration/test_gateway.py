@@ -263,6 +263,9 @@ def test_etcd3gw_works_with_tls_and_authentication():
         with pytest.raises(etcd3gw.exceptions.Etcd3Exception) as refusal:
             client.get("/a")
         assert "user name is empty" in refusal.value.detail_text
+        with pytest.raises(etcd3gw.exceptions.Etcd3Exception) as refusal:
+            client.transaction({"success": "not decoded" * 5000})
+        assert "user name is empty" in refusal.value.detail_text
 
         login = client.post(client.get_url("/auth/authenticate"), json={"name": "app", "password": "secret"})
         client.session.headers["Authorization"] = login["token"]
@@ -272,6 +275,7 @@ def test_etcd3gw_works_with_tls_and_authentication():
         assert client.replace("/a", "1", "2")
         assert [next(events)["kv"]["value"] for _ in range(2)] == [b"1", b"2"]
         cancel()
+        assert client.put("/large", "x" * 50_000)
         assert (client.get("/a"), lease.refresh(), len(client.members())) == ([b"2"], 600, 1)
         with client.lock("job") as lock:
             assert lock.is_acquired()

@@ -8,12 +8,19 @@ import Synchronization
 /// Each request becomes an ``InProcessCall``, so the services authenticate and count it like any other call.
 package final class Gateway: CallRouter {
   package typealias Work = @Sendable () -> Void
+  /// Succeeds with the status that refuses the credentials of a call, or with nil.
+  package typealias CredentialCheck = @Sendable (any ServerCall) -> EventLoopFuture<GRPCStatus?>
 
   package struct Limits: Sendable {
     /// The largest request as protobuf, which is the limit of gRPC. As JSON, it may be twice as large.
     package var maxMessageBytes = ServerLimits().maxMessageBytes
     /// The bytes of unfinished requests, over all connections.
     package var maxPendingBytes = 256 << 20
+    /// The bytes of one unfinished request, and of all, above which its credentials are checked first. The services
+    /// check those of the others, after validating the request as etcd does.
+    package var maxUncheckedBytes = (perRequest: 16 << 10, total: 16 << 20)
+    /// The objects and elements of lists in one request.
+    package var maxValues = 1 << 16
     /// How long a client may take to send one request.
     package var messageTimeout = TimeAmount.seconds(60)
 
@@ -23,7 +30,10 @@ package final class Gateway: CallRouter {
   let services: any CallRouter
   let limits: Limits
   let runBlocking: @Sendable (@escaping Work) -> Void
+  let checkCredentials: CredentialCheck
   let pendingBytes = Atomic(0)
+  /// The part of `pendingBytes` whose credentials have not been checked.
+  let uncheckedBytes = Atomic(0)
   private let settings: GatewayConfiguration
   private let authenticatesCommonNames: @Sendable () -> Bool
 
@@ -33,12 +43,14 @@ package final class Gateway: CallRouter {
   package init(
     _ services: any CallRouter, settings: GatewayConfiguration, limits: Limits = Limits(),
     authenticatesCommonNames: @escaping @Sendable () -> Bool,
+    checkCredentials: @escaping CredentialCheck,
     runBlocking: @escaping @Sendable (@escaping Work) -> Void
   ) {
     self.services = services
     self.settings = settings
     self.limits = limits
     self.authenticatesCommonNames = authenticatesCommonNames
+    self.checkCredentials = checkCredentials
     self.runBlocking = runBlocking
   }
 

@@ -7,6 +7,14 @@ import Synchronization
 final class GatewayCall: CallHandler {
   /// A unary response of more bytes is converted away from the event loop.
   private static let largeResponseBytes = 128 << 10
+  private static let overloaded = GRPCStatus(.resourceExhausted, "etcdserver: too many requests")
+
+  private enum Credentials {
+    case unchecked
+    /// The rest of the body waits for the result.
+    case checking(input: ByteBuffer, isEnded: Bool)
+    case accepted
+  }
 
   private let route: GatewayRoute
   private let gateway: Gateway
@@ -18,22 +26,64 @@ final class GatewayCall: CallHandler {
   /// The only message of a method that streams no requests. It waits for the end of the body.
   private var request: [UInt8]?
   private var response = ByteBuffer()
+  private var isPausedByService = false
   private var hasSentHead = false
   /// This call's share of the gateway's pending bytes.
   private var heldBytes = 0
+  private var uncheckedBytes = 0
+  private var credentials = Credentials.unchecked
   private var timer: Scheduled<Void>?
 
   init(_ route: GatewayRoute, _ exchange: any PlainExchange, _ gateway: Gateway) {
     self.route = route
     self.exchange = exchange
     self.gateway = gateway
-    splitter = JSONSplitter(maxBytes: 2 * gateway.limits.maxMessageBytes)
+    splitter = JSONSplitter(maxBytes: 2 * gateway.limits.maxMessageBytes, maxValues: gateway.limits.maxValues)
     startTimer()
   }
 
   // MARK: The client
 
   func received(_ bytes: ByteBuffer) {
+    guard exchange != nil, request == nil else { return }
+    switch credentials {
+    case .accepted: split(bytes)
+    case .unchecked:
+      let limit = gateway.limits.maxUncheckedBytes
+      let isWithinLimits =
+        heldBytes + bytes.readableBytes <= limit.perRequest
+        && gateway.uncheckedBytes.load(ordering: .relaxed) <= limit.total
+      if isWithinLimits { split(bytes) } else { checkCredentials(holding: bytes) }
+    case .checking(var input, _):
+      // Releases the state's reference to the buffer, which could otherwise not grow in place.
+      credentials = .unchecked
+      input.writeImmutableBuffer(bytes)
+      wait(with: input)
+    }
+  }
+
+  private func checkCredentials(holding input: ByteBuffer) {
+    wait(with: input)
+    guard let exchange else { return }
+    let headers = Self.metadata(in: exchange.request.headers)
+    let check = gateway.checkCredentials(InProcessCall(path: route.rpc.path, headers: headers, on: exchange.eventLoop))
+    check.assumeIsolated().whenSuccess { [self] refusal in
+      guard case .checking(let input, let isEnded) = credentials else { return }
+      if let refusal { return end(refusal) }
+      credentials = .accepted
+      self.exchange?.setReceivingPaused(isPausedByService)
+      received(input)
+      if isEnded { receivedEnd() }
+    }
+    if case .checking = credentials { self.exchange?.setReceivingPaused(true) }
+  }
+
+  private func wait(with input: ByteBuffer) {
+    credentials = .checking(input: input, isEnded: false)
+    if hold(splitter.pendingBytes + input.readableBytes) > gateway.limits.maxPendingBytes { end(Self.overloaded) }
+  }
+
+  private func split(_ bytes: ByteBuffer) {
     var bytes = bytes
     do throws(GRPCStatus) {
       // Like etcd, this ignores what follows the only message of a method.
@@ -42,7 +92,7 @@ final class GatewayCall: CallHandler {
       }
       guard exchange != nil else { return }
       guard hold(splitter.pendingBytes + (request?.count ?? 0)) <= gateway.limits.maxPendingBytes else {
-        throw GRPCStatus(.resourceExhausted, "etcdserver: too many requests")
+        throw Self.overloaded
       }
       if splitter.pendingBytes > 0, timer == nil { startTimer() }
     } catch {
@@ -52,6 +102,7 @@ final class GatewayCall: CallHandler {
 
   func receivedEnd() {
     guard exchange != nil else { return }
+    if case .checking(let input, _) = credentials { return credentials = .checking(input: input, isEnded: true) }
     do throws(GRPCStatus) {
       guard splitter.pendingBytes == 0 else { throw GRPCStatus(.invalidArgument, "unexpected EOF") }
       if !route.streamsRequests { try write(request.take() ?? Array("{}".utf8)) }
@@ -69,6 +120,7 @@ final class GatewayCall: CallHandler {
 
   func cancelled() {
     exchange = nil
+    credentials = .unchecked
     timer.take()?.cancel()
     hold(0)
     call?.cancel()
@@ -76,7 +128,9 @@ final class GatewayCall: CallHandler {
 
   /// Returns what all calls hold together.
   @discardableResult private func hold(_ bytes: Int) -> Int {
-    defer { heldBytes = bytes }
+    let unchecked = if case .accepted = credentials { 0 } else { bytes }
+    defer { (heldBytes, uncheckedBytes) = (bytes, unchecked) }
+    gateway.uncheckedBytes.wrappingAdd(unchecked - uncheckedBytes, ordering: .relaxed)
     return gateway.pendingBytes.wrappingAdd(bytes - heldBytes, ordering: .relaxed).newValue
   }
 
@@ -114,7 +168,10 @@ final class GatewayCall: CallHandler {
       remoteAddress: exchange.remoteAddress)
     call.onMessage = forward
     call.onEnd = finish
-    call.onPause = exchange.setReceivingPaused
+    call.onPause = { isPaused in
+      self.isPausedByService = isPaused
+      exchange.setReceivingPaused(isPaused)
+    }
     call.backlog = { exchange.bufferedBytes }
     self.call = call
     call.start(gateway.services.handler(for:))

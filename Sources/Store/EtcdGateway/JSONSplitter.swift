@@ -9,12 +9,19 @@ package struct JSONSplitter {
   package static let maxDepth = 200
 
   private let maxBytes: Int
+  private let maxValues: Int
+  private var values = 0
   private var pending: [UInt8] = []
-  private var depth = 0
+  /// For each open bracket, whether it begins a list.
+  private var brackets: [Bool] = []
+  private var depth: Int { brackets.count }
   private var isInString = false
   private var isEscaped = false
 
-  package init(maxBytes: Int) {
+  /// `maxValues` bounds the objects and the elements of lists in one request. Decoded, each takes up to a hundred
+  /// times its size as text.
+  package init(maxBytes: Int, maxValues: Int = .max) {
+    self.maxValues = maxValues
     self.maxBytes = maxBytes
   }
 
@@ -43,8 +50,11 @@ package struct JSONSplitter {
     guard pending.count <= maxBytes else {
       throw GRPCStatus(.resourceExhausted, "the request is larger than \(maxBytes) bytes of JSON")
     }
+    guard values <= maxValues else {
+      throw GRPCStatus(.invalidArgument, "etcdserver: too many operations in txn request")
+    }
     guard depth == 0 else { return nil }
-    defer { pending = [] }
+    defer { (pending, values) = ([], 0) }
     return pending
   }
 
@@ -58,11 +68,14 @@ package struct JSONSplitter {
       } else if isInString {
         isEscaped = byte == UInt8(ascii: "\\")
       } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "[") {
-        depth += 1
+        brackets.append(byte == UInt8(ascii: "["))
+        values += 1
         if depth > Self.maxDepth { return index + 1 }
       } else if byte == UInt8(ascii: "}") || byte == UInt8(ascii: "]") {
-        depth -= 1
+        brackets.removeLast()
         if depth == 0 { return index + 1 }
+      } else if byte == UInt8(ascii: ","), brackets.last == true {
+        values += 1
       }
     }
     return bytes.count

@@ -24,6 +24,7 @@ package final class ServiceContext: Sendable {
   let passwords = PasswordQueue()
   let streams = OpenStreams()
   let reflectionStreams = Atomic(0)
+  let deferredBytes = Atomic(0)
   let rangeCounts = Mutex(RangeCounts())
 
   package init(

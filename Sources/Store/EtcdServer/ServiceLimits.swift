@@ -11,6 +11,10 @@ package struct ServiceLimits: Sendable {
   /// Compares and operations above which a txn is not even read; room for txns within txns, whose shape is
   /// checked later.
   package var maxDecodedOperations: Int { max(128, maxTxnOperations).multipliedClamping(by: 100) }
+  /// Bytes of a request above which it is not decoded for a caller without valid credentials.
+  package var maxUnauthenticatedBytes = 16 << 10
+  /// Bytes of all requests that wait while the member catches up to check their credentials.
+  package var maxDeferredBytes = 128 << 20
   /// How long a proposal or a read's confirmation may take: etcd's 5 s and two election timeouts.
   package var requestTimeout: TimeAmount = .seconds(7)
   /// Seconds; shorter leases are granted this long: one and a half election timeouts, rounded up.

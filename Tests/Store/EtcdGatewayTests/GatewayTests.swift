@@ -35,7 +35,7 @@ struct GatewayTests {
     limits.maxPendingBytes = 10
     let gateway = Gateway(
       NoServices(), settings: GatewayConfiguration(), limits: limits, authenticatesCommonNames: { false },
-      runBlocking: { $0() })
+      checkCredentials: { $0.eventLoop.makeSucceededFuture(nil) }, runBlocking: { $0() })
     let loop = EmbeddedEventLoop()
     let exchanges = [Exchange(on: loop), Exchange(on: loop)]
 
@@ -45,5 +45,27 @@ struct GatewayTests {
 
     let pendingBytes = gateway.pendingBytes.load(ordering: .relaxed)
     #expect(exchanges.map(\.status) == [504, 429] && pendingBytes == 0)
+  }
+
+  /// Without services, a request that has been decoded gets 501.
+  @Test(arguments: [(false, 401), (true, 501)])
+  func `a large request is decoded only after its credentials are accepted`(isAccepted: Bool, status: Int) {
+    var limits = Gateway.Limits()
+    limits.maxUncheckedBytes.perRequest = 8
+    let loop = EmbeddedEventLoop()
+    let check = loop.makePromise(of: GRPCStatus?.self)
+    let gateway = Gateway(
+      NoServices(), settings: GatewayConfiguration(), limits: limits, authenticatesCommonNames: { false },
+      checkCredentials: { _ in check.futureResult }, runBlocking: { $0() })
+    let exchange = Exchange(on: loop)
+    let handler = gateway.handler(for: exchange)
+
+    for part in [#"{"key":"#, #""YQ==""#, "}"] { handler?.received(ByteBuffer(string: part)) }
+    handler?.receivedEnd()
+    #expect(exchange.status == nil)
+    check.succeed(isAccepted ? nil : GRPCStatus(.unauthenticated))
+
+    let held = [gateway.pendingBytes.load(ordering: .relaxed), gateway.uncheckedBytes.load(ordering: .relaxed)]
+    #expect(exchange.status == status && held == [0, 0])
   }
 }

@@ -29,4 +29,13 @@ struct JSONSplitterTests {
   func `what is no object or exceeds a limit is refused`(text: String, code: GRPCStatus.Code) {
     #expect(#expect(throws: GRPCStatus.self) { try objects(in: text, cut: 50) }?.code == code)
   }
+
+  @Test(arguments: [#"{"a":[{},{}]}"#, #"{"a":[0,0,0,0]}"#])
+  func `the values of each request are limited`(text: String) throws {
+    var splitter = JSONSplitter(maxBytes: 300, maxValues: 4)
+    var input = ByteBuffer(string: String(repeating: #"{"a":[0,0,",,{"],"b":1}"#, count: 2) + text)
+
+    for _ in 0..<2 { #expect(try splitter.next(&input) != nil) }
+    #expect(throws: GRPCStatus.self) { try splitter.next(&input) }
+  }
 }

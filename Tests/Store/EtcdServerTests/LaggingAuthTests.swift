@@ -69,6 +69,17 @@ struct LaggingAuthTests {
     }
   }
 
+  @Test("a large request without credentials is refused before it is decoded")
+  func largeRequest() async throws {
+    try await run(behind: 0) { server, token in
+      let txn = Etcdserverpb_TxnRequest.with { $0.success = Array(repeating: .init(), count: 13_000) }
+      let anonymous = try await server.status(RPC.KV.txn, txn)
+      let known = try await server.status(RPC.KV.txn, txn, metadata: token)
+      #expect(anonymous.message == "etcdserver: user name is empty")
+      #expect(known.message == "etcdserver: too many operations in txn request")
+    }
+  }
+
   @Test("a new user does not get the permissions of a deleted one of the same name")
   func recreatedUser() async throws {
     try await run(behind: 0) { server, _ in

@@ -1,6 +1,7 @@
 import HTTP2
 import Member
 import NIOCore
+import Synchronization
 
 /// A call that this member's auth state refuses. The state may lag behind the token or the grant that the client
 /// relies on, so the call waits for the member to catch up, and is then decided for good.
@@ -15,6 +16,8 @@ final class DeferredCall: CallHandler {
   }
 
   private var state: State
+  /// This call's share of the context's `deferredBytes`.
+  private var heldBytes = 0
 
   init(_ incoming: IncomingCall, _ route: Route) {
     state = .waiting(incoming)
@@ -36,6 +39,7 @@ final class DeferredCall: CallHandler {
     if let refusal = incoming.authorization.update(incoming.context), route.access != .keys {
       return end(refusal)
     }
+    release(incoming.context)
     incoming.call.setReceivingPaused(false)
     let handler = route.makeHandler(incoming)
     state = .admitted(handler)
@@ -46,14 +50,21 @@ final class DeferredCall: CallHandler {
   private func end(_ status: GRPCStatus) {
     guard case .waiting(let incoming, _, _) = state else { return }
     state = .ended
+    release(incoming.context)
     incoming.counters.count(status.code)
     incoming.call.finish(status)
+  }
+
+  private func release(_ context: ServiceContext) {
+    context.deferredBytes.wrappingSubtract(exchange(&heldBytes, with: 0), ordering: .relaxed)
   }
 
   func received(_ message: ByteBuffer) {
     switch state {
     case .waiting(let incoming, var messages, _):
-      guard messages.count < Self.maxMessages else { return end(EtcdError.tooManyRequests) }
+      heldBytes += message.readableBytes
+      let total = incoming.context.deferredBytes.wrappingAdd(message.readableBytes, ordering: .relaxed).newValue
+      guard messages.count < Self.maxMessages, total <= incoming.context.limits.maxDeferredBytes else { return end(EtcdError.tooManyRequests) }
       // Releases the state's reference to the array, which could otherwise not grow in place.
       state = .ended
       messages.append(message)
@@ -79,7 +90,9 @@ final class DeferredCall: CallHandler {
 
   func cancelled() {
     switch state {
-    case .waiting(let incoming, _, _): incoming.counters.count(.cancelled)
+    case .waiting(let incoming, _, _):
+      release(incoming.context)
+      incoming.counters.count(.cancelled)
     case .admitted(let handler): handler.cancelled()
     case .ended: break
     }

@@ -45,6 +45,9 @@ final class UnaryCall: CallHandler {
     self.body = nil
     Failpoints.reach(.requestTaken)
     requestBytes = message.readableBytes
+    if let refusal = authorization.refusal, requestBytes > context.limits.maxUnauthenticatedBytes {
+      return fail(requestBytes > context.limits.maxRequestBytes ? EtcdError.requestTooLarge : refusal)
+    }
     do throws(GRPCStatus) {
       try body(self, message)
     } catch {
