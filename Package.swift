@@ -149,7 +149,8 @@ let modules: [Target] = [
     "MasterProcess", in: .store,
     [
       "Authentication", "CCrash", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints", "HTTP2", "Host",
-      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging, nio, nioPosix,
+      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging,
+      nio, nioPosix,
     ]),
   library(
     "Member", in: .store,

@@ -140,7 +140,9 @@ def test_only_a_port_listed_with_both_schemes_serves_both_once_the_ready_line_is
     urls = f"--listen-client-urls=http://{both},https://{both},https://{secure}"
 
     def serves(url):
-        return subprocess.run(["curl", "-skf", "--noproxy", "*", f"{url}/health"], check=False).returncode == 0
+        return (
+            subprocess.run(["curl", "-skf", "--noproxy", "*", f"{url}/health"], check=False).returncode == 0
+        )
 
     with unit(tmp_path, [tern_binary(), "etcd", *ANY_PORTS, urls, "--auto-tls", "--log-outputs=log"]):
         assert '"msg":"ready to serve client requests"' in (tmp_path / "log").read_text()

@@ -171,6 +171,7 @@ def test_a_slow_watcher_holds_its_events_back_and_loses_none(member):
                 for _ in range(count):
                     client.call("Put", {"key": b"slow", "value": bytes(200_000)})
             assert metric(member, sent) - before < count
+            assert metric(member, "etcd_debugging_mvcc_slow_watcher_total") == 1
 
             versions = []
             while len(versions) < count:

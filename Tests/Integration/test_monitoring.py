@@ -201,6 +201,35 @@ def test_calls_and_their_bytes_are_counted(cluster):
     eventually(lambda: total(member, "etcd_network_peer_round_trip_time_seconds_sum") > 0)
 
 
+def test_keys_leases_and_compactions_are_counted():
+    expected = {
+        "mvcc_keys_total": 2,
+        "mvcc_total_put_size_in_bytes": 16,
+        "mvcc_db_compaction_keys_total": 1,
+        "mvcc_db_compaction_total_duration_milliseconds_count": 1,
+        "lease_granted_total": 2,
+        "lease_ttl_total_sum": 602,
+        "lease_renewed_total": 1,
+        "lease_revoked_total": 2,
+        "server_lease_expired_total": 1,
+    }
+    with Cluster(1) as cluster:
+        member, control = cluster.members[0], cluster.etcdctl()
+        _, lease = (control("lease", "grant", ttl)[0].split()[1] for ttl in ("2", "600"))
+        control("put", "a", "one")
+        assert total(member, "etcd_debugging_mvcc_keys_total") == 1
+
+        for arguments in (["a", "two"], ["b", "one"], ["c", "one", f"--lease={lease}"]):
+            control("put", *arguments)
+        control("lease", "keep-alive", "--once", lease)
+        control("lease", "revoke", lease)
+        control("compact", "--physical", "4")
+
+        eventually(lambda: total(member, "etcd_debugging_lease_revoked_total") == 2)
+        eventually(lambda: total(member, "etcd_debugging_mvcc_db_compaction_last") > 0)
+        assert {name: total(member, f"etcd_debugging_{name}") for name in expected} == expected
+
+
 @own("cluster")
 def test_failures_to_reach_a_dead_peer_are_counted(cluster):
     survivor, _, victim = cluster.members

@@ -66,7 +66,8 @@ final class GatewayCall: CallHandler {
     wait(with: input)
     guard let exchange else { return }
     let headers = Self.metadata(in: exchange.request.headers)
-    let check = gateway.checkCredentials(InProcessCall(path: route.rpc.path, headers: headers, on: exchange.eventLoop))
+    let check = gateway.checkCredentials(
+      InProcessCall(path: route.rpc.path, headers: headers, on: exchange.eventLoop))
     check.assumeIsolated().whenSuccess { [self] refusal in
       guard case .checking(let input, let isEnded) = credentials else { return }
       if let refusal { return end(refusal) }
@@ -80,7 +81,9 @@ final class GatewayCall: CallHandler {
 
   private func wait(with input: ByteBuffer) {
     credentials = .checking(input: input, isEnded: false)
-    if hold(splitter.pendingBytes + input.readableBytes) > gateway.limits.maxPendingBytes { end(Self.overloaded) }
+    if hold(splitter.pendingBytes + input.readableBytes) > gateway.limits.maxPendingBytes {
+      end(Self.overloaded)
+    }
   }
 
   private func split(_ bytes: ByteBuffer) {
@@ -102,7 +105,9 @@ final class GatewayCall: CallHandler {
 
   func receivedEnd() {
     guard exchange != nil else { return }
-    if case .checking(let input, _) = credentials { return credentials = .checking(input: input, isEnded: true) }
+    if case .checking(let input, _) = credentials {
+      return credentials = .checking(input: input, isEnded: true)
+    }
     do throws(GRPCStatus) {
       guard splitter.pendingBytes == 0 else { throw GRPCStatus(.invalidArgument, "unexpected EOF") }
       if !route.streamsRequests { try write(request.take() ?? Array("{}".utf8)) }

@@ -79,7 +79,7 @@ package final class EtcdServer: Sendable {
       try await services.start().get()
       let listeners = try await Listeners(
         configuration, router: services.withGateway(configuration),
-        pages: StatusPages.responder(services.context, loops: group),
+        pages: StatusPages.responder(services, loops: group),
         group: group,
         logger: logger)
       return EtcdServer(services: services, listeners: listeners, pools: pools)

@@ -23,8 +23,12 @@ extension Services {
   }
 
   /// As in `DeferredCall`, the member catches up before it refuses.
-  private func refusal(of credentials: CallCredentials, on loop: any EventLoop) -> EventLoopFuture<GRPCStatus?> {
-    guard Authorization(credentials, .user, context).refusal != nil else { return loop.makeSucceededFuture(nil) }
+  private func refusal(of credentials: CallCredentials, on loop: any EventLoop) -> EventLoopFuture<
+    GRPCStatus?
+  > {
+    guard Authorization(credentials, .user, context).refusal != nil else {
+      return loop.makeSucceededFuture(nil)
+    }
     let promise = loop.makePromise(of: GRPCStatus?.self)
     context.member.confirmRead(timeout: context.limits.requestTimeout, on: loop) { [context] result in
       switch result {

@@ -13,7 +13,7 @@ package final class Services: CallRouter {
   package let context: ServiceContext
   /// By the length of their path, which few share; comparing those is quicker than hashing.
   private let routes: [[(path: String, route: Route, counters: MethodCounters)]]
-  private let watches: WatchHub
+  let watches: WatchHub
   private let monitorLoop: any EventLoop
 
   /// `loops` are the event loops on which calls will come.

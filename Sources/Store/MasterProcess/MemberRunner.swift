@@ -41,6 +41,7 @@ func runMember(
   } catch let error as IOError {
     throw ListenError(error, role: "peer", address: list(own.listenPeerURLs))
   }
+  member.metrics.register(in: registry)
   registry.register("tern_log_size_in_bytes", "Total size of the WAL segments on disk.", .gauge) {
     "\(member.logSizeOnDisk)"
   }

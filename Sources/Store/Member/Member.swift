@@ -70,6 +70,7 @@ package final class Member: ServingMember {
   private let applier: Applier
   private let checkpointer: any Checkpointer
   private let check: KeyspaceCheck
+  package let metrics = MemberMetrics()
   private let feeds: WatchFeeds
   private let monitor: ClusterMonitor
   private let logger: Logger
@@ -117,7 +118,8 @@ package final class Member: ServingMember {
     keyspace = opened.keyspace
     log = opened.log
     feeds = WatchFeeds(
-      revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision)
+      revision: opened.keyspace.position.revision, compactRevision: opened.keyspace.position.compactRevision,
+      metrics: metrics)
 
     let snapshotFolder = options.dataDirectory + "/snapshots"
     try DurableFile.createDirectory(snapshotFolder)
@@ -147,7 +149,7 @@ package final class Member: ServingMember {
         membership: {
           applierReference.object?.appliedMembership.withLock { $0.membership } ?? opened.membership
         },
-        timing: options.diskTiming,
+        timing: options.diskTiming, metrics: metrics,
         sinks: Checkpointing.Sinks(
           checkpointed: {
             reference.object?.post(.checkpointed(SnapshotDescriptor(position: $0, membership: $1)))
@@ -169,7 +171,10 @@ package final class Member: ServingMember {
       keyspace: opened.keyspace, myself: ownID, membership: opened.membership, pending: pending,
       feeds: feeds, platform: platform,
       sinks: Applier.Sinks(
-        applied: { reference.object?.post(.applied($0)) },
+        applied: { [metrics] in
+          metrics.record($0.leaseChanges)
+          reference.object?.post(.applied($0))
+        },
         release: { reference.object?.release(proposalBytes: $0) },
         checkpointWanted: { checkpointer.want() },
         awaitCapacity: { checkpointer.awaitCapacity() },
@@ -183,6 +188,7 @@ package final class Member: ServingMember {
       ConsensusLoop.Parts(
         configuration: configuration, member: options.member, maxLevel: options.maxLevel,
         dataDirectory: options.dataDirectory, keyspace: opened.keyspace, traffic: PeerTraffic(),
+        metrics: metrics,
         identity: dataIdentity,
         ownID: ownID,
         restored: opened.restored, seed: options.seed, logger: options.logger, logWriter: logWriter,

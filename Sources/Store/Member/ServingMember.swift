@@ -98,6 +98,14 @@ extension ServingMember {
 package struct ChangeCounts: Hashable, Sendable {
   package var puts: UInt64 = 0
   package var deletes: UInt64 = 0
+  /// The puts of keys that did not exist.
+  package var creates: UInt64 = 0
+  /// The keys and values of all puts.
+  package var putBytes: UInt64 = 0
+  /// The revision up to which changes are counted.
+  package var revision: Int64 = 0
+  /// How often a snapshot has skipped revisions, whose changes are not counted.
+  package var gaps = 0
 }
 
 package struct MemberChangeOutcome: Sendable {

@@ -80,7 +80,10 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     ("--listen-client-urls http://0.0.0.0:1", "advertise [http://localhost:1]; warnings 1"),
     ("--log-level warn --log-format console --log-output stdout", "log warning text standardOutput"),
     ("--log-outputs stderr,/l", "log info json file(\"/l\"); warnings 1"),
-    ("--grpc-keepalive-interval 1ms --grpc-keepalive-timeout 3s", "keepalive 1.0 seconds 3.0 seconds; warnings 0"),
+    (
+      "--grpc-keepalive-interval 1ms --grpc-keepalive-timeout 3s",
+      "keepalive 1.0 seconds 3.0 seconds; warnings 0"
+    ),
     ("--advertise-client-urls http://0.0.0.0:0", "advertise [http://0.0.0.0:0]"),
     ("--auth-token-ttl 7", "ttl 7.0 seconds"),
     ("--auth-token jwt,priv-key=k,sign-method=ES256,ttl=1m", "ttl 60.0 seconds"),
@@ -177,12 +180,18 @@ private func facts(_ settings: EtcdSettings) -> [String] {
     ("name: a\nName: b", "f:2: repeats the key 'Name' of line 1"),
     ("peer-transport-security: {auto-tls: true}\npeer-transport-security:", "f:2: repeats"),
     ("client-transport-security:\n  client-cert-auth: true\n  client-cert-auth: false", "f:3: repeats"),
-    ("client-transport-security: {client-cert-auth: true}\nclient-cert-auth: no", "f:2: client-cert-auth: contradicts"),
-    ("name: a\n---\nclient-cert-auth: true", "f:3: begins a second"), ("---\n---\nname: a", "f:3: begins a second"),
+    (
+      "client-transport-security: {client-cert-auth: true}\nclient-cert-auth: no",
+      "f:2: client-cert-auth: contradicts"
+    ),
+    ("name: a\n---\nclient-cert-auth: true", "f:3: begins a second"),
+    ("---\n---\nname: a", "f:3: begins a second"),
     ("<<: {name: a}", "f:1: has a merge key"), ("allowed-cn: a", "f:1: allowed-cn: is not"),
     ("tls_min_version: TLS1.3", "f:1: tls_min_version: is not"),
     ("tls: {trusted-ca-file: a}", "f:1: tls.trusted-ca-file: is not"),
-    ("peer-transport-security: {allowed-cn: ['a, b']}", "f:1: peer-transport-security.allowed-cn: has a name"),
+    (
+      "peer-transport-security: {allowed-cn: ['a, b']}", "f:1: peer-transport-security.allowed-cn: has a name"
+    ),
     ("a: &x 1\nb: *x", "f:2: has an alias"), ("a: [[1]]", "f:1: has a list"),
     ("a: {b: {c: {d: {e: 1}}}}", "f:1: is nested"), ("\nmax-txn-ops: many", "f:2: max-txn-ops: 'many'"),
     ("client-transport-security:\n  client-auth: true", "f:2: client-transport-security.client-auth: is not"),

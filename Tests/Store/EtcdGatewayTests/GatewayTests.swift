@@ -65,7 +65,9 @@ struct GatewayTests {
     #expect(exchange.status == nil)
     check.succeed(isAccepted ? nil : GRPCStatus(.unauthenticated))
 
-    let held = [gateway.pendingBytes.load(ordering: .relaxed), gateway.uncheckedBytes.load(ordering: .relaxed)]
+    let held = [
+      gateway.pendingBytes.load(ordering: .relaxed), gateway.uncheckedBytes.load(ordering: .relaxed),
+    ]
     #expect(exchange.status == status && held == [0, 0])
   }
 }

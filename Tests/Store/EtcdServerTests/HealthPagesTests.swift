@@ -9,7 +9,7 @@ import Testing
 @Suite("The health pages", .serialized)
 struct HealthPagesTests {
   private func get(_ path: String, _ query: String? = nil, from server: TestServer) async -> String {
-    let responder = StatusPages.responder(server.server.services.context, loops: server.group)
+    let responder = StatusPages.responder(server.server.services, loops: server.group)
     let page = await withCheckedContinuation { continuation in
       responder(PlainRequest(method: "GET", path: path, query: query)) { continuation.resume(returning: $0) }
     }

@@ -37,7 +37,7 @@ struct WatchFeedsTests {
 
     #expect(seen.withLock { $0 } == [[2, 4], [2, 3, 4]])
     #expect(resumed.revision == 3 && resumed.compactRevision == 2)
-    #expect(feeds.counts == ChangeCounts(puts: 2, deletes: 1))
+    #expect(feeds.counts.puts == 2 && feeds.counts.deletes == 1)
   }
 
   @Test("each completion runs once, on its own loop and in order")
@@ -51,5 +51,16 @@ struct WatchFeedsTests {
     for loop in loops.reversed() { loop.run() }
 
     #expect(seen.withLock { $0 } == [1, 3, 0, 2, 4])
+  }
+
+  @Test func `only a snapshot leaves a gap in the counts`() {
+    let feeds = WatchFeeds(revision: 1, compactRevision: -1)
+    var completions = CompletionBatch()
+
+    for revision: Int64 in [1, 9, 9] {
+      feeds.publish([], position: StorePosition(revision: revision), system: nil, into: &completions)
+    }
+
+    #expect(feeds.counts == ChangeCounts(revision: 9, gaps: 1))
   }
 }

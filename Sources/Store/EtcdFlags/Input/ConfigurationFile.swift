@@ -15,7 +15,8 @@ extension FlagValues {
             throw EtcdFlagError(origin, "contradicts \(other). Keep one of the two.")
           }
           if entry.hasCommaInItem, flag.name.contains("-allowed-") {
-            throw EtcdFlagError(origin, "has a name with a comma, which is not supported. Give one name an item.")
+            throw EtcdFlagError(
+              origin, "has a name with a comma, which is not supported. Give one name an item.")
           }
         }
         try set(flag, to: value, origin: origin)
@@ -29,7 +30,9 @@ extension FlagValues {
   }
 
   /// Refuses a restriction among the flags or variables that the file, which replaces them, would drop.
-  func requireRestrictions(of flags: FlagValues, _ environment: [String: String], file: String) throws(EtcdFlagError) {
+  func requireRestrictions(of flags: FlagValues, _ environment: [String: String], file: String)
+    throws(EtcdFlagError)
+  {
     for flag in Flag.restrictions where text(flag) == nil {
       let variable = "ETCD_" + String(flag.rawValue.uppercased().map { $0 == "-" ? "_" : $0 })
       guard let value = flags.text(flag) ?? environment[variable], !["", "*", "TLS1.2"].contains(value),
@@ -37,7 +40,8 @@ extension FlagValues {
       else { continue }
       throw EtcdFlagError(
         flags.origin(ofName: flag.rawValue) ?? variable,
-        "would restrict nobody, because \(file) replaces all flags and variables. Move it there, or remove it.")
+        "would restrict nobody, because \(file) replaces all flags and variables. Move it there, or remove it."
+      )
     }
   }
 
@@ -47,7 +51,8 @@ extension FlagValues {
       Flag.restrictions.map(\.rawValue) + [
         "client-transport-security", "peer-transport-security", "allowed-cn", "allowed-hostname", "crl-file",
       ]
-    return key.hasSuffix("-transport-security") || Suggestion.nearest(to: String(key.prefix(100)), among: names) != nil
+    return key.hasSuffix("-transport-security")
+      || Suggestion.nearest(to: String(key.prefix(100)), among: names) != nil
   }
 
   private static func flagName(of keys: [String]) -> String {

@@ -67,7 +67,9 @@ struct YAMLEntries {
     guard parents.count < Self.maximumDepth else { throw failure("is nested too deeply.") }
     var seen: [String: Int] = [:]
     while let key = try scalar() {
-      guard key != "<<" else { throw failure("has a merge key, which is not supported. Write its keys in its place.") }
+      guard key != "<<" else {
+        throw failure("has a merge key, which is not supported. Write its keys in its place.")
+      }
       if let first = seen.updateValue(line, forKey: key.lowercased()) {
         throw failure("repeats the key '\(key.prefix(100))' of line \(first). Keep one of the two.")
       }
@@ -78,7 +80,10 @@ struct YAMLEntries {
       case .sequence:
         var items: [String] = []
         while let item = try scalar() { items.append(item) }
-        entries.append(Entry(keys: keys, text: items.joined(separator: ","), line: line, hasCommaInItem: items.contains { $0.contains(",") }))
+        entries.append(
+          Entry(
+            keys: keys, text: items.joined(separator: ","), line: line,
+            hasCommaInItem: items.contains { $0.contains(",") }))
       case .end: throw failure("ends after a key.")
       }
     }

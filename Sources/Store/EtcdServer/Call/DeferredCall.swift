@@ -63,8 +63,11 @@ final class DeferredCall: CallHandler {
     switch state {
     case .waiting(let incoming, var messages, _):
       heldBytes += message.readableBytes
-      let total = incoming.context.deferredBytes.wrappingAdd(message.readableBytes, ordering: .relaxed).newValue
-      guard messages.count < Self.maxMessages, total <= incoming.context.limits.maxDeferredBytes else { return end(EtcdError.tooManyRequests) }
+      let total = incoming.context.deferredBytes.wrappingAdd(message.readableBytes, ordering: .relaxed)
+        .newValue
+      guard messages.count < Self.maxMessages, total <= incoming.context.limits.maxDeferredBytes else {
+        return end(EtcdError.tooManyRequests)
+      }
       // Releases the state's reference to the array, which could otherwise not grow in place.
       state = .ended
       messages.append(message)

@@ -63,7 +63,9 @@ final class Candidacy {
     call.txn(txn) { [self] response in
       // The reads came before the put, so a new key is in neither.
       let created = response.keyValue(at: 0)?.createRevision ?? response.header.revision
-      var place = Place(key: key, lease: lease, createRevision: created, modRevision: response.header.revision, header: response.header)
+      var place = Place(
+        key: key, lease: lease, createRevision: created, modRevision: response.header.revision,
+        header: response.header)
       if !response.succeeded { place.header.revision -= 1 }
       let isFirst = (response.keyValue(at: 1)?.key ?? key) == key
       guard call.isOpen else {

@@ -18,6 +18,10 @@ package final class ServerMetrics: Sendable {
   let snapshots = Gauge()
   let watchStreams = Gauge()
   let watchers = Gauge()
+  let slowWatchers = Gauge()
+  let keys = KeyCount()
+  let healthSuccesses: Counter
+  let healthFailures: Counter
   let traffic = ClientTraffic()
   /// Filled while the service table is made; a scrape reads it.
   private let methods = Mutex<[MethodCounters]>([])
@@ -26,6 +30,8 @@ package final class ServerMetrics: Sendable {
     self.registry = registry
     ranges = registry.counter("etcd_mvcc_range_total", "Ranges read at this member.")
     txns = registry.counter("etcd_mvcc_txn_total", "Transactions requested at this member.")
+    healthSuccesses = registry.counter("etcd_server_health_success", "Requests for /health that passed.")
+    healthFailures = registry.counter("etcd_server_health_failures", "Requests for /health that failed.")
     eventsSent = registry.counter("etcd_debugging_mvcc_events_total", "Watch events sent by this member.")
   }
 
@@ -47,6 +53,12 @@ package final class ServerMetrics: Sendable {
     registry.register("etcd_debugging_mvcc_watcher_total", "Open watches.", .gauge) { [watchers] in
       "\(watchers.current)"
     }
+    registry.register("etcd_debugging_mvcc_slow_watcher_total", "Watches that are behind.", .gauge) {
+      [slowWatchers] in "\(slowWatchers.current)"
+    }
+    registry.register(
+      "etcd_cluster_version", "The version whose formats the cluster uses; always 1.", .gauge,
+      series: { [("cluster_version=\"\(context.version(of: context.keyspace.system.level))\"", "1")] })
     observeMember(context.member)
     observePeers(context.member)
     observeKeyspace(context.keyspace)
@@ -101,6 +113,12 @@ package final class ServerMetrics: Sendable {
     registry.register("etcd_mvcc_put_total", "Puts applied at this member.", .counter) {
       "\(member.changeCounts.puts)"
     }
+    registry.register("etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of applied puts.", .gauge) {
+      "\(member.changeCounts.putBytes)"
+    }
+    registry.register("etcd_debugging_mvcc_keys_total", "Keys at the current revision.", .gauge) { [keys] in
+      keys.current(of: member).map { "\($0)" } ?? "NaN"
+    }
     registry.register("etcd_mvcc_delete_total", "Keys deleted at this member.", .counter) {
       "\(member.changeCounts.deletes)"
     }
@@ -148,6 +166,9 @@ package final class ServerMetrics: Sendable {
     registry.register("tern_feature_level", "The level of the formats that the cluster uses.", .gauge) {
       "\(keyspace.system.level.rawValue)"
     }
+    registry.register("etcd_debugging_server_alarms", "1 for each active alarm.", .gauge) {
+      keyspace.system.alarms.map { ("alarm_type=\"\($0.name)\",server_id=\"\(MemberID($0.member))\"", "1") }
+    }
     registry.register("tern_alarm_active", "1 while any member has an alarm of this type.", .gauge) {
       let alarms = keyspace.system.alarms
       return [("NOSPACE", Alarm.Kind.noSpace), ("CORRUPT", .corrupt)].map { name, kind in
@@ -163,6 +184,9 @@ package final class ServerMetrics: Sendable {
     registry.register("etcd_debugging_mvcc_compact_revision", "The revision of the last compaction.", .gauge)
     {
       "\(keyspace.position.compactRevision)"
+    }
+    registry.register("etcd_debugging_mvcc_db_compaction_keys_total", "Versions compacted away.", .counter) {
+      "\(keyspace.store.compactedVersions)"
     }
     registry.register("etcd_mvcc_db_total_size_in_bytes", "Bytes of the data file.", .gauge) {
       ((try? keyspace.store.sizes()).map { "\($0.file)" }) ?? "NaN"

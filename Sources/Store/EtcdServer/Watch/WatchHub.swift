@@ -34,6 +34,10 @@ final class WatchHub: Sendable {
     }
   }
 
+  func countSlowWatchers() -> [EventLoopFuture<Void>] {
+    loops.map { loop in loop.submit { self.watches(on: loop)?.countSlowWatchers() } }
+  }
+
   func start() -> EventLoopFuture<Void> {
     guard let first = loops.first else { preconditionFailure("the server has no event loops") }
     let starts = loops.map { start($0) }

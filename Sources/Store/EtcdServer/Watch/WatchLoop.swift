@@ -20,6 +20,7 @@ final class WatchLoop {
   private var encoder = WatchEncoder()
   private var calls: [WatchStreamID: WatchCall] = [:]
   private var nextStream: WatchStreamID = 1
+  private var slowCount = 0
   private var isReading = false
   private var isDelivering = false
   /// The feed pauses while there are no streams.
@@ -90,6 +91,12 @@ final class WatchLoop {
 
   func endStreams(_ status: GRPCStatus) {
     for stream in calls.keys.sorted() { calls[stream]?.end(status) }
+  }
+
+  /// Brings this loop's share of the gauge up to date. It is too costly to do at every change.
+  func countSlowWatchers() {
+    let count = shard.behindCount
+    context.metrics.slowWatchers.add(Int64(count - exchange(&slowCount, with: count)))
   }
 
   var slowestWatchers: [MemberDiagnostics.Watcher] {

@@ -1,9 +1,13 @@
 internal import Failpoints
 internal import LMDB
+internal import Synchronization
 
 extension VersionStore {
   /// Bounds the pages that one transaction of `compactStep` holds in memory when it keeps pace.
   private static let largestPacedStep = 1 << 16
+
+  /// How many versions compactions have removed from the disk since the store was opened.
+  package var compactedVersions: Int { removedVersions.load(ordering: .relaxed) }
 
   /// Removes from the disk a part of what the last durable compaction made unreadable: `maxRevisions` versions'
   /// worth, or more as described below. Each of its transactions records the progress that it has made. Returns
@@ -49,7 +53,8 @@ extension VersionStore {
       scan = tally.scan
       lock.lockAlone()
       defer { lock.unlock() }
-      meta = result
+      meta = result.meta
+      removedVersions.wrappingAdd(result.removed, ordering: .relaxed)
       publish()
       return meta.compactedBefore.main < target
     }
@@ -67,20 +72,21 @@ private enum CompactionStep {
   static func run(
     _ start: MetaRecord, maxRevisions: Int, _ transaction: borrowing WriteTransaction, _ databases: Databases,
     _ tally: ContentTally
-  ) throws(LMDBError) -> MetaRecord {
+  ) throws(LMDBError) -> (meta: MetaRecord, removed: Int) {
     let target = start.position.compactRevision
     let (candidates, next) = try gather(
       from: start.compactedBefore, through: target, maxRevisions, transaction.handle, databases)
     var writer = try IndexWriter(transaction, databases, tally)
+    var removed = 0
     for candidate in newest(candidates) {
-      try treat(candidate, target: target, &writer, transaction, databases, tally)
+      removed += try treat(candidate, target: target, &writer, transaction, databases, tally)
     }
     var result = start
     result.compactedBefore = next
     result.content = tally.checksums
     try result.write(transaction, databases.meta)
     Failpoints.reach(.compactionBeforeCommit)
-    return result
+    return (result, removed)
   }
 
   /// The versions to look at, and where the next step goes on: at the compact revision itself when this one
@@ -120,18 +126,17 @@ private enum CompactionStep {
       .map { sorted[$0] }
   }
 
+  /// Returns how many versions it has removed.
   private static func treat(
     _ candidate: Candidate, target: Int64, _ writer: inout IndexWriter,
     _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
-  ) throws(LMDBError) {
+  ) throws(LMDBError) -> Int {
     // A txn can delete a key and put it. A watch from the compact revision gets both changes.
     let bound = min(candidate.revision, Revision(main: target))
-    for older in try versions(before: bound, of: candidate.key, transaction.handle, databases) {
-      try remove(candidate.key, older, &writer, transaction, databases, tally)
-    }
-    if candidate.isDeletion, candidate.revision.main < target {
-      try remove(candidate.key, candidate.revision, &writer, transaction, databases, tally)
-    }
+    var obsolete = try versions(before: bound, of: candidate.key, transaction.handle, databases)
+    if candidate.isDeletion, candidate.revision.main < target { obsolete.append(candidate.revision) }
+    for revision in obsolete { try remove(candidate.key, revision, &writer, transaction, databases, tally) }
+    return obsolete.count
   }
 
   private static func versions(

@@ -56,6 +56,7 @@ package final class VersionStore: @unchecked Sendable {
   var begun: BegunCheckpoint?
   /// How many versions the last checkpoint held, until the next step of compaction.
   var lastCheckpointVersions = 0
+  let removedVersions = Atomic(0)
   /// The one under way.
   var scan: ContentScan?
   /// The one under way.

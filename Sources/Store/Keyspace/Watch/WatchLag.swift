@@ -10,6 +10,9 @@ extension WatchShard {
   /// Bounds the time that `slowestWatches` takes from the event loop.
   private static let maxInspected = 1024
 
+  /// How many watches get their events from history.
+  package var behindCount: Int { behindStreams.reduce(0) { $0 + (streams[$1]?.behind.count ?? 0) } }
+
   /// Returns the watches that are furthest behind, and then synced ones, up to `limit`. When very many are behind,
   /// it chooses among some of them.
   package func slowestWatches(limit: Int) -> [WatchLag] {

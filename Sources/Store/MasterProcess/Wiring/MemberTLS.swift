@@ -26,7 +26,8 @@ struct MemberTLS: Sendable {
         logger[metadataKey: "listener"] = "client"
         var options = try Self.options(settings, protocols, member.clientURLs)
         client = try ServerTLS(options, logger: logger)
-        if [member.listenClientURLs, member.listenMetricsURLs].contains(where: { !$0.sharedAddresses.isEmpty }) {
+        if [member.listenClientURLs, member.listenMetricsURLs].contains(where: { !$0.sharedAddresses.isEmpty }
+        ) {
           options.acceptsPlain = true
           clientOrPlain = try ServerTLS(options, logger: logger)
         }

@@ -1,4 +1,5 @@
 internal import Keyspace
+internal import Metrics
 internal import NIOCore
 internal import Synchronization
 
@@ -24,9 +25,12 @@ final class WatchFeeds: Sendable {
 
   private let state: Mutex<State>
   private let previousWanted = Atomic(0)
+  private let pendingEvents: Gauge
 
-  init(revision: Int64, compactRevision: Int64) {
-    state = Mutex(State(revision: revision, compactRevision: compactRevision))
+  init(revision: Int64, compactRevision: Int64, metrics: MemberMetrics = MemberMetrics()) {
+    pendingEvents = metrics.pendingEvents
+    state = Mutex(
+      State(revision: revision, compactRevision: compactRevision, counts: ChangeCounts(revision: revision)))
   }
 
   var counts: ChangeCounts { state.withLock { $0.counts } }
@@ -68,12 +72,22 @@ final class WatchFeeds: Sendable {
     var counts = ChangeCounts()
     for change in changes {
       for event in change.events {
-        if event.kind == .put { counts.puts += 1 } else { counts.deletes += 1 }
+        if event.kind == .put {
+          counts.puts += 1
+          counts.putBytes += UInt64(event.keyValue.key.count + event.keyValue.value.count)
+          if event.keyValue.version == 1 { counts.creates += 1 }
+        } else {
+          counts.deletes += 1
+        }
       }
     }
     let feeds = state.withLock { state in
+      if changes.isEmpty, position.revision != state.revision { state.counts.gaps += 1 }
       state.revision = position.revision
       state.compactRevision = position.compactRevision
+      state.counts.revision = position.revision
+      state.counts.creates += counts.creates
+      state.counts.putBytes += counts.putBytes
       state.counts.puts += counts.puts
       state.counts.deletes += counts.deletes
       return state.feeds.filter { !$0.isPaused }
@@ -82,8 +96,13 @@ final class WatchFeeds: Sendable {
     let applied = AppliedChanges(
       changes: changes, revision: position.revision, compactRevision: position.compactRevision,
       system: system)
+    let events = Int64(counts.puts + counts.deletes)
     for feed in feeds {
-      completions.add(feed.eventLoop) { feed.body(applied) }
+      pendingEvents.add(events)
+      completions.add(feed.eventLoop) { [pendingEvents] in
+        feed.body(applied)
+        pendingEvents.add(-events)
+      }
     }
   }
 }

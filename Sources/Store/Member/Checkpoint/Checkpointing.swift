@@ -27,13 +27,17 @@ package struct Checkpointing: Sendable {
   let keyspace: Keyspace
   let membership: @Sendable () -> Membership
   let timing: DiskTiming
+  let metrics: MemberMetrics
   package var sinks: Sinks
 
   package var isDeltaFull: Bool { keyspace.store.isDeltaFull }
 
   /// False when there is no more to do for now.
   package func compactStep(keepsPace: Bool = true) throws -> Bool {
-    try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: keepsPace)
+    let started = keyspace.store.isCompactionPending ? NIODeadline.now() : nil
+    let hasMore = try keyspace.store.compactStep(maxRevisions: Self.revisionsPerStep, keepsPace: keepsPace)
+    if let started { metrics.recordCompactionStep(since: started, isLast: !hasMore) }
+    return hasMore
   }
 
   /// The pause before a checkpoint that found no space is retried.

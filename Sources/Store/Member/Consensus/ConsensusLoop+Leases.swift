@@ -2,6 +2,7 @@ internal import Auth
 internal import Failpoints
 internal import Keyspace
 internal import Logging
+internal import Metrics
 internal import NIOCore
 internal import Raft
 
@@ -82,6 +83,7 @@ extension ConsensusLoop {
     let now = now.milliseconds
     for id in leases.clock.expired(at: now, limit: Self.revocationsAtOnce) {
       proposeOwn(.leaseRevoke(id: id))
+      parts.metrics.leasesExpired.add()
       Failpoints.reach(.leaseExpired)
     }
     let remaining = leases.clock.checkpoints(at: now)
@@ -202,7 +204,9 @@ extension ConsensusLoop {
       guard let time = leases.clock.remaining(id, at: now.milliseconds) else { return respond(.notFound) }
       return respond(.time(remaining: time.remaining, granted: time.granted))
     }
-    switch leases.clock.renewed(id, at: now.millisecondsUp) {
+    let renewal = leases.clock.renewed(id, at: now.millisecondsUp)
+    if case .renewed = renewal { parts.metrics.leasesRenewed.add() }
+    switch renewal {
     case .renewed(let ttl, clearsCheckpoint: false): respond(.time(remaining: ttl, granted: ttl))
     case .renewed(let ttl, clearsCheckpoint: true): clearCheckpoint(of: id, ttl: ttl, respond: respond)
     case .expired, .notFound: respond(.notFound)

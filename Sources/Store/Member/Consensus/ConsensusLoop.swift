@@ -42,6 +42,7 @@ final class ConsensusLoop: @unchecked Sendable {
     var dataDirectory: String
     var keyspace: Keyspace
     var traffic: PeerTraffic
+    var metrics: MemberMetrics
     var identity: DataIdentity
     /// The IDs that other threads read.
     var ownID: OwnID
