@@ -187,7 +187,7 @@ let modules: [Target] = [
   library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats", "TimeZones"]),
   library(
     "KubeClient", in: .kubernetes,
-    ["Bytes", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", nio]),
+    ["Bytes", "ComponentConfig", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", nio]),
   library("KubeHelpers", in: .kubernetes, ["KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "CLibYAML", "KubeSchema"]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
@@ -269,7 +269,7 @@ let modules: [Target] = [
     "FlowControl", in: .apiServer,
     ["Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "Metrics", deque, nio, nioPosix]),
   library(
-    "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio]),
+    "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio, nioPosix]),
   library(
     "KubeAccess", in: .apiServer,
     ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI", "Timing"]),
@@ -297,7 +297,7 @@ let modules: [Target] = [
     "Strategies", in: .apiServer,
     [
       "AdmissionExpressions", "Bytes", "CEL", "CELCost", "CustomResources", "KubeCEL", "KubeObject",
-      "KubePatch", "KubeSchema", "Regex", "StringFormats", "ValidationCore", "WorkloadStrategies",
+      "KubePatch", "KubeSchema", "PKI", "Regex", "StringFormats", "ValidationCore", "WorkloadStrategies",
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("ValidationRules", in: .apiServer, ["CEL", "CELCost", "KubeCEL", "KubeObject", "StringFormats"]),
@@ -599,6 +599,7 @@ let moduleTests: [Target] = [
   tests("BootstrapTokens", in: .kubernetes, ["KubeObject"]),
   tests("CELCost", in: .kubernetes, ["CEL", "KubeCEL"]),
   tests("CEL", in: .kubernetes, ["KubeObject"]),
+  tests("ComponentConfig", in: .kubernetes, ["KubeObject"]),
   tests(
     "ComponentHost", in: .kubernetes,
     [
@@ -664,7 +665,7 @@ let moduleTests: [Target] = [
     ["EtcdClient", "KubeObject", "KubeStorage", "TestSupport", nio, nioPosix]),
   tests(
     "Strategies", in: .apiServer,
-    ["CustomResources", "KubeObject", "KubePatch", "KubeSchema", "ValidationCore"]),
+    ["Bytes", "CustomResources", "KubeObject", "KubePatch", "KubeSchema", "PKI", "ValidationCore"]),
   tests("ValidationCore", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests("ValidationRules", in: .apiServer, ["CEL", "KubeObject"]),
   tests("WatchCache", in: .apiServer, ["EtcdClient", "KubeStorage", "TestSupport", deque, nio, nioPosix]),

@@ -16,8 +16,14 @@ package struct AdmissionConfiguration: Sendable {
       let file = ConfigurationField(value: try Self.read(path))
       try file.allow(["apiVersion", "kind", "plugins"])
       try Self.checkType(file, ["AdmissionConfiguration"])
-      // The first section of a plugin counts.
-      for plugin in try file["plugins"].elements().reversed() { try add(plugin, beside: path) }
+      var names: Set<String> = []
+      for plugin in try file["plugins"].elements() {
+        try add(plugin, beside: path)
+        let name = plugin.value.string(at: "name")
+        guard names.insert(name).inserted else {
+          throw plugin["name"].failure("\(name) has an earlier section; merge the two")
+        }
+      }
     } catch {
       throw ConfigurationFieldError(description: "--admission-control-config-file \(path): \(error)")
     }
@@ -30,10 +36,15 @@ package struct AdmissionConfiguration: Sendable {
     ]
     let text = try plugin["name"].required(plugin["name"].choice(configurable.map(\.rawValue)))
     var section = plugin["configuration"]
-    if !section.isPresent, let other = try plugin["path"].string(), !other.isEmpty {
+    if let other = try plugin["path"].string(), !other.isEmpty {
+      guard !section.isPresent else { throw plugin["path"].failure("must not be set together with configuration") }
       let directory = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
-      section = ConfigurationField(
-        value: try Self.read(other.hasPrefix("/") ? other : directory + other), path: other)
+      do {
+        section = ConfigurationField(
+          value: try Self.read(other.hasPrefix("/") ? other : directory + other), path: other)
+      } catch {
+        throw plugin["path"].failure("\(other): \(error)")
+      }
     }
     guard section.isPresent, let name = AdmissionPluginName(rawValue: text) else { return }
     if name == .podSecurity {
@@ -58,6 +69,8 @@ package struct AdmissionConfiguration: Sendable {
   }
 
   private static func read(_ path: String) throws -> JSONValue {
-    try YAML.parse(SmallFile.read(path), limits: .request)
+    let file = try ConfigurationField(file: SmallFile.read(path))
+    guard file.isPresent else { throw file.failure("the file is empty") }
+    return file.value
   }
 }

@@ -5,7 +5,7 @@ internal import KubeSchema
 
 /// The file of `--encryption-provider-config`: which providers protect which resources.
 ///
-/// No error quotes a value or an unknown field, since any of them may be a misplaced secret.
+/// No error quotes a value, since any of them may be a misplaced secret.
 package struct EncryptionConfiguration: Sendable {
   package typealias Failure = ConfigurationFieldError
 
@@ -18,14 +18,7 @@ package struct EncryptionConfiguration: Sendable {
   package init() {}
 
   package init(parsing bytes: [UInt8]) throws(Failure) {
-    guard let document = try? YAML.parse(bytes), document.object != nil else {
-      throw Failure(description: "is not a mapping in valid YAML or JSON")
-    }
-    do {
-      try read(ConfigurationField(value: document))
-    } catch {
-      throw Failure(description: Self.withoutValue(error.description))
-    }
+    try read(ConfigurationField(file: bytes, hasSecrets: true))
   }
 
   var isEmpty: Bool { rules.isEmpty }
@@ -35,17 +28,12 @@ package struct EncryptionConfiguration: Sendable {
       ?? .identity
   }
 
-  /// Cuts the value from "must be a list, not VALUE".
-  private static func withoutValue(_ message: String) -> String {
-    message.firstRange(of: ", not ").map { String(message[..<$0.lowerBound]) } ?? message
-  }
-
   private mutating func read(_ root: ConfigurationField) throws(Failure) {
-    try Self.allow(root, ["apiVersion", "kind", "resources"])
+    try root.allow(["apiVersion", "kind", "resources"])
     _ = try root["apiVersion"].required(root["apiVersion"].choice(["apiserver.config.k8s.io/v1", "v1"]))
     _ = try root["kind"].required(root["kind"].choice(["EncryptionConfiguration", "EncryptionConfig"]))
     for entry in try Self.elements(root["resources"]) {
-      try Self.allow(entry, ["resources", "providers"])
+      try entry.allow(["resources", "providers"])
       var providers: [ProviderList.Provider] = []
       for provider in try Self.elements(entry["providers"]) { providers += try Self.providers(provider) }
       var listed: [GroupResource] = []
@@ -60,13 +48,6 @@ package struct EncryptionConfiguration: Sendable {
         rules[resource] = ProviderList((rules[resource]?.providers ?? []) + providers)
       }
     }
-  }
-
-  /// Does not name an unknown field, which holds the secret if `{secret:BASE64}` lacks its space.
-  private static func allow(_ field: ConfigurationField, _ keys: [String]) throws(Failure) {
-    guard field.value.object?.keys.allSatisfy(keys.contains) == false else { return try field.allow(keys) }
-    let known = keys.isEmpty ? "it takes none" : "the known ones are " + keys.joined(separator: ", ")
-    throw field.failure("has an unknown field; " + known)
   }
 
   private static func elements(_ field: ConfigurationField) throws(Failure) -> [ConfigurationField] {
@@ -94,10 +75,22 @@ package struct EncryptionConfiguration: Sendable {
       case (_, "events.k8s.io"): "events are stored in the core group; use 'events'"
       case (_, "extensions"): "the group extensions has been removed"
       case (let name, "*") where name != "*": "one resource cannot be encrypted across groups"
+      case _ where !canExist(resource):
+        "names no resource, so nothing would be encrypted; use the plural and the group, as in secrets or deployments.apps"
       default: nil
       }
     if let problem { throw field.failure(problem) }
     return resource
+  }
+
+  /// The group of a custom resource has a dot, so all resources of the other groups are known.
+  private static func canExist(_ resource: GroupResource) -> Bool {
+    let isWildcard = resource.resource == "*"
+    if resource.group.contains(".") {
+      return NameRules.dnsSubdomain(resource.group).isEmpty && (isWildcard || NameRules.dnsLabel(resource.resource).isEmpty)
+    }
+    return resource == everything
+      || Schema.shared.resources.contains { $0.group == resource.group && (isWildcard || $0.resource == resource.resource) }
   }
 
   private static func providers(_ field: ConfigurationField) throws(Failure) -> [ProviderList.Provider] {
@@ -105,24 +98,24 @@ package struct EncryptionConfiguration: Sendable {
     guard !field["kms"].isPresent else {
       throw field["kms"].failure("is not supported; use secretbox, aesgcm or aescbc")
     }
-    try allow(field, names)
+    try field.allow(names)
     let given = names.filter { field[$0].isPresent }
     guard given.count == 1 else {
       throw field.failure("needs exactly one of aescbc, aesgcm, secretbox and 'identity: {}'")
     }
     let provider = field[given[0]]
     guard let cipher = EncryptionKey.Cipher(rawValue: given[0]) else {
-      try allow(provider, [])
+      try provider.allow([])
       return [.identity]
     }
-    try allow(provider, ["keys"])
+    try provider.allow(["keys"])
     return try elements(provider["keys"]).map { key throws(Failure) in .key(try self.key(key, of: cipher)) }
   }
 
   private static func key(_ field: ConfigurationField, of cipher: EncryptionKey.Cipher) throws(Failure)
     -> EncryptionKey
   {
-    try allow(field, ["name", "secret"])
+    try field.allow(["name", "secret"])
     guard let name = try field["name"].string(), !name.isEmpty else {
       throw field["name"].failure("is required")
     }

@@ -13,16 +13,33 @@ package struct ConfigurationField {
 
   package let value: JSONValue
   package let path: String
+  /// Errors then quote no value, since any of them may be a misplaced secret.
+  private let hasSecrets: Bool
 
-  package init(value: JSONValue, path: String = "") {
+  package init(value: JSONValue, path: String = "", hasSecrets: Bool = false) {
     self.value = value
     self.path = path
+    self.hasSecrets = hasSecrets
+  }
+
+  /// Reads a file in YAML or JSON. A repeated key or a second document is an error, because a setting would be lost.
+  package init(file bytes: [UInt8], hasSecrets: Bool = false, limits: JSONLimits = .request) throws(Failure) {
+    let value: JSONValue
+    do {
+      value = try YAML.parseStrictly(bytes, limits: limits)
+    } catch {
+      throw Failure(description: hasSecrets ? error.redacted : error.message)
+    }
+    guard value.isNull || value.object != nil else {
+      throw Failure(description: "the file must be a mapping in YAML or JSON")
+    }
+    self.init(value: value, hasSecrets: hasSecrets)
   }
 
   package var isPresent: Bool { !value.isNull }
 
   package subscript(key: String) -> ConfigurationField {
-    ConfigurationField(value: value[key] ?? .null, path: path.isEmpty ? key : "\(path).\(key)")
+    ConfigurationField(value: value[key] ?? .null, path: path.isEmpty ? key : "\(path).\(key)", hasSecrets: hasSecrets)
   }
 
   package func failure(_ problem: String) -> Failure {
@@ -32,9 +49,10 @@ package struct ConfigurationField {
   /// Requires a mapping with no other keys, so that a misspelt setting is not silently ignored.
   package func allow(_ keys: [String]) throws(Failure) {
     guard let object = try read("a mapping", \.object) else { return }
-    if let unknown = object.keys.first(where: { !keys.contains($0) }) {
-      throw self[unknown].failure("unknown field; the known ones are \(keys.joined(separator: ", "))")
-    }
+    guard let unknown = object.keys.first(where: { !keys.contains($0) }) else { return }
+    let known = keys.isEmpty ? "it takes none" : "the known ones are " + keys.joined(separator: ", ")
+    if hasSecrets, !YAML.isFieldName(unknown) { throw failure("has an unknown field; " + known) }
+    throw self[unknown].failure("unknown field; " + known)
   }
 
   package func string() throws(Failure) -> String? { try read("a string", \.string) }
@@ -61,7 +79,7 @@ package struct ConfigurationField {
 
   package func elements() throws(Failure) -> [ConfigurationField] {
     try (read("a list", \.array) ?? []).enumerated().map {
-      ConfigurationField(value: $1, path: "\(path)[\($0)]")
+      ConfigurationField(value: $1, path: "\(path)[\($0)]", hasSecrets: hasSecrets)
     }
   }
 
@@ -81,7 +99,7 @@ package struct ConfigurationField {
   private func read<Value>(_ expected: String, _ convert: (JSONValue) -> Value?) throws(Failure) -> Value? {
     guard isPresent else { return nil }
     guard let converted = convert(value) else {
-      throw failure("must be \(expected), not \(value.text.prefix(80))")
+      throw failure("must be \(expected)" + (hasSecrets ? "" : ", not \(value.text.prefix(80))"))
     }
     return converted
   }

@@ -25,8 +25,19 @@ import Testing
     #expect(tokens.user(of: "") == nil && tokens.warnings.isEmpty)
   }
 
-  @Test(arguments: ["a,bo,2", ",bo,2", "#b,bo,2", "token,user,uid", "b,bo,2,dev,ops", "b, bo, 2"])
+  @Test(arguments: [",bo,2", "#b,bo,2", "token,user,uid", "b,bo,2,dev,ops", "b, bo, 2"])
   func `a line that is probably a mistake gets a warning`(line: String) throws {
     #expect(try StaticTokens(csv: "a,ann,1\n" + line).warnings.map(\.line) == [2])
+  }
+
+  @Test func `a header row and a line that is commented out hold no token`() throws {
+    let tokens = try StaticTokens(csv: "Token,User,UID\n# Staff\n#old,root,0\na,ann,1")
+
+    #expect(["Token", "#old", "old", "a"].map { tokens.user(of: $0)?.name } == [nil, nil, nil, "ann"])
+  }
+
+  @Test func `one token for two users is refused`() {
+    let error = #expect(throws: StaticTokens.FileError.self) { try StaticTokens(csv: "a,ann,1\na,ann,1\na,bo,2") }
+    #expect(error?.line == 3)
   }
 }

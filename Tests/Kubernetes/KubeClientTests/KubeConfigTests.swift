@@ -97,6 +97,28 @@ import Testing
     #expect(throws: KubeConfigError.self) { try KubeConfig.load { _ in "/nowhere" } }
   }
 
+  @Test(arguments: [
+    ("certificate-authorty: ca", "", "certificate-authorty: unknown field"),
+    ("certificate-authority: [ca]", "", "certificate-authority: must be a string"),
+    ("certificate-authority: ca, insecure-skip-tls-verify: true", "", "must not be set together"),
+    ("server: 'https://other'", "", "already set"), ("}}, {name: c, cluster: {", "", "has the same name"),
+    ("", "client-certificate: crt", "client-key: is required"), ("", "as-groups: [view]", "as: is required"),
+    ("", "token: 123456789012", "token: must be a string"),
+  ])
+  func `a setting that would be ignored is refused`(cluster: String, user: String, problem: String) throws {
+    let text = """
+      current-context: a
+      clusters: [{name: c, cluster: {server: "https://host", \(cluster)}}]
+      contexts: [{name: a, context: {cluster: c, user: u}}]
+      users: [{name: u, user: {\(user)}}]
+      """
+    try withFiles(["config": text]) { directory in
+      let error = #expect(throws: KubeConfigError.self) { try KubeConfig.load(path: directory + "/config") }
+      #expect(error?.message.contains(problem) == true)
+      #expect(error?.message.contains("123456789012") == false)
+    }
+  }
+
   @Test("given a pod, then it acts as its service account")
   func inCluster() throws {
     try withFiles(["token": "t", "ca.crt": "pem", "namespace": "shop"]) { directory in

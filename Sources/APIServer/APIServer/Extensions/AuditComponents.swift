@@ -1,7 +1,6 @@
 package import Audit
 internal import ComponentConfig
 internal import Host
-internal import KubeObject
 internal import Metrics
 internal import WebhookClient
 
@@ -25,7 +24,7 @@ final class AuditComponents: ServerExtension {
     }
     let policy: AuditPolicy
     do {
-      policy = try AuditPolicy(YAML.parse(SmallFile.read(path)))
+      policy = try AuditPolicy(ConfigurationField(file: SmallFile.read(path)).value)
     } catch {
       throw CommandFailure("invalid --audit-policy-file \(path): \(error)", status: .configuration)
     }

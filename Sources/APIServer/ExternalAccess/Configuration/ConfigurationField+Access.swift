@@ -7,12 +7,8 @@ typealias Failure = ConfigurationFieldError
 extension ConfigurationField {
   /// Parses a file of the group apiserver.config.k8s.io, whose versions all have the same fields.
   init(file bytes: [UInt8], kind: String, fields: [String]) throws(Failure) {
-    let document: YAML.Document
-    do { document = try YAML.document(bytes) } catch { throw Failure(description: error.message) }
-    if let key = document.duplicateKeys.first { throw Failure(description: key) }
-    self.init(value: document.value)
+    try self.init(file: bytes)
     guard isPresent else { throw failure("the file is empty") }
-    guard value.object != nil else { throw failure("the file must be a mapping with the kind \(kind)") }
     _ = try self["kind"].oneOf([kind])
     _ = try self["apiVersion"].oneOf(["v1", "v1beta1", "v1alpha1"].map { "apiserver.config.k8s.io/" + $0 })
     try allow(["apiVersion", "kind"] + fields)

@@ -11,7 +11,7 @@ package struct StaticTokens: Sendable {
   }
 
   private var users: [ExactText: UserInfo] = [:]
-  /// Lines that kube-apiserver accepts too, but that probably do not mean what their author intended.
+  /// Lines that are ignored, or that probably do not mean what their author intended.
   package private(set) var warnings: [FileError] = []
 
   package init() {}
@@ -21,6 +21,10 @@ package struct StaticTokens: Sendable {
     while let (line, fields) = try reader.nextRecord() {
       // Spreadsheets write empty rows as commas.
       guard !fields.allSatisfy({ $0.allSatisfy(\.isWhitespace) }) else { continue }
+      if let reason = Self.reasonToSkip(fields) {
+        warnings.append(FileError(line: line, problem: reason + ", so it is ignored"))
+        continue
+      }
       guard fields.count >= 3 else {
         throw FileError(
           line: line,
@@ -30,7 +34,11 @@ package struct StaticTokens: Sendable {
       if let problem = oddity(in: fields) { warnings.append(FileError(line: line, problem: problem)) }
       guard !fields[0].isEmpty else { continue }
       let groups = fields.count > 3 ? fields[3].split(separator: ",").map(String.init) : []
-      add(fields[0], for: UserInfo(name: fields[1], uid: fields[2], groups: groups))
+      let user = UserInfo(name: fields[1], uid: fields[2], groups: groups)
+      guard (users[ExactText(fields[0])] ?? user) == user else {
+        throw FileError(line: line, problem: "an earlier line has the same token with another user or other groups; remove one")
+      }
+      add(fields[0], for: user)
     }
   }
 
@@ -38,15 +46,15 @@ package struct StaticTokens: Sendable {
 
   func user(of token: String) -> UserInfo? { users[ExactText(token)] }
 
+  /// For kube-apiserver these lines hold tokens: the word "token", and one that was meant to be revoked.
+  private static func reasonToSkip(_ fields: [String]) -> String? {
+    if fields[0].drop(while: \.isWhitespace).hasPrefix("#") { return "the line starts with #" }
+    let isHeader = fields.count >= 3 && fields[0].lowercased() == "token" && fields[2].lowercased().hasSuffix("id")
+    return isHeader ? "the line is a header row" : nil
+  }
+
   private func oddity(in fields: [String]) -> String? {
     if fields[0].isEmpty { return "the token is empty, so the line is ignored" }
-    if fields[0].lowercased() == "token" { return "the file has no header row: this word is a valid token" }
-    if fields[0].hasPrefix("#") {
-      return "the file has no comments: this is a valid token that starts with #"
-    }
-    if users[ExactText(fields[0])] != nil {
-      return "the token also occurs earlier, and this line overrides that"
-    }
     if fields.dropFirst(4).contains(where: { !$0.isEmpty }) {
       return "columns after the fourth are ignored; put several groups in quotes, as in \"dev,ops\""
     }

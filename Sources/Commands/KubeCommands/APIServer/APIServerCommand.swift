@@ -276,6 +276,10 @@ struct APIServerCommand: AsyncParsableCommand {
     guard (etcdCertfile == nil) == (etcdKeyfile == nil) else {
       throw ValidationError("--etcd-certfile and --etcd-keyfile must be given together")
     }
+    if !(etcdCafile ?? etcdCertfile ?? "").isEmpty, options.stores.allSatisfy({ $0.usesTLS == false }) {
+      throw ValidationError(
+        "--etcd-cafile and --etcd-certfile have no effect with http:// in --etcd-servers; use https://, or remove them")
+    }
     options.storeTLS = TLSFiles(certificate: etcdCertfile, key: etcdKeyfile, ca: etcdCafile)
     guard (0...65535).contains(securePort) else {
       throw ValidationError("--secure-port must be between 0 and 65535, not \(securePort)")

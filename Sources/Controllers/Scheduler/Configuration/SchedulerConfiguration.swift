@@ -30,12 +30,7 @@ package struct SchedulerConfiguration: Sendable {
 
   /// Reads the YAML or JSON of a configuration file.
   package init(parsing bytes: [UInt8]) throws(ConfigurationFieldError) {
-    let root: ConfigurationField
-    do {
-      root = ConfigurationField(value: try YAML.parse(bytes))
-    } catch {
-      throw ConfigurationFieldError(description: error.message)
-    }
+    let root = try ConfigurationField(file: bytes)
     // The last four tune what kube-scheduler has and this scheduler does not. They are accepted and have no effect.
     try root.allow([
       "apiVersion", "kind", "leaderElection", "clientConnection", "percentageOfNodesToScore",

@@ -81,12 +81,7 @@ struct KubeConfigFiles {
 
   mutating func add(_ path: String) throws(KubeConfigError) {
     let bytes = try FileReading.bytes(path)
-    let root: JSONValue
-    do throws(YAMLError) {
-      root = try YAML.parse(bytes, limits: .stored)
-    } catch {
-      throw KubeConfigError("error loading config file \"\(path)\": \(error)")
-    }
+    let root = try KubeConfigCheck.document(bytes, path: path)
     let end = path.lastIndex(of: "/")
     let directory = end.map { String(path[..<$0]) } ?? "."
     if currentContext.isEmpty { currentContext = root["current-context"]?.string ?? "" }
@@ -112,6 +107,8 @@ struct KubeConfigFiles {
     guard let cluster = entries[ExactText("cluster/" + clusterName)] else {
       throw KubeConfigError("cluster \"\(clusterName)\" does not exist")
     }
+    try KubeConfigCheck.check(context: context, name)
+    try KubeConfigCheck.check(cluster: cluster.value, clusterName)
     var config = try Self.config(cluster.value, cluster.directory, clusterName)
     if let namespace = context["namespace"]?.string, !namespace.isEmpty { config.namespace = namespace }
     let userName = context["user"]?.string ?? ""
@@ -181,6 +178,7 @@ struct KubeConfigFiles {
         "user \"\(name)\" gets its credentials from \(what), which is not supported: "
           + "use a client certificate, token or tokenFile")
     }
+    try KubeConfigCheck.check(user: user, name)
     if let certificate = try material(user, "client-certificate", directory),
       let key = try material(user, "client-key", directory)
     {

@@ -1,6 +1,8 @@
 /// Why a text is no YAML that is taken.
 package struct YAMLError: Error, Sendable, CustomStringConvertible {
   package let message: String
+  /// The message without the text that it may quote, for files that hold secrets.
+  package var redacted = "is not valid YAML or JSON"
   package var description: String { message }
 }
 
@@ -24,6 +26,22 @@ package enum YAML {
   /// Reads the first document of a text in UTF-8, or in UTF-16 with a byte order mark.
   package static func document(_ bytes: [UInt8], limits: JSONLimits = .request) throws(YAMLError) -> Document
   {
+    try read(bytes, limits, isStrict: false)
+  }
+
+  /// Like `parse`, but throws where that would drop a part of the text: at a repeated key, and at a second document.
+  /// Empty documents do not count.
+  package static func parseStrictly(_ bytes: [UInt8], limits: JSONLimits = .request) throws(YAMLError) -> JSONValue {
+    try read(bytes, limits, isStrict: true).value
+  }
+
+  /// Whether an error may show this key of a file with secrets. In `{secret:BASE64}` the secret is part of the key.
+  package static func isFieldName(_ key: String) -> Bool {
+    key.utf8.count < 32 && key.count(where: \.isUppercase) < 4
+      && key.allSatisfy { $0.isASCII && ($0.isLetter || $0 == "-" || $0 == "_") }
+  }
+
+  private static func read(_ bytes: [UInt8], _ limits: JSONLimits, isStrict: Bool) throws(YAMLError) -> Document {
     guard bytes.count <= limits.maxBytes else {
       throw YAMLError(message: "the document is larger than \(limits.maxBytes) bytes")
     }
@@ -35,7 +53,7 @@ package enum YAML {
     guard directiveBytes(text) <= maxDirectiveBytes else {
       throw YAMLError(message: "error converting YAML to JSON: yaml: too many %TAG directives")
     }
-    return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.read(text, limits) }
+    return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.read(text, limits, isStrict: isStrict) }
   }
 
   /// The text in UTF-8, without a byte order mark. libyaml could convert it, but not before directives are counted.

@@ -3,7 +3,7 @@ internal import CLibYAML
 /// Builds a value from libyaml's events, and limits its depth and the expansion of aliases as they arrive.
 ///
 /// libyaml 0.2.5 has no nesting limit of its own, and its time per token grows with the depth. It scans at most
-/// 1,024 characters ahead of the last event, so stopping at `JSONLimits.maxDepth` bounds that cost too.
+/// 1,024 characters ahead of the last event, so the limits on the depth and on `totalDepth` bound that cost too.
 ///
 /// Invariant: `weight` is about the length of the JSON that stands for all that was read, aliases written out.
 struct YAMLReader {
@@ -23,21 +23,27 @@ struct YAMLReader {
   }
 
   private static let maxDuplicateKeys = 100
+  /// Enough for 250,000 keys and values at a mean depth of 32.
+  private static let maxTotalDepth = 1 << 23
 
   private let parser: UnsafeMutablePointer<yaml_parser_t>
   private let limits: JSONLimits
   private var anchors: [String: (node: Node, weight: Int)] = [:]
+  private let isStrict: Bool
   private var weight = 0
+  /// The sum of the depths of all nodes so far.
+  private var totalDepth = 0
   private var line = 1
   private var duplicateKeys: [String] = []
 
-  private init(_ parser: UnsafeMutablePointer<yaml_parser_t>, _ limits: JSONLimits) {
+  private init(_ parser: UnsafeMutablePointer<yaml_parser_t>, _ limits: JSONLimits, isStrict: Bool) {
+    self.isStrict = isStrict
     self.parser = parser
     self.limits = limits
   }
 
   /// The first document; null where there is none.
-  static func read(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits) throws(YAMLError)
+  static func read(_ text: UnsafeBufferPointer<UInt8>, _ limits: JSONLimits, isStrict: Bool) throws(YAMLError)
     -> YAML.Document
   {
     guard let start = text.baseAddress else { return YAML.Document(value: .null) }
@@ -48,13 +54,31 @@ struct YAMLReader {
     yaml_parser_set_input_string(parser, start, text.count)
     // The only one in which `YAML.document` can count directives.
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
-    var reader = YAMLReader(parser, limits)
+    var reader = YAMLReader(parser, limits, isStrict: isStrict)
+    if isStrict { return YAML.Document(value: try reader.onlyDocument()) }
     let value = try reader.node(try reader.next(), depth: 0)?.value ?? .null
     return YAML.Document(value: value, duplicateKeys: reader.duplicateKeys)
   }
 
+  private mutating func onlyDocument() throws(YAMLError) -> JSONValue {
+    var value = JSONValue.null
+    while true {
+      let event = try next()
+      let start = line
+      guard let document = try node(event, depth: 0)?.value else { return value }
+      if value.isNull {
+        value = document
+      } else if !document.isNull {
+        let problem = "line \(start): a second YAML document begins, but the file must have only one; merge them"
+        throw YAMLError(message: problem, redacted: problem)
+      }
+    }
+  }
+
   private func failure(_ why: String) -> YAMLError {
-    YAMLError(message: "error converting YAML to JSON: yaml: line \(line): \(why)")
+    YAMLError(
+      message: "error converting YAML to JSON: yaml: line \(line): \(why)",
+      redacted: "line \(line): is not valid YAML or JSON")
   }
 
   private mutating func next() throws(YAMLError) -> Event {
@@ -67,7 +91,7 @@ struct YAMLReader {
     defer { yaml_event_delete(&event) }
     line = event.start_mark.line + 1
     switch event.type {
-    case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT: return try next()
+    case YAML_STREAM_START_EVENT, YAML_DOCUMENT_START_EVENT, YAML_DOCUMENT_END_EVENT: return try next()
     case YAML_SCALAR_EVENT:
       let scalar = event.data.scalar
       return .scalar(
@@ -84,6 +108,8 @@ struct YAMLReader {
   /// The node that begins with the event; nil at the end of a container.
   private mutating func node(_ event: Event, depth: Int, isKey: Bool = false) throws(YAMLError) -> Node? {
     guard depth <= limits.maxDepth else { throw failure("exceeded max depth") }
+    totalDepth += depth
+    guard totalDepth <= Self.maxTotalDepth else { throw failure("too many deeply nested values; use JSON") }
     let before = weight
     let (node, anchor): (Node, String?)
     switch event {
@@ -135,8 +161,11 @@ struct YAMLReader {
 
   private mutating func mapping(_ depth: Int) throws(YAMLError) -> Node {
     var object = JSONObject()
+    // To override a merged key is the purpose of a merge, so strict reading looks only at the keys that are written out.
+    var written: Set<ExactText> = []
     var height = 0
     while case let keyEvent = try next(), let key = try node(keyEvent, depth: depth + 1, isKey: true) {
+      let keyLine = line
       let event = try next()
       let valueLine = line
       guard let member = try node(event, depth: depth + 1) else { throw failure("a key has no value") }
@@ -144,9 +173,15 @@ struct YAMLReader {
       if case .scalar("<<", let isPlain, let tag, _) = keyEvent,
         isPlain || tag == YAMLScalar.tagPrefix + "merge"
       {
+        if isStrict {
+          let merged = (member.value.array ?? [member.value]).flatMap { $0.object?.keys ?? [] }
+          if let name = merged.first(where: { object[$0] != nil }) { throw Self.repeated(name, line: keyLine) }
+        }
         try merge(member.value, into: &object, line: valueLine)
-      } else if object.insert(try name(of: key.value), member.value) {
-        noteDuplicate(key.value, line: valueLine)
+      } else {
+        let name = try name(of: key.value)
+        if isStrict, !written.insert(ExactText(name)).inserted { throw Self.repeated(name, line: keyLine) }
+        if object.insert(name, member.value) { noteDuplicate(key.value, line: valueLine) }
       }
     }
     return Node(value: .object(object), height: height + 1)
@@ -166,6 +201,12 @@ struct YAMLReader {
         noteDuplicate(.string(name), line: line)
       }
     }
+  }
+
+  private static func repeated(_ key: String, line: Int) -> YAMLError {
+    func problem(_ key: String) -> String { "line \(line): \(key) already set in map; give it only once" }
+    let message = problem("key " + goQuoted(shortened(key)))
+    return YAMLError(message: message, redacted: YAML.isFieldName(key) ? message : problem("key"))
   }
 
   private mutating func noteDuplicate(_ key: JSONValue, line: Int) {

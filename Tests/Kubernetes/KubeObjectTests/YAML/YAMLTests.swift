@@ -124,6 +124,16 @@ struct YAMLTests {
     #expect(error?.message.hasSuffix("exceeded max depth") == true)
   }
 
+  @Test func `many values at a great depth are refused, and a few are read`() throws {
+    func nested(_ count: Int) -> String {
+      String(repeating: "[", count: 255) + String(repeating: "a,", count: count) + String(repeating: "]", count: 255)
+    }
+
+    #expect(try parse(nested(100)).array?.count == 1)
+    let error = #expect(throws: YAMLError.self) { try parse(nested(40_000)) }
+    #expect(error?.message.contains("too many deeply nested values") == true)
+  }
+
   @Test("aliases count with the length and the depth of what they stand for, not by their number")
   func aliasWeight() throws {
     let uses = "\nb: [" + String(repeating: "*a,", count: 100) + "]"
