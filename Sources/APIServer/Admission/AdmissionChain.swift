@@ -16,7 +16,7 @@ package struct AdmissionChain: AdmissionSteps {
     package var mutatingWebhooks: (any DynamicAdmission)?
     package var validatingPolicies: (any DynamicAdmission)?
     package var validatingWebhooks: (any DynamicAdmission)?
-    package var disabled: Set<AdmissionPluginName> = []
+    package var disabled: Set<AdmissionPluginName> = [.alwaysPullImages]
     package var equivalents: @Sendable (ServedResource) -> [ServedResource] = { _ in [] }
     package var catchUp: @Sendable (GroupResource, Int64) async -> Void = { _, _ in }
 
@@ -53,6 +53,7 @@ package struct AdmissionChain: AdmissionSteps {
       (.serviceAccount, ServiceAccountAdmission(reader: reader, random: random, pause: accountPause)),
       (.nodeRestriction, NodeRestriction(reader: reader, authorizer: authorizer)),
       (.taintNodesByCondition, TaintNodesByCondition()),
+      (.alwaysPullImages, AlwaysPullImages()),
       (.podSecurity, extensions.podSecurity),
       (.priority, PodPriority(reader: reader)),
       (.defaultTolerationSeconds, tolerationSeconds),

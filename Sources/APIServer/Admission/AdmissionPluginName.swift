@@ -5,6 +5,7 @@ package enum AdmissionPluginName: String, CaseIterable, Sendable {
   case serviceAccount = "ServiceAccount"
   case nodeRestriction = "NodeRestriction"
   case taintNodesByCondition = "TaintNodesByCondition"
+  case alwaysPullImages = "AlwaysPullImages"
   case podSecurity = "PodSecurity"
   case priority = "Priority"
   case defaultTolerationSeconds = "DefaultTolerationSeconds"

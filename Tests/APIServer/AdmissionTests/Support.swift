@@ -74,7 +74,9 @@ struct Cluster {
   let chain: AdmissionChain
 
   /// With `shared` it is another API server of that cluster.
-  init(_ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil) {
+  init(_ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil, enabling: Set<AdmissionPluginName> = []) {
+    var extensions = AdmissionChain.Extensions()
+    extensions.disabled.subtract(enabling)
     let team: [(GroupResource, JSONValue)] = [
       (.namespaces, ["metadata": ["name": "team"], "status": ["phase": "Active"]]),
       (.serviceAccounts, ["metadata": ["name": "default", "namespace": "team"]]),
@@ -82,7 +84,7 @@ struct Cluster {
     objects = shared ?? Objects(team + more)
     chain = AdmissionChain(
       reader: objects, quotas: objects, authorizer: authorizer, random: { _ in 0 },
-      accountPause: .milliseconds(1))
+      accountPause: .milliseconds(1), extensions: extensions)
   }
 
   /// What becomes of the object.
@@ -124,7 +126,7 @@ struct Cluster {
     }
   }
 
-  private static func request(
+  static func request(
     _ operation: AdmissionRequest.Operation, _ resource: GroupResource, _ object: JSONValue, old: JSONValue?,
     subresource: String = "", by user: UserInfo
   ) throws(APIStatus) -> AdmissionRequest {

@@ -10,7 +10,7 @@ internal import TLS
 
 /// Which admission plugins run, and how they are configured.
 package struct AdmissionOptions: Sendable {
-  package var disabledPlugins: Set<AdmissionPluginName> = []
+  package var disabledPlugins = AdmissionChain.Extensions().disabled
   package var configuration = AdmissionConfiguration()
 }
 

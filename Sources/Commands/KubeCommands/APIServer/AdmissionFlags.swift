@@ -6,7 +6,7 @@ import ArgumentParser
 struct AdmissionFlags: ParsableArguments {
   /// kube-apiserver's other plugins. To disable one of them changes nothing.
   private static let unsupported: Set<String> = [
-    "AlwaysAdmit", "AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "EventRateLimit",
+    "AlwaysAdmit", "AlwaysDeny", "DenyServiceExternalIPs", "EventRateLimit",
     "ExtendedResourceToleration", "ImagePolicyWebhook", "JobValidation", "LimitPodHardAntiAffinityTopology",
     "NamespaceAutoProvision", "NamespaceExists", "NodeDeclaredFeatureValidator",
     "OwnerReferencesPermissionEnforcement", "PodGroupProtection", "PodGroupWorkloadExists", "PodNodeSelector",
@@ -16,7 +16,7 @@ struct AdmissionFlags: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
-      "Admission plugins to enable, separated by commas. All are enabled by default: \(supported).",
+      "Admission plugins to enable, separated by commas. All but AlwaysPullImages are enabled by default: \(supported).",
       valueName: "names"))
   var enableAdmissionPlugins: [String] = []
 
@@ -36,6 +36,7 @@ struct AdmissionFlags: ParsableArguments {
       throw ValidationError(
         "--enable-admission-plugins: the plugin \"\(name)\" is \(problem); choose from \(Self.supported)")
     }
+    options.admission.disabledPlugins.subtract(enabled.compactMap { AdmissionPluginName(rawValue: $0) })
     for name in try disableAdmissionPlugins.commaSeparated("--disable-admission-plugins") {
       if enabled.contains(name) {
         throw ValidationError("\(name) is in both --enable-admission-plugins and --disable-admission-plugins")
