@@ -93,6 +93,8 @@ def writes(api):
         api("POST", f"{MAPS}?{query}", named("w9", {"odd": 1}))
     api("POST", MAPS, b"metadata: {name: yaml}\ndata: {a: b}\nimmutable: no", "application/yaml")
     api("POST", MAPS, b"{}", "text/plain")
+    for name, version, query in [("No Good", "7", ""), ("v1", "7", "?dryRun=All"), ("v2", "0", ""), ("v3", "x", "")]:
+        api("POST", MAPS + query, named(name, resourceVersion=version))
     api("POST", "/api/v1/namespaces/none/configmaps", named("a"))
     api("POST", "/api/v1/nodes?dryRun=All", named("a", namespace="test"))
     api("POST", f"{CORE}/secrets", named("lines", {"data": {"a": "YWJj\nYWJj\n"}}))

@@ -116,6 +116,10 @@ extension Registry {
     if !call.isAdmitted { try await environment.admission.validate(new, request) }
 
     if isDryRun { return PreparedWrite(action: .dryRun(new), warnings: warnings) }
+    // Upstream leaves this to its storage, so admission, validation and dry runs come first.
+    if old == nil, let version = UInt64(new.string(at: "metadata", "resourceVersion")), version != 0 {
+      throw .internalError("resourceVersion should not be set on objects to be created")
+    }
     if let old, DeletionPlan.isEmptied(new, kind: codec.storedAs) {
       return PreparedWrite(action: .delete(new, at: old.stored.modRevision), warnings: warnings)
     }

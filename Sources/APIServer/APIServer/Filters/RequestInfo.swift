@@ -79,17 +79,18 @@ struct RequestInfo: Sendable, Equatable {
     } else if verb == "delete" {
       verb = "deletecollection"
     }
-    guard verb == "list" || verb == "watch" || verb == "deletecollection" else { return }
+    guard !isWatchPath, verb == "list" || verb == "watch" || verb == "deletecollection" else { return }
     labelSelector = query["labelSelector"] ?? ""
     guard let selector = query["fieldSelector"], selector.utf8.count < 1000 else { return }
     // One that can't be read is refused when the request is answered.
     fieldSelector = (try? FieldSelector.parse(selector)) ?? .everything
   }
 
-  /// The one object that a collection's field selector names; empty where there is none.
+  /// The one object that a collection's field selector names; empty where there is none. Only lists and
+  /// watches can be granted by that name.
   var selectedName: String {
     let name = fieldSelector.required("metadata.name") ?? ""
-    return name.utf8.contains(UInt8(ascii: "/")) ? "" : name
+    return name.isEmpty || verb == "deletecollection" || !NameRules.pathSegment(name).isEmpty ? "" : name
   }
   /// Kubelets may ask for what is on their node alone.
   private var fieldSelector = FieldSelector.everything

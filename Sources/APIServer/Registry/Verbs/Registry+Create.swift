@@ -21,9 +21,6 @@ extension Registry {
     if object["metadata"]?.object == nil { object["metadata"] = [:] }
     var scope = call.scope
     try checkNamespace(&object, scope)
-    if !(object.at("metadata", "resourceVersion")?.string ?? "").isEmpty {
-      throw .internalError("resourceVersion should not be set on objects to be created")
-    }
     object.updateIfPresent("metadata") { metadata in
       for name in Self.serversFields { metadata[name] = nil }
     }

@@ -55,6 +55,12 @@ struct RequestInfoTests {
     #expect(list.name.isEmpty)
   }
 
+  @Test(arguments: [("DELETE", "secrets", "s"), ("GET", "watch/secrets", "s"), ("GET", "secrets", "..")])
+  func `other selectors grant no access by name`(method: String, path: String, name: String) {
+    let request = info(method, "/api/v1/\(path)?fieldSelector=metadata.name%3D\(name)")
+    #expect(request.attributes(of: .anonymous).name == "")
+  }
+
   @Test("What follows a proxied object stays as it came")
   func proxied() {
     let info = info("GET", "/api/v1/namespaces/a/services/s/proxy/x%2Fy/z/")
