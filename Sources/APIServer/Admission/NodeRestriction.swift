@@ -29,9 +29,13 @@ struct NodeRestriction: AdmissionPlugin {
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
+    guard let node = try nodeName(object ?? request.old, request) else { return }
     // Deletions have no other step.
-    guard request.operation == .delete, let node = try nodeName(request.old, request) else { return }
-    try await check(request.old ?? .null, request, node)
+    if request.operation == .delete { return try await check(request.old ?? .null, request, node) }
+    // By now a stale write has failed with a conflict, and is not mistaken for a change.
+    if let object, let why = try await NodeIsolation(reader: reader, node: node).obstacle(object, request) {
+      throw request.forbidden(object, why)
+    }
   }
 
   /// nil for who is no node.

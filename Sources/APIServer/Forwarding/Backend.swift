@@ -29,11 +29,12 @@ package struct Backend: Sendable, Equatable {
     host.utf8.contains(UInt8(ascii: ":")) ? "[\(host)]:\(port)" : "\(host):\(port)"
   }
 
-  /// Whether something else than this machine and its links can stand behind an address. Without this rule,
-  /// who may write a pod's or a node's status could make the API server talk to itself.
-  static func isProxyable(_ address: String) -> Bool {
-    guard let address = IPAddress(address)?.unmapped else { return false }
-    return !address.isUnspecified && !address.isLoopback && !address.isLinkLocal && !address.isMulticast
-      && !address.isBroadcast
+  /// Returns the address if something other than this machine and its links can stand behind it. Otherwise, whoever
+  /// may write a pod's or a node's status could make the API server talk to itself.
+  ///
+  /// The result is in canonical form, because the C library reads 0177.0.0.1 as 127.0.0.1.
+  static func proxyable(_ address: String) -> String? {
+    guard let address = IPAddress(address)?.unmapped, address.isGlobalUnicast else { return nil }
+    return address.text
   }
 }

@@ -86,8 +86,7 @@ package final class Forwarder: Sendable {
     guard let host = pod.at("spec", "nodeName")?.string, !host.isEmpty else {
       return .full(status: 204, headers: [:], body: [])
     }
-    var backend = try Backend.kubelet(of: try await node(host), options)
-    if wanted.skipsVerification { backend.trust = .unverifiedKubelet }
+    let backend = try await Backend.kubelet(of: node(host), options, trust: wanted.skipsVerification ? .unverifiedKubelet : .kubelet)
     var path = "/containerLogs/\(pod.namespace)/\(pod.name)/\(container)"
     let items = wanted.kubeletQuery
     if !items.isEmpty { path += "?" + RequestQuery.encode(items) }
@@ -132,7 +131,7 @@ package final class Forwarder: Sendable {
     let query = RequestQuery(items: query)
     let target = try kind.target(pod, query)
     let node = try await node(try KubeletStream.nodeName(of: pod))
-    let backend = try Backend.kubelet(of: node, options)
+    let backend = try await Backend.kubelet(of: node, options)
     guard Relay.isUpgrade(request) else { throw .badRequest("Upgrade request required") }
     return try await tunnel(request, to: backend, target, kind.translation(of: request, query, for: node))
   }

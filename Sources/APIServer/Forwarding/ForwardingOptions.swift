@@ -20,6 +20,8 @@ package struct ForwardingOptions: Sendable {
   package var connectTimeout: TimeAmount = .seconds(30)
   /// Of a request that is passed on to a pod, a service or a node: it is held whole before it goes out.
   package var maxRequestBytes = 32 << 20
+  /// Returns the IP address of a node's host name.
+  var resolve: @Sendable (String) async -> String? = { await HostResolver.address(of: $0) }
 
   package init() {}
 }

@@ -2,34 +2,32 @@ package import KubeObject
 
 extension Backend {
   /// The kubelet of a node, as the node's status tells. Throws 500 where it tells no address of a kind that
-  /// is used, and 400 for a simulated node, which has no kubelet to connect to.
-  package static func kubelet(of node: JSONValue, _ options: ForwardingOptions) throws(APIStatus) -> Backend {
+  /// is used, and 400 for a simulated node, which has no kubelet to connect to, or if no address is allowed.
+  package static func kubelet(of node: JSONValue, _ options: ForwardingOptions, trust: Trust = .kubelet) async throws(APIStatus) -> Backend {
     guard node.labels["tern.dev/simulated"]?.string != "true" else {
       throw .badRequest(
         "node \(node.name) is simulated: no container runs there, so its pods have no logs, and nothing can "
           + "be executed in them or forwarded to them")
     }
     let told = node.at("status", "daemonEndpoints", "kubeletEndpoint", "Port")?.int ?? 0
+    let isVerified = trust == .kubelet && options.kubeletCAs != nil
     return Backend(
-      secure: true, host: try address(of: node, options.addressTypes),
-      port: (1...65535).contains(told) ? told : options.kubeletPort, trust: .kubelet)
+      secure: true, host: try await host(of: node, options, isVerified: isVerified),
+      port: (1...65535).contains(told) ? told : options.kubeletPort, trust: trust)
   }
 
   /// What `nodes/NAME/proxy` leads to: the kubelet, or with another port whatever listens there.
   package static func node(
     _ name: ProxyName, _ node: JSONValue, _ options: ForwardingOptions
-  ) throws(APIStatus) -> Backend {
-    let kubelet = try kubelet(of: node, options)
+  ) async throws(APIStatus) -> Backend {
+    let kubelet = try await kubelet(of: node, options)
     if name.port.isEmpty || name.port == String(kubelet.port) {
-      let host = kubelet.host.utf8
-      let isAddress =
-        host.contains(UInt8(ascii: ":")) || host.allSatisfy { "0123456789.".utf8.contains($0) }
-      guard !isAddress || isProxyable(kubelet.host) else { throw .badRequest("address not allowed") }
+      guard IPAddress(kubelet.host)?.isLoopback != true else { throw .badRequest("address not allowed") }
       return kubelet
     }
     // A name could lead anywhere by the time it is looked up, so only addresses are used here.
     let known = [kubelet.host] + addresses(of: node).filter { $0.type.hasSuffix("IP") }.map(\.address)
-    guard let host = known.first(where: isProxyable) else { throw .badRequest("address not allowed") }
+    guard let host = known.compactMap(proxyable).first else { throw .badRequest("address not allowed") }
     return Backend(secure: name.isSecure, host: host, port: try name.portNumber(), trust: .anyone)
   }
 
@@ -39,12 +37,24 @@ extension Backend {
     }
   }
 
-  private static func address(of node: JSONValue, _ types: [String]) throws(APIStatus) -> String {
+  /// Tries the first address of each preferred type.
+  private static func host(of node: JSONValue, _ options: ForwardingOptions, isVerified: Bool) async throws(APIStatus) -> String {
     let known = addresses(of: node)
-    for type in types {
-      if let found = known.first(where: { $0.type == type }) { return found.address }
+    var failure: APIStatus?
+    for type in options.addressTypes {
+      guard let host = known.first(where: { $0.type == type })?.address else { continue }
+      failure = .badRequest("address not allowed")
+      if let address = IPAddress(host)?.unmapped {
+        // NodeRestriction leaves a loopback address to administrators.
+        if address.isGlobalUnicast || address.isLoopback { return address.text }
+      } else if let resolved = await options.resolve(host) {
+        // A second lookup may have another result, which only the check of a certificate would notice.
+        if let address = proxyable(resolved) { return isVerified ? host : address }
+      } else {
+        failure = .unspecified("cannot resolve \(goQuoted(host)), the address of node \(node.name)")
+      }
     }
     let list = known.map { "{\($0.type) \($0.address)}" }.joined(separator: " ")
-    throw .unspecified("no preferred addresses found; known addresses: [\(list)]")
+    throw failure ?? .unspecified("no preferred addresses found; known addresses: [\(list)]")
   }
 }

@@ -11,7 +11,7 @@ extension Backend {
       port = ports.first ?? port
     }
     let address = pod.at("status", "podIPs")?.array?.first?["ip"]?.string ?? pod.at("status", "podIP")?.string
-    guard let address, isProxyable(address) else { throw .badRequest("address not allowed") }
+    guard let address = address.flatMap(proxyable) else { throw .badRequest("address not allowed") }
     return Backend(secure: name.isSecure, host: address, port: port)
   }
 
@@ -31,14 +31,14 @@ extension Backend {
     }
     for candidate in candidates(slices, port: wanted).shuffled() {
       // Endpoints are written by users too: the API server talks to nothing but a pod's own address.
-      guard candidate.namespace == service.namespace, isProxyable(candidate.host),
+      guard candidate.namespace == service.namespace, let host = proxyable(candidate.host),
         let found = try await pod(candidate.pod)
       else { continue }
       let own = (found.at("status", "podIPs")?.array ?? []).compactMap { $0["ip"]?.string }
       guard own.contains(candidate.host) || found.at("status", "podIP")?.string == candidate.host else {
         continue
       }
-      return Backend(secure: name.isSecure, host: candidate.host, port: candidate.port)
+      return Backend(secure: name.isSecure, host: host, port: candidate.port)
     }
     throw .serviceUnavailable("no endpoints available for service \(goQuoted(name.name))")
   }

@@ -17,35 +17,54 @@ struct BackendTests {
   @Test(
     "given a node, when its kubelet is looked for, then preference of address types and the default port hold"
   )
-  func kubelet() throws {
-    var options = ForwardingOptions()
-    let byName = Backend(secure: true, host: "node-one", port: 10250, trust: .kubelet)
-    #expect(try Backend.kubelet(of: node, options).host == "10.0.0.4")
-    options.addressTypes = ["Hostname", "InternalIP"]
-    #expect(try Backend.kubelet(of: node, options) == byName)
-    options.addressTypes = ["ExternalIP"]
+  func kubelet() async {
+    #expect(await target(node) == "10.0.0.4:10250")
+    #expect(await target(node, types: ["Hostname", "InternalIP"]) == "10.0.0.5:10250")
+    #expect(await target(node, types: ["Hostname"], isVerified: true) == "node-one:10250")
     #expect(
-      message { try Backend.kubelet(of: node, options) }
+      await target(node, types: ["ExternalIP"])
         == "no preferred addresses found; known addresses: [{InternalIP 10.0.0.4} {Hostname node-one}]")
   }
 
+  /// Returns the kubelet's address, or the error's message.
+  private func target(
+    _ node: JSONValue, types: [String] = ForwardingOptions.defaultAddressTypes, resolved: String = "10.0.0.5",
+    isVerified: Bool = false
+  ) async -> String {
+    var options = ForwardingOptions()
+    options.addressTypes = types
+    options.resolve = { _ in resolved }
+    if isVerified { options.kubeletCAs = [] }
+    do { return try await Backend.kubelet(of: node, options).address } catch { return error.message }
+  }
+
+  @Test(arguments: ["127.0.1.1", "::1", "169.254.0.7", "0.0.0.0"])
+  func `a name that leads to this machine or its link is passed over`(address: String) async {
+    #expect(await target(node, types: ["Hostname"], resolved: address) == "address not allowed")
+    #expect(await target(node, types: ["Hostname", "InternalIP"], resolved: address) == "10.0.0.4:10250")
+  }
+
+  @Test(arguments: ["169.254.0.7", "::ffff:169.254.0.7", "fe80::1", "0.0.0.0", "224.0.0.1"])
+  func `no kubelet has a special address`(address: String) async {
+    let node: JSONValue = ["status": ["addresses": [["type": "InternalIP", "address": .string(address)]]]]
+    #expect(await target(node) == "address not allowed")
+  }
+
   @Test("given a hostname label, when the kubelet is looked for, then only status.addresses count")
-  func hostnameLabel() throws {
+  func hostnameLabel() async throws {
     var labelled: JSONValue = ["metadata": ["name": "n1", "labels": ["kubernetes.io/hostname": "label"]]]
-    #expect(
-      message { try Backend.kubelet(of: labelled, ForwardingOptions()) }
-        == "no preferred addresses found; known addresses: []")
+    #expect(await target(labelled) == "no preferred addresses found; known addresses: []")
     labelled.set("status", "addresses", to: [["type": "ExternalIP", "address": "10.0.0.9"]])
-    #expect(try Backend.kubelet(of: labelled, ForwardingOptions()).host == "10.0.0.9")
+    #expect(await target(labelled) == "10.0.0.9:10250")
     #expect(
-      try Backend.node(try ProxyName("n1", kind: "node"), labelled, ForwardingOptions()).host == "10.0.0.9")
+      try await Backend.node(try ProxyName("n1", kind: "node"), labelled, ForwardingOptions()).host == "10.0.0.9")
   }
 
   @Test(
     "given another port of a node, when it is asked for, then it is reached at an address and as a stranger")
-  func nodePort() throws {
+  func nodePort() async throws {
     let name = try ProxyName("http:n1:9100", kind: "node")
-    let found = try Backend.node(name, node, ForwardingOptions())
+    let found = try await Backend.node(name, node, ForwardingOptions())
     #expect(found == Backend(secure: false, host: "10.0.0.4", port: 9100, trust: .anyone))
     #expect(
       message { try ProxyName("ftp:n1:21", kind: "node") } == "invalid node request \"ftp:n1:21\"")

@@ -58,7 +58,7 @@ struct ForwardedConnections: Sendable {
       }
     default:
       let name = try ProxyName(info.name, kind: "node")
-      backend = try Backend.node(name, try await object("nodes", "", name.name), forwarder.options)
+      backend = try await Backend.node(name, try await object("nodes", "", name.name), forwarder.options)
     }
     return try await forwarder.proxy(call.request, to: backend, path: path)
   }
