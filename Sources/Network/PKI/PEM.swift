@@ -5,6 +5,7 @@ package enum PEM {
   package struct Block: Hashable, Sendable {
     package let label: String
     package let der: [UInt8]
+    package var hasHeaders = false
   }
 
   /// All whole blocks of `text`, in their order.
@@ -12,20 +13,23 @@ package enum PEM {
     var blocks: [Block] = []
     var label: [UInt8]?
     var body: [UInt8] = []
+    var hasHeaders = false
     let bytes = Array(text)
     let byteOrderMark = "\u{FEFF}".utf8
     let start = bytes.starts(with: byteOrderMark) ? byteOrderMark.count : 0
     for line in bytes[start...].split(whereSeparator: { $0 == 0x0A || $0 == 0x0D }) {
       if let begun = name(in: line, after: "-----BEGIN ") {
         label = begun
-        body = []
+        (body, hasHeaders) = ([], false)
       } else if let ended = name(in: line, after: "-----END ") {
         if let open = label, open == ended, let der = Base64.decode(body) {
-          blocks.append(Block(label: String(decoding: open, as: UTF8.self), der: der))
+          blocks.append(Block(label: String(decoding: open, as: UTF8.self), der: der, hasHeaders: hasHeaders))
         }
         label = nil
-      } else if label != nil, !line.contains(UInt8(ascii: ":")) {
+      } else if line.contains(UInt8(ascii: ":")) {
         // Lines with a colon are the headers of encrypted keys: what they hold doesn't parse, either.
+        hasHeaders = true
+      } else if label != nil {
         body.append(contentsOf: line.lazy.filter { $0 != 0x20 && $0 != 0x09 })
       }
     }

@@ -1,4 +1,3 @@
-internal import Bytes
 internal import KubeObject
 internal import KubePatch
 internal import KubeSchema
@@ -48,16 +47,21 @@ enum CertificateStrategies {
     }
     rules.validate = { object, errors, _ in CertificateValidation.check(object, &errors) }
     rules.validateUpdate = { new, old, errors, context in
-      CertificateConditions.check(new, &errors)
+      CertificateConditions.check(new, old, &errors)
       CertificateConditions.checkUpdate(new, old, context.subresource, &errors)
     }
   }
 
   private static let bundle = Strategy.made { rules in
+    // The name of a signer's bundle has colons.
+    rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = false
-    rules.validate = { object, errors, _ in CertificateValidation.checkBundle(object, &errors) }
+    rules.validate = { object, errors, _ in 
+CertificateValidation.checkBundleName(object, &errors)
+CertificateValidation.checkAnchors(object, &errors)
+}
     rules.validateUpdate = { new, old, errors, _ in
-      CertificateValidation.checkBundle(new, &errors)
+      if new.at("spec", "trustBundle") != old.at("spec", "trustBundle") { CertificateValidation.checkAnchors(new, &errors) }
       let path = FieldPath("spec").child("signerName")
       Checks.unchanged(new.at("spec", "signerName"), old.at("spec", "signerName"), path, &errors)
     }
@@ -88,10 +92,8 @@ enum CertificateValidation {
   static func check(_ object: JSONValue, _ errors: inout FieldErrors) {
     let spec = FieldPath("spec")
     let values = object.value(at: "spec")
-    let pem = Base64.decode(values.string(at: "request")).map { String(decoding: $0, as: UTF8.self) } ?? ""
-    if !pem.contains("-----BEGIN CERTIFICATE REQUEST-----") {
-      errors.invalid(
-        spec.child("request"), values.value(at: "request"), "PEM block type must be CERTIFICATE REQUEST")
+    if let problem = CertificateContents.problem(ofRequest: values.string(at: "request")) {
+      errors.invalid(spec.child("request"), values.value(at: "request"), problem)
     }
     let asked = values.strings(at: "usages")
     if asked.isEmpty { errors.required(spec.child("usages"), "") }
@@ -115,7 +117,6 @@ enum CertificateValidation {
         spec.child("expirationSeconds"), .integer(seconds),
         "may not specify a duration less than 600 seconds (10 minutes)")
     }
-    CertificateConditions.check(object, &errors)
   }
 
   /// A signer: a domain and a path in it.
@@ -131,20 +132,22 @@ enum CertificateValidation {
         "must be a fully qualified domain and path of the form 'example.com/signer-name'")
       return
     }
-    for message in NameRules.dnsSubdomain(parts[0]) {
-      errors.invalid(path, .string(parts[0]), "validating label \"\(parts[0])\": \(message)")
+    func checkLabels(of part: String, _ rule: (String) -> [String]) {
+      let labels = part.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
+      guard let label = labels.first(where: { !rule($0).isEmpty }) else { return }
+      Checks.messages(rule(label).map { "validating label \(goQuoted(label)): \($0)" }, of: part, path, &errors)
     }
+    Checks.maxLength(parts[0], 253, path, &errors)
+    checkLabels(of: parts[0], NameRules.dnsLabel)
     if !parts[0].utf8.contains(UInt8(ascii: ".")) {
       errors.invalid(
         path, .string(parts[0]), "should be a domain with at least two segments separated by dots")
     }
-    for message in NameRules.dnsSubdomain(parts[1]) {
-      errors.invalid(path, .string(parts[1]), "validating label \"\(parts[1])\": \(message)")
-    }
+    checkLabels(of: parts[1], NameRules.dnsSubdomain)
     if signer.utf8.count > 571 { errors.tooLong(path, .string(signer), 571) }
   }
 
-  static func checkBundle(_ object: JSONValue, _ errors: inout FieldErrors) {
+  static func checkBundleName(_ object: JSONValue, _ errors: inout FieldErrors) {
     let name = object.string(at: "metadata", "name")
     let signer = object.string(at: "spec", "signerName")
     let path = FieldPath("metadata").child("name")
@@ -153,18 +156,24 @@ enum CertificateValidation {
       if name.utf8.contains(UInt8(ascii: ":")) {
         errors.invalid(
           path, .string(name), "ClusterTrustBundle without signer name must not have \":\" in its name")
-      }
+      } else {
+Checks.subdomain(name, path, &errors)
+}
     } else {
       if !name.hasPrefix(prefix) {
         errors.invalid(
           path, .string(name),
           "ClusterTrustBundle for signerName \(signer) must be named with prefix \(prefix)")
-      }
+      } else {
+Checks.messages(NameRules.dnsSubdomain(String(name.dropFirst(prefix.count))), of: name, path, &errors)
+}
       check(signer: signer, FieldPath("spec").child("signerName"), &errors)
     }
-    let bundle = FieldPath("spec").child("trustBundle")
-    if !object.string(at: "spec", "trustBundle").contains("-----BEGIN CERTIFICATE-----") {
-      errors.invalid(bundle, "<value omitted>", "at least one trust anchor must be provided")
-    }
+  }
+
+  static func checkAnchors(_ object: JSONValue, _ errors: inout FieldErrors) {
+    let (pem, path) = (object.string(at: "spec", "trustBundle"), FieldPath("spec").child("trustBundle"))
+    guard pem.utf8.count <= 1 << 20 else { return errors.tooLong(path, "", 1 << 20) }
+    if let problem = CertificateContents.problem(ofBundle: pem) { errors.invalid(path, "<value omitted>", problem) }
   }
 }

@@ -77,7 +77,7 @@ struct StrategyTests {
     #expect(object.at("spec", "behavior", "scaleDown", "policies")?.array?.count == 1)
   }
 
-  @Test("approval writes conditions and nothing else, and the status subresource leaves them")
+  @Test("approval writes conditions and nothing else, and the status subresource cannot change them")
   func approval() throws {
     let trial = try StrategyFixture(
       "certificates.k8s.io", "v1", "CertificateSigningRequest", in: CertificateStrategies.table)
@@ -92,11 +92,10 @@ struct StrategyTests {
     let condition = request.at("status", "conditions")?[0]
     #expect(condition?["lastUpdateTime"] == .string(StrategyFixture.moment))
     #expect(condition?["lastTransitionTime"] == .string(StrategyFixture.moment))
-    let (issued, none) = try trial.update(
-      request.text, to: #"{"status":{"certificate":"eA=="}}"#, subresource: "status")
+    let changed = #"{"status":{"conditions":[{"type":"Approved","status":"True","reason":"Other"}]}}"#
+    let (kept, none) = try trial.update(request.text, to: changed, subresource: "status")
     #expect(none == [])
-    #expect(issued.at("status", "conditions") == request.at("status", "conditions"))
-    #expect(issued.at("status", "certificate") == "eA==")
+    #expect(kept.at("status", "conditions") == request.at("status", "conditions"))
   }
 
   @Test("a definition's names are filled in, its storage version noted, and its names accepted when free")
