@@ -307,7 +307,7 @@ let modules: [Target] = [
     ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "Timing", nio]),
   library(
     "WorkloadStrategies", in: .apiServer,
-    ["Cron", "KubeObject", "KubePatch", "KubeSchema", "TimeZones", "ValidationCore"]),
+    ["Cron", "KubeObject", "KubePatch", "KubeSchema", "Regex", "TimeZones", "ValidationCore"]),
 
   library(
     "BatchControllers", in: .controllers,

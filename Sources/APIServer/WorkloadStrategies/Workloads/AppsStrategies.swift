@@ -64,6 +64,14 @@ package enum AppsStrategies {
     }
   }
 
+  /// The count is part of the hash of new revisions, so a lower one would bring a collision back.
+  static func checkCollisionCount(_ new: JSONValue, _ old: JSONValue, _ errors: inout FieldErrors) {
+    let count = new.int64(at: "status", "collisionCount")
+    if let before = old.optionalInt64(at: "status", "collisionCount"), count < before {
+      errors.invalid(FieldPath("status").child("collisionCount"), .integer(count), "cannot be decremented")
+    }
+  }
+
   private static let controllerRevision = Strategy.made { rules in
     rules.validate = { object, errors, _ in checkRevision(object, &errors) }
     rules.validateUpdate = { new, old, errors, _ in

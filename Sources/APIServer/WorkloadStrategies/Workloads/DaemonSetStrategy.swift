@@ -22,7 +22,10 @@ enum DaemonSetStrategy {
     rules.warnings = { TemplateChecks.warnings($0, $1, namesPods: false) }
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
-      guard context.subresource != "status" else { return checkStatus(new, &errors) }
+      guard context.subresource != "status" else {
+AppsStrategies.checkCollisionCount(new, old, &errors)
+return checkStatus(new, &errors)
+}
       check(new.value(at: "spec"), &errors)
       Checks.unchanged(
         new.at("spec", "selector"), old.at("spec", "selector"), spec.child("selector"), &errors)

@@ -27,6 +27,7 @@ enum DeploymentStrategy {
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else {
+        AppsStrategies.checkCollisionCount(new, old, &errors)
         return AppsStrategies.checkStatus(
           new, subsets: ["readyReplicas", "availableReplicas", "updatedReplicas"],
           otherCounts: ["unavailableReplicas", "collisionCount", "terminatingReplicas"], &errors)

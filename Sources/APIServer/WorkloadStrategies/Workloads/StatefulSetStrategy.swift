@@ -38,9 +38,10 @@ enum StatefulSetStrategy {
     }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else {
+        AppsStrategies.checkCollisionCount(new, old, &errors)
         return AppsStrategies.checkStatus(
-          new, subsets: ["readyReplicas", "availableReplicas", "updatedReplicas"],
-          otherCounts: ["currentReplicas", "collisionCount"], &errors)
+          new, subsets: ["readyReplicas", "availableReplicas", "currentReplicas", "updatedReplicas"],
+          otherCounts: ["collisionCount"], &errors)
       }
       check(new.value(at: "spec"), &errors)
       checkChange(new.value(at: "spec"), old.value(at: "spec"), &errors)

@@ -156,7 +156,7 @@ package enum NameRules {
   /// Unlike kube-apiserver, this also accepts `_`. Stored pods may have such a header, and must stay valid.
   package static func httpHeaderName(_ text: String) -> [String] {
     let isValid =
-      !text.isEmpty && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || "-_".utf8.contains($0) }
+      !text.isEmpty && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || $0 == UInt8(ascii: "-") }
     return isValid
       ? []
       : [

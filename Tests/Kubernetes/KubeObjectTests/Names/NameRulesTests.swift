@@ -38,7 +38,7 @@ struct NameRulesTests {
     holds(NameRules.labelValue, ["", "a", "A_b.c-9"], ["-", "a-", "a b", long])
     holds(NameRules.configMapKey, ["a", ".a", "A_b-1..", domain], ["", ".", "..", "..a", "a/b"])
     holds(NameRules.envVarName, ["a b", "A.1"], ["", "a=b", "\u{7f}"])
-    holds(NameRules.httpHeaderName, ["X-Name-1", "x_name"], ["", "a b", "a:", "a.b", "é"])
+    holds(NameRules.httpHeaderName, ["X-Name-1"], ["", "x_name", "a b", "a:", "a.b", "é"])
     holds(NameRules.ip, ["10.0.0.1", "::1"], ["10.0.0.256", "a", "10.0.0.1\u{0}", "1.2.3"])
     holds(NameRules.cidr, ["10.0.0.0/8", "::/0"], ["10.0.0.0/33", "10.0.0.0", "::/129", "10.0.0.0/08"])
   }
