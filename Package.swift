@@ -187,7 +187,10 @@ let modules: [Target] = [
   library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats", "TimeZones"]),
   library(
     "KubeClient", in: .kubernetes,
-    ["Bytes", "ComponentConfig", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", nio]),
+    [
+      "Bytes", "ComponentConfig", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS",
+      "Timing", nio,
+    ]),
   library("KubeHelpers", in: .kubernetes, ["KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "CLibYAML", "KubeSchema"]),
   library("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),
@@ -269,7 +272,8 @@ let modules: [Target] = [
     "FlowControl", in: .apiServer,
     ["Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "Metrics", deque, nio, nioPosix]),
   library(
-    "Forwarding", in: .apiServer, ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio, nioPosix]),
+    "Forwarding", in: .apiServer,
+    ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio, nioPosix]),
   library(
     "KubeAccess", in: .apiServer,
     ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI", "Timing"]),

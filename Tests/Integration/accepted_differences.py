@@ -204,18 +204,15 @@ ACCEPTED = {
         *causes(
             "pods",
             real=[
-                "spec.volumes[5].projected.sources[0].serviceAccountToken Forbidden",
                 "spec.volumes[5].projected.path Required",
                 "spec.volumes[8].name Invalid",
                 "spec.containers[0].lifecycle.preStop.sleep Invalid",
-                "spec.schedulingGates[0].name Forbidden",
                 SPREAD.format(0),
             ],
             tern=[
                 "spec.volumes[5].projected.sources[0].serviceAccountToken.path Required",
                 "spec.volumes[8].ephemeral.name Invalid",
                 "spec.containers[0].lifecycle.preStop.sleep.seconds Invalid",
-                "spec.schedulingGates[0] Forbidden",
                 SPREAD.format(1),
             ],
         ),

@@ -598,7 +598,6 @@ def test_an_operator_written_with_kopf_works(kube, tern):
         ("--enable-admission-plugins=EventRateLimit", '"EventRateLimit" is not supported'),
         ("--disable-admission-plugins=Priority,Typo", '"Typo" is unknown'),
         ("--admission-control-config-file=/dev/null", "the file is empty"),
-        ("--etcd-cafile=ca.crt", "no effect with http://"),
     ],
 )
 def test_a_setting_that_would_have_no_effect_is_refused(flag, message, tmp_path):

@@ -37,7 +37,9 @@ package struct AdmissionConfiguration: Sendable {
     let text = try plugin["name"].required(plugin["name"].choice(configurable.map(\.rawValue)))
     var section = plugin["configuration"]
     if let other = try plugin["path"].string(), !other.isEmpty {
-      guard !section.isPresent else { throw plugin["path"].failure("must not be set together with configuration") }
+      guard !section.isPresent else {
+        throw plugin["path"].failure("must not be set together with configuration")
+      }
       let directory = path.lastIndex(of: "/").map { String(path[...$0]) } ?? ""
       do {
         section = ConfigurationField(

@@ -38,15 +38,21 @@ struct NodeIsolation {
     }
     // The garbage collector would delete the Node with its owner, and the node would register without its taints.
     if old.isNull, !new.array(at: "metadata", "ownerReferences").isEmpty { return "set ownerReferences" }
-    if old.bool(at: "spec", "unschedulable"), !new.bool(at: "spec", "unschedulable") { return "uncordon itself" }
-    if new.strings(at: "spec", "podCIDRs") != old.strings(at: "spec", "podCIDRs") { return "set its podCIDRs" }
+    if old.bool(at: "spec", "unschedulable"), !new.bool(at: "spec", "unschedulable") {
+      return "uncordon itself"
+    }
+    if new.strings(at: "spec", "podCIDRs") != old.strings(at: "spec", "podCIDRs") {
+      return "set its podCIDRs"
+    }
     return nil
   }
 
   private func forbiddenAddress(_ new: JSONValue, _ old: JSONValue) async throws(APIStatus) -> String? {
     let added = Self.addresses(of: new).subtracting(Self.addresses(of: old)).sorted(by: <)
     guard !added.isEmpty else { return nil }
-    guard added.count <= Self.maxNewAddresses else { return "report more than \(Self.maxNewAddresses) new addresses" }
+    guard added.count <= Self.maxNewAddresses else {
+      return "report more than \(Self.maxNewAddresses) new addresses"
+    }
     if let address = added.first(where: { !$0.isGlobalUnicast }) {
       return "report the address \(address.text), which other machines cannot reach; set --node-ip to another"
     }
@@ -61,8 +67,11 @@ struct NodeIsolation {
       // Nodes behind one NAT share their external address.
       let theirs = other.array(at: "status", "addresses").filter { $0["type"] == "InternalIP" }
       let inUse = Self.parsed(other.holds("Ready") ? theirs.map { $0.string(at: "address") } : [])
-      if let address = added.first(where: inUse.contains) ?? Self.first(of: added, in: other.strings(at: "spec", "podCIDRs")) {
-        return "report the address \(address.text), which belongs to node \(goQuoted(other.name)); delete that Node if it is out of date"
+      if let address = added.first(where: inUse.contains)
+        ?? Self.first(of: added, in: other.strings(at: "spec", "podCIDRs"))
+      {
+        return
+          "report the address \(address.text), which belongs to node \(goQuoted(other.name)); delete that Node if it is out of date"
       }
     }
     return nil
@@ -71,7 +80,8 @@ struct NodeIsolation {
   /// Such an address would also make the EndpointSlices of the pod's Services invalid.
   private func forbiddenPodAddress(_ new: JSONValue, _ old: JSONValue) async throws(APIStatus) -> String? {
     func addresses(_ pod: JSONValue) -> Set<IPAddress> {
-      Self.parsed(pod.array(at: "status", "podIPs").map { $0.string(at: "ip") } + [pod.string(at: "status", "podIP")])
+      Self.parsed(
+        pod.array(at: "status", "podIPs").map { $0.string(at: "ip") } + [pod.string(at: "status", "podIP")])
     }
     let unreachable = addresses(new).filter { !$0.isGlobalUnicast }
     guard !unreachable.isEmpty else { return nil }
@@ -83,13 +93,16 @@ struct NodeIsolation {
 
   /// An entry of any type counts if it is an IP address. Names are checked when they are resolved.
   private static func addresses(of node: JSONValue) -> Set<IPAddress> {
-    let provided = node.string(at: "metadata", "annotations", providedAddresses).split(separator: ",").map(String.init)
+    let provided = node.string(at: "metadata", "annotations", providedAddresses).split(separator: ",").map(
+      String.init)
     // In the annotation, the unspecified address only selects an IP family.
     return parsed(node.array(at: "status", "addresses").map { $0.string(at: "address") })
       .union(parsed(provided).filter { !$0.isUnspecified })
   }
 
-  private static func parsed(_ texts: [String]) -> Set<IPAddress> { Set(texts.compactMap { IPAddress($0)?.unmapped }) }
+  private static func parsed(_ texts: [String]) -> Set<IPAddress> {
+    Set(texts.compactMap { IPAddress($0)?.unmapped })
+  }
 
   private static func first(of addresses: [IPAddress], in ranges: [String]) -> IPAddress? {
     let ranges = ranges.compactMap { CIDR($0) }

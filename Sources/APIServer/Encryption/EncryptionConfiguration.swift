@@ -87,10 +87,13 @@ package struct EncryptionConfiguration: Sendable {
   private static func canExist(_ resource: GroupResource) -> Bool {
     let isWildcard = resource.resource == "*"
     if resource.group.contains(".") {
-      return NameRules.dnsSubdomain(resource.group).isEmpty && (isWildcard || NameRules.dnsLabel(resource.resource).isEmpty)
+      return NameRules.dnsSubdomain(resource.group).isEmpty
+        && (isWildcard || NameRules.dnsLabel(resource.resource).isEmpty)
     }
     return resource == everything
-      || Schema.shared.resources.contains { $0.group == resource.group && (isWildcard || $0.resource == resource.resource) }
+      || Schema.shared.resources.contains {
+        $0.group == resource.group && (isWildcard || $0.resource == resource.resource)
+      }
   }
 
   private static func providers(_ field: ConfigurationField) throws(Failure) -> [ProviderList.Provider] {

@@ -86,7 +86,8 @@ package final class Forwarder: Sendable {
     guard let host = pod.at("spec", "nodeName")?.string, !host.isEmpty else {
       return .full(status: 204, headers: [:], body: [])
     }
-    let backend = try await Backend.kubelet(of: node(host), options, trust: wanted.skipsVerification ? .unverifiedKubelet : .kubelet)
+    let backend = try await Backend.kubelet(
+      of: node(host), options, trust: wanted.skipsVerification ? .unverifiedKubelet : .kubelet)
     var path = "/containerLogs/\(pod.namespace)/\(pod.name)/\(container)"
     let items = wanted.kubeletQuery
     if !items.isEmpty { path += "?" + RequestQuery.encode(items) }

@@ -3,7 +3,9 @@ package import KubeObject
 extension Backend {
   /// The kubelet of a node, as the node's status tells. Throws 500 where it tells no address of a kind that
   /// is used, and 400 for a simulated node, which has no kubelet to connect to, or if no address is allowed.
-  package static func kubelet(of node: JSONValue, _ options: ForwardingOptions, trust: Trust = .kubelet) async throws(APIStatus) -> Backend {
+  package static func kubelet(of node: JSONValue, _ options: ForwardingOptions, trust: Trust = .kubelet)
+    async throws(APIStatus) -> Backend
+  {
     guard node.labels["tern.dev/simulated"]?.string != "true" else {
       throw .badRequest(
         "node \(node.name) is simulated: no container runs there, so its pods have no logs, and nothing can "
@@ -38,7 +40,9 @@ extension Backend {
   }
 
   /// Tries the first address of each preferred type.
-  private static func host(of node: JSONValue, _ options: ForwardingOptions, isVerified: Bool) async throws(APIStatus) -> String {
+  private static func host(of node: JSONValue, _ options: ForwardingOptions, isVerified: Bool)
+    async throws(APIStatus) -> String
+  {
     let known = addresses(of: node)
     var failure: APIStatus?
     for type in options.addressTypes {

@@ -6,7 +6,9 @@ package import ValidationCore
 /// `Preparation`.
 package enum Validation {
   /// The parts of an object that may keep their errors as long as they do not change.
-  private static let parts = [["spec"], ["template"], ["spec", "template"], ["spec", "jobTemplate"], ["spec", "volumes"]]
+  private static let parts = [
+    ["spec"], ["template"], ["spec", "template"], ["spec", "jobTemplate"], ["spec", "volumes"],
+  ]
 
   package static func create(
     _ object: JSONValue, isNamespaced: Bool, _ context: StrategyContext
@@ -32,7 +34,8 @@ package enum Validation {
     let storedValues = Set(existing.errors.compactMap(invalidValue))
     let unchanged = parts.filter { new.optionalValue(atPath: $0) == old.optionalValue(atPath: $0) }
       .map { $0.joined(separator: ".") + "." }
-    let storedPaths = Set(existing.errors.map(\.path).filter { path in unchanged.contains { path.description.hasPrefix($0) } })
+    let storedPaths = Set(
+      existing.errors.map(\.path).filter { path in unchanged.contains { path.description.hasPrefix($0) } })
     return errors.errors.filter { error in
       !storedPaths.contains(error.path) && invalidValue(error).map(storedValues.contains) != true
     }

@@ -39,7 +39,8 @@ package struct ConfigurationField {
   package var isPresent: Bool { !value.isNull }
 
   package subscript(key: String) -> ConfigurationField {
-    ConfigurationField(value: value[key] ?? .null, path: path.isEmpty ? key : "\(path).\(key)", hasSecrets: hasSecrets)
+    ConfigurationField(
+      value: value[key] ?? .null, path: path.isEmpty ? key : "\(path).\(key)", hasSecrets: hasSecrets)
   }
 
   package func failure(_ problem: String) -> Failure {

@@ -7,12 +7,17 @@ import Testing
 
 struct AlwaysPullImagesTests {
   private let cluster = Cluster(enabling: [.alwaysPullImages])
-  private let stored = pod("web", ["containers": [Self.container("a")], "initContainers": [Self.container("b")]])
+  private let stored = pod(
+    "web", ["containers": [Self.container("a")], "initContainers": [Self.container("b")]])
 
-  private static func container(_ name: JSONValue) -> JSONValue { ["name": name, "image": name, "imagePullPolicy": "Never"] }
+  private static func container(_ name: JSONValue) -> JSONValue {
+    ["name": name, "image": name, "imagePullPolicy": "Never"]
+  }
 
   private func policies(_ pod: JSONValue) -> [String] {
-    ["containers", "initContainers", "ephemeralContainers"].flatMap { pod.array(at: "spec", $0) }.map { $0.string(at: "imagePullPolicy") }
+    ["containers", "initContainers", "ephemeralContainers"].flatMap { pod.array(at: "spec", $0) }.map {
+      $0.string(at: "imagePullPolicy")
+    }
   }
 
   @Test func `a new pod pulls all its images, but only with the plugin`() async throws {
@@ -40,7 +45,9 @@ struct AlwaysPullImagesTests {
   @Test func `a policy that a webhook has set back is refused`() async throws {
     let request = try Cluster.request(.create, .pods, stored, old: nil, by: UserInfo(name: "ann"))
 
-    let error = await #expect(throws: APIStatus.self) { try await AlwaysPullImages().validate(stored, request) }
+    let error = await #expect(throws: APIStatus.self) {
+      try await AlwaysPullImages().validate(stored, request)
+    }
 
     #expect(error?.message.contains("spec.initContainers[0].imagePullPolicy: Unsupported value") == true)
   }

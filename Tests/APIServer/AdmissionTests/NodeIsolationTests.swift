@@ -32,7 +32,8 @@ struct NodeIsolationTests {
 
   @Test(arguments: [
     ("metadata: {annotations: {tern.dev/machine-state: removed}}", "tern.dev/machine-state"),
-    ("metadata: {ownerReferences: [{name: a}]}", "ownerReferences"), ("spec: {podCIDRs: [0.0.0.0/1]}", "podCIDRs"),
+    ("metadata: {ownerReferences: [{name: a}]}", "ownerReferences"),
+    ("spec: {podCIDRs: [0.0.0.0/1]}", "podCIDRs"),
     ("metadata: {annotations: {alpha.kubernetes.io/provided-node-ip: 127.0.0.1}}", "cannot reach"),
     (status("::ffff:127.0.0.1"), "cannot reach"), (status("169.254.0.7", type: "Hostname"), "cannot reach"),
   ])
@@ -52,11 +53,15 @@ struct NodeIsolationTests {
     #expect(await cluster.refusal(open, .nodes, old: cordoned, by: kubelet).hasSuffix("uncordon itself"))
   }
 
-  @Test(arguments: [("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.1", false), ("192.0.2.3", true), ("192.0.2.99", true)])
+  @Test(arguments: [
+    ("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.1", false), ("192.0.2.3", true),
+    ("192.0.2.99", true),
+  ])
   func `a node can move only to an address that is free`(address: String, isAllowed: Bool) async throws {
     let (old, new) = try (Self.object(Self.status("192.0.2.1")), Self.object(Self.status(address)))
 
-    #expect(await cluster.refusal(new, .nodes, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
+    #expect(
+      await cluster.refusal(new, .nodes, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
   }
 
   @Test(arguments: [("127.0.0.1", false), ("fe80::1", false), ("10.244.1.7", true)])
@@ -65,6 +70,7 @@ struct NodeIsolationTests {
     var new = old
     new.set("status", "podIPs", to: [["ip": .string(address)]])
 
-    #expect(await cluster.refusal(new, .pods, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
+    #expect(
+      await cluster.refusal(new, .pods, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
   }
 }

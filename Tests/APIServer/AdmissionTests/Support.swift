@@ -74,7 +74,10 @@ struct Cluster {
   let chain: AdmissionChain
 
   /// With `shared` it is another API server of that cluster.
-  init(_ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil, enabling: Set<AdmissionPluginName> = []) {
+  init(
+    _ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil,
+    enabling: Set<AdmissionPluginName> = []
+  ) {
     var extensions = AdmissionChain.Extensions()
     extensions.disabled.subtract(enabling)
     let team: [(GroupResource, JSONValue)] = [

@@ -68,7 +68,8 @@ private func providers(_ list: String...) throws -> ProviderList {
       "{resources: [secrets], resources: [pods], \(identity)}": "line 1: key \"resources\" already set",
       "{resources: [secret], \(identity)}": "resources[0].resources[0]: names no resource",
       "{resources: [deployments], \(identity)}": "resources[0].resources[0]: names no resource",
-      "{resources: [a.example.com, 'secrets, b.example.com'], \(identity)}": "resources[0].resources[1]: names no",
+      "{resources: [a.example.com, 'secrets, b.example.com'], \(identity)}":
+        "resources[0].resources[1]: names no",
       "{resources: ['*'], \(identity)}": "resources[0].resources[0]: use '*.'",
       "{resources: [secrets, '*.'], \(identity)}": "resources[0].resources[1]: overlaps",
       "{resources: ['*.*'], \(identity)}, {resources: [secrets], \(identity)}":

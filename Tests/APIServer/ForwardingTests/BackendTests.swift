@@ -57,7 +57,8 @@ struct BackendTests {
     labelled.set("status", "addresses", to: [["type": "ExternalIP", "address": "10.0.0.9"]])
     #expect(await target(labelled) == "10.0.0.9:10250")
     #expect(
-      try await Backend.node(try ProxyName("n1", kind: "node"), labelled, ForwardingOptions()).host == "10.0.0.9")
+      try await Backend.node(try ProxyName("n1", kind: "node"), labelled, ForwardingOptions()).host
+        == "10.0.0.9")
   }
 
   @Test(

@@ -37,7 +37,9 @@ import Testing
   }
 
   @Test func `one token for two users is refused`() {
-    let error = #expect(throws: StaticTokens.FileError.self) { try StaticTokens(csv: "a,ann,1\na,ann,1\na,bo,2") }
+    let error = #expect(throws: StaticTokens.FileError.self) {
+      try StaticTokens(csv: "a,ann,1\na,ann,1\na,bo,2")
+    }
     #expect(error?.line == 3)
   }
 }

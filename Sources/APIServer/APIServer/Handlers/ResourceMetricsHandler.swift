@@ -23,7 +23,8 @@ struct ResourceMetricsHandler: Sendable {
     summaries = SummaryCache { name in
       let node = try? await reader.object(
         GroupResource(group: "", resource: "nodes"), namespace: "", name: name, isNewest: false)
-      guard let node, node.holds("Ready"), let kubelet = try? await Backend.kubelet(of: node, forwarder.options)
+      guard let node, node.holds("Ready"),
+        let kubelet = try? await Backend.kubelet(of: node, forwarder.options)
       else {
         return nil
       }

@@ -36,7 +36,9 @@ package struct StaticTokens: Sendable {
       let groups = fields.count > 3 ? fields[3].split(separator: ",").map(String.init) : []
       let user = UserInfo(name: fields[1], uid: fields[2], groups: groups)
       guard (users[ExactText(fields[0])] ?? user) == user else {
-        throw FileError(line: line, problem: "an earlier line has the same token with another user or other groups; remove one")
+        throw FileError(
+          line: line,
+          problem: "an earlier line has the same token with another user or other groups; remove one")
       }
       add(fields[0], for: user)
     }
@@ -49,7 +51,8 @@ package struct StaticTokens: Sendable {
   /// For kube-apiserver these lines hold tokens: the word "token", and one that was meant to be revoked.
   private static func reasonToSkip(_ fields: [String]) -> String? {
     if fields[0].drop(while: \.isWhitespace).hasPrefix("#") { return "the line starts with #" }
-    let isHeader = fields.count >= 3 && fields[0].lowercased() == "token" && fields[2].lowercased().hasSuffix("id")
+    let isHeader =
+      fields.count >= 3 && fields[0].lowercased() == "token" && fields[2].lowercased().hasSuffix("id")
     return isHeader ? "the line is a header row" : nil
   }
 

@@ -10,7 +10,9 @@ enum CertificateConditions {
   /// The status subresource decides nothing: approvals and denials stay as they were. Validation refuses
   /// to add or remove one.
   static func keepDecision(_ new: inout JSONValue, _ old: JSONValue) {
-    var stored = Dictionary(grouping: old.array(at: "status", "conditions").reversed()) { $0.string(at: "type") }
+    var stored = Dictionary(grouping: old.array(at: "status", "conditions").reversed()) {
+      $0.string(at: "type")
+    }
     new.updateIfPresent("status") { status in
       status.updateEach("conditions") { condition in
         let type = condition.string(at: "type")
@@ -56,7 +58,9 @@ enum CertificateConditions {
       let final = decisions.contains(type) || type == "Failed"
       let allowed = final ? ["True"] : ["False", "True", "Unknown"]
       Checks.requiredOneOf(status, allowed, path.child("status"), &errors)
-      if !seen.insert(ExactText(type)).inserted, !allowsRepeats { errors.duplicate(path.child("type"), .string(type)) }
+      if !seen.insert(ExactText(type)).inserted, !allowsRepeats {
+        errors.duplicate(path.child("type"), .string(type))
+      }
     }
     if decisions.allSatisfy({ seen.contains(ExactText($0)) }) {
       let last = conditions.last { decisions.contains($0.string(at: "type")) }

@@ -16,7 +16,9 @@ enum CertificateContents {
   static func problem(ofIssued base64: String) -> String? {
     let blocks = PEM.blocks(Base64.decode(base64.utf8) ?? [])
     for block in blocks {
-      if block.label != "CERTIFICATE" { return "only CERTIFICATE PEM blocks are allowed, found \"\(block.label)\"" }
+      if block.label != "CERTIFICATE" {
+        return "only CERTIFICATE PEM blocks are allowed, found \"\(block.label)\""
+      }
       if block.hasHeaders { return "no PEM block headers are permitted" }
       if certificate(block) == nil { return "x509: malformed certificate" }
     }

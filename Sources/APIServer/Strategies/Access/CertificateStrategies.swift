@@ -56,12 +56,14 @@ enum CertificateStrategies {
     // The name of a signer's bundle has colons.
     rules.nameRule = .pathSegment
     rules.allowsUnconditionalUpdate = false
-    rules.validate = { object, errors, _ in 
-CertificateValidation.checkBundleName(object, &errors)
-CertificateValidation.checkAnchors(object, &errors)
-}
+    rules.validate = { object, errors, _ in
+      CertificateValidation.checkBundleName(object, &errors)
+      CertificateValidation.checkAnchors(object, &errors)
+    }
     rules.validateUpdate = { new, old, errors, _ in
-      if new.at("spec", "trustBundle") != old.at("spec", "trustBundle") { CertificateValidation.checkAnchors(new, &errors) }
+      if new.at("spec", "trustBundle") != old.at("spec", "trustBundle") {
+        CertificateValidation.checkAnchors(new, &errors)
+      }
       let path = FieldPath("spec").child("signerName")
       Checks.unchanged(new.at("spec", "signerName"), old.at("spec", "signerName"), path, &errors)
     }
@@ -135,7 +137,8 @@ enum CertificateValidation {
     func checkLabels(of part: String, _ rule: (String) -> [String]) {
       let labels = part.split(separator: ".", omittingEmptySubsequences: false).map(String.init)
       guard let label = labels.first(where: { !rule($0).isEmpty }) else { return }
-      Checks.messages(rule(label).map { "validating label \(goQuoted(label)): \($0)" }, of: part, path, &errors)
+      Checks.messages(
+        rule(label).map { "validating label \(goQuoted(label)): \($0)" }, of: part, path, &errors)
     }
     Checks.maxLength(parts[0], 253, path, &errors)
     checkLabels(of: parts[0], NameRules.dnsLabel)
@@ -157,16 +160,16 @@ enum CertificateValidation {
         errors.invalid(
           path, .string(name), "ClusterTrustBundle without signer name must not have \":\" in its name")
       } else {
-Checks.subdomain(name, path, &errors)
-}
+        Checks.subdomain(name, path, &errors)
+      }
     } else {
       if !name.hasPrefix(prefix) {
         errors.invalid(
           path, .string(name),
           "ClusterTrustBundle for signerName \(signer) must be named with prefix \(prefix)")
       } else {
-Checks.messages(NameRules.dnsSubdomain(String(name.dropFirst(prefix.count))), of: name, path, &errors)
-}
+        Checks.messages(NameRules.dnsSubdomain(String(name.dropFirst(prefix.count))), of: name, path, &errors)
+      }
       check(signer: signer, FieldPath("spec").child("signerName"), &errors)
     }
   }
@@ -174,6 +177,8 @@ Checks.messages(NameRules.dnsSubdomain(String(name.dropFirst(prefix.count))), of
   static func checkAnchors(_ object: JSONValue, _ errors: inout FieldErrors) {
     let (pem, path) = (object.string(at: "spec", "trustBundle"), FieldPath("spec").child("trustBundle"))
     guard pem.utf8.count <= 1 << 20 else { return errors.tooLong(path, "", 1 << 20) }
-    if let problem = CertificateContents.problem(ofBundle: pem) { errors.invalid(path, "<value omitted>", problem) }
+    if let problem = CertificateContents.problem(ofBundle: pem) {
+      errors.invalid(path, "<value omitted>", problem)
+    }
   }
 }

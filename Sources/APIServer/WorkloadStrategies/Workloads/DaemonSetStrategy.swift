@@ -23,9 +23,9 @@ enum DaemonSetStrategy {
     rules.validate = { object, errors, _ in check(object.value(at: "spec"), &errors) }
     rules.validateUpdate = { new, old, errors, context in
       guard context.subresource != "status" else {
-AppsStrategies.checkCollisionCount(new, old, &errors)
-return checkStatus(new, &errors)
-}
+        AppsStrategies.checkCollisionCount(new, old, &errors)
+        return checkStatus(new, &errors)
+      }
       check(new.value(at: "spec"), &errors)
       Checks.unchanged(
         new.at("spec", "selector"), old.at("spec", "selector"), spec.child("selector"), &errors)

@@ -231,6 +231,11 @@ struct APIServerCommand: AsyncParsableCommand {
     if compatibility.verbosity >= 4 { log.logLevel = .debug }
     let logger = log.logger(name: "apiserver")
     try selectCredentials(&options, logger)
+    // It is no error, because it is a step of a store's move to TLS.
+    if options.storeTLS != TLSFiles(), options.stores.contains(where: { $0.usesTLS == false }) {
+      logger.warning(
+        "--etcd-cafile and --etcd-certfile do not protect the --etcd-servers with http://; use https://")
+    }
     try await daemon.run(logger: logger) { [options, controllers] in
       try await APIServerInstance.run(options, logger: logger) { loopback in
         if controllers { await Self.runControllers(loopback, logger) }
@@ -275,10 +280,6 @@ struct APIServerCommand: AsyncParsableCommand {
     }
     guard (etcdCertfile == nil) == (etcdKeyfile == nil) else {
       throw ValidationError("--etcd-certfile and --etcd-keyfile must be given together")
-    }
-    if !(etcdCafile ?? etcdCertfile ?? "").isEmpty, options.stores.allSatisfy({ $0.usesTLS == false }) {
-      throw ValidationError(
-        "--etcd-cafile and --etcd-certfile have no effect with http:// in --etcd-servers; use https://, or remove them")
     }
     options.storeTLS = TLSFiles(certificate: etcdCertfile, key: etcdKeyfile, ca: etcdCafile)
     guard (0...65535).contains(securePort) else {

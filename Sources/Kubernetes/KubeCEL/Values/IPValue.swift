@@ -28,13 +28,8 @@ struct IPValue: LibraryValue {
     property("isLoopback", .bool) { .bool($0.address.isLoopback) },
     property("isLinkLocalMulticast", .bool) { .bool($0.address.isLinkLocalMulticast) },
     property("isLinkLocalUnicast", .bool) { .bool($0.address.isLinkLocal) },
-    property("isGlobalUnicast", .bool) { .bool($0.isGlobalUnicast) },
+    property("isGlobalUnicast", .bool) { .bool($0.address.isGlobalUnicast) },
   ]
-
-  private var isGlobalUnicast: Bool {
-    !(address.isUnspecified || address.isBroadcast || address.isLoopback || address.isMulticast
-      || address.isLinkLocal)
-  }
 
   static func refuseMapped(_ address: IPAddress, _ text: String) throws(EvaluationError) {
     if address.unmapped != address {

@@ -28,14 +28,18 @@ enum KubeConfigCheck {
   }
 
   static func check(context: JSONValue, _ name: String) throws(KubeConfigError) {
-    try entry(context, "context", name) { try fields($0, strings: ["cluster", "user", "namespace"], others: []) }
+    try entry(context, "context", name) {
+      try fields($0, strings: ["cluster", "user", "namespace"], others: [])
+    }
   }
 
   static func check(cluster: JSONValue, _ name: String) throws(KubeConfigError) {
     try entry(cluster, "cluster", name) { cluster in
       try fields(
         cluster,
-        strings: ["server", "tls-server-name", "certificate-authority", "certificate-authority-data", "proxy-url"],
+        strings: [
+          "server", "tls-server-name", "certificate-authority", "certificate-authority-data", "proxy-url",
+        ],
         others: ["insecure-skip-tls-verify", "disable-compression", "api-version"])
       let insecure = cluster["insecure-skip-tls-verify"]
       if try insecure.bool() == true, has(cluster, "certificate-authority") {
@@ -49,7 +53,8 @@ enum KubeConfigCheck {
       try fields(
         user,
         strings: [
-          "client-certificate", "client-certificate-data", "client-key", "client-key-data", "token", "tokenFile",
+          "client-certificate", "client-certificate-data", "client-key", "client-key-data", "token",
+          "tokenFile",
           "username", "password", "as", "as-uid",
         ], others: ["as-groups", "as-user-extra", "exec", "auth-provider"])
       if has(user, "client-certificate"), !has(user, "client-key") {
@@ -73,7 +78,9 @@ enum KubeConfigCheck {
     }
   }
 
-  private static func fields(_ field: ConfigurationField, strings: [String], others: [String]) throws(ConfigurationFieldError) {
+  private static func fields(_ field: ConfigurationField, strings: [String], others: [String])
+    throws(ConfigurationFieldError)
+  {
     try field.allow(strings + others + ["extensions"])
     for key in strings { _ = try field[key].string() }
   }

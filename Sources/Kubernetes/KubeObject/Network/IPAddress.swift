@@ -59,7 +59,9 @@ package struct IPAddress: Hashable, Sendable {
   /// 255.255.255.255.
   package var isBroadcast: Bool { !isIPv6 && number == 0xffff_ffff }
   /// Whether it can name one machine beyond the local link. As in Go, private addresses count.
-  package var isGlobalUnicast: Bool { !(isUnspecified || isLoopback || isLinkLocal || isMulticast || isBroadcast) }
+  package var isGlobalUnicast: Bool {
+    !(isUnspecified || isLoopback || isLinkLocal || isMulticast || isBroadcast)
+  }
 }
 
 /// IPv4 addresses sort before IPv6 addresses.

@@ -31,7 +31,9 @@ package enum YAML {
 
   /// Like `parse`, but throws where that would drop a part of the text: at a repeated key, and at a second document.
   /// Empty documents do not count.
-  package static func parseStrictly(_ bytes: [UInt8], limits: JSONLimits = .request) throws(YAMLError) -> JSONValue {
+  package static func parseStrictly(_ bytes: [UInt8], limits: JSONLimits = .request) throws(YAMLError)
+    -> JSONValue
+  {
     try read(bytes, limits, isStrict: true).value
   }
 
@@ -41,7 +43,9 @@ package enum YAML {
       && key.allSatisfy { $0.isASCII && ($0.isLetter || $0 == "-" || $0 == "_") }
   }
 
-  private static func read(_ bytes: [UInt8], _ limits: JSONLimits, isStrict: Bool) throws(YAMLError) -> Document {
+  private static func read(_ bytes: [UInt8], _ limits: JSONLimits, isStrict: Bool) throws(YAMLError)
+    -> Document
+  {
     guard bytes.count <= limits.maxBytes else {
       throw YAMLError(message: "the document is larger than \(limits.maxBytes) bytes")
     }
@@ -53,7 +57,9 @@ package enum YAML {
     guard directiveBytes(text) <= maxDirectiveBytes else {
       throw YAMLError(message: "error converting YAML to JSON: yaml: too many %TAG directives")
     }
-    return try text.withUnsafeBufferPointer { text throws(YAMLError) in try YAMLReader.read(text, limits, isStrict: isStrict) }
+    return try text.withUnsafeBufferPointer { text throws(YAMLError) in
+      try YAMLReader.read(text, limits, isStrict: isStrict)
+    }
   }
 
   /// The text in UTF-8, without a byte order mark. libyaml could convert it, but not before directives are counted.

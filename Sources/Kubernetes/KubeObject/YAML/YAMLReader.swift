@@ -69,7 +69,8 @@ struct YAMLReader {
       if value.isNull {
         value = document
       } else if !document.isNull {
-        let problem = "line \(start): a second YAML document begins, but the file must have only one; merge them"
+        let problem =
+          "line \(start): a second YAML document begins, but the file must have only one; merge them"
         throw YAMLError(message: problem, redacted: problem)
       }
     }
@@ -175,7 +176,9 @@ struct YAMLReader {
       {
         if isStrict {
           let merged = (member.value.array ?? [member.value]).flatMap { $0.object?.keys ?? [] }
-          if let name = merged.first(where: { object[$0] != nil }) { throw Self.repeated(name, line: keyLine) }
+          if let name = merged.first(where: { object[$0] != nil }) {
+            throw Self.repeated(name, line: keyLine)
+          }
         }
         try merge(member.value, into: &object, line: valueLine)
       } else {

@@ -8,7 +8,8 @@ struct CertificateValidationTests {
   private let ca: String
 
   init() throws {
-    der = try CertificateRequest.make(subject: DistinguishedName(commonName: "anna"), key: .generateP256()).der
+    der = try CertificateRequest.make(subject: DistinguishedName(commonName: "anna"), key: .generateP256())
+      .der
     ca = try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1).certificate.pem
   }
 
@@ -34,7 +35,9 @@ struct CertificateValidationTests {
 
   @Test func `the status holds only certificates`() throws {
     func causes(_ pem: String) throws -> [String] {
-      try requests.update(spec(der), "status: {certificate: '\(Base64.encode(Array(pem.utf8)))'}", subresource: "status").causes
+      try requests.update(
+        spec(der), "status: {certificate: '\(Base64.encode(Array(pem.utf8)))'}", subresource: "status"
+      ).causes
     }
     #expect(try causes("A chain\n" + ca + ca) == [])
     let withHeader = ca.replacing("-----\n", with: "-----\nA: b\n\n", maxReplacements: 1)
@@ -44,10 +47,13 @@ struct CertificateValidationTests {
   }
 
   @Test(arguments: [
-    ("Other", "Approved", "status", false), ("Approved", "Other", "status", false), ("Failed", "Other", "approval", false),
+    ("Other", "Approved", "status", false), ("Approved", "Other", "status", false),
+    ("Failed", "Other", "approval", false),
     ("Other", "Failed", "approval", true), ("Approved", "Approved, reason: New", "approval", true),
   ])
-  func `only an approver decides, and no decision is removed`(old: String, new: String, subresource: String, isAllowed: Bool) throws {
+  func `only an approver decides, and no decision is removed`(
+    old: String, new: String, subresource: String, isAllowed: Bool
+  ) throws {
     func status(_ type: String) -> String { "status: {conditions: [{status: 'True', type: \(type)}]}" }
     let causes = try requests.update(status(old), status(new), subresource: subresource).causes
     #expect(causes == (isAllowed ? [] : ["status.conditions Forbidden"]))
@@ -60,6 +66,8 @@ struct CertificateValidationTests {
         .create("metadata: {name: 'a.io:b:c'}, spec: {signerName: a.io/b, trustBundle: \"\(text)\"}").causes
     }
     #expect(try causes(ca) == [])
-    for bad in ["", ca + ca, PEM.encode("CERTIFICATE", der)] { #expect(try causes(bad) == ["spec.trustBundle Invalid"]) }
+    for bad in ["", ca + ca, PEM.encode("CERTIFICATE", der)] {
+      #expect(try causes(bad) == ["spec.trustBundle Invalid"])
+    }
   }
 }

@@ -15,9 +15,13 @@ struct PodValidationTests {
       let columns = line.split(separator: " | ").map(String.init)
       let pod = make(columns[0])
       let causes = try pods.create(pod).causes
-      #expect(causes.map { $0.hasSuffix(columns[1]) } == (columns[1] == "valid" ? [] : [true]), "\(line): \(causes)")
+      #expect(
+        causes.map { $0.hasSuffix(columns[1]) } == (columns[1] == "valid" ? [] : [true]), "\(line): \(causes)"
+      )
       for subresource in ["", "status"] {
-        #expect(try pods.update(pod, "metadata: {labels: {a: b}}", subresource: subresource).causes == [], "\(line)")
+        #expect(
+          try pods.update(pod, "metadata: {labels: {a: b}}", subresource: subresource).causes == [], "\(line)"
+        )
       }
     }
   }
@@ -104,7 +108,9 @@ struct PodValidationTests {
   @Test func `a gated pod can only narrow its node affinity`() throws {
     let required = "requiredDuringSchedulingIgnoredDuringExecution"
     func node(_ term: String) -> String { "nodeAffinity: {\(required): {nodeSelectorTerms: [{\(term)}]}}" }
-    let (gates, narrow) = ("schedulingGates: [{name: g}]", node("matchExpressions: [{key: a, operator: Exists}]"))
+    let (gates, narrow) = (
+      "schedulingGates: [{name: g}]", node("matchExpressions: [{key: a, operator: Exists}]")
+    )
     let both = "spec: {affinity: {\(narrow), podAntiAffinity: {\(required): [{topologyKey: a}]}}}"
 
     #expect(try pods.update(pod(spec: gates), "spec: {affinity: {\(narrow)}}").causes == [])
@@ -126,10 +132,12 @@ struct PodValidationTests {
   }
 
   @Test(arguments: [
-    ("StatefulSet", "currentReplicas"), ("StatefulSet", "collisionCount"), ("Deployment", "collisionCount"), ("DaemonSet", "collisionCount"),
+    ("StatefulSet", "currentReplicas"), ("StatefulSet", "collisionCount"), ("Deployment", "collisionCount"),
+    ("DaemonSet", "collisionCount"),
   ])
   func `the counts of a workload's status are checked`(kind: String, field: String) throws {
-    let outcome = try WriteFixture(kind, group: "apps").update("status: {collisionCount: 2}", "status: {\(field): 1}", subresource: "status")
+    let outcome = try WriteFixture(kind, group: "apps").update(
+      "status: {collisionCount: 2}", "status: {\(field): 1}", subresource: "status")
     #expect(outcome.causes == ["status.\(field) Invalid"])
   }
 }

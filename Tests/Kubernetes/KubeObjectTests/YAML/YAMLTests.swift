@@ -126,7 +126,8 @@ struct YAMLTests {
 
   @Test func `many values at a great depth are refused, and a few are read`() throws {
     func nested(_ count: Int) -> String {
-      String(repeating: "[", count: 255) + String(repeating: "a,", count: count) + String(repeating: "]", count: 255)
+      String(repeating: "[", count: 255) + String(repeating: "a,", count: count)
+        + String(repeating: "]", count: 255)
     }
 
     #expect(try parse(nested(100)).array?.count == 1)
