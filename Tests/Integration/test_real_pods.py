@@ -60,7 +60,7 @@ def test_the_status_says_why_a_pod_does_not_run(real_namespace):
     create(cluster, "volume", mounting, volumes=[{"name": "v", "csi": {"driver": "d.example"}}])
 
     def events():
-        items = cluster.api("GET", f"/api/v1/namespaces/{cluster.namespace}/events")["items"]
+        items = cluster.get("events")["items"]
         return {(event["involvedObject"]["name"], event["reason"]) for event in items}
 
     wait_for(lambda: {("users", "FailedCreatePodSandBox"), ("volume", "FailedMount")} <= events())
