@@ -26,7 +26,7 @@ actor ImageManager {
   private var byID: [String: CRIImage] = [:]
   private var reported: [RuntimeImage]?
   private(set) var isCollecting = false
-  private let collections = ConcurrencyLimit(1)
+  private let collections = ConcurrencyLimit(perOwner: 1)
 
   init(
     client: CRIClient, settings: ContainerRuntime.Settings, logger: Logger,
@@ -204,7 +204,7 @@ actor ImageManager {
   func collect(all: Bool, sandboxImage: String?) async {
     // Eviction relies on its collection, so that waits for a periodic one and is not skipped.
     guard all || !isCollecting else { return }
-    try? await collections.run { await self.removeUnused(all: all, sandboxImage: sandboxImage) }
+    try? await collections.run(for: "") { await self.removeUnused(all: all, sandboxImage: sandboxImage) }
   }
 
   private func removeUnused(all: Bool, sandboxImage: String?) async {
