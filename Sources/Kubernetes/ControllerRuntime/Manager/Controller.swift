@@ -1,4 +1,3 @@
-internal import DequeModule
 internal import KubeObject
 internal import KubeSchema
 internal import Metrics
@@ -37,8 +36,6 @@ struct Controller: Sendable {
     var timeoutAt: Duration?
   }
 
-  static let maxTasks = 32
-  static let maxRequestsInFlight = 64
   /// With so many keys held, the cache lags so much that more writes would only add to it.
   static let maxHeldKeys = 1024
 
@@ -55,8 +52,9 @@ struct Controller: Sendable {
   var held: [HeldKey] = []
   /// The earliest time at which something in `held` changes by itself.
   var heldDeadline: Duration?
-  var unsent = Deque<RequestAttempt>()
-  var requestsInFlight = 0
+  var unsent = FairQueue<String, RequestAttempt>()
+  var taskSlots = NamespaceSlots(limit: 32)
+  var requestSlots = NamespaceSlots(limit: 64)
   let queueDuration = Histogram(boundsInNanoseconds: QueueMetrics.bounds)
   let workDuration = Histogram(boundsInNanoseconds: QueueMetrics.bounds)
 
@@ -69,7 +67,7 @@ struct Controller: Sendable {
   }
 
   var isRunning: Bool { if case .running = phase { true } else { false } }
-  var canStartTask: Bool { queue.hasReadyKey && tasks.count < Self.maxTasks && held.count < Self.maxHeldKeys }
+  var canStartTask: Bool { queue.hasReadyKey(for: taskSlots) && held.count < Self.maxHeldKeys }
 
   /// Whether a change of the cache may let something go on.
   var waitsForCache: Bool {
@@ -82,7 +80,23 @@ struct Controller: Sendable {
     phase = .standby
     queue.clear()
     (tasks, synchronizing, held, heldDeadline) = ([:], [], [], nil)
-    (unsent, requestsInFlight) = ([], 0)
+    unsent = FairQueue()
+    taskSlots.releaseAll()
+    requestSlots.releaseAll()
+  }
+
+  /// Returns the next key, which then has a slot of `taskSlots`.
+  mutating func takeKey() -> (key: ObjectKey, addedAt: Duration)? {
+    guard let next = queue.take(for: taskSlots) else { return nil }
+    taskSlots.acquire(for: next.key.namespace)
+    return next
+  }
+
+  /// Returns the next request, which then has a slot of `requestSlots`.
+  mutating func takeRequest() -> RequestAttempt? {
+    guard !requestSlots.isExhausted, let next = unsent.popFirst(where: requestSlots.admits) else { return nil }
+    requestSlots.acquire(for: next.key.namespace)
+    return next
   }
 
   /// Queues the keys of a change. `isSubscriber` means that the reconciler subscribed to it at run time.

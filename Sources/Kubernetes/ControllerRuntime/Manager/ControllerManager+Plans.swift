@@ -1,4 +1,3 @@
-internal import DequeModule
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -18,7 +17,7 @@ extension ControllerManager {
   private static let freeObjects = 100
 
   mutating func startTask(_ index: Int) {
-    guard let (key, addedAt) = controllers[index].queue.take() else { return }
+    guard let (key, addedAt) = controllers[index].takeKey() else { return }
     controllers[index].queueDuration.record(time.uptime - addedAt)
     controllers[index].tasks[key] = Controller.Task(startedAt: time.uptime)
     plan(key, index) { reconciler, context in reconciler.erasedReconcile(key, in: context) }
@@ -88,7 +87,7 @@ extension ControllerManager {
         var request = execution.requests[position].request
         if execution.step == nil, request.isWrite { request.onlyMetadata = true }
         let attempt = RequestAttempt(request, key: key, index: position, random: &random)
-        controllers[index].unsent.append(attempt)
+        controllers[index].unsent.append(attempt, to: key.namespace)
       }
       task.requestCount += batch.count
       let barriers = batch.isEmpty ? takeBarriers(of: &task) : []
@@ -130,13 +129,10 @@ extension ControllerManager {
   // MARK: Requests
 
   private mutating func sendRequests(_ index: Int) {
-    while controllers[index].requestsInFlight < Controller.maxRequestsInFlight,
-      let attempt = controllers[index].unsent.popFirst()
-    {
+    while let attempt = controllers[index].takeRequest() {
       lastRequestID += 1
       let id = RequestID(lastRequestID)
       attempts[id] = (index, attempt)
-      controllers[index].requestsInFlight += 1
       let account = attempt.request.usesOwnIdentity ? nil : controllers[index].serviceAccount
       outputs.append(.send(id, attempt.request, serviceAccount: account))
     }
@@ -145,9 +141,9 @@ extension ControllerManager {
   mutating func receive(_ response: APIResponse, to id: RequestID) {
     // A response from before the leadership was lost has nobody waiting for it.
     guard case (let index, var attempt)? = attempts.removeValue(forKey: id) else { return }
-    controllers[index].requestsInFlight -= 1
+    controllers[index].requestSlots.release(for: attempt.key.namespace)
     switch attempt.judge(response, random: &random) {
-    case .resend: controllers[index].unsent.prepend(attempt)
+    case .resend: controllers[index].unsent.prepend(attempt, to: attempt.key.namespace)
     case .finish(let response): complete(attempt, with: response, index)
     }
     sendRequests(index)
@@ -203,6 +199,7 @@ extension ControllerManager {
     _ task: Controller.Task, _ execution: PlanExecution, _ key: ObjectKey, _ index: Int
   ) {
     let now = time.uptime
+    controllers[index].taskSlots.release(for: key.namespace)
     controllers[index].workDuration.record(now - task.startedAt)
     if let at = task.requeueAt { controllers[index].queue.add(key, after: at - now, at: now) }
     if let (request, status) = execution.failure {

@@ -1,15 +1,15 @@
-internal import DequeModule
 internal import KubeObject
 internal import Timing
 
 /// The work queue of one controller. It merges duplicates and hands a key out only once until it is done.
+/// Namespaces take turns.
 ///
 /// Invariant: `ready` holds exactly the keys of `addedAt` that are not `taken`, each once.
 struct KeyQueue: Sendable {
   /// Upstream waits up to 1,000 seconds, which is long for a user who has just raised a quota.
   private static let backoff = Backoff(initial: .milliseconds(5), maximum: .seconds(60))
 
-  private var ready = Deque<ObjectKey>()
+  private var ready = FairQueue<String, ObjectKey>()
   private var addedAt: [ObjectKey: Duration] = [:]
   private var taken: Set<ObjectKey> = []
   /// A timer that differs from `dueAt` was replaced by an earlier one.
@@ -20,14 +20,17 @@ struct KeyQueue: Sendable {
   private(set) var retryCount = 0
 
   var depth: Int { addedAt.count }
-  var hasReadyKey: Bool { !ready.isEmpty }
   var nextTimer: Duration? { timers.nextDeadline }
+
+  func hasReadyKey(for slots: NamespaceSlots) -> Bool {
+    !ready.isEmpty && !slots.isExhausted && ready.containsFlow(where: slots.admits)
+  }
 
   mutating func add(_ key: ObjectKey, at now: Duration) {
     guard addedAt[key] == nil else { return }
     addedAt[key] = now
     addCount += 1
-    if !taken.contains(key) { ready.append(key) }
+    if !taken.contains(key) { ready.append(key, to: key.namespace) }
   }
 
   /// A key has one timer, the earliest.
@@ -62,8 +65,8 @@ struct KeyQueue: Sendable {
     }
   }
 
-  mutating func take() -> (key: ObjectKey, addedAt: Duration)? {
-    guard let key = ready.popFirst(), let time = addedAt.removeValue(forKey: key) else { return nil }
+  mutating func take(for slots: NamespaceSlots) -> (key: ObjectKey, addedAt: Duration)? {
+    guard let key = ready.popFirst(where: slots.admits), let time = addedAt.removeValue(forKey: key) else { return nil }
     taken.insert(key)
     return (key, time)
   }
@@ -71,7 +74,7 @@ struct KeyQueue: Sendable {
   /// A key that was added while it was taken becomes ready.
   mutating func done(_ key: ObjectKey) {
     precondition(taken.remove(key) != nil, "a key is done that was not taken")
-    if addedAt[key] != nil { ready.append(key) }
+    if addedAt[key] != nil { ready.append(key, to: key.namespace) }
   }
 
   /// Drops all keys, and keeps the counters.

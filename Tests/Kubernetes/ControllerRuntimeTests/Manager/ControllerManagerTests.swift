@@ -94,6 +94,29 @@ import Testing
     #expect(host.takeNotes().count == 32 + 100)
   }
 
+  @Test func `namespaces take turns`() {
+    let host = leading(Scripted(), pods: [pod("a"), pod("b"), pod("c"), pod("z", in: "other")])
+
+    #expect(host.takeNotes() == ["a", "z", "b", "c"].map { "reconcile \($0)" })
+  }
+
+  @Test func `a namespace whose requests hang does not hold up another`() {
+    let script = Scripted(script: { plan, key, _ in
+      plan.send(all: [APIRequest](repeating: .get(Pod.resource, key), count: 10), despiteFailures: true)
+    })
+    let host = leading(script, pods: (0..<100).map { pod("pod-\($0)") })
+    #expect(host.takeRequests().count == 64)
+
+    host.put(pod("z", in: "other", version: 2))
+    var answered: [String] = []
+    while let next = host.takeRequests().first {
+      answered.append(next.request.namespace)
+      host.accept(next, version: 3)
+    }
+
+    #expect(answered == Array(repeating: "other", count: 10))
+  }
+
   @Test func `a large ReplicaSet is not reconciled for each change of a pod`() {
     let host = replicating(2000, pods: (0..<2000).map { pod("pod-\($0)", owner: "web") })
 
