@@ -127,6 +127,7 @@ struct JobController: Reconciler {
       onSuccess: SuccessEvent(job, reason: "SuccessfulCreate") { "Created pod: \($0.name)" },
       onFailure: FailureEvent(job, reason: "FailedCreate", prefix: "Error creating: "),
       ignoring: \.isNamespaceTerminating)
+    decision.limit?.report(for: job, in: &plan)
     for time in decision.deadlines { plan.requeue(at: time, now: now) }
     return plan
   }

@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -10,6 +11,7 @@ struct JobDecision {
   private(set) var released: [Pod] = []
   private(set) var deleted: [Pod] = []
   private(set) var created: [Pod] = []
+  private(set) var limit: PodCreationLimit?
   /// The times at which the decision changes by itself.
   private(set) var deadlines: [Timestamp] = []
 
@@ -30,7 +32,7 @@ struct JobDecision {
       }
     } else if !job.isDeleting {
       let scaling = JobScaling(progress, backoff: backoff, now: now)
-      (created, deleted) = (scaling.created, scaling.surplus)
+      (created, deleted, limit) = (scaling.created, scaling.surplus, scaling.limit)
       // Without its finalizer, a pod that the Job itself deletes does not count as failed.
       released += deleted.filter(\.hasTrackingFinalizer)
       if let time = scaling.delayedUntil { deadlines.append(time) }

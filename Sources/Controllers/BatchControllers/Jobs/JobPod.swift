@@ -53,7 +53,7 @@ struct JobPod {
 
   /// When the pod ended, by the best evidence that it has. It does not depend on when the controller looks.
   var finishTime: Timestamp {
-    let sidecars = pod.spec.initContainers.filter { $0.restartPolicy == "Always" }.map(\.name)
+    let sidecars = Set(pod.spec.initContainers.filter { $0.restartPolicy == "Always" }.map(\.name))
     let statuses =
       pod.status.containerStatuses + pod.status.initContainerStatuses.filter { sidecars.contains($0.name) }
     let times = statuses.compactMap { $0.state.terminated?.finishedAt }

@@ -1,3 +1,4 @@
+internal import ControllerRuntime
 internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
@@ -13,6 +14,8 @@ struct JobScaling {
   private(set) var surplus: [Pod] = []
   /// When the next pod that waits for a back-off may be created.
   private(set) var delayedUntil: Timestamp?
+  /// Nil unless pods are to be created.
+  private(set) var limit: PodCreationLimit?
 
   init(_ progress: JobProgress, backoff: FailureBackoff, now: Timestamp) {
     let job = progress.job
@@ -25,11 +28,14 @@ struct JobScaling {
       delayedUntil = end
       return
     }
+    let limit = PodCreationLimit(active: progress.active.map(\.pod), failures: Self.rejections(progress), now: now)
+    self.limit = limit
+    guard limit.count > 0 else { return }
 
     var pod = Pod(template: job.spec.template, controlledBy: job)
     if !pod.hasTrackingFinalizer { pod.metadata.finalizers.append(JobPod.trackingFinalizer) }
     guard job.isIndexed else {
-      created = Array(repeating: pod, count: missing)
+      created = Array(repeating: pod, count: min(missing, limit.count))
       return
     }
     pod.spec.initContainers = pod.spec.initContainers.map(Self.addingIndexVariable)
@@ -42,10 +48,19 @@ struct JobScaling {
       }
       if let end, end > now {
         delayedUntil = min(end, delayedUntil ?? end)
-      } else {
+      } else if created.count < limit.count {
         created.append(Self.indexed(pod, index, progress))
       }
     }
+  }
+
+  /// With a back-off for each index, a Job whose pods the kubelet refuses would rush through all its indexes.
+  private static func rejections(_ progress: JobProgress) -> [Timestamp] {
+    guard progress.job.spec.backoffLimitPerIndex != nil else { return [] }
+    let lastSuccess = progress.pods.filter { $0.result == .succeeded }.compactMap(\.pod.metadata.creationTimestamp).max()
+    // A pod has a reason of its own only if the kubelet ended it.
+    return progress.pods.filter { $0.result == .failed && !$0.pod.status.reason.isEmpty }
+      .compactMap { PodCreationLimit.earlyFailure(of: $0.pod) }.filter { $0 >= (lastSuccess ?? $0) }
   }
 
   private static func wantedCount(_ progress: JobProgress) -> Int {

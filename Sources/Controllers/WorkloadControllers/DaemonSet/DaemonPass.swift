@@ -51,13 +51,14 @@ struct DaemonPass {
     of slot: DaemonLayout.Slot, backoff: inout FailureBackoff, uptime: Duration
   ) {
     for pod in slot.pods where pod.isTerminal {
+      if let delay = backoff.wait(on: slot.node, at: uptime) {
+        wait = min(wait ?? delay, delay)
+        continue
+      }
       let place = "daemon pod \(pod.namespace)/\(pod.name) on node \(slot.node)"
       if pod.status.phase == .succeeded {
         let message = "Found succeeded \(place), will try to delete it"
         events.append(RecordedEvent(set, .normal, reason: "SucceededDaemonPod", message: message))
-      } else if let delay = backoff.wait(on: slot.node, at: uptime) {
-        wait = min(wait ?? delay, delay)
-        continue
       } else {
         let message = "Found failed \(place), will try to kill it"
         events.append(RecordedEvent(set, .warning, reason: "FailedDaemonPod", message: message))

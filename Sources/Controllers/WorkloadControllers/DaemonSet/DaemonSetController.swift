@@ -87,10 +87,7 @@ struct DaemonSetController: Reconciler {
     _ set: DaemonSet, _ layout: DaemonLayout, in plan: inout ReconcilePlan<Adoption>,
     _ context: ReconcileContext
   ) {
-    let version = "\(set.uid)/\(set.metadata.generation)"
-    var backoff =
-      backoffs[set.key].flatMap { $0.version == version ? $0 : nil } ?? FailureBackoff(version: version)
-    backoff.expire(at: context.uptime)
+    var backoff = FailureBackoff(for: set, maximum: .seconds(900), continuing: backoffs[set.key], at: context.uptime)
     var pass = DaemonPass(set, layout: layout)
     pass.run(backoff: &backoff, uptime: context.uptime)
     backoffs[set.key] = backoff.isEmpty ? nil : backoff

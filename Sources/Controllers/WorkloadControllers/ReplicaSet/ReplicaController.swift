@@ -21,10 +21,18 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
   var eventSource: String { Owner.serviceAccount }
   var queueName: String { Owner.queueName }
 
+  private var evictions = TaintEvictions()
+
   func register(_ watches: inout Watches) {
     watches.reconcile(Owner.self)
     watches.owns(Pod.self, ownedBy: Owner.self)
+    watches.observe(Pod.self)
     watches.adopts(Pod.self, for: Owner.self) { $0.podSelector }
+  }
+
+  mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
+    evictions.observe(change, in: context) { (owner: Owner) in owner.replicaSpec.template }
+    return []
   }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
@@ -44,8 +52,14 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
     status.terminatingReplicas = deleting.count { owner.controls($0) && selector.matches($0.labels) }
 
     let missing = owner.isDeleting ? 0 : max(0, owner.replicaSpec.replicas ?? 1) - pods.count
-    let count = min(abs(missing), Self.burstLimit)
+    var count = min(abs(missing), Self.burstLimit)
     if missing > 0 {
+      let failures = candidates.filter { $0.isTerminal && owner.controls($0) }.compactMap(PodCreationLimit.earlyFailure)
+      let limit = PodCreationLimit(active: pods, failures: failures + evictions.failures(of: owner), now: context.now)
+      limit.report(for: owner, in: &plan)
+      count = min(count, limit.count)
+    }
+    if missing > 0, count > 0 {
       plan.send(all: creations(count, for: owner, cache: context.cache))
       plan.resume(at: .report(owner, status, failureReason: "FailedCreate"))
     } else if missing < 0 {

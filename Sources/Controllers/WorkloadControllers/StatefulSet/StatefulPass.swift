@@ -24,7 +24,12 @@ struct StatefulPass {
   /// The pods within the set's ordinals, and the others, both ascending.
   private let replicas: [Member]
   private let surplus: [Member]
+  private let uptime: Duration
   private(set) var writes: StatefulWrites
+  /// The time until the first back-off ends.
+  private(set) var wait: Duration?
+  /// Whether the creation limit has kept a pod from being created.
+  private(set) var isLimited = false
 
   init(
     _ identity: StatefulIdentity, pods: [Pod], current: Revision, update: Revision,
@@ -33,6 +38,7 @@ struct StatefulPass {
     self.identity = identity
     self.current = current
     self.update = update
+    uptime = context.uptime
     availability = Availability(minReadySeconds: identity.set.spec.minReadySeconds, now: context.now)
     isOrdered = identity.set.spec.podManagementPolicy != "Parallel"
     let members: [Member] = pods.compactMap { pod in identity.ordinal(of: pod).map { ($0, pod) } }
@@ -47,11 +53,11 @@ struct StatefulPass {
   /// The lowest ordinal that a rolling update replaces.
   private var partition: Int { identity.ordinals.lowerBound + (strategy.rollingUpdate?.partition ?? 0) }
 
-  mutating func run(honoringMaxUnavailable: Bool) {
+  mutating func run(honoringMaxUnavailable: Bool, creationLimit: Int, backoff: inout FailureBackoff) {
     // This does not wait for healthy pods, as upstream does. After a scale-down or a Delete policy was taken
     // back, a claim with its former owner would still be deleted with it.
     for (ordinal, pod) in replicas { writes.applyRetention(to: pod, ordinal) }
-    guard fillOrdinals(), removeSurplus(), isRolling else { return }
+    guard fillOrdinals(creationLimit: creationLimit, backoff: &backoff), removeSurplus(), isRolling else { return }
     if honoringMaxUnavailable { replaceOutdatedPods() } else { replaceNextOutdatedPod() }
   }
 
@@ -79,23 +85,34 @@ struct StatefulPass {
   }
 
   /// Creates the missing pods and deletes the finished ones. Returns whether the pass may go on.
-  private mutating func fillOrdinals() -> Bool {
+  private mutating func fillOrdinals(creationLimit: Int, backoff: inout FailureBackoff) -> Bool {
     let firstUpdated = firstUpdatedOrdinal
     var existing = replicas[...]
     // Missing pods whose claims block them write nothing, so they have a limit of their own.
     var missing = 0
+    let missingLimit = 4 * StatefulWrites.burstLimit / max(1, identity.claimTemplates.count / 8)
     for ordinal in identity.ordinals {
       guard let pod = existing.first?.pod, existing.first?.ordinal == ordinal else {
+        guard writes.creationCount < creationLimit else {
+          isLimited = true
+          return !isOrdered
+        }
         let revision = ordinal < firstUpdated ? current : update
         writes.create(
           identity.makePod(ordinal, template: revision.template, revision: revision.name), ordinal)
         missing += 1
-        if isOrdered || writes.isFull || missing >= 4 * StatefulWrites.burstLimit { return false }
+        if isOrdered || writes.isFull || writes.isFullOfClaims || missing >= missingLimit { return false }
         continue
       }
       existing.removeFirst()
       if pod.isTerminal {
-        if !pod.isDeleting { writes.delete(pod) }
+        if !pod.isDeleting, !writes.isFull {
+          if let delay = backoff.wait(on: pod.name, at: uptime) {
+            wait = min(wait ?? delay, delay)
+          } else {
+            writes.delete(pod)
+          }
+        }
         if isOrdered { return false }
         continue
       }

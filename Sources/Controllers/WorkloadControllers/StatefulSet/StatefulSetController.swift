@@ -11,6 +11,8 @@ struct StatefulSetController: Reconciler {
 
   let name = "statefulset-controller"
   private let honorsMaxUnavailable: Bool
+  private var backoffs: [ObjectKey: FailureBackoff] = [:]
+  private var evictions = TaintEvictions()
 
   init(honorsMaxUnavailable: Bool = false) { self.honorsMaxUnavailable = honorsMaxUnavailable }
 
@@ -18,6 +20,7 @@ struct StatefulSetController: Reconciler {
     watches.reconcile(StatefulSet.self)
     watches.owns(Pod.self, ownedBy: StatefulSet.self)
     watches.owns(ControllerRevision.self, ownedBy: StatefulSet.self)
+    watches.observe(Pod.self)
     watches.adopts(Pod.self, for: StatefulSet.self) { LabelSelector(ofWorkload: $0.spec.selector) }
     watches.adopts(ControllerRevision.self, for: StatefulSet.self) {
       LabelSelector(ofWorkload: $0.spec.selector)
@@ -32,12 +35,20 @@ struct StatefulSetController: Reconciler {
     }
   }
 
-  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Adoption> {
+  mutating func observe(_ change: CacheChange, in context: ReconcileContext) -> [ObjectKey] {
+    evictions.observe(change, in: context) { (owner: StatefulSet) in owner.spec.template }
+    return []
+  }
+
+  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Adoption> {
     var plan = ReconcilePlan<Adoption>()
     let cache = context.cache
     guard let set = cache.get(StatefulSet.self, key),
       let selector = LabelSelector(ofWorkload: set.spec.selector)
-    else { return plan }
+    else {
+      backoffs[key] = nil
+      return plan
+    }
     let identity = StatefulIdentity(set)
     // A revision that the selector misses is ignored, not released.
     let candidates = cache.claimCandidates(ControllerRevision.self, for: set).filter {
@@ -62,7 +73,13 @@ struct StatefulSetController: Reconciler {
     var pass = StatefulPass(identity, pods: claim.owned, current: current, update: update, in: context)
     if !set.isDeleting {
       if let write = history.write { plan.send(write) }
-      pass.run(honoringMaxUnavailable: honorsMaxUnavailable)
+      var backoff = FailureBackoff(for: set, maximum: .seconds(300), continuing: backoffs[key], at: context.uptime)
+      let limit = PodCreationLimit(
+        active: claim.owned.filter(\.isActive), failures: evictions.failures(of: set), now: context.now)
+      pass.run(honoringMaxUnavailable: honorsMaxUnavailable, creationLimit: limit.count, backoff: &backoff)
+      backoffs[key] = backoff.isEmpty ? nil : backoff
+      if let wait = pass.wait { plan.requeue(after: wait) }
+      if pass.isLimited { limit.report(for: set, in: &plan) }
       pass.writes.add(to: &plan)
       plan.send(all: Self.trimming(history, of: set, pods: claim.owned), despiteFailures: true)
     }

@@ -19,6 +19,7 @@ struct StatefulWrites {
   private var events: [RecordedEvent] = []
   /// The pods that this pass deletes.
   private(set) var deleted: [Pod] = []
+  private(set) var creationCount = 0
 
   init(_ identity: StatefulIdentity, cache: Cache) {
     self.identity = identity
@@ -27,6 +28,8 @@ struct StatefulWrites {
   }
 
   var isFull: Bool { podRequests.count + podsWithNewClaims.count >= Self.burstLimit }
+  /// A set may have thousands of claim templates.
+  var isFullOfClaims: Bool { claimRequests.count + newClaims.count >= 4 * Self.burstLimit }
   private var set: StatefulSet { identity.set }
 
   /// Creates the pod after its claims, unless one of them is on its way out. Its removal queues the set
@@ -42,6 +45,7 @@ struct StatefulWrites {
     let claims = claimCreations(for: pod, ordinal)
     let creation = planned(.create(pod), verb: "Create", pod)
     newClaims += claims
+    creationCount += 1
     if claims.isEmpty { podRequests.append(creation) } else { podsWithNewClaims.append(creation) }
   }
 
@@ -58,6 +62,7 @@ struct StatefulWrites {
   }
 
   mutating func createMissingClaims(of pod: Pod, _ ordinal: Int) {
+    guard !isFullOfClaims else { return }
     claimRequests += claimCreations(for: pod, ordinal)
   }
 

@@ -216,7 +216,7 @@ struct StatefulSetControllerTests {
   func theLargestSetTakesBoundedPasses(policy: String, created: Int) throws {
     let spec = "replicas: 2147483647, ordinals: {start: 2147483647}, podManagementPolicy: \(policy)"
     let set: StatefulSet = try view(manifest("StatefulSet", spec))
-    let controller = StatefulSetController()
+    var controller = StatefulSetController()
     var cache = Cache(for: controller)
     cache.put(set)
 
