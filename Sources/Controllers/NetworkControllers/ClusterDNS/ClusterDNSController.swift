@@ -5,7 +5,10 @@ internal import KubeTypes
 
 /// Keeps the Service kube-system/kube-dns, whose endpoints are the ready nodes that run `tern dns`.
 ///
-/// Once the Service has a selector, pods such as CoreDNS's serve it, and the controller removes its slices.
+/// Once the Service selects a ready pod, such as CoreDNS's, the controller removes its slices.
+///
+/// A node writes its own label and address. So it cannot take another server's address, and cannot join while the
+/// Service has a selector, when it might be the only endpoint for all nodes.
 struct ClusterDNSController: Reconciler {
   private static let key = ObjectKey(namespace: "kube-system", name: "kube-dns")
   private static let manager = "cluster-dns.tern.dev"
@@ -21,25 +24,30 @@ struct ClusterDNSController: Reconciler {
 
   let name = "cluster-dns-controller"
   let address: IPAddress
+  /// The nodes that served when the Service got its selector. They stand in while it selects no ready pod.
+  private var formerServers: Set<String> = []
+
+  init(address: IPAddress) { self.address = address }
 
   func register(_ watches: inout Watches) {
     watches.start(Self.key)
     watches.watch(Service.self) { old, new, _ in (new ?? old)?.key == Self.key ? [Self.key] : [] }
     watches.watch(EndpointSlice.self) { old, new, _ in
-      [old, new].contains { $0.map(Self.isOurs) == true } ? [Self.key] : []
+      [old, new].contains { $0.map { Self.isOurs($0) || Self.isOfService($0) } == true } ? [Self.key] : []
     }
     watches.watch(Node.self) { old, new, _ in old.flatMap(server) == new.flatMap(server) ? [] : [Self.key] }
   }
 
-  func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+  mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     var plan = Plan()
     guard let service = context.cache.get(Service.self, Self.key) else {
       plan.send(.create(newService))
       return plan
     }
-    let isServedByNodes = service.spec.selector.isEmpty && !service.isDeleting
-    let wanted = isServedByNodes ? slices(of: service, nodes: context.cache.list(Node.self)) : []
-    let present = context.cache.list(EndpointSlice.self, in: Self.key.namespace).filter(Self.isOurs)
+    let all = context.cache.list(EndpointSlice.self, in: Self.key.namespace)
+    let servers = servers(of: service, slices: all, nodes: context.cache.list(Node.self))
+    let wanted = service.isDeleting ? [] : slices(of: service, servers: servers)
+    let present = all.filter(Self.isOurs)
     for slice in wanted {
       guard let old = present.first(where: { $0.name == slice.name }) else {
         plan.send(.create(slice))
@@ -59,6 +67,31 @@ struct ClusterDNSController: Reconciler {
 
   private static func isOurs(_ slice: EndpointSlice) -> Bool {
     slice.namespace == key.namespace && slice.labels[NetworkLabel.sliceManagedBy] == manager
+  }
+
+  private static func isOfService(_ slice: EndpointSlice) -> Bool {
+    slice.namespace == key.namespace && slice.labels[NetworkLabel.serviceName] == key.name
+  }
+
+  private mutating func servers(of service: Service, slices: [EndpointSlice], nodes: [Node]) -> [Server] {
+    let listed = slices.filter(Self.isOurs).flatMap(\.endpoints).map { ($0.addresses.first ?? "", $0.nodeName ?? "") }
+    let holders = Dictionary(listed) { first, _ in first }
+    let candidates = nodes.compactMap(server)
+    // kube-proxy keeps one endpoint for each address, so a second one could displace the first one's hint.
+    let claims = Dictionary(grouping: candidates, by: \.address).mapValues { rivals in
+      rivals.first { holders[$0.address.text] == $0.node } ?? rivals[0]
+    }
+    let servers = candidates.filter { claims[$0.address] == $0 }
+    guard !service.spec.selector.isEmpty else {
+      formerServers = Set(servers.map(\.node))
+      return servers
+    }
+    formerServers.formUnion(holders.values)
+    let isServedByPods = slices.contains { slice in
+      Self.isOfService(slice) && !Self.isOurs(slice) && slice.addressType == address.family.rawValue
+        && slice.ports.contains { $0.protocol == "UDP" } && slice.endpoints.contains { $0.conditions.ready ?? true }
+    }
+    return isServedByPods ? [] : servers.filter { formerServers.contains($0.node) }
   }
 
   private func server(on node: Node) -> Server? {
@@ -85,8 +118,8 @@ struct ClusterDNSController: Reconciler {
     return service
   }
 
-  private func slices(of service: Service, nodes: [Node]) -> [EndpointSlice] {
-    Dictionary(grouping: nodes.compactMap(server), by: \.port).sorted { $0.key < $1.key }.flatMap {
+  private func slices(of service: Service, servers: [Server]) -> [EndpointSlice] {
+    Dictionary(grouping: servers, by: \.port).sorted { $0.key < $1.key }.flatMap {
       port, servers in
       stride(from: 0, to: servers.count, by: Self.endpointsPerSlice).map { start in
         var slice = emptySlice(of: service, port: port, number: start / Self.endpointsPerSlice)
@@ -110,8 +143,9 @@ struct ClusterDNSController: Reconciler {
       }
     ]
     slice.addressType = address.family.rawValue
-    slice.ports = Self.ports.map { name, transport in
-      EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = (name, transport, port) }
+    // Another server's manifest may rename the ports.
+    slice.ports = service.spec.ports.filter { $0.port == 53 }.map { served in
+      EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = (served.name, served.protocol, port) }
     }
     return slice
   }

@@ -42,14 +42,51 @@ import Testing
     #expect(endpoints == ["192.0.2.2:1053 node-2"])
   }
 
-  @Test func `it withdraws while the Service has a selector, and returns when that is deleted`() throws {
+  private func addSelector() throws {
     try cluster.patch(Service.self, "kube-dns", in: "kube-system", "spec: {selector: {k8s-app: kube-dns}}")
     try cluster.settle()
-    #expect(endpoints == [])
+  }
 
+  private func setCoreDNS(ready: Bool) throws {
+    try cluster.apply(
+      """
+      apiVersion: discovery.k8s.io/v1
+      kind: EndpointSlice
+      metadata: {name: pods, namespace: kube-system, labels: {kubernetes.io/service-name: kube-dns}}
+      addressType: IPv4
+      ports: [{name: dns, protocol: UDP, port: 53}]
+      endpoints: [{addresses: [10.244.0.2], conditions: {ready: \(ready)}}]
+      """)
+    try cluster.settle()
+  }
+
+  @Test func `it withdraws only while the Service selects a ready pod`() throws {
+    try addSelector()
+    var counts: [Int] = []
+
+    for isReady in [false, true, false, true] {
+      try setCoreDNS(ready: isReady)
+      counts.append(endpoints.count { $0.contains(":1053") })
+    }
     try cluster.delete(Service.self, "kube-dns", in: "kube-system")
     try cluster.settle()
 
-    #expect(endpoints.count == 2)
+    #expect(counts == [2, 0, 2, 0])
+    #expect(endpoints.count { $0.contains(":1053") } == 2)
+  }
+
+  @Test func `a node cannot join while the Service has a selector`() throws {
+    try addSelector()
+
+    try cluster.patch(Node.self, "node-3", "metadata: {labels: {tern.dev/dns-port: '1053'}}")
+    try cluster.settle()
+
+    #expect(endpoints == ["192.0.2.1:1053 node-1", "192.0.2.2:1053 node-2"])
+  }
+
+  @Test func `a node cannot take another's address`() throws {
+    try setStatus("node-1", "addresses: [{type: InternalIP, address: 192.0.2.2}]")
+
+    #expect(endpoints == ["192.0.2.2:1053 node-2"])
   }
 }
