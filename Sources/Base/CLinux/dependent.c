@@ -7,7 +7,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-int tern_spawn_dependent(const char *path, char *const *arguments) {
+int tern_spawn_dependent(const char *path, char *const *arguments, int death_signal) {
   // Until the child has reset its handlers, a signal would run the parent's.
   sigset_t all, before;
   sigfillset(&all);
@@ -21,7 +21,7 @@ int tern_spawn_dependent(const char *path, char *const *arguments) {
     return child;
   }
   // The parent may have died before the request took effect.
-  if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent) _exit(127);
+  if (prctl(PR_SET_PDEATHSIG, death_signal) != 0 || getppid() != parent) _exit(127);
   setsid();
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   sigemptyset(&all);

@@ -38,6 +38,17 @@ struct DNSCommand: AsyncParsableCommand {
       "Comma-separated servers to use in place of --resolv-conf's.", valueName: "address[:port]"))
   var upstream: [String] = []
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      Where the cluster's names are saved, for a start without an API server. A server that starts with the \
+      directory of a running one takes over from it without a gap.
+      """, valueName: "directory"), completion: .directory)
+  var runDir: String?
+
+  @Option(help: ArgumentHelp("Set by `tern node`, which then gets SIGUSR1 each second.", valueName: "pid"))
+  var supervisor: Int32?
+
   @OptionGroup var log: LoggingOptions
 
   @OptionGroup(title: "Connection") var connection: ConnectionOptions
@@ -50,6 +61,7 @@ struct DNSCommand: AsyncParsableCommand {
     guard (1...65535).contains(port) else {
       throw ValidationError("--port must be between 1 and 65535, not \(port)")
     }
+    guard supervisor ?? 1 > 0 else { throw ValidationError("--supervisor must be a process ID") }
     var settings = NameServer.Settings(nodeName: try node.nodeName(), domain: domain)
     settings.clusterRanges = try node.clusterRanges()
     settings.bindAddress = try bindAddress.map { text in
@@ -65,14 +77,21 @@ struct DNSCommand: AsyncParsableCommand {
     serving.log = log
     let process = try ComponentProcess(
       name: "dns", connection: connection, election: nil, serving: serving, defaultPort: 0)
-    let (logger, port) = (process.logger, port)
+    var options = DNSServer.Options(port: port, upstreams: upstreams)
+    options.resolvConf = upstream.isEmpty && !resolvConf.isEmpty ? resolvConf : nil
+    options.runDirectory = runDir
+    options.supervisor = supervisor
+    if let runDir { try Directories.create(runDir) }
+    // Each forwarded query has a socket.
+    FileLimit.raise()
+    let logger = process.logger
     if upstreams.isEmpty {
       logger.info("there is no upstream server, so only the cluster's names exist")
     } else {
       logger.info("forwarding other names to \(upstreams.map(\.description).joined(separator: ", "))")
     }
-    try await process.run(NameServer(settings)) {
-      try await DNSServer($0, port: port, upstreams: upstreams, logger: logger).run()
+    try await process.run(NameServer(settings)) { [options] in
+      try await DNSServer($0, options: options, logger: logger).run()
     }
   }
 
@@ -86,9 +105,7 @@ struct DNSCommand: AsyncParsableCommand {
     }
     guard given.isEmpty, !resolvConf.isEmpty else { return given }
     do {
-      // A machine without the file still needs the cluster's names.
-      let bytes = try SmallFile.readIfPresent(resolvConf, limit: 1 << 20) ?? []
-      return UpstreamServer.all(inResolvConf: String(decoding: bytes, as: UTF8.self))
+      return try UpstreamServer.all(inFile: resolvConf)
     } catch {
       throw CommandFailure("--resolv-conf: \(error)")
     }

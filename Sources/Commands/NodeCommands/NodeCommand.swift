@@ -15,7 +15,8 @@ struct NodeCommand: AsyncParsableCommand {
     abstract: "Run this machine as a node, or run simulated nodes.",
     discussion: """
       A node is four processes, which this command starts and restarts: `tern kubelet`, `tern proxy`, `tern dns` \
-      and `tern node-network`. They end with it, and containers keep running. It needs root and containerd.
+      and `tern node-network`. They end with it, and containers keep running. So that pods can resolve names \
+      during a restart, `tern dns` stays for up to 30 seconds. A node needs root and containerd.
 
       `tern token create` prints the command with --join that adds this machine to a cluster. From then on, \
       `tern node` alone runs the node. With --kubeconfig it uses credentials that were made in another way.

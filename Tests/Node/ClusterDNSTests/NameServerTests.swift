@@ -196,4 +196,79 @@ import Testing
 
     #expect(granted == [true, true, false, true, false] && later)
   }
+
+  @Test func `several clients together leave the reserve to the others`() {
+    var limit = ClientLimit(total: 16, perClient: 8, reserve: 16)
+
+    let granted = ([1, 2, 3, 4] as [UInt128]).map { client in
+      (0..<10).count { _ in limit.acquire(for: IPAddress(.v4, client)) }
+    }
+
+    #expect(granted == [8, 8, 4, 4])
+  }
+
+  @Test mutating func `without any state it forwards, and denies no name of the cluster`() throws {
+    server = try Self.server(syncing: [Self.nodes])
+
+    server.serveUnsynced(from: ZoneSnapshot.lists(in: Array("{}".utf8)))
+    let effects = server.takeEffects()
+
+    #expect(effects == [.listen([IPAddress("192.0.2.11")!])])
+    #expect(try response(to: Self.query("web.shop.svc"))?.code == .serverFailure)
+    #expect(forwarded(Self.query("example.com.")) != nil)
+  }
+
+  @Test mutating func `a snapshot gives the same answers until the lists arrive`() throws {
+    let saved = server.snapshot.encoded()
+    server = try Self.server(syncing: [])
+
+    server.serveUnsynced(from: ZoneSnapshot.lists(in: saved))
+    let effects = server.takeEffects()
+
+    #expect(effects == [.listen([IPAddress("192.0.2.11")!])])
+    #expect(forwarded(Self.query("example.com.")) != nil)
+    for (name, type, expected) in Self.answers {
+      #expect(Self.text(try response(to: Self.query(name, type))?.answers) == expected)
+    }
+    _ = server.handle(.watch(SubscriptionID(1), .replace([], resourceVersion: "2")), at: Self.time)
+    #expect(try response(to: Self.query("web.shop.svc"))?.code == .nameError)
+  }
+
+  private static func slice(addresses: [String], ports: Int = 1) -> String {
+    """
+    - metadata: {name: db-1, namespace: shop, labels: {kubernetes.io/service-name: db}}
+      ports: [\((1...ports).map { "{name: p\($0), port: \($0)}" }.joined(separator: ", "))]
+      endpoints: [\(addresses.map { "{addresses: [\($0)]}" }.joined(separator: ", "))]
+    """
+  }
+
+  @Test mutating func `a node's address keeps the site's name`() throws {
+    server = try Self.server(syncing: [Self.nodes, Self.services, Self.slice(addresses: ["192.0.2.12"])])
+
+    #expect(forwarded(Self.query("12.2.0.192.in-addr.arpa.", .ptr)) != nil)
+  }
+
+  @Test mutating func `a huge Service makes few records, and all its endpoints get their turn`() throws {
+    let slice = Self.slice(addresses: (0..<500).map { "10.1.\($0 / 250).\($0 % 250)" }, ports: 100)
+    server = try Self.server(syncing: [Self.nodes, Self.services, slice])
+    var zone = ClusterZone(domain: DomainName("cluster.local")!)
+    (zone.directory, zone.isLoaded) = (server.snapshot.directory, true)
+    func records(_ type: RecordType, offset: Int) -> [Record.Content] {
+      let lookup = zone.lookup(DomainName("db.shop.svc.cluster.local")!, for: .init(type: type, limit: 64, offset: offset))
+      return if case .found(let contents) = lookup { contents.records } else { [] }
+    }
+
+    let addresses = (0..<8).flatMap { records(.a, offset: $0 * 64) }
+
+    #expect(addresses.count == 512 && Set(addresses).count == 500)
+    #expect(records(.srv, offset: 0).count == 64)
+    #expect(try response(to: Self.query("db.shop.svc"))?.flags.contains(.truncated) == true)
+  }
+
+  @Test func `a name server may have a zone`() {
+    let servers = UpstreamServer.all(inResolvConf: "nameserver fe80::1%eth0\nnameserver 192.0.2.1%eth0\nnameserver fe80::2%")
+
+    #expect(servers.map(\.description) == ["[fe80::1%eth0]:53"])
+    #expect(UpstreamServer("[fe80::1%2]:5353")?.description == "[fe80::1%2]:5353")
+  }
 }

@@ -13,6 +13,6 @@
 int tern_unshare(int flags);
 int tern_setns(int descriptor, int type);
 
-// Runs a program as a child that gets SIGKILL when the calling thread ends. It has a session of its own, default
+// Runs a program as a child that gets the signal when the calling thread ends. It has a session of its own, default
 // signal handling, and only the standard streams. A child that cannot run the program exits with 127.
-int tern_spawn_dependent(const char *path, char *const *arguments);
+int tern_spawn_dependent(const char *path, char *const *arguments, int death_signal);

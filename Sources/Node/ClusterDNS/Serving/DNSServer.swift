@@ -1,4 +1,5 @@
 package import ComponentHost
+internal import Glibc
 internal import Host
 internal import KubeObject
 package import Logging
@@ -9,60 +10,180 @@ internal import NIOPosix
 ///
 /// `@unchecked Sendable`: the state belongs to that thread.
 package final class DNSServer: @unchecked Sendable {
-  private let link: ComponentLink<NameServer>
-  private let port: Int
-  private let forwarder: QueryForwarder
-  private let logger: Logger
-  private var connections = ClientLimit(total: 256, perClient: 64)
+  package struct Options: Sendable {
+    package var port: Int
+    package var upstreams: [UpstreamServer]
+    /// The file that `upstreams` are from, which is read again as it changes.
+    package var resolvConf: String?
+    /// Shared with the previous and the next server. See `Handover` and `ZoneFile`.
+    package var runDirectory: String?
+    /// The parent process, if it wants a heartbeat.
+    package var supervisor: Int32?
 
-  package init(_ link: ComponentLink<NameServer>, port: Int, upstreams: [UpstreamServer], logger: Logger) {
-    self.link = link
-    self.port = port
-    self.logger = logger
-    forwarder = QueryForwarder(upstreams, on: link.loop, logger: logger)
-  }
-
-  /// Runs until it is cancelled. Throws if it cannot listen.
-  package func run() async throws {
-    var listeners: [IPAddress: [any Channel]] = [:]
-    defer { for channel in listeners.values.joined() { channel.close(promise: nil) } }
-    for await case .listen(let addresses) in link.effects {
-      for address in listeners.keys where !addresses.contains(address) {
-        for channel in listeners.removeValue(forKey: address) ?? [] { channel.close(promise: nil) }
-      }
-      for address in addresses where listeners[address] == nil {
-        do {
-          let local = try SocketAddress(ipAddress: address.text, port: port)
-          listeners[address, default: []].append(try await listenForConnections(at: local))
-          listeners[address, default: []].append(try await listenForDatagrams(at: local))
-        } catch {
-          throw CommandFailure(
-            "cannot listen on \(address.text) port \(port): \(error); choose another --bind-address or --port"
-          )
-        }
-        logger.info("serving DNS on \(address.text) port \(port)")
-      }
+    package init(port: Int, upstreams: [UpstreamServer]) {
+      self.port = port
+      self.upstreams = upstreams
     }
   }
 
-  /// `respond` is called once, and never before this returns. It gets nil for what is no query.
-  func answer(
-    _ query: [UInt8], from client: IPAddress, over transport: Transport,
-    respond: @escaping @Sendable ([UInt8]?) -> Void
-  ) {
-    link.send { [forwarder] server, _ in
-      switch server.resolve(query, from: client, over: transport) {
-      case .ignore: respond(nil)
-      case .respond(let bytes): respond(bytes)
-      case .forward(let query): forwarder.forward(query, for: client, respond: respond)
+  /// The seconds after which it serves without an API server. CoreDNS waits as long.
+  private static let syncTimeout = 5
+  private static let drainTime = TimeAmount.seconds(2)
+  private static let reusePort = NIOBSDSocket.Option(rawValue: SO_REUSEPORT)
+
+  private let link: ComponentLink<NameServer>
+  private let options: Options
+  private let forwarder: QueryForwarder
+  private let queue: QueryQueue
+  private let file: ZoneFile?
+  private let logger: Logger
+  private var handover: Handover
+  private var listeners: [IPAddress: (tcp: any Channel, udp: any Channel)] = [:]
+  private var connections = ClientLimit(total: 256, perClient: 64, reserve: 1024)
+  private var unanswered = 0
+  private var waitsForSync = true
+
+  package init(_ link: ComponentLink<NameServer>, options: Options, logger: Logger) {
+    self.link = link
+    self.options = options
+    self.logger = logger
+    forwarder = QueryForwarder(options.upstreams, on: link.loop, logger: logger)
+    queue = QueryQueue(on: link.loop)
+    file = options.runDirectory.map { ZoneFile(in: $0, on: link.loop, logger: logger) }
+    handover = Handover(directory: options.runDirectory, supervisor: options.supervisor, logger: logger)
+  }
+
+  /// Runs until it is cancelled, or its supervisor has been gone for too long. Throws if it cannot listen.
+  package func run() async throws {
+    var failure: (any Error)?
+    do { try await serve() } catch { failure = error }
+    await drain()
+    await file?.close()
+    if let failure { throw failure }
+  }
+
+  private func serve() async throws {
+    var addresses: [IPAddress] = []
+    var seconds = 0
+    for await effect in link.effects {
+      let isSynced = await link.read { server, _ in server.isSynced }
+      switch effect {
+      case .listen(let wanted): addresses = wanted
+      case .tick:
+        handover.tick()
+        if handover.isExpired { return }
+        if !isSynced, waitsForSync { stopWaitingForSync(after: seconds) }
+        reloadUpstreams()
+        seconds += 1
       }
+      do { try await listen(on: addresses) } catch {
+        // A saved address may no longer be the machine's.
+        if isSynced { throw error }
+        if case .listen = effect { logger.warning("\(error)") }
+      }
+      if !listeners.isEmpty { handover.takeOver() }
+      if handover.ownsDirectory, let file { await link.read { server, _ in file.saveIfDue(server) } }
+    }
+  }
+
+  /// The saved zone is used early if no other server answers meanwhile.
+  private func stopWaitingForSync(after seconds: Int) {
+    let isOverdue = seconds >= Self.syncTimeout
+    guard isOverdue || (seconds == 1 && handover.predecessor == nil) else { return }
+    let saved = file?.read()
+    guard isOverdue || saved != nil else { return }
+    waitsForSync = false
+    let consequence = saved == nil ? "get SERVFAIL" : "are as they were last saved"
+    logger.warning("the cluster has not been read yet; until an API server responds, its names \(consequence)")
+    link.send { server, _ in
+      server.serveUnsynced(from: saved)
       return []
     }
   }
 
+  /// DHCP may write the file late. It is also empty for a moment while it is rewritten.
+  private func reloadUpstreams() {
+    guard let path = options.resolvConf, let servers = try? UpstreamServer.all(inFile: path), !servers.isEmpty,
+      servers != forwarder.upstreams
+    else { return }
+    forwarder.upstreams = servers
+    logger.info("forwarding other names to \(servers.map(\.description).joined(separator: ", "))")
+    link.send { server, _ in
+      server.enableForwarding()
+      return []
+    }
+  }
+
+  /// `respond` is called once, and never before this returns. It gets nil for what is no query. A datagram of a
+  /// client that has too many waiting is dropped without a call.
+  func answer(
+    _ query: [UInt8], from client: IPAddress, over transport: Transport,
+    respond: @escaping @Sendable ([UInt8]?) -> Void
+  ) {
+    guard transport == .tcp || queue.admits(client) else { return }
+    unanswered += 1
+    let finish: @Sendable ([UInt8]?) -> Void = { [self] in
+      unanswered -= 1
+      respond($0)
+    }
+    queue.add(for: client) { [link, forwarder] in
+      link.send { server, _ in
+        switch server.resolve(query, from: client, over: transport) {
+        case .ignore: finish(nil)
+        case .respond(let bytes): finish(bytes)
+        case .forward(let query): forwarder.forward(query, for: client, respond: finish)
+        }
+        return []
+      }
+    }
+  }
+
+  // MARK: Sockets
+
+  private func listen(on addresses: [IPAddress]) async throws {
+    for (address, channels) in listeners where !addresses.contains(address) {
+      channels.tcp.close(promise: nil)
+      channels.udp.close(promise: nil)
+      listeners[address] = nil
+    }
+    for address in addresses where listeners[address] == nil {
+      var opened: (any Channel)?
+      do {
+        let local = try SocketAddress(ipAddress: address.text, port: options.port)
+        let tcp = try await listenForConnections(at: local)
+        opened = tcp
+        listeners[address] = (tcp, try await listenForDatagrams(at: local))
+      } catch {
+        opened?.close(promise: nil)
+        throw CommandFailure(
+          "cannot listen on \(address.text) port \(options.port): \(error); choose another --bind-address or --port")
+      }
+      logger.info("serving DNS on \(address.text) port \(options.port)")
+    }
+  }
+
+  /// Leaves new queries to the next server, and answers those that have arrived.
+  private func drain() async {
+    for (tcp, udp) in listeners.values {
+      tcp.close(promise: nil)
+      // A socket that is connected to itself gets no more datagrams, but keeps those that it has, and can still send.
+      _ = try? udp.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { descriptor in
+        udp.localAddress?.withSockAddr { connect(descriptor, $0, socklen_t($1)) }
+      }
+    }
+    let deadline = link.loop.now + Self.drainTime
+    repeat {
+      // `Task.sleep` would return at once, because the task is cancelled.
+      try? await link.loop.scheduleTask(in: .milliseconds(50)) {}.futureResult.get()
+    } while unanswered > 0 && link.loop.now < deadline
+    for (_, udp) in listeners.values { udp.close(promise: nil) }
+  }
+
   private func listenForDatagrams(at address: SocketAddress) async throws -> any Channel {
     try await DatagramBootstrap(group: link.loop)
-      .channelOption(.maxMessagesPerRead, value: 32)
+      .channelOption(.maxMessagesPerRead, value: 256)
+      .channelOption(.socketOption(.so_rcvbuf), value: 1 << 20)
+      .channelOption(.socketOption(Self.reusePort), value: options.runDirectory == nil ? 0 : 1)
       .channelInitializer { $0.pipeline.addHandler(UDPHandler(self)) }
       .bind(to: address).get()
   }
@@ -70,6 +191,7 @@ package final class DNSServer: @unchecked Sendable {
   private func listenForConnections(at address: SocketAddress) async throws -> any Channel {
     try await ServerBootstrap(group: link.loop)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
+      .serverChannelOption(.socketOption(Self.reusePort), value: options.runDirectory == nil ? 0 : 1)
       .childChannelOption(.autoRead, value: false)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 1024))

@@ -1,3 +1,4 @@
+internal import Glibc
 internal import KubeObject
 internal import Logging
 internal import NIOCore
@@ -10,14 +11,15 @@ internal import NIOPosix
 final class QueryForwarder: @unchecked Sendable {
   /// Stub resolvers wait five seconds, in which a third server is still asked.
   private static let timeout = TimeAmount.seconds(2)
+  /// The last server gets what is left of this time, if that is more.
+  private static let totalTimeout = TimeAmount.milliseconds(4500)
   private static let maximumAttempts = 3
 
-  private let upstreams: [UpstreamServer]
+  var upstreams: [UpstreamServer]
   private let loop: any EventLoop
   private let logger: Logger
-  /// With the TCP connections, this stays below the usual limit of 1,024 open files.
-  private var inFlight = ClientLimit(total: 512, perClient: 128)
-  private var preferred = 0
+  private var inFlight = ClientLimit(total: 512, perClient: 128, reserve: 1024)
+  private var preferred: UpstreamServer?
   private var nextWarning = NIODeadline.distantPast
 
   init(_ upstreams: [UpstreamServer], on loop: any EventLoop, logger: Logger) {
@@ -32,33 +34,35 @@ final class QueryForwarder: @unchecked Sendable {
       warn("too many forwarded queries are in progress, so one of \(client.text) has failed")
       return respond(query.failure)
     }
-    let order = upstreams.indices.prefix(Self.maximumAttempts).map { (preferred + $0) % upstreams.count }
-    attempt(query, at: order[...], fallback: query.failure) {
+    let first = upstreams.firstIndex { $0 == preferred } ?? 0
+    let order = upstreams.indices.prefix(Self.maximumAttempts).map { upstreams[(first + $0) % upstreams.count] }
+    attempt(query, at: order[...], until: loop.now + Self.totalTimeout, fallback: query.failure) {
       self.inFlight.release(for: client)
       respond($0)
     }
   }
 
   private func attempt(
-    _ query: ForwardedQuery, at order: ArraySlice<Int>, fallback: [UInt8],
+    _ query: ForwardedQuery, at order: ArraySlice<UpstreamServer>, until deadline: NIODeadline, fallback: [UInt8],
     respond: @escaping @Sendable ([UInt8]) -> Void
   ) {
-    guard let index = order.first else { return respond(fallback) }
-    exchange(query, with: upstreams[index]).whenComplete { [self] result in
+    guard let server = order.first else { return respond(fallback) }
+    let timeout = order.count == 1 ? max(deadline - loop.now, Self.timeout) : Self.timeout
+    exchange(query, with: server, timeout: timeout).whenComplete { [self] result in
       switch result {
       case .success((let bytes, isFailure: false)):
-        preferred = index
+        preferred = server
         respond(bytes)
       case .success((let bytes, isFailure: true)):
-        attempt(query, at: order.dropFirst(), fallback: bytes, respond: respond)
+        attempt(query, at: order.dropFirst(), until: deadline, fallback: bytes, respond: respond)
       case .failure(let error):
-        warn("no response from the upstream server \(upstreams[index]): \(error)")
-        attempt(query, at: order.dropFirst(), fallback: fallback, respond: respond)
+        warn("no response from the upstream server \(server): \(error)")
+        attempt(query, at: order.dropFirst(), until: deadline, fallback: fallback, respond: respond)
       }
     }
   }
 
-  private func exchange(_ query: ForwardedQuery, with server: UpstreamServer) -> EventLoopFuture<
+  private func exchange(_ query: ForwardedQuery, with server: UpstreamServer, timeout: TimeAmount) -> EventLoopFuture<
     Exchange.Response
   > {
     let promise = loop.makePromise(of: Exchange.Response.self)
@@ -69,7 +73,7 @@ final class QueryForwarder: @unchecked Sendable {
       }
     }
     let connection = loop.makeCompletedFuture {
-      try SocketAddress(ipAddress: server.address.text, port: server.port)
+      try Self.socketAddress(of: server)
     }
     .flatMap { [loop] address in
       query.transport == .tcp
@@ -77,10 +81,22 @@ final class QueryForwarder: @unchecked Sendable {
         : DatagramBootstrap(group: loop).channelInitializer(initializer).connect(to: address)
     }
     connection.cascadeFailure(to: promise)
-    let timer = loop.scheduleTask(in: Self.timeout) {
-      promise.fail(ChannelError.connectTimeout(Self.timeout))
+    let timer = loop.scheduleTask(in: timeout) {
+      promise.fail(ChannelError.connectTimeout(timeout))
     }
     return promise.futureResult.always { _ in timer.cancel() }
+  }
+
+  /// An interface can come and go, so its name is looked up each time.
+  private static func socketAddress(of server: UpstreamServer) throws -> SocketAddress {
+    let address = try SocketAddress(ipAddress: server.address.text, port: server.port)
+    guard let zone = server.zone, case .v6(let unscoped) = address else { return address }
+    let index = UInt32(zone) ?? if_nametoindex(zone)
+    guard index != 0 else { throw IOError(errnoCode: ENODEV, reason: "interface \(zone)") }
+    var scoped = unscoped.address
+    // This is `sin6_scope_id`, the last field. The compiler attributes its name to a private module of NIO.
+    withUnsafeMutableBytes(of: &scoped) { $0.storeBytes(of: index, toByteOffset: $0.count - 4, as: UInt32.self) }
+    return SocketAddress(scoped)
   }
 
   private func warn(_ message: @autoclosure () -> String) {
@@ -94,6 +110,9 @@ final class QueryForwarder: @unchecked Sendable {
 private final class Exchange: ChannelInboundHandler {
   typealias InboundIn = ByteBuffer
   typealias Response = (bytes: [UInt8], isFailure: Bool)
+
+  /// A lost datagram should cost much less than the client's timeout, and not end in SERVFAIL.
+  private static let retransmissionInterval = TimeAmount.milliseconds(600)
 
   private let query: ForwardedQuery
   private let promise: EventLoopPromise<Response>
@@ -109,6 +128,12 @@ private final class Exchange: ChannelInboundHandler {
     let bytes = query.query(id: id)
     let buffer = query.transport == .tcp ? ByteBuffer(framing: bytes) : ByteBuffer(bytes: bytes)
     context.writeAndFlush(NIOAny(buffer)).cascadeFailure(to: promise)
+    guard query.transport == .udp else { return }
+    let (channel, interval) = (context.channel, Self.retransmissionInterval)
+    let retransmission = context.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
+      channel.writeAndFlush(buffer, promise: nil)
+    }
+    promise.futureResult.whenComplete { _ in retransmission.cancel() }
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {

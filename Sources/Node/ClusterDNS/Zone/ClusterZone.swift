@@ -9,9 +9,19 @@ struct ClusterZone: Sendable {
     var glue: [Record] = []
   }
 
+  /// What a query wants. A Service may have far more records than fit a response, and only those are made.
+  struct Demand: Sendable {
+    var type: RecordType
+    var limit: Int
+    /// Chooses the endpoints if there are too many.
+    var offset: Int
+  }
+
   enum Lookup: Sendable {
     case found(Contents)
     case missing
+    /// The name is in the cluster's domain, but the Services have not been read yet.
+    case unknown
     /// The name belongs to other servers.
     case outside
   }
@@ -21,6 +31,9 @@ struct ClusterZone: Sendable {
 
   let domain: DomainName
   var directory = ServiceDirectory()
+  var isLoaded = false
+  /// How many nodes have each address.
+  var nodeAddresses: [IPAddress: Int] = [:]
 
   init(domain: DomainName) { self.domain = domain }
 
@@ -34,16 +47,17 @@ struct ClusterZone: Sendable {
     return Record(name: domain, ttl: Self.ttl, content: content)
   }
 
-  /// Records of other types than `type` may be left out.
-  func lookup(_ name: DomainName, for type: RecordType) -> Lookup {
+  /// Records of other types than the demanded one may be left out.
+  func lookup(_ name: DomainName, for demand: Demand) -> Lookup {
     if let words = name.words(under: domain) {
-      return contents(of: words, for: type).map(Lookup.found) ?? .missing
+      guard isLoaded else { return .unknown }
+      return contents(of: words, for: demand).map(Lookup.found) ?? .missing
     }
     let names = name.reversedAddress.map(names(of:)) ?? []
     return names.isEmpty ? .outside : .found(Contents(records: names.map(Record.Content.pointer)))
   }
 
-  private func contents(of words: [String], for type: RecordType) -> Contents? {
+  private func contents(of words: [String], for demand: Demand) -> Contents? {
     switch (words.last, words.count) {
     case (nil, _):
       return Contents(records: [authority.content, .nameServer(server)])
@@ -52,21 +66,19 @@ struct ClusterZone: Sendable {
     case ("svc", 1), ("pod", 1), ("pod", 2):
       return Contents()
     case ("pod", 3):
-      let parts = words[0].split(separator: "-", omittingEmptySubsequences: false)
-      let address = IPAddress(parts.joined(separator: ".")) ?? IPAddress(parts.joined(separator: ":"))
-      return address.map { Contents(records: [.address($0)]) }
+      return Self.address(named: words[0]).map { Contents(records: [.address($0)]) }
     case ("svc", 2):
       return directory.services[words[0]] == nil ? nil : Contents()
     case ("svc", 3...5):
       let key = ObjectKey(namespace: words[words.count - 2], name: words[words.count - 3])
-      return directory[key].flatMap { contents(of: words.dropLast(3), below: key, $0, for: type) }
+      return directory[key].flatMap { contents(of: words.dropLast(3), below: key, $0, for: demand) }
     default:
       return nil
     }
   }
 
   private func contents(
-    of words: [String], below key: ObjectKey, _ entry: ServiceDirectory.Entry, for type: RecordType
+    of words: [String], below key: ObjectKey, _ entry: ServiceDirectory.Entry, for demand: Demand
   )
     -> Contents?
   {
@@ -76,29 +88,55 @@ struct ClusterZone: Sendable {
     var contents = Contents()
     switch (words.count, words.last?.hasPrefix("_") == true) {
     case (0, _):
-      if type == .srv { contents = services(of: key, entry) { _ in true } }
-      let hosts = entry.addresses.isEmpty ? directory.slices(of: key).flatMap(\.hosts) : []
-      contents.records += (entry.addresses + hosts.map(\.address)).map(Record.Content.address)
+      if demand.type == .srv { contents = services(of: key, entry, limit: demand.limit) { _ in true } }
+      let slices = entry.addresses.isEmpty ? directory.slices(of: key).filter { !$0.hosts.isEmpty } : []
+      let addresses = entry.addresses + Self.addresses(of: slices.map(\.hosts), for: demand)
+      contents.records += addresses.map(Record.Content.address)
+      if !slices.isEmpty { return contents }
     case (1, false):
-      let hosts = directory.slices(of: key).flatMap(\.hosts).filter { $0.label == words[0] }
-      contents.records = hosts.map { .address($0.address) }
+      let unnamed = Self.address(named: words[0]).map { directory.endpoints(at: $0, of: key) } ?? []
+      var groups = directory.slices(of: key).compactMap { $0.hostsByName[words[0]] }
+      groups += unnamed.filter { $0.host.label == words[0] }.map { [$0.host] }
+      contents.records = Self.addresses(of: groups, for: demand).map(Record.Content.address)
+      if !groups.isEmpty { return contents }
     case (1, true):
-      return entry.ports.contains { "_\($0.transport)" == words[0] && !$0.name.isEmpty } ? contents : nil
+      let transport = String(words[0].dropFirst())
+      return entry.ports.contains { $0.transport == transport && !$0.name.isEmpty } ? contents : nil
     default:
-      contents = services(of: key, entry) {
-        !$0.name.isEmpty && ["_\($0.name)", "_\($0.transport)"] == words
-      }
+      guard words.allSatisfy({ $0.hasPrefix("_") && $0 != "_" }) else { return nil }
+      let (name, transport) = (String(words[0].dropFirst()), String(words[1].dropFirst()))
+      contents = services(of: key, entry, limit: demand.limit) { $0.name == name && $0.transport == transport }
     }
     return contents.records.isEmpty ? nil : contents
   }
 
+  private static func address(named label: String) -> IPAddress? {
+    let parts = label.split(separator: "-", omittingEmptySubsequences: false)
+    return IPAddress(parts.joined(separator: ".")) ?? IPAddress(parts.joined(separator: ":"))
+  }
+
+  /// Each group has hosts of one family, and at least one.
+  private static func addresses(of groups: [[ServiceDirectory.Host]], for demand: Demand) -> [IPAddress] {
+    let groups = groups.filter { demand.type == .any || demand.type == ($0[0].address.isIPv6 ? .aaaa : .a) }
+    let total = groups.reduce(0) { $0 + $1.count }
+    guard total > demand.limit else { return groups.joined().map(\.address) }
+    var skipped = demand.offset % total
+    var addresses: [IPAddress] = []
+    for group in groups + groups where addresses.count < demand.limit {
+      addresses += group.dropFirst(skipped).prefix(demand.limit - addresses.count).map(\.address)
+      skipped = max(0, skipped - group.count)
+    }
+    return addresses
+  }
+
   /// The SRV records of the ports: one for a cluster IP, and one for each endpoint of a headless Service.
   private func services(
-    of key: ObjectKey, _ entry: ServiceDirectory.Entry, where isWanted: (ServiceDirectory.Port) -> Bool
+    of key: ObjectKey, _ entry: ServiceDirectory.Entry, limit: Int, where isWanted: (ServiceDirectory.Port) -> Bool
   ) -> Contents {
     var contents = Contents()
     guard let service = name(of: key) else { return contents }
     func add(_ target: DomainName?, _ addresses: [IPAddress], _ ports: [ServiceDirectory.Port]) {
+      let ports = ports.prefix(limit - contents.records.count)
       guard let target, !ports.isEmpty else { return }
       contents.records += ports.map { .service(priority: 0, weight: 100, port: $0.number, target: target) }
       contents.glue += addresses.map { Record(name: target, ttl: Self.ttl, content: .address($0)) }
@@ -107,9 +145,9 @@ struct ClusterZone: Sendable {
       add(service, entry.addresses, entry.ports.filter(isWanted))
       return contents
     }
-    for slice in directory.slices(of: key) {
+    for slice in directory.slices(of: key) where contents.records.count < limit {
       let ports = slice.ports.filter(isWanted)
-      for host in slice.hosts where !ports.isEmpty {
+      for host in slice.hosts.prefix(ports.isEmpty ? 0 : limit) where contents.records.count < limit {
         add(service.prefixed(by: host.label), [host.address], ports)
       }
     }
@@ -121,7 +159,8 @@ struct ClusterZone: Sendable {
     // A pod that has a hostname should get back only that one.
     let endpoints = directory.endpoints(at: address).filter { directory[$0.service] != nil }
     let named = endpoints.filter { $0.host.hostname != nil }
-    return (named.isEmpty ? endpoints : named).compactMap {
+    // Nodes are the endpoints of kube-dns and of pods on the host's network, but the site has names for them.
+    return (named.isEmpty && nodeAddresses[address] == nil ? endpoints : named).compactMap {
       name(of: $0.service)?.prefixed(by: $0.host.label)
     }
   }

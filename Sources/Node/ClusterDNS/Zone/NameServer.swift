@@ -6,12 +6,14 @@ internal import KubeTypes
 
 /// The state of a node's DNS server: the cluster's zone, and the addresses for which it forwards.
 ///
-/// It listens only once all of that is synced, so it never denies a name that it does not know yet. From then on it
-/// answers from its last state, whether or not an API server is reachable.
+/// It listens once all of that is synced, or after `serveUnsynced`. From then on it answers from its last state,
+/// whether or not an API server is reachable. Without any state it denies no name of the cluster.
 package struct NameServer: HostedComponent {
   package enum Effect: Equatable, Sendable {
     /// Listen on these addresses, and on no others.
     case listen([IPAddress])
+    /// A second has passed.
+    case tick
   }
 
   package struct Settings: Sendable {
@@ -29,12 +31,14 @@ package struct NameServer: HostedComponent {
     }
   }
 
-  private struct Member: Sendable {
+  struct Member: Equatable, Sendable {
+    /// The first `internalCount` are internal.
     var addresses: [IPAddress]
+    var internalCount: Int
     var podRanges: [CIDR]
 
-    func contains(_ address: IPAddress) -> Bool {
-      addresses.contains(address) || podRanges.contains { $0.contains(address) }
+    func hasPod(at address: IPAddress) -> Bool {
+      podRanges.contains { $0.contains(address) }
     }
   }
 
@@ -42,20 +46,38 @@ package struct NameServer: HostedComponent {
   private static let services = SubscriptionID(1)
   private static let slices = SubscriptionID(2)
 
-  private let settings: Settings
+  private var settings: Settings
   private var zone: ClusterZone
   private var members: [String: Member] = [:]
   private var unsynced: Set = [nodes, services, slices]
   /// They outlive the Node, whose pods may still run.
   private var ownAddresses: [IPAddress] = []
   private var listening: [IPAddress] = []
+  private var servesUnsynced = false
+  private var isTickDue = false
+  /// Grows whenever `snapshot` may have changed.
+  private(set) var version = 0
+  package private(set) var deadline: Duration?
 
   package init(_ settings: Settings) {
     self.settings = settings
     zone = ClusterZone(domain: settings.domain)
   }
 
-  package var deadline: Duration? { nil }
+  var isSynced: Bool { unsynced.isEmpty }
+  var snapshot: ZoneSnapshot { ZoneSnapshot(members: members, directory: zone.directory) }
+
+  /// Stops waiting for the API servers. `saved`, from `ZoneSnapshot.lists`, stands in for what is not synced.
+  mutating func serveUnsynced(from saved: [[PackedObject]]?) {
+    servesUnsynced = true
+    guard let saved else { return }
+    for (id, objects) in zip([Self.nodes, Self.services, Self.slices], saved) where unsynced.contains(id) {
+      for object in objects { put(object, id) }
+    }
+    zone.isLoaded = true
+  }
+
+  mutating func enableForwarding() { settings.hasUpstreams = true }
 
   package var unreadyReasons: [String] {
     if !unsynced.isEmpty { return ["nodes, services or endpointslices are not synced"] }
@@ -64,14 +86,18 @@ package struct NameServer: HostedComponent {
 
   package mutating func takeEffects() -> [Effect] {
     let wanted = settings.bindAddress.map { [$0] } ?? ownAddresses
-    guard unsynced.isEmpty, wanted != listening else { return [] }
+    let ticks: [Effect] = isTickDue ? [.tick] : []
+    isTickDue = false
+    guard isSynced || servesUnsynced, wanted != listening else { return ticks }
     listening = wanted
-    return [.listen(wanted)]
+    return [.listen(wanted)] + ticks
   }
 
   package mutating func handle(_ input: ComponentInput, at time: ComponentTime) -> [ComponentOutput] {
     switch input {
+    case .timer: (isTickDue, deadline) = (true, time.uptime + .seconds(1))
     case .started:
+      deadline = time.uptime
       return [
         .subscribe(Self.nodes, Subscription(Node.resource)),
         .subscribe(Self.services, Subscription(Service.resource)),
@@ -81,6 +107,7 @@ package struct NameServer: HostedComponent {
       removeAll(id)
       for object in objects { put(object, id) }
       let isFirst = unsynced.remove(id) != nil
+      if unsynced.isSubset(of: [Self.nodes]) { zone.isLoaded = true }
       if isFirst, id == Self.nodes, settings.bindAddress == nil, ownAddresses.isEmpty {
         return [.log(.info, "waiting for node \(settings.nodeName) to have an InternalIP address")]
       }
@@ -99,39 +126,52 @@ package struct NameServer: HostedComponent {
 
   private func isInCluster(_ client: IPAddress) -> Bool {
     // Nearly all queries come from this node's pods.
-    client.isLoopback || members[settings.nodeName]?.contains(client) == true
+    client.isLoopback || members[settings.nodeName]?.hasPod(at: client) == true || zone.nodeAddresses[client] != nil
       || settings.clusterRanges.contains { $0.contains(client) }
-      || members.values.contains { $0.contains(client) }
+      || members.values.contains { $0.hasPod(at: client) }
   }
 
   private mutating func put(_ object: PackedObject, _ id: SubscriptionID) {
+    if id != Self.nodes { version += 1 }
     switch id {
     case Self.services: zone.directory.put(Service(object))
     case Self.slices: zone.directory.put(EndpointSlice(object))
     default:
       let node = Node(object)
-      members[node.name] = Member(addresses: node.ipAddresses, podRanges: node.podRanges)
+      let addresses = node.ipAddresses(ofType: "InternalIP")
+      setMember(node.name, to: Member(addresses: node.ipAddresses, internalCount: addresses.count, podRanges: node.podRanges))
       guard node.name == settings.nodeName else { return }
       // The first of each family, as in the EndpointSlices of kube-dns.
-      let addresses = node.ipAddresses(ofType: "InternalIP")
       let firsts = [false, true].compactMap { isIPv6 in addresses.first { $0.isIPv6 == isIPv6 } }
       if !firsts.isEmpty { ownAddresses = firsts }
     }
   }
 
+  private mutating func setMember(_ name: String, to member: Member?) {
+    guard members[name] != member else { return }
+    for address in members[name]?.addresses ?? [] {
+      zone.nodeAddresses[address] = zone.nodeAddresses[address].flatMap { $0 > 1 ? $0 - 1 : nil }
+    }
+    for address in member?.addresses ?? [] { zone.nodeAddresses[address, default: 0] += 1 }
+    members[name] = member
+    version += 1
+  }
+
   private mutating func remove(_ key: ObjectKey, _ id: SubscriptionID) {
+    version += 1
     switch id {
     case Self.services: zone.directory.removeService(key)
     case Self.slices: zone.directory.removeSlice(key)
-    default: members[key.name] = nil
+    default: setMember(key.name, to: nil)
     }
   }
 
   private mutating func removeAll(_ id: SubscriptionID) {
+    version += 1
     switch id {
     case Self.services: zone.directory.removeAllServices()
     case Self.slices: zone.directory.removeAllSlices()
-    default: members = [:]
+    default: (members, zone.nodeAddresses) = ([:], [:])
     }
   }
 }

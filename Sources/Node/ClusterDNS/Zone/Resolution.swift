@@ -29,7 +29,7 @@ enum Resolution: Sendable {
       return
     }
     var (response, external) =
-      Self.rejection(of: query).map { (query.response($0), nil) } ?? Self.answer(query, zone)
+      Self.rejection(of: query).map { (query.response($0), nil) } ?? Self.answer(query, zone, over: transport)
     if let external {
       switch recursion() {
       case .allowed:
@@ -55,12 +55,16 @@ enum Resolution: Sendable {
   }
 
   /// Also returns the name at which the answer leaves the cluster, if it does.
-  private static func answer(_ query: DNSMessage, _ zone: ClusterZone) -> (DNSMessage, DomainName?) {
+  private static func answer(_ query: DNSMessage, _ zone: ClusterZone, over transport: Transport) -> (DNSMessage, DomainName?) {
     var response = query.response(.noError)
     var name = query.questions[0].name
     let type = query.questions[0].type
+    // A record has at least 16 bytes. So these overfill the response, which marks it as truncated, even if each
+    // endpoint is in two slices.
+    let demand = ClusterZone.Demand(type: type, limit: query.responseLimit(over: transport) / 8, offset: Int(query.id))
     for _ in 0..<maximumAliases {
-      let lookup = zone.lookup(name, for: type)
+      let lookup = zone.lookup(name, for: demand)
+      if case .unknown = lookup { break }
       if case .outside = lookup { return (response, name) }
       response.flags.insert(.authoritative)
       guard case .found(let contents) = lookup else {

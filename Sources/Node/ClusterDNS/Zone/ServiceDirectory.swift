@@ -33,32 +33,54 @@ struct ServiceDirectory: Sendable {
   }
 
   struct Slice: Sendable {
-    /// Only the ready ones.
-    var hosts: [Host]
-    var ports: [Port]
+    let name: String
+    /// Only the ready ones, and all of one family.
+    let hosts: [Host]
+    let ports: [Port]
+    let hostsByName: [String: [Host]]
+
+    init(name: String, hosts: [Host], ports: [Port]) {
+      (self.name, self.hosts, self.ports) = (name, hosts, ports)
+      hostsByName = Dictionary(grouping: hosts.filter { $0.hostname != nil }, by: \.label)
+    }
   }
+
+  /// A slice may have 100,000 addresses, and no response holds more than this.
+  private static let hostsPerSlice = 4096
+  private static let namesPerAddress = 32
 
   /// By namespace and name.
   private(set) var services: [String: [String: Entry]] = [:]
   private(set) var serviceByAddress: [IPAddress: ObjectKey] = [:]
-  /// By Service, and by the name of the slice.
-  private var slicesByService: [ObjectKey: [String: Slice]] = [:]
+  /// In the order of their names.
+  private(set) var slicesByService: [ObjectKey: [Slice]] = [:]
   private var serviceBySlice: [ObjectKey: ObjectKey] = [:]
-  private var slicesByAddress: [IPAddress: [ObjectKey]] = [:]
+  private var slicesByAddress: [IPAddress: Set<ObjectKey>] = [:]
 
   subscript(key: ObjectKey) -> Entry? { services[key.namespace]?[key.name] }
 
-  func slices(of service: ObjectKey) -> [Slice] {
-    (slicesByService[service] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
-  }
+  func slices(of service: ObjectKey) -> [Slice] { slicesByService[service] ?? [] }
 
-  func endpoints(at address: IPAddress) -> [(service: ObjectKey, host: Host)] {
-    (slicesByAddress[address] ?? []).sorted().compactMap { key in
+  /// The endpoints of one Service, or of all, that have this address.
+  func endpoints(at address: IPAddress, of wanted: ObjectKey? = nil) -> [(service: ObjectKey, host: Host)] {
+    let keys = (slicesByAddress[address] ?? []).filter { wanted == nil || serviceBySlice[$0] == wanted }
+    return keys.sorted().prefix(Self.namesPerAddress).compactMap { key in
       guard let service = serviceBySlice[key],
-        let host = slicesByService[service]?[key.name]?.hosts.first(where: { $0.address == address })
+        let host = slices(of: service)[position(of: key.name, in: service)].hosts.first(where: { $0.address == address })
       else { return nil }
       return (service, host)
     }
+  }
+
+  /// Where the slice is among those of its Service, or belongs.
+  private func position(of name: String, in service: ObjectKey) -> Int {
+    let slices = slices(of: service)
+    var (low, high) = (0, slices.count)
+    while low < high {
+      let middle = (low + high) / 2
+      if slices[middle].name < name { low = middle + 1 } else { high = middle }
+    }
+    return low
   }
 
   // MARK: Services
@@ -93,23 +115,25 @@ struct ServiceDirectory: Sendable {
     guard let name = slice.labels["kubernetes.io/service-name"], slice.addressType != "FQDN" else { return }
     let service = ObjectKey(namespace: key.namespace, name: name)
     // The EndpointSlice controller has already applied `publishNotReadyAddresses`.
-    let hosts = slice.endpoints.filter { $0.conditions.ready ?? true }.flatMap { endpoint in
-      endpoint.addresses.compactMap { IPAddress($0) }.map { Host(address: $0, hostname: endpoint.hostname) }
+    var hosts: [Host] = []
+    for endpoint in slice.endpoints where (endpoint.conditions.ready ?? true) && hosts.count < Self.hostsPerSlice {
+      hosts += endpoint.addresses.compactMap { IPAddress($0) }.map { Host(address: $0, hostname: endpoint.hostname) }
     }
     let ports = slice.ports.compactMap { Self.port($0.name ?? "", $0.protocol ?? "", $0.port ?? 0) }
+    let index = position(of: key.name, in: service)
     serviceBySlice[key] = service
-    slicesByService[service, default: [:]][key.name] = Slice(hosts: hosts, ports: ports)
-    for host in hosts { slicesByAddress[host.address, default: []].append(key) }
+    slicesByService[service, default: []].insert(Slice(name: key.name, hosts: hosts, ports: ports), at: index)
+    for host in hosts { slicesByAddress[host.address, default: []].insert(key) }
   }
 
   mutating func removeSlice(_ key: ObjectKey) {
-    guard let service = serviceBySlice.removeValue(forKey: key),
-      let old = slicesByService[service]?.removeValue(forKey: key.name)
-    else { return }
+    guard let service = serviceBySlice.removeValue(forKey: key) else { return }
+    let index = position(of: key.name, in: service)
+    let old = slicesByService[service]?.remove(at: index)
     if slicesByService[service]?.isEmpty == true { slicesByService[service] = nil }
-    for host in old.hosts {
-      let rest = (slicesByAddress[host.address] ?? []).filter { $0 != key }
-      slicesByAddress[host.address] = rest.isEmpty ? nil : rest
+    for host in old?.hosts ?? [] {
+      slicesByAddress[host.address]?.remove(key)
+      if slicesByAddress[host.address]?.isEmpty == true { slicesByAddress[host.address] = nil }
     }
   }
 

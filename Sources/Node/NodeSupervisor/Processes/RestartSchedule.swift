@@ -25,6 +25,11 @@ struct RestartSchedule {
     entries.compactMap { if case .running(let process, _) = $0.state { process } else { nil } }
   }
 
+  func process(of component: NodeComponent) -> Int32? {
+    guard case .running(let process, _)? = entries.first(where: { $0.component == component })?.state else { return nil }
+    return process
+  }
+
   var nextStart: Duration? {
     entries.compactMap { if case .waiting(let time) = $0.state { time } else { nil } }.min()
   }

@@ -1,0 +1,62 @@
+internal import Glibc
+internal import Host
+internal import Logging
+
+/// How one DNS server follows another without a moment in which the port is closed.
+///
+/// A server outlives the `tern node` that started it. The next one binds the same port with SO_REUSEPORT, and only
+/// then stops the holder of the run directory's lock and takes that lock.
+struct Handover {
+  /// In ticks, which are seconds.
+  private static let orphanLifetime = 30
+  private static let stopTimeout = 4
+
+  private let directory: String?
+  private let supervisor: Int32?
+  private let logger: Logger
+  private var lock: DirectoryLock?
+  private var orphanTicks = 0
+  private var stopping: (process: Int32, ticks: Int)?
+
+  init(directory: String?, supervisor: Int32?, logger: Logger) {
+    (self.directory, self.supervisor, self.logger) = (directory, supervisor, logger)
+  }
+
+  var ownsDirectory: Bool { lock != nil }
+  var isExpired: Bool { orphanTicks > Self.orphanLifetime }
+  var predecessor: Int32? { lock == nil ? directory.flatMap(DirectoryLock.holder(of:)) : nil }
+
+  /// Call it each second from the thread that answers queries, which the heartbeat then shows to be at work.
+  mutating func tick() {
+    stopping?.ticks += 1
+    guard let supervisor else { return }
+    guard getppid() != supervisor else {
+      kill(supervisor, SIGUSR1)
+      return
+    }
+    if orphanTicks == 0 {
+      logger.notice("`tern node` has ended; answering until it is back, for up to \(Self.orphanLifetime) s")
+    }
+    orphanTicks += 1
+  }
+
+  /// Call it again and again while this server listens.
+  mutating func takeOver() {
+    guard lock == nil, let directory else { return }
+    // The supervisor's death sends this signal.
+    if supervisor != nil { signal(SIGHUP, SIG_IGN) }
+    guard let process = predecessor else {
+      lock = try? DirectoryLock(directory)
+      return
+    }
+    // For an orphan, the holder may be the newer server.
+    guard process > 1, orphanTicks == 0 else { return }
+    if let stopping, stopping.process == process {
+      if stopping.ticks >= Self.stopTimeout { kill(process, SIGKILL) }
+    } else {
+      logger.info("taking over from process \(process)")
+      kill(process, SIGTERM)
+      stopping = (process, 0)
+    }
+  }
+}

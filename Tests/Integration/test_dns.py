@@ -1,0 +1,131 @@
+"""`tern dns` through restarts, hangs, outages of the API and lost datagrams. All of it runs on loopback."""
+
+import os
+import signal
+import socket
+import struct
+from pathlib import Path
+
+import pytest
+
+from cluster import free_ports, tern_binary
+from control_plane import ControlPlane
+from polling import eventually
+
+pytestmark = pytest.mark.tern
+
+KUBERNETES = "kubernetes.default.svc.cluster.local"
+
+
+@pytest.fixture(scope="module")
+def plane():
+    with ControlPlane(components=None, nodes=0) as plane:
+        yield plane
+
+
+def udp_socket():
+    made = socket.socket(type=socket.SOCK_DGRAM)
+    made.settimeout(30)
+    return made
+
+
+def query(name):
+    labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
+    return struct.pack("!6H", 7, 0x100, 1, 0, 0, 0) + labels + b"\0\0\1\0\1"
+
+
+def resolves(port):
+    with udp_socket() as client:
+        client.connect(("127.0.0.1", port))
+        client.send(query(KUBERNETES))
+        try:
+            return client.recv(512).endswith(socket.inet_aton("10.96.0.1"))
+        except ConnectionRefusedError:
+            return False
+
+
+def dns_flags(port):
+    return ["--bind-address=127.0.0.1", f"--port={port}", "--resolv-conf=/dev/null"]
+
+
+def start(plane, command, directory, *flags):
+    common = [f"--kubeconfig={plane.kubeconfigs['admin']}", "--hostname-override=a", f"--run-dir={directory}"]
+    return plane.run(command, tern_binary(), command, *common, *flags)
+
+
+def start_node(plane, directory, port):
+    """The proxy is there because a DNS server that is the only component ends with `tern node`."""
+    proxy = ["--proxy-mode=userspace", "--healthz-bind-address=127.0.0.1:0", "--metrics-bind-address=127.0.0.1:0"]
+    flags = [f"--dns-arg={flag}" for flag in dns_flags(port)] + [f"--proxy-arg={flag}" for flag in proxy]
+    return start(plane, "node", directory, "--without=kubelet,node-network", *flags)
+
+
+def server_of(directory):
+    """The process that has taken over, or an empty string."""
+    file = directory / "dns/tern.pid"
+    return file.read_text().strip() if file.exists() else ""
+
+
+def stop_node(node, directory):
+    server = server_of(directory)
+    node.process.send_signal(signal.SIGINT)
+    assert node.process.wait(30) == 0 and not Path("/proc", server).exists()
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGKILL])
+def test_no_query_fails_while_the_node_restarts(plane, tmp_path, number):
+    port = free_ports(1)[0]
+    node = start_node(plane, tmp_path, port)
+    first = eventually(lambda: resolves(port) and server_of(tmp_path), 90, plane.logs)
+
+    node.process.send_signal(number)
+    node.process.wait(30)
+    results = [resolves(port)]
+    node = start_node(plane, tmp_path, port)
+
+    def is_replaced():
+        results.extend(resolves(port) for _ in range(50))
+        return server_of(tmp_path) not in ("", first)
+
+    eventually(is_replaced, 90, plane.logs)
+    stop_node(node, tmp_path)
+    assert all(results)
+
+
+@pytest.mark.slow
+def test_a_server_that_hangs_is_replaced(plane, tmp_path):
+    port = free_ports(1)[0]
+    node = start_node(plane, tmp_path, port)
+    first = eventually(lambda: resolves(port) and server_of(tmp_path), 90, plane.logs)
+
+    os.kill(int(first), signal.SIGSTOP)
+
+    eventually(lambda: server_of(tmp_path) not in ("", first), 90, plane.logs)
+    assert resolves(port) and "dns hangs" in node.log.read_text()
+    stop_node(node, tmp_path)
+
+
+def test_names_resolve_after_a_start_without_an_api_server(plane, tmp_path):
+    port, dead = free_ports(2)
+    server, saved = start(plane, "dns", tmp_path, *dns_flags(port)), tmp_path / "zone.json"
+    eventually(lambda: saved.exists() and "10.96.0.1" in saved.read_text(), 90, plane.logs)
+    server.kill()
+
+    start(plane, "dns", tmp_path, *dns_flags(port), f"--master=https://127.0.0.1:{dead}")
+
+    eventually(lambda: resolves(port), 90, plane.logs)
+
+
+def test_a_lost_datagram_is_sent_again(plane, tmp_path):
+    port = free_ports(1)[0]
+    with udp_socket() as upstream, udp_socket() as client:
+        upstream.bind(("127.0.0.1", 0))
+        start(plane, "dns", tmp_path, *dns_flags(port), f"--upstream=127.0.0.1:{upstream.getsockname()[1]}")
+        eventually(lambda: resolves(port), 90, plane.logs)
+
+        client.sendto(query("example.test"), ("127.0.0.1", port))
+        lost = upstream.recv(512)
+        again, sender = upstream.recvfrom(512)
+        upstream.sendto(again[:2] + b"\x81\x80" + again[4:], sender)
+
+        assert again == lost and client.recv(512)[:4] == b"\0\7\x81\x80"
