@@ -50,6 +50,7 @@ SUBJECTS = {
     "test_guarded_writes.py": f"{SERVER} APIServer/Admission APIServer/KubeAccess",
     "test_helm.py": "APIServer/KubeDiscovery Kubernetes/KubePatch",
     "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
+    "test_dns.py": "Kubernetes/* Node/ClusterDNS Node/NodeSupervisor",
     "test_joining.py": "APIServer/* Kubernetes/* Node/* Tools/JoinTokens",
     "test_kill.py": "Store/Raft Store/WriteAheadLog Store/Keyspace Store/LMDB Store/Member",
     "test_kubeadm.py": "Store/EtcdFlags Store/MasterProcess Network/TLS",

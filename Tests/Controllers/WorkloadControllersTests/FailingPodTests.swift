@@ -7,7 +7,9 @@ import Testing
 struct FailingPodTests {
   /// A cluster whose pods stay pending.
   private func cluster(_ kind: String, _ spec: String) throws -> InMemoryCluster {
-    try .running(manifest(kind, spec, podSpec: "nodeName: node-0").replacing("image: v1", with: "image: broken"), nodes: 1)
+    try .running(
+      manifest(kind, spec, podSpec: "nodeName: node-0").replacing("image: v1", with: "image: broken"),
+      nodes: 1)
   }
 
   /// Ends each pod within half a second, and returns how many there were in a minute.
@@ -25,11 +27,13 @@ struct FailingPodTests {
 
   private func rejectPods(of cluster: InMemoryCluster, phase: String = "Failed") throws -> Int {
     try endPods(of: cluster) {
-      try cluster.patch(Pod.self, $0.name, subresource: "status", "status: {phase: \(phase), reason: OutOfcpu}")
+      try cluster.patch(
+        Pod.self, $0.name, subresource: "status", "status: {phase: \(phase), reason: OutOfcpu}")
     }
   }
 
-  @Test(arguments: ["Deployment", "ReplicationController", "StatefulSet", "DaemonSet"], ["Failed", "Succeeded"])
+  @Test(
+    arguments: ["Deployment", "ReplicationController", "StatefulSet", "DaemonSet"], ["Failed", "Succeeded"])
   func `a pod that keeps ending is replaced ever more slowly`(kind: String, phase: String) throws {
     let cluster = try cluster(kind, "")
 
@@ -53,7 +57,8 @@ struct FailingPodTests {
   @Test(arguments: ["ReplicaSet", "StatefulSet"])
   func `a pod that a taint keeps evicting is replaced ever more slowly`(kind: String) throws {
     let cluster = try cluster(kind, "")
-    let mark = "status: {conditions: [{type: DisruptionTarget, status: 'True', reason: DeletionByTaintManager}]}"
+    let mark =
+      "status: {conditions: [{type: DisruptionTarget, status: 'True', reason: DeletionByTaintManager}]}"
 
     let count = try endPods(of: cluster) {
       try cluster.patch(Pod.self, $0.name, subresource: "status", mark)

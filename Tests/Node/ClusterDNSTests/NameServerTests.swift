@@ -254,7 +254,8 @@ import Testing
     var zone = ClusterZone(domain: DomainName("cluster.local")!)
     (zone.directory, zone.isLoaded) = (server.snapshot.directory, true)
     func records(_ type: RecordType, offset: Int) -> [Record.Content] {
-      let lookup = zone.lookup(DomainName("db.shop.svc.cluster.local")!, for: .init(type: type, limit: 64, offset: offset))
+      let lookup = zone.lookup(
+        DomainName("db.shop.svc.cluster.local")!, for: .init(type: type, limit: 64, offset: offset))
       return if case .found(let contents) = lookup { contents.records } else { [] }
     }
 
@@ -266,7 +267,8 @@ import Testing
   }
 
   @Test func `a name server may have a zone`() {
-    let servers = UpstreamServer.all(inResolvConf: "nameserver fe80::1%eth0\nnameserver 192.0.2.1%eth0\nnameserver fe80::2%")
+    let servers = UpstreamServer.all(
+      inResolvConf: "nameserver fe80::1%eth0\nnameserver 192.0.2.1%eth0\nnameserver fe80::2%")
 
     #expect(servers.map(\.description) == ["[fe80::1%eth0]:53"])
     #expect(UpstreamServer("[fe80::1%2]:5353")?.description == "[fe80::1%2]:5353")

@@ -28,7 +28,8 @@ struct JobScaling {
       delayedUntil = end
       return
     }
-    let limit = PodCreationLimit(active: progress.active.map(\.pod), failures: Self.rejections(progress), now: now)
+    let limit = PodCreationLimit(
+      active: progress.active.map(\.pod), failures: Self.rejections(progress), now: now)
     self.limit = limit
     guard limit.count > 0 else { return }
 
@@ -57,7 +58,9 @@ struct JobScaling {
   /// With a back-off for each index, a Job whose pods the kubelet refuses would rush through all its indexes.
   private static func rejections(_ progress: JobProgress) -> [Timestamp] {
     guard progress.job.spec.backoffLimitPerIndex != nil else { return [] }
-    let lastSuccess = progress.pods.filter { $0.result == .succeeded }.compactMap(\.pod.metadata.creationTimestamp).max()
+    let lastSuccess = progress.pods.filter { $0.result == .succeeded }.compactMap(
+      \.pod.metadata.creationTimestamp
+    ).max()
     // A pod has a reason of its own only if the kubelet ended it.
     return progress.pods.filter { $0.result == .failed && !$0.pod.status.reason.isEmpty }
       .compactMap { PodCreationLimit.earlyFailure(of: $0.pod) }.filter { $0 >= (lastSuccess ?? $0) }

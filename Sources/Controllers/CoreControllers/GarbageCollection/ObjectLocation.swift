@@ -7,10 +7,11 @@ struct ObjectLocation: Hashable, Sendable {
   let resource: GroupVersionResource
   let key: ObjectKey
 
-  /// The garbage collector's key for the object. Its namespace is `group/version/resource/namespace`.
+  /// The garbage collector's key for the object. Its name is `group/version/resource/name`. It has the
+  /// object's namespace, because namespaces take turns.
   var workKey: ObjectKey {
     ObjectKey(
-      namespace: "\(resource.group)/\(resource.version)/\(resource.resource)/\(key.namespace)", name: key.name
+      namespace: key.namespace, name: "\(resource.group)/\(resource.version)/\(resource.resource)/\(key.name)"
     )
   }
 
@@ -23,10 +24,10 @@ struct ObjectLocation: Hashable, Sendable {
 
 extension ObjectLocation {
   init?(workKey: ObjectKey) {
-    let parts = workKey.namespace.split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false)
+    let parts = workKey.name.split(separator: "/", maxSplits: 3, omittingEmptySubsequences: false)
       .map(String.init)
     guard parts.count == 4 else { return nil }
     resource = GroupVersionResource(group: parts[0], version: parts[1], resource: parts[2])
-    key = ObjectKey(namespace: parts[3], name: workKey.name)
+    key = ObjectKey(namespace: workKey.namespace, name: parts[3])
   }
 }

@@ -17,6 +17,10 @@ struct SelectingService: Sendable {
   /// The result of `ports(of:)` if it is the same for all pods.
   private let fixedPorts: [BackendPort]?
 
+  /// The results of `ports(of:)`, by the numbers of a pod's named ports. Replicas then share one array, so that
+  /// neither time nor memory grows with the product of ports and pods.
+  typealias ResolvedPorts = [[String: Int]: [BackendPort]]
+
   /// Fails for a Service whose endpoints are somebody else's to maintain.
   init?(_ service: Service) {
     let spec = service.spec
@@ -44,19 +48,24 @@ struct SelectingService: Sendable {
   }
 
   /// Returns the pod's ports for this Service, sorted. A named port that the pod does not have is left out.
-  func ports(of pod: Pod) -> [BackendPort] {
+  func ports(of pod: Pod, resolved: inout ResolvedPorts) -> [BackendPort] {
     if let fixedPorts { return fixedPorts }
     let sidecars = pod.spec.initContainers.filter { $0.restartPolicy == "Always" }
     let declared = Dictionary(
-      (pod.spec.containers + sidecars).flatMap(\.ports).map { ("\($0.name)/\($0.protocol)", $0) }
+      (pod.spec.containers + sidecars).flatMap(\.ports).map {
+        ("\($0.name)/\($0.protocol)", $0.containerPort)
+      }
     ) { first, _ in first }
-    return servicePorts.compactMap { port, targetName in
+    if let known = resolved[declared] { return known }
+    let ports: [BackendPort] = servicePorts.compactMap { port, targetName in
       guard let targetName else { return port }
       return declared["\(targetName)/\(port.transport)"].map {
         BackendPort(
-          name: port.name, number: $0.containerPort, transport: port.transport, appProtocol: port.appProtocol)
+          name: port.name, number: $0, transport: port.transport, appProtocol: port.appProtocol)
       }
     }
+    resolved[declared] = ports
+    return ports
   }
 
   /// Returns the name that the pod has in this Service's DNS domain, or "" if it has none.

@@ -74,7 +74,9 @@ struct ClusterDNSController: Reconciler {
   }
 
   private mutating func servers(of service: Service, slices: [EndpointSlice], nodes: [Node]) -> [Server] {
-    let listed = slices.filter(Self.isOurs).flatMap(\.endpoints).map { ($0.addresses.first ?? "", $0.nodeName ?? "") }
+    let listed = slices.filter(Self.isOurs).flatMap(\.endpoints).map {
+      ($0.addresses.first ?? "", $0.nodeName ?? "")
+    }
     let holders = Dictionary(listed) { first, _ in first }
     let candidates = nodes.compactMap(server)
     // kube-proxy keeps one endpoint for each address, so a second one could displace the first one's hint.
@@ -89,7 +91,8 @@ struct ClusterDNSController: Reconciler {
     formerServers.formUnion(holders.values)
     let isServedByPods = slices.contains { slice in
       Self.isOfService(slice) && !Self.isOurs(slice) && slice.addressType == address.family.rawValue
-        && slice.ports.contains { $0.protocol == "UDP" } && slice.endpoints.contains { $0.conditions.ready ?? true }
+        && slice.ports.contains { $0.protocol == "UDP" }
+        && slice.endpoints.contains { $0.conditions.ready ?? true }
     }
     return isServedByPods ? [] : servers.filter { formerServers.contains($0.node) }
   }

@@ -6,6 +6,13 @@ struct SliceGroup: Hashable, Comparable, Sendable {
   /// Sorted.
   let ports: [BackendPort]
 
+  /// A group is looked up for each pod, and may have thousands of ports.
+  func hash(into hasher: inout Hasher) {
+    hasher.combine(addressType)
+    hasher.combine(ports.count)
+    hasher.combine(ports.prefix(16))
+  }
+
   static func < (one: Self, other: Self) -> Bool {
     one.addressType == other.addressType
       ? one.ports.lexicographicallyPrecedes(other.ports) : one.addressType < other.addressType

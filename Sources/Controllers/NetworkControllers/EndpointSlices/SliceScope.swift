@@ -12,6 +12,7 @@ struct SliceScope {
 
   private let service: SelectingService
   private let cache: Cache
+  private var resolvedPorts = SelectingService.ResolvedPorts()
   private(set) var slices: [EndpointSlice] = []
   private(set) var desired: [SliceGroup: [SliceEndpoint]] = [:]
   /// The pods that are left out because their node does not exist.
@@ -60,7 +61,7 @@ struct SliceScope {
     guard !addresses.isEmpty else { return }
     let node = cache.get(Node.self, name: pod.spec.nodeName)
     guard node != nil || service.publishesNotReadyAddresses else { return podsWithoutNode.append(pod) }
-    let ports = service.ports(of: pod)
+    let ports = service.ports(of: pod, resolved: &resolvedPorts)
     for address in addresses {
       var endpoint = SliceEndpoint(pod, at: address, in: node?.zone, of: service)
       endpoint.hints = service.hinting.hints(for: endpoint)

@@ -21,13 +21,13 @@ struct Backend: Sendable {
 
 extension Backend {
   /// Fails for a pod that is not in the Service's Endpoints. Those have only the primary IP family.
-  init?(_ pod: Pod, of service: SelectingService) {
+  init?(_ pod: Pod, of service: SelectingService, resolved: inout SelectingService.ResolvedPorts) {
     let addresses = pod.endpointAddresses
     let family = service.families.first ?? addresses.first?.family
     guard let ip = addresses.first(where: { $0.family == family }),
       service.publishesNotReadyAddresses || !pod.isDeleting
     else { return nil }
-    ports = service.ports(of: pod)
+    ports = service.ports(of: pod, resolved: &resolved)
     guard service.hasPorts ? !ports.isEmpty : !service.hasClusterIP else { return nil }
     address = Address(
       ip: ip.text, hostname: service.hostname(of: pod), nodeName: pod.spec.nodeName,

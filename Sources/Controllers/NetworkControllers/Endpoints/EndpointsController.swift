@@ -66,7 +66,10 @@ struct EndpointsController: Reconciler {
     var backends = largeServices.removeValue(forKey: key) ?? []
     let changed = backends.isEmpty ? nil : tracker.changes(of: key)?.pods
     backends.removeAll { changed?.contains($0.address.target?.name ?? "") ?? true }
-    backends += service.pods(named: changed, in: context.cache).compactMap { Backend($0, of: service) }
+    var resolved = SelectingService.ResolvedPorts()
+    backends += service.pods(named: changed, in: context.cache).compactMap {
+      Backend($0, of: service, resolved: &resolved)
+    }
     guard backends.count > ServiceTracker.smallService else {
       tracker.forget(key)
       return backends

@@ -36,25 +36,32 @@ extension [Subset] {
   /// subset, and everything is sorted. An address that is both ready and not ready for a port is not ready.
   init(packing backends: [Backend]) {
     var addresses: [Backend.Address] = []
+    // Backends with the same ports are handled together, so the work does not grow with ports times addresses.
+    var groupNumbers: [SliceGroup: Int] = [:]
+    var groups: [[Member]] = []
     // Nil stands for the missing ports of a headless Service.
-    var members: [BackendPort?: [Member]] = [:]
+    var groupsByPort: [BackendPort?: [Int]] = [:]
     for backend in backends.sorted(by: { $0.address.identity < $1.address.identity }) {
       if addresses.last.map({ $0.identity != backend.address.identity }) ?? true {
         addresses.append(backend.address)
       }
-      let member = Member(address: addresses.count - 1, isReady: backend.isReady)
-      let ports: [BackendPort?] = backend.ports.isEmpty ? [nil] : backend.ports
-      for port in ports {
-        if members[port]?.last?.address != member.address {
-          members[port, default: []].append(member)
-        } else if !member.isReady {
-          members[port]?.removeLast()
-          members[port]?.append(member)
-        }
+      let key = SliceGroup(addressType: "", ports: backend.ports)
+      let number = groupNumbers[key] ?? groups.count
+      if number == groups.count {
+        groupNumbers[key] = number
+        groups.append([])
+        let ports: [BackendPort?] = backend.ports.isEmpty ? [nil] : backend.ports
+        for port in ports { groupsByPort[port, default: []].append(number) }
       }
+      groups[number].append(Member(address: addresses.count - 1, isReady: backend.isReady))
     }
     var ports: [[Member]: [BackendPort]] = [:]
-    for (port, members) in members { ports[members, default: []] += port.map { [$0] } ?? [] }
+    for (numbers, entries) in Dictionary(grouping: groupsByPort, by: \.value) {
+      let listed: [Member] = numbers.flatMap { groups[$0] }
+      let readiness = [Int: Bool](listed.map { ($0.address, $0.isReady) }, uniquingKeysWith: { $0 && $1 })
+      let members = readiness.sorted { $0.key < $1.key }.map { Member(address: $0.key, isReady: $0.value) }
+      ports[members, default: []] += entries.compactMap(\.key)
+    }
     let subsets = ports.map { members, ports in
       Subset(
         ports: ports.sorted(), ready: members.filter(\.isReady).map { addresses[$0.address] },

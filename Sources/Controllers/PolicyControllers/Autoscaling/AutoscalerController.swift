@@ -37,6 +37,9 @@ struct AutoscalerController: Reconciler {
   let serviceAccount = "horizontal-pod-autoscaler"
   let eventSource = "horizontal-pod-autoscaler"
   let queueName = "horizontalpodautoscaler"
+  /// Each metric costs a request and a pass over the pods in every round.
+  private static let maximumMetrics = 100
+
   private let settings: PolicyControllerSet.Settings
   private var served = ServedResources()
   private var memories: [ObjectKey: Memory] = [:]
@@ -126,6 +129,13 @@ struct AutoscalerController: Reconciler {
     if target.replicas < spec.minReplicas ?? 1 {
       return scale(
         target, to: spec.minReplicas ?? 1, "Current number of replicas below Spec.MinReplicas", round)
+    }
+    guard round.metrics.count <= Self.maximumMetrics else {
+      let message =
+        "the HPA has \(round.metrics.count) metrics, and at most \(Self.maximumMetrics) are supported"
+      round.set(.scalingActive, false, "TooManyMetrics", message)
+      round.warn("TooManyMetrics", message)
+      return finish(round)
     }
     guard let selector = selector(of: target, &round, in: context.cache) else { return finish(round) }
     let requests = round.metrics.map { metric in

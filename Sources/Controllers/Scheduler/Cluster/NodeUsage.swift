@@ -9,7 +9,8 @@ struct NodeUsage: Equatable, Sendable {
   private(set) var scoredCPU = ResourceTotal()
   private(set) var scoredMemory = ResourceTotal()
   private(set) var scalars: [String: ResourceTotal] = [:]
-  private(set) var ports: [HostPort: Int] = [:]
+  /// By number, because a pod may take tens of thousands.
+  private(set) var ports: [Int: [HostPort: Int]] = [:]
   private(set) var disks: [InlineDisk: Int] = [:]
 
   /// - Parameter sign: 1 for a pod that comes, -1 for one that goes.
@@ -25,7 +26,10 @@ struct NodeUsage: Equatable, Sendable {
       total.add(sign * scalar.amount)
       scalars[scalar.name] = total.amount == 0 ? nil : total
     }
-    for port in pod.ports { ports.adjust(port, by: sign) }
+    for port in pod.ports {
+      ports[port.number, default: [:]].adjust(port, by: sign)
+      if ports[port.number]?.isEmpty == true { ports[port.number] = nil }
+    }
     for disk in pod.disks { disks.adjust(disk, by: sign) }
   }
 

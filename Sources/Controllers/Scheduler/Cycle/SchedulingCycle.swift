@@ -2,6 +2,11 @@ import KubeObject
 
 /// The plugins, prepared for one pod. The cluster must not change while a cycle is in use, except for "what if".
 struct SchedulingCycle: Sendable {
+  /// All other pods wait during a cycle. Each of these costs a pass over the cluster, or over the others of its kind.
+  private static let maximumTerms = 1000
+  private static let maximumSpreadConstraints = 100
+  private static let maximumInlineDisks = 256
+
   let pod: PodRequest
   let profile: SchedulerProfile
   let volumes: PodVolumes?
@@ -24,6 +29,7 @@ struct SchedulingCycle: Sendable {
         message: "the pod has resource claims, and dynamic resource allocation is not supported", remedies: []
       )
     }
+    try Self.checkSize(of: pod)
     volumes = try PodVolumes(pod.info, filters: profile.filters, in: cluster.storage)
     self.pod = pod
     self.profile = profile
@@ -31,6 +37,18 @@ struct SchedulingCycle: Sendable {
     cluster.topology.trim()
     spread = PodTopologySpread(pod, profile: profile, in: &cluster)
     affinity = InterPodAffinity(pod.info, profile: profile, in: &cluster)
+  }
+
+  private static func checkSize(of pod: PodRequest) throws(PodProblem) {
+    let sizes = [
+      ("pod affinity terms", pod.info.terms.count, maximumTerms),
+      ("topology spread constraints", pod.constraints.value.spread.count, maximumSpreadConstraints),
+      ("inline disks", pod.info.footprint.value.disks.count, maximumInlineDisks),
+    ]
+    for (name, count, limit) in sizes where count > limit {
+      throw PodProblem(
+        message: "the pod has \(count) \(name), and at most \(limit) are supported", remedies: [])
+    }
   }
 
   // MARK: Filtering

@@ -66,7 +66,8 @@ final class NodeEvaluator: Sendable {
       if !signature.nodes.matchesEverything, !node.matches(signature.nodes) { return .nodeAffinity }
     }
     if filters.contains(.nodePorts) {
-      for port in footprint.ports where usage.ports.keys.contains(where: port.conflicts) { return .ports }
+      for port in footprint.ports where usage.ports[port.number]?.keys.contains(where: port.conflicts) == true
+      { return .ports }
     }
     if filters.contains(.nodeResourcesFit) {
       let lack = lackingResources(node, usage)

@@ -1,7 +1,8 @@
 import HeapModule
 import KubeObject
 
-/// The pods that wait for an attempt, by priority and then in the order of their arrival.
+/// The pods that wait for an attempt, by priority. Within a priority namespaces take turns, each with its pods
+/// in the order of their arrival.
 ///
 /// An unschedulable pod stays here until a change that can help it. It then waits out its back-off, unless the
 /// scheduler has nothing else to do (KEP-5142).
@@ -31,6 +32,37 @@ struct SchedulingQueue: Sendable {
     }
   }
 
+  /// Invariant: `order` has one turn for each of `lanes`, none of which is empty.
+  private struct ActivePods {
+    private struct Lane: Hashable {
+      var priority: Int
+      var namespace: String
+    }
+
+    private var lanes: [Lane: Heap<Turn>] = [:]
+    private var order = Heap<Turn>()
+    private var lastTicket = 0
+
+    mutating func insert(_ turn: Turn) {
+      let lane = Lane(priority: turn.priority, namespace: turn.key.namespace)
+      if lanes[lane] == nil { queueLane(of: turn) }
+      lanes[lane, default: Heap()].insert(turn)
+    }
+
+    mutating func popMin() -> Turn? {
+      guard let next = order.popMin() else { return nil }
+      let lane = Lane(priority: next.priority, namespace: next.key.namespace)
+      let turn = lanes[lane]?.popMin()
+      if lanes[lane]?.isEmpty == true { lanes[lane] = nil } else { queueLane(of: next) }
+      return turn
+    }
+
+    private mutating func queueLane(of turn: Turn) {
+      lastTicket += 1
+      order.insert(Turn(priority: turn.priority, ticket: lastTicket, key: turn.key))
+    }
+  }
+
   private struct BackoffEntry: Comparable {
     var end: Duration
     var turn: Turn
@@ -46,7 +78,7 @@ struct SchedulingQueue: Sendable {
   private static let earlyBurst = 100
 
   private var entries: [ObjectKey: Entry] = [:]
-  private var active = Heap<Turn>()
+  private var active = ActivePods()
   private var backoffs = Heap<BackoffEntry>()
   private var early = Heap<Turn>()
   private var unschedulable: [ClusterChanges: Set<ObjectKey>] = [:]
@@ -81,7 +113,7 @@ struct SchedulingQueue: Sendable {
     switch entries.removeValue(forKey: key)?.place {
     case .active:
       activeCount -= 1
-      if activeCount == 0 { active = Heap() }
+      if activeCount == 0 { active = ActivePods() }
     case .backingOff:
       backoffCount -= 1
       if backoffCount == 0 { (backoffs, early) = (Heap(), Heap()) }

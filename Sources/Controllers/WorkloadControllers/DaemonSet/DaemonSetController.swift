@@ -87,7 +87,8 @@ struct DaemonSetController: Reconciler {
     _ set: DaemonSet, _ layout: DaemonLayout, in plan: inout ReconcilePlan<Adoption>,
     _ context: ReconcileContext
   ) {
-    var backoff = FailureBackoff(for: set, maximum: .seconds(900), continuing: backoffs[set.key], at: context.uptime)
+    var backoff = FailureBackoff(
+      for: set, maximum: .seconds(900), continuing: backoffs[set.key], at: context.uptime)
     var pass = DaemonPass(set, layout: layout)
     pass.run(backoff: &backoff, uptime: context.uptime)
     backoffs[set.key] = backoff.isEmpty ? nil : backoff

@@ -54,8 +54,10 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
     let missing = owner.isDeleting ? 0 : max(0, owner.replicaSpec.replicas ?? 1) - pods.count
     var count = min(abs(missing), Self.burstLimit)
     if missing > 0 {
-      let failures = candidates.filter { $0.isTerminal && owner.controls($0) }.compactMap(PodCreationLimit.earlyFailure)
-      let limit = PodCreationLimit(active: pods, failures: failures + evictions.failures(of: owner), now: context.now)
+      let failures = candidates.filter { $0.isTerminal && owner.controls($0) }.compactMap(
+        PodCreationLimit.earlyFailure)
+      let limit = PodCreationLimit(
+        active: pods, failures: failures + evictions.failures(of: owner), now: context.now)
       limit.report(for: owner, in: &plan)
       count = min(count, limit.count)
     }

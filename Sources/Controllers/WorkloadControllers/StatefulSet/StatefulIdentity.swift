@@ -59,7 +59,9 @@ struct StatefulIdentity {
   /// The pod with its label and volumes restored, or nil if they are right.
   func repaired(_ pod: Pod, _ ordinal: Int) -> Pod? {
     let volumes = claimTemplates.isEmpty ? [] : pod.spec.volumes
-    let claims = Dictionary(volumes.map { ($0.name, $0.persistentVolumeClaim?.claimName ?? "") }) { first, _ in first }
+    let claims = Dictionary(volumes.map { ($0.name, $0.persistentVolumeClaim?.claimName ?? "") }) {
+      first, _ in first
+    }
     let hasVolumes = claimTemplates.allSatisfy { claims[$0.name] == claimName($0, ordinal) }
     if hasVolumes, pod.labels[Self.podNameLabel] == pod.name { return nil }
     return withLabels(hasVolumes ? pod : withVolumes(pod, ordinal), ordinal)

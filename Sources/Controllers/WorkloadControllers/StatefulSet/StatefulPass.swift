@@ -57,7 +57,9 @@ struct StatefulPass {
     // This does not wait for healthy pods, as upstream does. After a scale-down or a Delete policy was taken
     // back, a claim with its former owner would still be deleted with it.
     for (ordinal, pod) in replicas { writes.applyRetention(to: pod, ordinal) }
-    guard fillOrdinals(creationLimit: creationLimit, backoff: &backoff), removeSurplus(), isRolling else { return }
+    guard fillOrdinals(creationLimit: creationLimit, backoff: &backoff), removeSurplus(), isRolling else {
+      return
+    }
     if honoringMaxUnavailable { replaceOutdatedPods() } else { replaceNextOutdatedPod() }
   }
 

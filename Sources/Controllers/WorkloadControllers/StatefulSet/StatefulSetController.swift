@@ -73,7 +73,8 @@ struct StatefulSetController: Reconciler {
     var pass = StatefulPass(identity, pods: claim.owned, current: current, update: update, in: context)
     if !set.isDeleting {
       if let write = history.write { plan.send(write) }
-      var backoff = FailureBackoff(for: set, maximum: .seconds(300), continuing: backoffs[key], at: context.uptime)
+      var backoff = FailureBackoff(
+        for: set, maximum: .seconds(300), continuing: backoffs[key], at: context.uptime)
       let limit = PodCreationLimit(
         active: claim.owned.filter(\.isActive), failures: evictions.failures(of: set), now: context.now)
       pass.run(honoringMaxUnavailable: honorsMaxUnavailable, creationLimit: limit.count, backoff: &backoff)

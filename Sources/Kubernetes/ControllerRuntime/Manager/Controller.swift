@@ -94,7 +94,9 @@ struct Controller: Sendable {
 
   /// Returns the next request, which then has a slot of `requestSlots`.
   mutating func takeRequest() -> RequestAttempt? {
-    guard !requestSlots.isExhausted, let next = unsent.popFirst(where: requestSlots.admits) else { return nil }
+    guard !requestSlots.isExhausted, let next = unsent.popFirst(where: requestSlots.admits) else {
+      return nil
+    }
     requestSlots.acquire(for: next.key.namespace)
     return next
   }

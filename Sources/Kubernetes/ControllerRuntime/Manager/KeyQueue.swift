@@ -66,7 +66,9 @@ struct KeyQueue: Sendable {
   }
 
   mutating func take(for slots: NamespaceSlots) -> (key: ObjectKey, addedAt: Duration)? {
-    guard let key = ready.popFirst(where: slots.admits), let time = addedAt.removeValue(forKey: key) else { return nil }
+    guard let key = ready.popFirst(where: slots.admits), let time = addedAt.removeValue(forKey: key) else {
+      return nil
+    }
     taken.insert(key)
     return (key, time)
   }

@@ -18,7 +18,9 @@ struct NamespaceSlots: Sendable {
   }
 
   mutating func release(for namespace: String) {
-    guard let count = counts[namespace] else { preconditionFailure("a slot is released that was not acquired") }
+    guard let count = counts[namespace] else {
+      preconditionFailure("a slot is released that was not acquired")
+    }
     counts[namespace] = count > 1 ? count - 1 : nil
     total -= 1
   }

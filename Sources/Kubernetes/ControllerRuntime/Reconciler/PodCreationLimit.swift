@@ -29,7 +29,9 @@ package struct PodCreationLimit: Sendable {
   package init(active: [Pod], failures: [Timestamp], now: Timestamp) {
     count = max(0, Self.maximumPending - active.count { $0.status.phase == .pending })
     if count == 0 {
-      warning = ("TooManyPendingPods", "\(Self.maximumPending) pods are pending. More are created as they start")
+      warning = (
+        "TooManyPendingPods", "\(Self.maximumPending) pods are pending. More are created as they start"
+      )
     } else if failures.count > Self.freeFailures {
       backOff(active: active, failures: failures, now: now)
     }
@@ -62,7 +64,9 @@ package struct PodCreationLimit: Sendable {
     let trial = active.compactMap(\.metadata.creationTimestamp).filter { $0 > last }.min()
     if now.elapsed(since: last) < delay {
       (count, wait) = (0, delay - now.elapsed(since: last))
-      warning = ("BackOff", "Back-off creating pods, because the last ones failed. See their status for the cause")
+      warning = (
+        "BackOff", "Back-off creating pods, because the last ones failed. See their status for the cause"
+      )
     } else if let trial {
       let rest = Self.trialPeriod - now.elapsed(since: trial)
       if rest > .zero { (count, wait) = (0, rest) }

@@ -1,4 +1,5 @@
 package import ComponentHost
+internal import ControllerRuntime
 internal import Glibc
 internal import Host
 internal import KubeObject
@@ -94,7 +95,8 @@ package final class DNSServer: @unchecked Sendable {
     guard isOverdue || saved != nil else { return }
     waitsForSync = false
     let consequence = saved == nil ? "get SERVFAIL" : "are as they were last saved"
-    logger.warning("the cluster has not been read yet; until an API server responds, its names \(consequence)")
+    logger.warning(
+      "the cluster has not been read yet; until an API server responds, its names \(consequence)")
     link.send { server, _ in
       server.serveUnsynced(from: saved)
       return []
@@ -103,7 +105,8 @@ package final class DNSServer: @unchecked Sendable {
 
   /// DHCP may write the file late. It is also empty for a moment while it is rewritten.
   private func reloadUpstreams() {
-    guard let path = options.resolvConf, let servers = try? UpstreamServer.all(inFile: path), !servers.isEmpty,
+    guard let path = options.resolvConf, let servers = try? UpstreamServer.all(inFile: path),
+      !servers.isEmpty,
       servers != forwarder.upstreams
     else { return }
     forwarder.upstreams = servers
@@ -156,7 +159,8 @@ package final class DNSServer: @unchecked Sendable {
       } catch {
         opened?.close(promise: nil)
         throw CommandFailure(
-          "cannot listen on \(address.text) port \(options.port): \(error); choose another --bind-address or --port")
+          "cannot listen on \(address.text) port \(options.port): \(error); choose another --bind-address or --port"
+        )
       }
       logger.info("serving DNS on \(address.text) port \(options.port)")
     }
@@ -167,7 +171,8 @@ package final class DNSServer: @unchecked Sendable {
     for (tcp, udp) in listeners.values {
       tcp.close(promise: nil)
       // A socket that is connected to itself gets no more datagrams, but keeps those that it has, and can still send.
-      _ = try? udp.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) { descriptor in
+      _ = try? udp.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
+        descriptor in
         udp.localAddress?.withSockAddr { connect(descriptor, $0, socklen_t($1)) }
       }
     }

@@ -35,7 +35,9 @@ final class QueryForwarder: @unchecked Sendable {
       return respond(query.failure)
     }
     let first = upstreams.firstIndex { $0 == preferred } ?? 0
-    let order = upstreams.indices.prefix(Self.maximumAttempts).map { upstreams[(first + $0) % upstreams.count] }
+    let order = upstreams.indices.prefix(Self.maximumAttempts).map {
+      upstreams[(first + $0) % upstreams.count]
+    }
     attempt(query, at: order[...], until: loop.now + Self.totalTimeout, fallback: query.failure) {
       self.inFlight.release(for: client)
       respond($0)
@@ -43,7 +45,8 @@ final class QueryForwarder: @unchecked Sendable {
   }
 
   private func attempt(
-    _ query: ForwardedQuery, at order: ArraySlice<UpstreamServer>, until deadline: NIODeadline, fallback: [UInt8],
+    _ query: ForwardedQuery, at order: ArraySlice<UpstreamServer>, until deadline: NIODeadline,
+    fallback: [UInt8],
     respond: @escaping @Sendable ([UInt8]) -> Void
   ) {
     guard let server = order.first else { return respond(fallback) }
@@ -62,9 +65,11 @@ final class QueryForwarder: @unchecked Sendable {
     }
   }
 
-  private func exchange(_ query: ForwardedQuery, with server: UpstreamServer, timeout: TimeAmount) -> EventLoopFuture<
-    Exchange.Response
-  > {
+  private func exchange(_ query: ForwardedQuery, with server: UpstreamServer, timeout: TimeAmount)
+    -> EventLoopFuture<
+      Exchange.Response
+    >
+  {
     let promise = loop.makePromise(of: Exchange.Response.self)
     let initializer: @Sendable (any Channel) -> EventLoopFuture<Void> = { channel in
       promise.futureResult.whenComplete { _ in channel.close(promise: nil) }
@@ -95,7 +100,9 @@ final class QueryForwarder: @unchecked Sendable {
     guard index != 0 else { throw IOError(errnoCode: ENODEV, reason: "interface \(zone)") }
     var scoped = unscoped.address
     // This is `sin6_scope_id`, the last field. The compiler attributes its name to a private module of NIO.
-    withUnsafeMutableBytes(of: &scoped) { $0.storeBytes(of: index, toByteOffset: $0.count - 4, as: UInt32.self) }
+    withUnsafeMutableBytes(of: &scoped) {
+      $0.storeBytes(of: index, toByteOffset: $0.count - 4, as: UInt32.self)
+    }
     return SocketAddress(scoped)
   }
 
@@ -130,7 +137,8 @@ private final class Exchange: ChannelInboundHandler {
     context.writeAndFlush(NIOAny(buffer)).cascadeFailure(to: promise)
     guard query.transport == .udp else { return }
     let (channel, interval) = (context.channel, Self.retransmissionInterval)
-    let retransmission = context.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) { _ in
+    let retransmission = context.eventLoop.scheduleRepeatedTask(initialDelay: interval, delay: interval) {
+      _ in
       channel.writeAndFlush(buffer, promise: nil)
     }
     promise.futureResult.whenComplete { _ in retransmission.cancel() }

@@ -12,13 +12,14 @@ final class QueryQueue: @unchecked Sendable {
   private static let timeSlice = TimeAmount.microseconds(500)
 
   private let loop: any EventLoop
-  private var waiting = FairQueue<IPAddress, @Sendable () -> Void>()
+  private var waiting: FairQueue<IPAddress, @Sendable () -> Void> = FairQueue()
   private var isScheduled = false
 
   init(on loop: any EventLoop) { self.loop = loop }
 
   func admits(_ client: IPAddress) -> Bool {
-    waiting.count < Self.limit && waiting.count(in: client) < (waiting.count < Self.limit / 2 ? Self.limitPerClient : 8)
+    waiting.count < Self.limit
+      && waiting.count(in: client) < (waiting.count < Self.limit / 2 ? Self.limitPerClient : 8)
   }
 
   /// `work` may put one more task on the loop, which counts towards the time slice.

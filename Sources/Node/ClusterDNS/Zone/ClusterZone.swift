@@ -105,7 +105,9 @@ struct ClusterZone: Sendable {
     default:
       guard words.allSatisfy({ $0.hasPrefix("_") && $0 != "_" }) else { return nil }
       let (name, transport) = (String(words[0].dropFirst()), String(words[1].dropFirst()))
-      contents = services(of: key, entry, limit: demand.limit) { $0.name == name && $0.transport == transport }
+      contents = services(of: key, entry, limit: demand.limit) {
+        $0.name == name && $0.transport == transport
+      }
     }
     return contents.records.isEmpty ? nil : contents
   }
@@ -131,7 +133,8 @@ struct ClusterZone: Sendable {
 
   /// The SRV records of the ports: one for a cluster IP, and one for each endpoint of a headless Service.
   private func services(
-    of key: ObjectKey, _ entry: ServiceDirectory.Entry, limit: Int, where isWanted: (ServiceDirectory.Port) -> Bool
+    of key: ObjectKey, _ entry: ServiceDirectory.Entry, limit: Int,
+    where isWanted: (ServiceDirectory.Port) -> Bool
   ) -> Contents {
     var contents = Contents()
     guard let service = name(of: key) else { return contents }

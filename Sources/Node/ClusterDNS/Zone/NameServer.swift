@@ -126,7 +126,8 @@ package struct NameServer: HostedComponent {
 
   private func isInCluster(_ client: IPAddress) -> Bool {
     // Nearly all queries come from this node's pods.
-    client.isLoopback || members[settings.nodeName]?.hasPod(at: client) == true || zone.nodeAddresses[client] != nil
+    client.isLoopback || members[settings.nodeName]?.hasPod(at: client) == true
+      || zone.nodeAddresses[client] != nil
       || settings.clusterRanges.contains { $0.contains(client) }
       || members.values.contains { $0.hasPod(at: client) }
   }
@@ -139,7 +140,9 @@ package struct NameServer: HostedComponent {
     default:
       let node = Node(object)
       let addresses = node.ipAddresses(ofType: "InternalIP")
-      setMember(node.name, to: Member(addresses: node.ipAddresses, internalCount: addresses.count, podRanges: node.podRanges))
+      setMember(
+        node.name,
+        to: Member(addresses: node.ipAddresses, internalCount: addresses.count, podRanges: node.podRanges))
       guard node.name == settings.nodeName else { return }
       // The first of each family, as in the EndpointSlices of kube-dns.
       let firsts = [false, true].compactMap { isIPv6 in addresses.first { $0.isIPv6 == isIPv6 } }

@@ -55,13 +55,16 @@ enum Resolution: Sendable {
   }
 
   /// Also returns the name at which the answer leaves the cluster, if it does.
-  private static func answer(_ query: DNSMessage, _ zone: ClusterZone, over transport: Transport) -> (DNSMessage, DomainName?) {
+  private static func answer(_ query: DNSMessage, _ zone: ClusterZone, over transport: Transport) -> (
+    DNSMessage, DomainName?
+  ) {
     var response = query.response(.noError)
     var name = query.questions[0].name
     let type = query.questions[0].type
     // A record has at least 16 bytes. So these overfill the response, which marks it as truncated, even if each
     // endpoint is in two slices.
-    let demand = ClusterZone.Demand(type: type, limit: query.responseLimit(over: transport) / 8, offset: Int(query.id))
+    let demand = ClusterZone.Demand(
+      type: type, limit: query.responseLimit(over: transport) / 8, offset: Int(query.id))
     for _ in 0..<maximumAliases {
       let lookup = zone.lookup(name, for: demand)
       if case .unknown = lookup { break }

@@ -66,7 +66,9 @@ struct ServiceDirectory: Sendable {
     let keys = (slicesByAddress[address] ?? []).filter { wanted == nil || serviceBySlice[$0] == wanted }
     return keys.sorted().prefix(Self.namesPerAddress).compactMap { key in
       guard let service = serviceBySlice[key],
-        let host = slices(of: service)[position(of: key.name, in: service)].hosts.first(where: { $0.address == address })
+        let host = slices(of: service)[position(of: key.name, in: service)].hosts.first(where: {
+          $0.address == address
+        })
       else { return nil }
       return (service, host)
     }
@@ -116,8 +118,11 @@ struct ServiceDirectory: Sendable {
     let service = ObjectKey(namespace: key.namespace, name: name)
     // The EndpointSlice controller has already applied `publishNotReadyAddresses`.
     var hosts: [Host] = []
-    for endpoint in slice.endpoints where (endpoint.conditions.ready ?? true) && hosts.count < Self.hostsPerSlice {
-      hosts += endpoint.addresses.compactMap { IPAddress($0) }.map { Host(address: $0, hostname: endpoint.hostname) }
+    for endpoint in slice.endpoints
+    where (endpoint.conditions.ready ?? true) && hosts.count < Self.hostsPerSlice {
+      hosts += endpoint.addresses.compactMap { IPAddress($0) }.map {
+        Host(address: $0, hostname: endpoint.hostname)
+      }
     }
     let ports = slice.ports.compactMap { Self.port($0.name ?? "", $0.protocol ?? "", $0.port ?? 0) }
     let index = position(of: key.name, in: service)

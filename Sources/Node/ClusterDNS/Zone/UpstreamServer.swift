@@ -45,5 +45,7 @@ package struct UpstreamServer: Equatable, Sendable, CustomStringConvertible {
     return Array(servers.prefix(3))
   }
 
-  package var description: String { address.isIPv6 ? "[\(address.text)\(zone.map { "%" + $0 } ?? "")]:\(port)" : "\(address.text):\(port)" }
+  package var description: String {
+    address.isIPv6 ? "[\(address.text)\(zone.map { "%" + $0 } ?? "")]:\(port)" : "\(address.text):\(port)"
+  }
 }

@@ -14,7 +14,9 @@ struct ZoneSnapshot: Sendable {
 
   /// Returns the Nodes, Services and EndpointSlices, or nil if the bytes are no snapshot.
   static func lists(in bytes: [UInt8]) -> [[PackedObject]]? {
-    guard let json = try? JSONValue.parse(bytes, limits: JSONLimits(maxBytes: sizeLimit, maxDepth: 16)) else { return nil }
+    guard let json = try? JSONValue.parse(bytes, limits: JSONLimits(maxBytes: sizeLimit, maxDepth: 16)) else {
+      return nil
+    }
     let lists = listNames.compactMap { json[$0]?.array }
     return lists.count == listNames.count ? lists.map { $0.map { PackedObject($0) } } : nil
   }
@@ -55,13 +57,17 @@ struct ZoneSnapshot: Sendable {
     return node
   }
 
-  private static func service(_ name: String, in namespace: String, _ entry: ServiceDirectory.Entry) -> Service {
+  private static func service(_ name: String, in namespace: String, _ entry: ServiceDirectory.Entry)
+    -> Service
+  {
     var service = Service()
     service.metadata.namespace = namespace
     service.metadata.name = name
     service.spec.clusterIPs = entry.addresses.map(\.text)
     service.spec.ports = entry.ports.map { port in
-      ServicePort.with { ($0.name, $0.protocol, $0.port) = (port.name, port.transport.uppercased(), Int(port.number)) }
+      ServicePort.with {
+        ($0.name, $0.protocol, $0.port) = (port.name, port.transport.uppercased(), Int(port.number))
+      }
     }
     if case .alias(let target) = entry.kind {
       service.spec.type = "ExternalName"
@@ -76,7 +82,9 @@ struct ZoneSnapshot: Sendable {
     object.metadata.name = slice.name
     object.metadata.labels = ["kubernetes.io/service-name": service.name]
     object.ports = slice.ports.map { port in
-      EndpointSlicePort.with { ($0.name, $0.protocol, $0.port) = (port.name, port.transport.uppercased(), Int(port.number)) }
+      EndpointSlicePort.with {
+        ($0.name, $0.protocol, $0.port) = (port.name, port.transport.uppercased(), Int(port.number))
+      }
     }
     object.endpoints = slice.hosts.map { host in
       Endpoint.with { ($0.addresses, $0.hostname) = ([host.address.text], host.hostname) }

@@ -59,7 +59,8 @@ package struct NodeSupervisor {
 
   private mutating func checkDNS() {
     guard let process = schedule.process(of: .dns), dnsWatchdog.check(at: now) else { return }
-    logger.error("dns hangs, so this node's pods cannot resolve names; killing it", metadata: ["pid": "\(process)"])
+    logger.error(
+      "dns hangs, so this node's pods cannot resolve names; killing it", metadata: ["pid": "\(process)"])
     kill(process, SIGKILL)
   }
 
@@ -78,7 +79,9 @@ package struct NodeSupervisor {
     let arguments = (["tern"] + words).map { strdup($0) } + [nil]
     defer { for argument in arguments { free(argument) } }
     // By its path, so that it shows as `tern`. A program that an upgrade has replaced has none.
-    let process = tern_spawn_dependent(Directories.absolute("/proc/self/exe"), arguments, component == .dns && leavesDNSRunning ? SIGHUP : SIGKILL)
+    let process = tern_spawn_dependent(
+      Directories.absolute("/proc/self/exe"), arguments,
+      component == .dns && leavesDNSRunning ? SIGHUP : SIGKILL)
     guard process > 0 else {
       logger.error("cannot start \(component.rawValue): \(String(cString: strerror(errno)))")
       schedule.started(component, as: Self.noProcess, at: now)

@@ -26,7 +26,9 @@ struct RestartSchedule {
   }
 
   func process(of component: NodeComponent) -> Int32? {
-    guard case .running(let process, _)? = entries.first(where: { $0.component == component })?.state else { return nil }
+    guard case .running(let process, _)? = entries.first(where: { $0.component == component })?.state else {
+      return nil
+    }
     return process
   }
 

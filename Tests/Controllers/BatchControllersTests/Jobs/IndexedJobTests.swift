@@ -92,4 +92,23 @@ struct IndexedJobTests {
     #expect(job.conditions == ["SuccessCriteriaMet/SuccessPolicy", "Complete/SuccessPolicy"])
     #expect(job.pods.count == 2 && job.status.failed == 0)
   }
+
+  @Test(
+    "pods that the kubelet refuses are replaced slowly",
+    arguments: [
+      ("backoffLimitPerIndex: 0", 5...8),
+      ("podFailurePolicy: {rules: [{action: Ignore, onPodConditions: [{type: DisruptionTarget}]}]}", 2...2),
+    ])
+  func refusedPods(_ policy: String, expected: ClosedRange<Int>) throws {
+    let job = try indexed("completions: 1000, parallelism: 1, \(policy)")
+    let refusal =
+      "status: {phase: Failed, reason: OutOfcpu, conditions: [{type: DisruptionTarget, status: 'True'}]}"
+
+    for _ in 0..<40 {
+      for pod in job.active { try job.cluster.patch(Pod.self, pod.name, subresource: "status", refusal) }
+      try job.cluster.advance(by: .milliseconds(500))
+    }
+
+    #expect(expected.contains(job.pods.count))
+  }
 }

@@ -93,6 +93,14 @@ private struct Bench {
 
 @Suite("Autoscalers")
 struct AutoscalerTests {
+  @Test func `too many metrics are refused before any is read`() throws {
+    var bench = try Bench(metrics: Array(repeating: Bench.cpu, count: 101).joined(separator: ", "))
+
+    try bench.round()
+
+    #expect(bench.reasons.contains("TooManyMetrics") && bench.metricRequests.isEmpty)
+  }
+
   @Test("a custom resource with the lowest integer as its replicas is scaled to the minimum")
   func lowestReplicas() throws {
     var bench = try Bench()

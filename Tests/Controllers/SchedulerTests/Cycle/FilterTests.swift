@@ -157,4 +157,14 @@ import Testing
 
     #expect(outcome.hasSuffix("dynamic resource allocation is not supported."))
   }
+
+  @Test func aPodWithTooManyConstraintsIsUnschedulable() throws {
+    let cluster = try InMemoryCluster.withScheduler(nodes: 1)
+    let constraints = (0...100).map { "{maxSkew: 1, topologyKey: k\($0), whenUnsatisfiable: ScheduleAnyway}" }
+
+    let outcome = try cluster.schedule(
+      "web", spec: "topologySpreadConstraints: [\(constraints.joined(separator: ", "))]")
+
+    #expect(outcome.contains("the pod has 101 topology spread constraints, and at most 100 are supported"))
+  }
 }

@@ -46,4 +46,13 @@ import Testing
     #expect(early.count == 102)
     #expect(drain(&queue, at: .seconds(20)).count == 399)
   }
+
+  @Test func namespacesTakeTurnsWithinAPriority() {
+    var queue = SchedulingQueue()
+    for (name, priority) in [("a1", 0), ("a2", 0), ("a3", 0), ("b1", 0), ("b2", 0), ("a4", 1), ("a5", 1)] {
+      queue.add(ObjectKey(namespace: String(name.prefix(1)), name: name), priority: priority)
+    }
+
+    #expect(drain(&queue, at: .zero) == ["a4", "a5", "a1", "b1", "a2", "b2", "a3"])
+  }
 }

@@ -5,7 +5,8 @@ import Testing
 
 @Suite struct PodCreationLimitTests {
   private func limit(_ active: [Pod] = [], failures: [Int64], at now: Int64) -> PodCreationLimit {
-    PodCreationLimit(active: active, failures: failures.map { Timestamp(seconds: $0) }, now: Timestamp(seconds: now))
+    PodCreationLimit(
+      active: active, failures: failures.map { Timestamp(seconds: $0) }, now: Timestamp(seconds: now))
   }
 
   @Test func `pending pods are limited`() {
