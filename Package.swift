@@ -617,7 +617,10 @@ let moduleTests: [Target] = [
   tests("KubeCEL", in: .kubernetes, ["Bytes", "CEL", "KubeObject", "TestSupport"]),
   tests(
     "KubeClient", in: .kubernetes,
-    ["HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", nio, nioPosix]),
+    [
+      "HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", "TestSupport", nio,
+      nioPosix,
+    ]),
   tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
   tests("KubeObject", in: .kubernetes, ["KubeSchema", "TestSupport"]),
   tests("KubePatch", in: .kubernetes, ["KubeObject", "KubeSchema"]),

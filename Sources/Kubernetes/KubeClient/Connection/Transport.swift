@@ -37,6 +37,7 @@ final class Transport: Sendable {
   private let pingAfter: Duration
   private let token: TokenSource?
   private let state: Mutex<State>
+  private let startingWatches = CollectionLimit()
 
   init(
     _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, pingAfter: Duration,
@@ -69,6 +70,15 @@ final class Transport: Sendable {
   /// The answer's head, where the server did what it was asked; its body is read from it. Throws the Status
   /// that it gave instead, or one of `APIStatus.unreachable`'s kind.
   func send(_ call: Call) async throws(APIStatus) -> WebClientResponse {
+    guard call.traffic == .watches else { return try await sendWithRetries(call) }
+    let collection = call.path.prefix { $0 != "?" }
+    await startingWatches.enter(collection)
+    defer { startingWatches.leave(collection) }
+    if Task.isCancelled { throw APIStatus.cancelled }
+    return try await sendWithRetries(call)
+  }
+
+  private func sendWithRetries(_ call: Call) async throws(APIStatus) -> WebClientResponse {
     var attempts = CallAttempts(
       servers: config.servers.count, changesNothing: call.method == "GET" || call.method == "HEAD")
     var usedToken = call.headers["authorization"] == nil ? token?.current() : nil
