@@ -189,7 +189,7 @@ let modules: [Target] = [
     "KubeClient", in: .kubernetes,
     [
       "Bytes", "ComponentConfig", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS",
-      "Timing", nio,
+      "Timing", deque, nio,
     ]),
   library("KubeHelpers", in: .kubernetes, ["KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
   library("KubeObject", in: .kubernetes, ["Bytes", "CLibYAML", "KubeSchema"]),
