@@ -62,9 +62,8 @@ package struct KubeletConfiguration: Sendable {
 
   /// Takes the settings of a configuration file in YAML or JSON.
   package mutating func read(file bytes: [UInt8]) throws(Failure) {
-    var value: JSONValue
-    do { value = try YAML.parse(bytes) } catch { throw Failure(description: error.message) }
-    let root = ConfigurationField(value: value)
+    let root = try ConfigurationField(file: bytes)
+    var value = root.value
     _ = try root["apiVersion"].required(root["apiVersion"].choice([Self.apiVersion]))
     _ = try root["kind"].required(root["kind"].choice(["KubeletConfiguration"]))
     (value["apiVersion"], value["kind"]) = (nil, nil)
