@@ -95,12 +95,16 @@ import Testing
     }
   }
 
-  @Test func `an image that cannot be removed does not protect the others`() async throws {
+  @Test(arguments: [false, true])
+  func `an image that cannot be removed does not protect the others`(isListTooLarge: Bool) async throws {
     let removed = Mutex(0)
     let fake = FakeRuntime { method, request throws(GRPCStatus) in
       if method == "RemoveImage" {
         if request.contains("first") { throw GRPCStatus(.unknown, "in use") }
         removed.withLock { $0 += 1 }
+      }
+      if isListTooLarge, method == "ListContainers", !request.contains("uid") {
+        throw GRPCStatus(.resourceExhausted, "too large")
       }
       guard method == "ListImages" else { return [] }
       return ["first", "second"].flatMap { FakeRuntime.field(1, FakeRuntime.field(1, $0.utf8)) }
@@ -108,7 +112,8 @@ import Testing
 
     let scratch = try Scratch()
     var settings = ContainerRuntime.Settings()
-    settings.rootDirectory = scratch.path
+    (settings.rootDirectory, settings.podLogsDirectory) = (scratch.path, scratch.path)
+    try scratch.write("", to: "default_web_u1/app/0.log")
 
     try await fake.serve { client in
       let images = ImageManager(client: client, settings: settings, logger: logger) { _ in }

@@ -215,7 +215,7 @@ actor ImageManager {
       let images = try await list()
       let sandboxImageID =
         if let sandboxImage { try await client.imageStatus(sandboxImage)?.id } else { String?.none }
-      let containers = try await client.listContainers()
+      let containers = try await allContainers()
       let candidates = collector.candidates(
         images, containers: containers, sandboxImageID: sandboxImageID, at: now)
       guard wanted > 0 else { return }
@@ -227,6 +227,20 @@ actor ImageManager {
       guard !Task.isCancelled else { return }
       logger.warning("cannot remove unused images", metadata: ["error": "\(RuntimeFailure(error))"])
     }
+  }
+
+  /// Pods' annotations can make one list too large for the runtime, which must not keep the disk full.
+  private func allContainers() async throws -> [CRIContainer] {
+    do {
+      return try await client.listContainers()
+    } catch {
+      guard error.code == .resourceExhausted else { throw error }
+    }
+    var containers: [CRIContainer] = []
+    for uid in try await Files.work({ [settings] in LogFiles(settings).podUIDs() }) {
+      containers += try await client.listContainers(labels: [RuntimeLabels.podUID: uid])
+    }
+    return containers
   }
 
   /// An image that the runtime refuses to remove stays the first candidate, so it must not hold up the others.

@@ -25,6 +25,17 @@ import Testing
     #expect(configuration.ignoredKeys == [])
   }
 
+  @Test mutating func `an allowlist of images is taken only with its policy`() throws {
+    try read("preloadedImagesVerificationAllowlist: ['localhost/*']")
+    #expect(throws: ConfigurationFieldError.self) { try configuration.validate() }
+
+    try read("imagePullCredentialsVerificationPolicy: NeverVerifyAllowlistedImages")
+
+    try configuration.validate()
+    #expect(configuration.runtime.imageVerification.policy == .neverVerifyAllowlistedImages)
+    #expect(configuration.runtime.imageVerification.allowlist == ["localhost/*"])
+  }
+
   @Test mutating func `a file is read, and what has no effect is named`() throws {
     try read(
       """
