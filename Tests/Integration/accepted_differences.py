@@ -204,6 +204,7 @@ ACCEPTED = {
         *causes(
             "pods",
             real=[
+                "spec.volumes[5].projected.sources[0].serviceAccountToken Forbidden",
                 "spec.volumes[5].projected.path Required",
                 "spec.volumes[8].name Invalid",
                 "spec.containers[0].lifecycle.preStop.sleep Invalid",
@@ -237,7 +238,6 @@ ACCEPTED = {
             real=[
                 LABELS,
                 "spec.selector Invalid",
-                "status.currentReplicas Invalid",
                 "spec.podManagementPolicy Invalid",
             ],
             tern=[LABELS, "spec.podManagementPolicy NotSupported"],
