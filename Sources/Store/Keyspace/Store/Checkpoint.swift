@@ -1,6 +1,7 @@
 internal import Failpoints
 internal import LMDB
 internal import PlantedBugs
+internal import Synchronization
 
 extension VersionStore {
   /// Makes everything applied until now durable, with `blobs` (those not named keep what they were) in the
@@ -28,10 +29,10 @@ extension VersionStore {
     if Planted.has(.checkpointForgetsAuth), system.level > .v1 { system.auth = storedSystem.auth }
     next.level = system.level
     if Planted.has(.appliedIndexAhead), position.appliedIndex > 3 { next.position.appliedIndex += 1 }
+    let dropped = CheckpointWriting.superseded(checkpoint.frozen, compactRevision: position.compactRevision)
     let tally = try writing { (transaction, databases) throws(LMDBError) in
       let tally = ContentTally(meta.content, scan: scan, defragmentation: defragmentation)
-      try CheckpointWriting.write(
-        checkpoint.frozen, compactRevision: position.compactRevision, transaction, databases, tally)
+      try CheckpointWriting.write(checkpoint.frozen, without: dropped, transaction, databases, tally)
       for (name, bytes) in checkpoint.blobs {
         try BlobRecord.write(name, bytes, transaction, databases, tally)
       }
@@ -46,6 +47,7 @@ extension VersionStore {
     Failpoints.reach(.checkpointCommitted)
     storedSystem = system
     lastCheckpointVersions = checkpoint.frozen.log.count
+    removedVersions.wrappingAdd(dropped.count { $0 }, ordering: .relaxed)
     thaw(next)
     scan = tally.scan
     begun = nil
@@ -87,10 +89,9 @@ struct BegunCheckpoint {
 /// Writes a frozen generation; may run twice when the map has to grow in between.
 private enum CheckpointWriting {
   static func write(
-    _ generation: Generation, compactRevision: Int64, _ transaction: borrowing WriteTransaction,
+    _ generation: Generation, without dropped: [Bool], _ transaction: borrowing WriteTransaction,
     _ databases: Databases, _ tally: ContentTally
   ) throws(LMDBError) {
-    let dropped = superseded(generation, compactRevision: compactRevision)
     var scratch = WriteScratch()
     try writeRevisions(generation, dropped, transaction, databases, tally, &scratch)
     try writeIndex(generation, dropped, transaction, databases, tally, &scratch)
@@ -110,7 +111,7 @@ private enum CheckpointWriting {
 
   /// Versions that a compaction has already made unreadable: they need never reach the disk. A deletion
   /// always does, for the versions on the disk that it hides.
-  private static func superseded(_ generation: Generation, compactRevision: Int64) -> [Bool] {
+  static func superseded(_ generation: Generation, compactRevision: Int64) -> [Bool] {
     let log = generation.log
     guard !log.isEmpty, log.revision(0).main <= compactRevision else { return [] }
     var dropped = [Bool](repeating: false, count: log.count)

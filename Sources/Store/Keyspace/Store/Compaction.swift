@@ -6,7 +6,7 @@ extension VersionStore {
   /// Bounds the pages that one transaction of `compactStep` holds in memory when it keeps pace.
   private static let largestPacedStep = 1 << 16
 
-  /// How many versions compactions have removed from the disk since the store was opened.
+  /// How many versions compactions have removed since the store was opened.
   package var compactedVersions: Int { removedVersions.load(ordering: .relaxed) }
 
   /// Removes from the disk a part of what the last durable compaction made unreadable: `maxRevisions` versions'
