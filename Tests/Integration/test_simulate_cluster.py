@@ -33,10 +33,11 @@ def test_a_seed_replays_in_a_process_whose_hash_tables_have_another_order():
     assert first["fingerprint"] == second["fingerprint"]
 
 
-def test_some_seeds_keep_all_invariants():
-    result = report("--seeds", "6", "--jobs", "1")
+@pytest.mark.parametrize("first", [1, 3, 5])
+def test_some_seeds_keep_all_invariants(first):
+    result = report("--first", str(first), "--seeds", "2", "--jobs", "1")
 
-    assert result["seeds"] == 6
+    assert result["seeds"] == 2
     assert result["faults"]
     assert result["failures"] == []
 
