@@ -1,6 +1,7 @@
 internal import Glibc
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 internal import TLS
 
 /// Opens one connection of a client: TCP, a proxy's tunnel, TLS, and the version of HTTP that the server chooses.
@@ -50,7 +51,7 @@ struct Dialer: Sendable {
             negotiate(on: channel, forwardProxy: nil, promise)
           }
         } catch {
-          promise.fail(failure("\(error)", proxy))
+          promise.fail(failure(SocketErrorText.of(error), proxy))
         }
       }
     return promise.futureResult
@@ -121,7 +122,9 @@ private final class ProxyHandler: ChannelInboundHandler, RemovableChannelHandler
     perform(.failed("it closed the connection"), context)
   }
 
-  func errorCaught(context: ChannelHandlerContext, error: any Error) { perform(.failed("\(error)"), context) }
+  func errorCaught(context: ChannelHandlerContext, error: any Error) {
+    perform(.failed(SocketErrorText.of(error)), context)
+  }
 
   private func perform(_ step: ProxyHandshake.Step, _ context: ChannelHandlerContext) {
     switch step {

@@ -1,5 +1,6 @@
 internal import DequeModule
 package import NIOCore
+internal import Sockets
 internal import TLS
 
 /// A client's connection: the only handler behind TLS.
@@ -235,9 +236,9 @@ package final class GRPCClientConnection: ClientConnection, ChannelInboundHandle
     if let error = error as? TLSError {
       refuse(error.isLasting ? .failedPrecondition : .unavailable, error.description)
     } else {
-      refuse(.unavailable, "\(error)\(plainHint)")
+      refuse(.unavailable, SocketErrorText.of(error) + plainHint)
     }
-    ended(GRPCStatus(.unavailable, "the connection to \(address) failed: \(error)"))
+    ended(GRPCStatus(.unavailable, "the connection to \(address) failed: \(SocketErrorText.of(error))"))
     context.close(promise: nil)
   }
 
