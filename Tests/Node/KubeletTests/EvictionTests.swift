@@ -104,8 +104,9 @@ struct EvictionTests {
   @Test("given too little disk, then finished pods lose their containers first, and keep their status")
   func finishedPods() throws {
     try node.add()
+    try node.add("batch", spec: "restartPolicy: Never")
     try measure(freeDiskPercent: 5, ["web": 1])
-    try addFinishedPod("batch")
+    try node.exit("batch", code: 0, message: "done")
     let state = try node.main("batch").state
 
     try measure(freeDiskPercent: 5, ["web": 1])
