@@ -452,6 +452,35 @@ def test_a_service_goes_before_a_host_port(net):
         net.node.run("nft", "delete table ip portmap")
 
 
+@in_nftables
+def test_no_unusual_value_makes_nft_refuse_the_table(net):
+    odd = ["255.255.255.255", "0.0.0.1", "239.0.0.1", "1::", "::2", "::1:2", "add::", "1d::1d", "ffff::"]
+    ranges = ["10.0.0.0/8", "10.0.0.0/8", "10.1.0.0/16", "128.0.0.0/1", "::/1", "add::/16", "::2/128"]
+    address = net.create(
+        "unusual",
+        ["b", "b"],
+        type="LoadBalancer",
+        ipFamilyPolicy="RequireDualStack",
+        externalIPs=odd * 2,
+        loadBalancerSourceRanges=ranges,
+        sessionAffinity="ClientIP",
+        sessionAffinityConfig={"clientIP": {"timeoutSeconds": 86400}},
+    )["clusterIP"]
+    net.set_ingress("unusual", *({"ip": each} for each in odd))
+    endpoints = [{"addresses": [each]} for each in odd if ":" in each]
+    net.api.done("PATCH", f"{SLICES}/unusual-ipv6", {"endpoints": endpoints})
+    net.until(lambda: all(text in table(net) for text in ("add::/16", "[add::]")), "all of it is in force")
+    reaches(net, net.a, address, "b")
+
+    # A replacement passes the elements and the session through nft too.
+    net.node.run("nft", "flush chain inet tern-proxy prerouting")
+
+    reaches(net, net.a, address, "b")
+    assert metric(net, "sync_proxy_rules_nftables_sync_failures_total") == 0
+    net.api.done("DELETE", f"{SERVICES}/unusual")
+    net.until(lambda: "add::" not in table(net), "the Service is gone")
+
+
 @pytest.mark.slow
 @in_nftables
 @pytest.mark.parametrize("affinity", ["None", "ClientIP"])
