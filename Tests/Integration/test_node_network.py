@@ -289,12 +289,16 @@ def test_host_ports_work_without_the_rules_of_the_plugin(network):
     container = {"name": "c", "image": "c", "ports": [{"containerPort": 80, **port} for port in ports]}
     # This is all that a flush leaves of the plugin's work.
     namespace_of(network, node).set("ipv4/conf/cni0/route_localnet", 1)
-    eventually(
-        lambda: network.plane.items("/api/v1/namespaces/default/serviceaccounts"), 30, "pods are admitted"
-    )
+    api.done("POST", "/api/v1/namespaces/default/serviceaccounts", {"metadata": {"name": "web"}})
+    network.kube.barrier()
 
     api.done(
-        "POST", pods, {"metadata": {"name": "p"}, "spec": {"nodeName": node.name, "containers": [container]}}
+        "POST",
+        pods,
+        {
+            "metadata": {"name": "p"},
+            "spec": {"nodeName": node.name, "serviceAccountName": "web", "containers": [container]},
+        },
     )
     api.done("PATCH", f"{pods}/p/status", {"status": {"podIPs": [{"ip": pod.address}, {"ip": pod.address6}]}})
 

@@ -71,6 +71,8 @@ def net(request, nodes):
         nodes[request.param] = node = ProxyNode().__enter__()
         node.system = request.param
         node.start_proxy(request.param)
+    # The server closes a connection that was idle during the tests of other systems.
+    nodes[request.param].api.connection.close()
     return nodes[request.param]
 
 
