@@ -56,7 +56,7 @@ enum ClusterService {
   }
 
   private static func submit(
-    _ change: MemberChange, _ call: UnaryCall,
+    _ change: MemberChange, _ call: UnaryCall, retries: Int = 10,
     response:
       @escaping @Sendable (Etcdserverpb_ResponseHeader, [Etcdserverpb_Member], _ added: Etcdserverpb_Member)
       ->
@@ -66,6 +66,12 @@ enum ClusterService {
     call.context.member.changeMembers(change, by: call.caller, timeout: call.timeout, on: call.eventLoop) {
       let call = bound.value
       switch $0 {
+      case .failure(.keyspace(.members(.learnerNotReady)))
+      where retries > 0 && call.context.member.status.members.contains(where: { $0.isLearner && $0.isConnected }):
+        // Scripts promote a learner as soon as it is ready, and the leader needs a moment to see that it keeps up.
+        call.eventLoop.scheduleTask(in: .milliseconds(100)) {
+          if bound.value.isOpen { submit(change, bound.value, retries: retries - 1, response: response) }
+        }
       case .failure(let error): call.fail(GRPCStatus(error))
       case .success(let outcome):
         let added = outcome.added.map(describe) ?? Etcdserverpb_Member()
