@@ -67,7 +67,8 @@ enum ClusterService {
       let call = bound.value
       switch $0 {
       case .failure(.keyspace(.members(.learnerNotReady)))
-      where retries > 0 && call.context.member.status.members.contains(where: { $0.isLearner && $0.isConnected }):
+      where retries > 0
+        && call.context.member.status.members.contains(where: { $0.isLearner && $0.isConnected }):
         // Scripts promote a learner as soon as it is ready, and the leader needs a moment to see that it keeps up.
         call.eventLoop.scheduleTask(in: .milliseconds(100)) {
           if bound.value.isOpen { submit(change, bound.value, retries: retries - 1, response: response) }
