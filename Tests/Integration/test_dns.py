@@ -55,7 +55,11 @@ def start(plane, command, directory, *flags):
 
 def start_node(plane, directory, port):
     """The proxy is there because a DNS server that is the only component ends with `tern node`."""
-    proxy = ["--proxy-mode=userspace", "--healthz-bind-address=", "--metrics-bind-address="]
+    proxy = [
+        "--proxy-mode=userspace",
+        "--healthz-bind-address=127.0.0.1:0",
+        "--metrics-bind-address=127.0.0.1:0",
+    ]
     # Without an API server it changes nothing on the machine.
     proxy.append(f"--master=https://127.0.0.1:{free_ports(1)[0]}")
     flags = [f"--dns-arg={flag}" for flag in dns_flags(port)] + [f"--proxy-arg={flag}" for flag in proxy]
