@@ -42,15 +42,15 @@ package struct PlantedBugHint: Sendable {
   init(for bug: PlantedKubeletBug) {
     self =
       switch bug {
-      case .replacesBeforeExit: Self([.pod], [])
+      case .replacesBeforeExit: Self([.pod], [], seed: 3)
       case .overlapsStaticPods: Self([.staticPod], [])
       case .passesFailedInit: Self([.pod], [])
       case .ignoresSidecarProbe: Self([.pod], [])
       case .skipsInitInNewSandbox: Self([.pod], [.processKill])
-      case .ignoresFailedMount: Self([.pod], [.runtimeError], seed: 22)
+      case .ignoresFailedMount: Self([.pod], [.runtimeError], seed: 32)
       case .stopsSidecarsEarly: Self([.pod], [])
       case .cutsGracePeriod: Self([.pod], [])
-      case .forgetsFailedStop: Self([.pod], [.runtimeError])
+      case .forgetsFailedStop: Self([.pod], [.runtimeError], seed: 2)
       case .endsBesideStart: Self([.pod], [.runtimeDelay], seed: 25)
       case .keepsVolumes: Self([.pod], [])
       case .revivesEndedPod: Self([.pod], [.kubeletRestart])
