@@ -58,7 +58,10 @@ package struct ProxyProcess: Sendable {
         ports, healthChecks)
       let forwarder = try makeForwarder(mode, link)
       for await update in link.effects {
-        await apply(update, with: forwarder, link)
+        // Health checks and the API connection are on the component's loop, and must not wait for a large update.
+        await withTaskExecutorPreference(globalConcurrentExecutor) {
+          await apply(update, with: forwarder, link)
+        }
         if let layout = update.layout { healthChecks.yield(.ranges(layout.nodePortRanges)) }
         if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
       }

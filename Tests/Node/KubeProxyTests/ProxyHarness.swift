@@ -83,14 +83,14 @@ struct ProxyHarness {
   }
 
   @discardableResult
-  mutating func settle() -> ProxyUpdate? {
+  mutating func settle(flowSearch: Duration = .zero) -> ProxyUpdate? {
     guard let update = proxy.takeEffects().first else { return nil }
     if let layout = update.layout {
       (ruleset, routes, elements, chains) = (Ruleset(layout), [:], [], [TableSchema.refuseChain])
     }
     for change in update.changes { routes[change.frontend.description] = change.new }
     commit(ruleset.apply(update.changes))
-    proxy.updateSucceeded(at: time)
+    proxy.updateSucceeded(at: time, flowSearch: flowSearch)
     return update
   }
 

@@ -124,8 +124,7 @@ import Testing
   @Test func `after a slow search for stale flows, changes go on and the next search waits`() throws {
     var harness = try ProxyHarness(services: [service()], slices: [slice("1")])
     harness.deliver(.put(try slice("2")), to: .slices)
-    _ = harness.proxy.takeEffects()
-    harness.proxy.updateSucceeded(at: harness.time, flowSearch: .seconds(1))
+    harness.settle(flowSearch: .seconds(1))
 
     let change = harness.change(.put(try slice("3")), .slices)
     harness.uptime = try #require(harness.proxy.deadline)
