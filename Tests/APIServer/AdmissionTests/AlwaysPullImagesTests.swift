@@ -8,7 +8,11 @@ import Testing
 struct AlwaysPullImagesTests {
   private let cluster = Cluster(enabling: [.alwaysPullImages])
   private let stored = pod(
-    "web", ["containers": [Self.container("a")], "initContainers": [Self.container("b")]])
+    "web",
+    [
+      "serviceAccountName": "default", "containers": [Self.container("a")],
+      "initContainers": [Self.container("b")],
+    ])
 
   private static func container(_ name: JSONValue) -> JSONValue {
     ["name": name, "image": name, "imagePullPolicy": "Never"]

@@ -45,9 +45,10 @@ struct WorkloadStrategyTests {
 
     strategy.validateUpdate(["status": ["replicas": -1]], [:], &errors, context)
 
-    let expected: [String] = ["replicas", "readyReplicas", "availableReplicas", ownField].map {
+    var expected: [String] = ["replicas", "readyReplicas", "availableReplicas", ownField].map {
       "status.\($0)"
     }
+    if kind == "StatefulSet" { expected.append("status.currentReplicas") }
     #expect(Set(errors.errors.map(\.path.description)) == Set(expected))
   }
 
