@@ -26,7 +26,12 @@ struct NodeFileSystem {
     try mount("sysfs", at: "/sys", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
     // Without it, containerd and the kubelet conclude that the kernel has no AppArmor.
     if hasAppArmor {
-      try mount("securityfs", at: "/sys/kernel/security", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+      do {
+        try mount("securityfs", at: "/sys/kernel/security", flags: MS_NOSUID | MS_NODEV | MS_NOEXEC)
+      } catch {
+        // A user namespace may not mount it. The kubelet then refuses the pods that ask for a profile.
+        StandardError.print("warning: this node runs pods without AppArmor: \(error)")
+      }
     }
     try mountCgroups(hierarchies)
     try mount("tmpfs", at: "/run", flags: MS_NOSUID | MS_NODEV, options: "mode=755")
