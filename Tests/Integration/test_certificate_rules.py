@@ -6,6 +6,7 @@ import contextlib
 import dataclasses
 import functools
 import http.client
+import os
 import shutil
 import ssl
 import subprocess
@@ -86,9 +87,9 @@ CASES = {**ACCEPTED, **REFUSED}
 
 
 def openssl(directory, command):
-    return subprocess.run(
-        ["openssl", *command.split()], cwd=directory, stdout=subprocess.PIPE, check=True
-    ).stdout
+    # Reading the system's CAs would take most of the time.
+    environment = {**os.environ, "SSL_CERT_FILE": os.devnull}
+    return subprocess.check_output(["openssl", *command.split()], cwd=directory, env=environment)
 
 
 @functools.cache
@@ -197,6 +198,7 @@ def test_every_verifier_has_the_same_verdict(files, store, kube, webhook, name):
         assert (at_api, at_store) == (401, None)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", ["named-like-its-ca", "any-usage", "rsa-1024"])
 def test_the_store_serves_with_it(files, name):
     cluster = Cluster(size=1, tls=True)
