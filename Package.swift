@@ -683,7 +683,7 @@ let moduleTests: [Target] = [
     ["ControllerRuntime", "Cron", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
   tests(
     "CloudController", in: .controllers,
-    ["ControllerRuntime", "HostNetworking", "InMemoryCluster", "KubeObject", "KubeTypes"]),
+    ["ControllerRuntime", "HostNetworking", "InMemoryCluster", "KubeClient", "KubeObject", "KubeTypes"]),
   tests(
     "CoreControllers", in: .controllers,
     ["ControllerRuntime", "InMemoryCluster", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),

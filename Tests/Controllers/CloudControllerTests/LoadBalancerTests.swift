@@ -1,6 +1,7 @@
 import ControllerRuntime
 import HostNetworking
 import InMemoryCluster
+import KubeClient
 import KubeObject
 import KubeTypes
 import Testing
@@ -86,7 +87,8 @@ import Testing
 
   @Test func `a node cannot empty the pool by listing its addresses`() throws {
     let all = (1...4).map { "{type: InternalIP, address: 192.0.2.\($0)}" }.joined(separator: ", ")
-    try cluster.patch(Node.self, "node-1", subresource: "status", "status: {addresses: [\(all)]}")
+    try cluster.patch(
+      Node.self, "node-1", subresource: "status", type: .merge, "status: {addresses: [\(all)]}")
 
     for name in ["a", "b"] { try cluster.addService(name) }
     try cluster.settle()
