@@ -68,7 +68,7 @@ def start_node(plane, directory, port):
 
 def server_of(directory):
     """The process that has taken over, or an empty string."""
-    file = directory / "dns/tern.pid"
+    file = directory / "dns/dns-lock/tern.pid"
     return file.read_text().strip() if file.exists() else ""
 
 

@@ -5,7 +5,7 @@ internal import Logging
 /// How one DNS server follows another without a moment in which the port is closed.
 ///
 /// A server outlives the `tern node` that started it. The next one binds the same port with SO_REUSEPORT, and only
-/// then stops the holder of the run directory's lock and takes that lock.
+/// then stops the holder of a lock in the run directory and takes that lock.
 struct Handover {
   /// In ticks, which are seconds.
   private static let orphanLifetime = 30
@@ -19,7 +19,9 @@ struct Handover {
   private var stopping: (process: Int32, ticks: Int)?
 
   init(directory: String?, supervisor: Int32?, logger: Logger) {
-    (self.directory, self.supervisor, self.logger) = (directory, supervisor, logger)
+    // The lock's holder gets killed, and the run directory itself may be locked by a node or a master.
+    self.directory = directory.map { $0 + "/dns-lock" }
+    (self.supervisor, self.logger) = (supervisor, logger)
   }
 
   var ownsDirectory: Bool { lock != nil }
