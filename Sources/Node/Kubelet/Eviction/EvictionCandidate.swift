@@ -44,7 +44,10 @@ struct EvictionCandidate {
     if let used = usage.ephemeralStorage, used.bytes > podLimit.value {
       return "Pod ephemeral local storage usage exceeds the total limit of containers \(podLimit.canonical). "
     }
-    let instances = Dictionary(grouping: usage.containers + usage.exitedContainers, by: \.name)
+    // As upstream, an init container that has finished is not held to its own limit.
+    let regular = Set(pod.spec.containers.map(\.name))
+    let exited = usage.exitedContainers.filter { regular.contains($0.name) }
+    let instances = Dictionary(grouping: usage.containers + exited, by: \.name)
     for container in pod.spec.initContainers + pod.spec.containers {
       guard let limit = container.resources.limits["ephemeral-storage"], limit.sign > 0,
         let used = instances[container.name]?.map(\.diskBytes).max(), used > limit.value
