@@ -56,9 +56,8 @@ struct NodeIsolation {
     if let address = added.first(where: { !$0.isGlobalUnicast }) {
       return "report the address \(address.text), which other machines cannot reach; set --node-ip to another"
     }
-    // A new machine often inherits the address of one whose Node still exists.
-    guard !old.isNull else { return nil }
-    for ranges in try await reader.objects(Self.serviceRanges, namespace: "") {
+    // The default range of Services is so wide that it covers some sites' machines, which must be able to join.
+    for ranges in old.isNull ? [] : try await reader.objects(Self.serviceRanges, namespace: "") {
       if let address = Self.first(of: added, in: ranges.strings(at: "spec", "cidrs")) {
         return "report the address \(address.text), which is in the range of Services"
       }
@@ -66,7 +65,9 @@ struct NodeIsolation {
     for other in try await reader.objects(.nodes, namespace: "") where !exactly(other.name, node) {
       // Nodes behind one NAT share their external address.
       let theirs = other.array(at: "status", "addresses").filter { $0["type"] == "InternalIP" }
-      let inUse = Self.parsed(other.holds("Ready") ? theirs.map { $0.string(at: "address") } : [])
+      // A new machine often inherits the address of one whose Node still exists.
+      let inUse = Self.parsed(
+        !old.isNull && other.holds("Ready") ? theirs.map { $0.string(at: "address") } : [])
       if let address = added.first(where: inUse.contains)
         ?? Self.first(of: added, in: other.strings(at: "spec", "podCIDRs"))
       {

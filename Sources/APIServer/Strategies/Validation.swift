@@ -33,7 +33,7 @@ package enum Validation {
     rules.validateUpdate(old, old, &existing, context)
     let storedValues = Set(existing.errors.compactMap(invalidValue))
     let unchanged = parts.filter { new.optionalValue(atPath: $0) == old.optionalValue(atPath: $0) }
-      .map { $0.joined(separator: ".") + "." }
+      .map { $0.joined(separator: ".") }.flatMap { [$0 + ".", $0 + "["] }
     let storedPaths = Set(
       existing.errors.map(\.path).filter { path in unchanged.contains { path.description.hasPrefix($0) } })
     return errors.errors.filter { error in

@@ -64,6 +64,13 @@ struct NodeIsolationTests {
       await cluster.refusal(new, .nodes, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
   }
 
+  @Test(arguments: [("192.0.2.2", true), ("10.244.2.7", false), ("10.100.0.5", true)])
+  func `a new node cannot take the address of a pod`(address: String, isAllowed: Bool) async throws {
+    let node = try Self.object(Self.status(address))
+
+    #expect(await cluster.refusal(node, .nodes, by: kubelet).isEmpty == isAllowed)
+  }
+
   @Test(arguments: [("127.0.0.1", false), ("fe80::1", false), ("10.244.1.7", true)])
   func `a pod IP must be reachable`(address: String, isAllowed: Bool) async {
     let old = pod("web", ["nodeName": "n1"])

@@ -153,7 +153,7 @@ package enum NameRules {
     return Array("/%".unicodeScalars).filter(text.unicodeScalars.contains).map { "may not contain '\($0)'" }
   }
 
-  /// Unlike kube-apiserver, this also accepts `_`. Stored pods may have such a header, and must stay valid.
+  /// Like kube-apiserver, this is stricter than RFC 9110, which also allows `_` and other signs.
   package static func httpHeaderName(_ text: String) -> [String] {
     let isValid =
       !text.isEmpty && text.utf8.allSatisfy { isLetter($0) || isDigit($0) || $0 == UInt8(ascii: "-") }
