@@ -612,7 +612,7 @@ def test_user_space_relays_the_response_to_a_client_that_has_finished_sending(ne
 
 @systems("userspace")
 def test_user_space_keeps_a_request_that_ended_before_the_endpoint_was_connected(net):
-    address = net.create("early", ["b"])["clusterIP"]
+    address = net.create("ended-early", ["b"])["clusterIP"]
     reaches(net, net.a, address, "b")
     # The endpoint misses the first attempt to connect.
     chain = "type filter hook input priority 0; tcp flags == syn numgen inc mod 1000 0 drop;"
