@@ -55,11 +55,11 @@ package enum DialFailure {
     switch error as? WebError {
     case .connect(let reason):
       let known = [
-        ("errno: 111", "connect: connection refused"), ("errno: 113", "connect: no route to host"),
-        ("errno: 101", "connect: network is unreachable"), ("errno: 110", "connect: connection timed out"),
-        ("imeout", "i/o timeout"),
+        ("Connection refused", "connect: connection refused"),
+        ("No route to host", "connect: no route to host"),
+        ("Network is unreachable", "connect: network is unreachable"), ("timed out", "i/o timeout"),
       ]
-      if reason.contains("DNS error") { return "dial tcp: lookup \(backend.host): no such host" }
+      if reason.contains("cannot resolve") { return "dial tcp: lookup \(backend.host): no such host" }
       return dial + (known.first { reason.contains($0.0) }?.1 ?? "connect: \(reason)")
     case .timeout: return dial + "i/o timeout"
     case .tls(let reason): return "tls: \(reason)"

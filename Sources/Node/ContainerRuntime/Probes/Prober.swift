@@ -189,8 +189,8 @@ struct Prober: Sendable {
   /// NIO's descriptions list every attempt, and are too long for an event.
   private static func cause(ofConnectError text: String) -> String {
     let lowercased = text.lowercased()
-    if lowercased.contains("errno: 111") { return "connect: connection refused" }
-    if lowercased.contains("errno: 113") { return "connect: no route to host" }
-    return lowercased.contains("timeout") ? "i/o timeout" : text
+    if lowercased.contains("connection refused") { return "connect: connection refused" }
+    if lowercased.contains("no route to host") { return "connect: no route to host" }
+    return lowercased.contains("timeout") || lowercased.contains("timed out") ? "i/o timeout" : text
   }
 }
