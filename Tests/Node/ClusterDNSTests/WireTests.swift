@@ -68,7 +68,9 @@ import Testing
       "# nameserver 192.0.2.9\nsearch a\nnameserver 192.0.2.1;x\r\nnameserver\t2001:db8::1\nnameserver fe80::1%eth0"
 
     #expect(
-      UpstreamServer.all(inResolvConf: text).map(\.description) == ["192.0.2.1:53", "[2001:db8::1]:53", "[fe80::1%eth0]:53"])
+      UpstreamServer.all(inResolvConf: text).map(\.description) == [
+        "192.0.2.1:53", "[2001:db8::1]:53", "[fe80::1%eth0]:53",
+      ])
     #expect(UpstreamServer("[::1]:5300")?.port == 5300)
     #expect(["192.0.2.1:0", "[192.0.2.1]:53", "host:53", ":", ""].compactMap { UpstreamServer($0) } == [])
   }

@@ -54,7 +54,8 @@ package struct ProxyHandshake {
   private mutating func advance() -> Step {
     switch phase {
     case .response:
-      guard reply.suffix(3) == [10, 13, 10] || reply.suffix(2) == [10, 10] else { return .wait }
+      let end = reply.reversed()
+      guard end.starts(with: [10, 13, 10]) || end.starts(with: [10, 10]) else { return .wait }
       let line = String(decoding: reply.prefix(100).prefix { $0 >= 0x20 }, as: UTF8.self)
       let words = line.split(separator: " ")
       let isGranted = line.hasPrefix("HTTP/1.") && words.count > 1 && words[1] == "200"
