@@ -28,6 +28,8 @@ def test_each_default_gate_is_listed_once():
 
 def test_the_kubelets_configuration_keys_are_listed():
     files = (ROOT / "Sources/Node/KubeletHost/Configuration").glob("*.swift")
+    # The table lists what the kubelet reads, and this file names the keys that it does not.
+    files = [file for file in files if file.name != "UnsupportedSettings.swift"]
     switches = [s for file in files for s in re.findall(r"(?s)switch key \{.*?default:", file.read_text())]
     labels = re.findall(r'case ((?:"[\w.]+"(?:, )?)+)', "".join(switches))
     section = (ROOT / "docs/operating/nodes.md").read_text().split("## Configuration")[1].split("\n## ")[0]
