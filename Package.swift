@@ -273,7 +273,7 @@ let modules: [Target] = [
     ["Bytes", "HTTP", "Host", "KubeAccess", "KubeObject", "Metrics", deque, nio, nioPosix]),
   library(
     "Forwarding", in: .apiServer,
-    ["HTTP", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", nio, nioPosix]),
+    ["HTTP", "Host", "KubeObject", "KubeSchema", "PKI", "RemoteCommand", "TLS", "Timing", nio, nioPosix]),
   library(
     "KubeAccess", in: .apiServer,
     ["BootstrapTokens", "Bytes", "KubeObject", "KubeSchema", "Metrics", "PKI", "Timing"]),
@@ -651,7 +651,7 @@ let moduleTests: [Target] = [
   tests("ExternalAccess", in: .apiServer, ["Bytes", "ComponentConfig", "KubeAccess", "KubeObject"]),
   tests(
     "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
-  tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", nio, nioPosix]),
+  tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests(
     "KubeAccess", in: .apiServer,
     ["BootstrapTokens", "Bytes", "CoreControllers", "KubeObject", "KubeSchema", "PKI", "TestSupport"]),

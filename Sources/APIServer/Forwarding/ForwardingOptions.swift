@@ -21,7 +21,7 @@ package struct ForwardingOptions: Sendable {
   /// Of a request that is passed on to a pod, a service or a node: it is held whole before it goes out.
   package var maxRequestBytes = 32 << 20
   /// Returns the IP address of a node's host name.
-  var resolve: @Sendable (String) async -> String? = { await HostResolver.address(of: $0) }
+  var resolve: @Sendable (String) async -> String? = { await HostResolver.shared.address(of: $0) }
 
   package init() {}
 }
