@@ -66,9 +66,7 @@ enum ClusterService {
     call.context.member.changeMembers(change, by: call.caller, timeout: call.timeout, on: call.eventLoop) {
       let call = bound.value
       switch $0 {
-      case .failure(.keyspace(.members(.learnerNotReady)))
-      where retries > 0
-        && call.context.member.status.members.contains(where: { $0.isLearner && $0.isConnected }):
+      case .failure(.keyspace(.members(.learnerNotReady))) where retries > 0 && mayCatchUp(change, call):
         // Scripts promote a learner as soon as it is ready, and the leader needs a moment to see that it keeps up.
         call.eventLoop.scheduleTask(in: .milliseconds(100)) {
           if bound.value.isOpen { submit(change, bound.value, retries: retries - 1, response: response) }
@@ -83,6 +81,12 @@ enum ClusterService {
         }
       }
     }
+  }
+
+  /// Whether the learner that `change` promotes is connected.
+  private static func mayCatchUp(_ change: MemberChange, _ call: UnaryCall) -> Bool {
+    guard case .promote(let id) = change else { return false }
+    return call.context.member.status.members.contains { $0.id.rawValue == id && $0.isConnected }
   }
 
   /// As in etcd, the responses of this service have no revision.

@@ -98,6 +98,8 @@ final class Candidacy {
   }
 
   /// Takes the first place back from another call with the same lease.
+  ///
+  /// That call may have won already, so a cancellation from here on leaves the key to the lease.
   private func reclaim(_ place: Place) {
     call.txn(.init(if: place.key, createdAt: place.createRevision, then: [.touch(place.key)])) { [self] in
       if $0.succeeded { won(place, $0.header) } else { call.end(lost) }
