@@ -20,7 +20,6 @@ final class MemberAdministrator {
   private let console: Console
   private var random: SplitMix64
   private var isStopped = false
-  private(set) var hasRequestedRemoval = false
   /// From when on every member must have noticed that the broken one is gone.
   private var breakdownKnownAt: UInt64 = 0
 
@@ -161,7 +160,6 @@ final class MemberAdministrator {
       host.mayBeRemoved = wasRequested
       return false
     }
-    hasRequestedRemoval = true
     let isLeader = host === world.leader
     let request = Etcdserverpb_MemberRemoveRequest.with { $0.id = listedID(host.slot) }
     console.call(RPC.Cluster.memberRemove, request) { [self] status, response in

@@ -119,9 +119,9 @@ final class Invariants {
     if new.members != old.members { world.tell("log", "member table: \(new.members)") }
     if new.level > old.level {
       world.coverage.reach(.levelRaisedAfterUpgrade, when: world.options.faults.contains(.upgrade))
-      // A removal may leave a minority behind that cannot be reached.
+      // A removal that has not been refused may leave a minority behind that cannot be reached.
       let mayLeaveBehind =
-        world.memberAdministrator?.hasRequestedRemoval == true
+        world.hosts.contains(where: \.mayBeRemoved)
         && 2 * world.members.count(where: \.isOld) < world.members.count
       if !mayLeaveBehind, let behind = world.members.first(where: \.isOld) {
         world.violated("LevelUnderstood", "the feature level was raised before \(behind.name) was upgraded")
