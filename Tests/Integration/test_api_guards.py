@@ -71,3 +71,22 @@ def test_a_stale_write_of_a_cordoned_node_is_a_conflict_and_a_fresh_one_is_forbi
 
     assert api.send("PUT", f"{url}/status", stale, headers=kubelet)["code"] == 409
     assert api.send("PATCH", url, {"spec": {"unschedulable": None}}, headers=kubelet)["code"] == 403
+
+
+def test_a_new_node_gets_the_address_of_a_ready_one_only_after_that_is_gone(kube):
+    api, nodes = Client(kube.replicas[0]), "/api/v1/nodes"
+    kubelet = {"Impersonate-User": "system:node:new", "Impersonate-Group": "system:nodes"}
+    addresses = [{"type": "InternalIP", "address": "192.0.2.7"}]
+    status = {"addresses": addresses, "conditions": [{"type": "Ready", "status": "True"}]}
+    api.create(nodes, "old", status=status)
+    api.barrier()
+
+    node = {"metadata": {"name": "new"}, "status": status}
+    assert api.send("POST", nodes, node, headers=kubelet)["code"] == 201
+    assert api.send("PATCH", f"{nodes}/new/status", {"status": status}, headers=kubelet)["code"] == 200
+    assert "addresses" not in api.read(f"{nodes}/new")["status"]
+
+    api.done("DELETE", f"{nodes}/old")
+    api.barrier()
+    assert api.send("PATCH", f"{nodes}/new/status", {"status": status}, headers=kubelet)["code"] == 200
+    assert api.read(f"{nodes}/new")["status"]["addresses"] == addresses

@@ -16,6 +16,8 @@ package struct AdmissionChain: AdmissionSteps {
     package var mutatingWebhooks: (any DynamicAdmission)?
     package var validatingPolicies: (any DynamicAdmission)?
     package var validatingWebhooks: (any DynamicAdmission)?
+    /// Unless the server feeds it, NodeRestriction reads all Nodes for each new address.
+    package var nodes = NodeAddresses()
     package var disabled: Set<AdmissionPluginName> = [.alwaysPullImages]
     package var equivalents: @Sendable (ServedResource) -> [ServedResource] = { _ in [] }
     package var catchUp: @Sendable (GroupResource, Int64) async -> Void = { _, _ in }
@@ -51,7 +53,7 @@ package struct AdmissionChain: AdmissionSteps {
       (.namespaceLifecycle, NamespaceLifecycle(reader: reader)),
       (.limitRanger, LimitRanger(reader: reader)),
       (.serviceAccount, ServiceAccountAdmission(reader: reader, random: random, pause: accountPause)),
-      (.nodeRestriction, NodeRestriction(reader: reader, authorizer: authorizer)),
+      (.nodeRestriction, NodeRestriction(reader: reader, authorizer: authorizer, nodes: extensions.nodes)),
       (.taintNodesByCondition, TaintNodesByCondition()),
       (.alwaysPullImages, AlwaysPullImages()),
       (.podSecurity, extensions.podSecurity),

@@ -13,11 +13,45 @@ struct NodeIsolation {
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")
-  /// Each is compared with every node. The largest cloud machines report 750.
+  /// There is one for each cluster IP of a Service.
+  private static let serviceAddresses = GroupResource(group: "networking.k8s.io", resource: "ipaddresses")
+  /// Each is looked up. The largest cloud machines report 750.
   private static let maxNewAddresses = 1024
 
   let reader: any ObjectReader
+  let nodes: NodeAddresses
   let node: String
+
+  /// Leaves out of a Node's status the new addresses that belong to others. A refusal would also hold back its
+  /// conditions. Kubelets go on reporting their addresses, so a machine that replaces another gets the old address
+  /// as soon as the old Node is not ready.
+  func withholdDisputedAddresses(_ new: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus)
+  {
+    guard request.scope.resource == .nodes, request.isCreation || request.scope.subresource == "status" else {
+      return
+    }
+    let old = request.old ?? .null
+    let added = Self.addresses(of: new).subtracting(Self.addresses(of: old))
+    guard added.count <= Self.maxNewAddresses else { return }
+    let disputes = try await disputes(over: added, isRegistration: old.isNull)
+    guard let first = disputes.min(by: { $0.key < $1.key }) else { return }
+    RequestNotes.current?.warn("the Node is stored without the address \(first.key.text), \(first.value)")
+
+    let reported = new.array(at: "status", "addresses")
+    var kept = reported.filter { Self.parsed([$0.string(at: "address")]).allSatisfy { disputes[$0] == nil } }
+    if kept.count < reported.count {
+      // With a cloud provider, a kubelet reports addresses only while the list is empty.
+      if Self.parsed(kept.map { $0.string(at: "address") }).isEmpty {
+        kept = old.array(at: "status", "addresses")
+      }
+      new.update("status") { $0["addresses"] = kept.isEmpty ? .none : .array(kept) }
+    }
+    // Upstream's kubelet repeats the annotation with each status. A registration with it is refused and retried.
+    guard !old.isNull, Self.provided(by: new).contains(where: { disputes[$0] != nil }) else { return }
+    new.update("metadata") { metadata in
+      metadata.update("annotations") { $0[Self.providedAddresses] = old.annotations[Self.providedAddresses] }
+    }
+  }
 
   /// Returns why the write is refused, or nil. `object` is what would be stored.
   func obstacle(_ object: JSONValue, _ request: AdmissionRequest) async throws(APIStatus) -> String? {
@@ -56,57 +90,86 @@ struct NodeIsolation {
     if let address = added.first(where: { !$0.isGlobalUnicast }) {
       return "report the address \(address.text), which other machines cannot reach; set --node-ip to another"
     }
-    // The default range of Services is so wide that it covers some sites' machines, which must be able to join.
-    for ranges in old.isNull ? [] : try await reader.objects(Self.serviceRanges, namespace: "") {
-      if let address = Self.first(of: added, in: ranges.strings(at: "spec", "cidrs")) {
-        return "report the address \(address.text), which is in the range of Services"
-      }
-    }
-    for other in try await reader.objects(.nodes, namespace: "") where !exactly(other.name, node) {
-      // Nodes behind one NAT share their external address.
-      let theirs = other.array(at: "status", "addresses").filter { $0["type"] == "InternalIP" }
-      // A new machine often inherits the address of one whose Node still exists.
-      let inUse = Self.parsed(
-        !old.isNull && other.holds("Ready") ? theirs.map { $0.string(at: "address") } : [])
-      if let address = added.first(where: inUse.contains)
-        ?? Self.first(of: added, in: other.strings(at: "spec", "podCIDRs"))
-      {
-        return
-          "report the address \(address.text), which belongs to node \(goQuoted(other.name)); delete that Node if it is out of date"
-      }
-    }
-    return nil
+    return try await disputes(over: Set(added), isRegistration: old.isNull).min { $0.key < $1.key }
+      .map { "report the address \($0.key.text), \($0.value)" }
   }
 
-  /// Such an address would also make the EndpointSlices of the pod's Services invalid.
+  /// Returns those of the addresses that the node may not have, each with a clause that says why.
+  private func disputes(over addresses: Set<IPAddress>, isRegistration: Bool) async throws(APIStatus)
+    -> [IPAddress: String]
+  {
+    guard !addresses.isEmpty else { return [:] }
+    var disputes = try await nodes.read(orLoadFrom: reader) { [node] index in
+      var found: [IPAddress: String] = [:]
+      for address in addresses {
+        found[address] = index.rival(of: node, forOwnAddress: address).map(Self.clause)
+      }
+      return found
+    }
+    // The default range of Services is so wide that it covers some sites' machines, which must be able to join.
+    if isRegistration {
+      for address in addresses {
+        disputes[address] = try await serviceDispute(over: address) ?? disputes[address]
+      }
+      return disputes
+    }
+    let ranges = try await reader.objects(Self.serviceRanges, namespace: "")
+      .flatMap { $0.strings(at: "spec", "cidrs") }.compactMap { CIDR($0) }
+    for address in addresses where ranges.contains(where: { $0.contains(address) }) {
+      disputes[address] = "which is in the range of Services"
+    }
+    return disputes
+  }
+
+  private func serviceDispute(over address: IPAddress) async throws(APIStatus) -> String? {
+    try await reader.object(Self.serviceAddresses, namespace: "", name: address.mixedText, isNewest: false)
+      .map { _ in "which belongs to a Service" }
+  }
+
+  private static func clause(rival: String) -> String {
+    "which belongs to node \(goQuoted(rival)); delete that Node if it is out of date"
+  }
+
+  /// Services send their traffic to a pod's address, and API servers dial it for proxy requests and webhooks. CNI
+  /// plugins take addresses from anywhere, so only those are refused that are known to lead somewhere else.
   private func forbiddenPodAddress(_ new: JSONValue, _ old: JSONValue) async throws(APIStatus) -> String? {
     func addresses(_ pod: JSONValue) -> Set<IPAddress> {
       Self.parsed(
         pod.array(at: "status", "podIPs").map { $0.string(at: "ip") } + [pod.string(at: "status", "podIP")])
     }
-    let unreachable = addresses(new).filter { !$0.isGlobalUnicast }
-    guard !unreachable.isEmpty else { return nil }
-    // A pod on the host's network has the address that its Node has.
-    let own = try await reader.object(.nodes, namespace: "", name: node, isNewest: false)
-    return unreachable.subtracting(addresses(old)).subtracting(Self.addresses(of: own ?? .null)).min(by: <)
-      .map { "report the pod IP \($0.text), which other machines cannot reach" }
+    for address in addresses(new).subtracting(addresses(old)).sorted(by: <) {
+      guard let dispute = try await dispute(overPodAddress: address) else { continue }
+      // A pod on the host's network has the address that its Node has.
+      let own = try await reader.object(.nodes, namespace: "", name: node, isNewest: false)
+      if !Self.addresses(of: own ?? .null).contains(address) {
+        return "report the pod IP \(address.text), \(dispute)"
+      }
+    }
+    return nil
+  }
+
+  private func dispute(overPodAddress address: IPAddress) async throws(APIStatus) -> String? {
+    // Such an address would also make the EndpointSlices of the pod's Services invalid.
+    guard address.isGlobalUnicast else { return "which other machines cannot reach" }
+    let rival = try await nodes.read(orLoadFrom: reader) { [node] in
+      $0.rival(of: node, forPodAddress: address)
+    }
+    if let rival { return Self.clause(rival: rival) }
+    return try await serviceDispute(over: address)
   }
 
   /// An entry of any type counts if it is an IP address. Names are checked when they are resolved.
   private static func addresses(of node: JSONValue) -> Set<IPAddress> {
-    let provided = node.string(at: "metadata", "annotations", providedAddresses).split(separator: ",").map(
-      String.init)
+    parsed(node.array(at: "status", "addresses").map { $0.string(at: "address") }).union(provided(by: node))
+  }
+
+  private static func provided(by node: JSONValue) -> Set<IPAddress> {
+    let texts = node.string(at: "metadata", "annotations", providedAddresses).split(separator: ",")
     // In the annotation, the unspecified address only selects an IP family.
-    return parsed(node.array(at: "status", "addresses").map { $0.string(at: "address") })
-      .union(parsed(provided).filter { !$0.isUnspecified })
+    return parsed(texts.map(String.init)).filter { !$0.isUnspecified }
   }
 
   private static func parsed(_ texts: [String]) -> Set<IPAddress> {
     Set(texts.compactMap { IPAddress($0)?.unmapped })
-  }
-
-  private static func first(of addresses: [IPAddress], in ranges: [String]) -> IPAddress? {
-    let ranges = ranges.compactMap { CIDR($0) }
-    return addresses.first { address in ranges.contains { $0.contains(address) } }
   }
 }

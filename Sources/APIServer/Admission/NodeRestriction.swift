@@ -16,6 +16,7 @@ struct NodeRestriction: AdmissionPlugin {
 
   let reader: any ObjectReader
   let authorizer: any Authorizer
+  let nodes: NodeAddresses
 
   var resources: [GroupResource]? {
     [
@@ -25,7 +26,9 @@ struct NodeRestriction: AdmissionPlugin {
   }
 
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) async throws(APIStatus) {
-    if let node = try nodeName(object, request) { try await check(object, request, node) }
+    guard let node = try nodeName(object, request) else { return }
+    try await check(object, request, node)
+    try await isolation(of: node).withholdDisputedAddresses(&object, request)
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {
@@ -33,9 +36,13 @@ struct NodeRestriction: AdmissionPlugin {
     // Deletions have no other step.
     if request.operation == .delete { return try await check(request.old ?? .null, request, node) }
     // By now a stale write has failed with a conflict, and is not mistaken for a change.
-    if let object, let why = try await NodeIsolation(reader: reader, node: node).obstacle(object, request) {
+    if let object, let why = try await isolation(of: node).obstacle(object, request) {
       throw request.forbidden(object, why)
     }
+  }
+
+  private func isolation(of node: String) -> NodeIsolation {
+    NodeIsolation(reader: reader, nodes: nodes, node: node)
   }
 
   /// nil for who is no node.

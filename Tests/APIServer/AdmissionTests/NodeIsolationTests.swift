@@ -9,15 +9,25 @@ struct NodeIsolationTests {
   private let kubelet = UserInfo(name: "system:node:n1", groups: ["system:nodes"])
   private let cluster: Cluster
 
+  private static let ready = """
+    metadata: {annotations: {tern.dev/configured-pod-cidrs: 10.244.2.0/24}},
+    spec: {podCIDRs: [10.244.2.0/24]}, status: {conditions: [{type: Ready, status: 'True'}],
+    addresses: [{type: InternalIP, address: 192.0.2.2}, {type: InternalIP, address: 172.17.0.1},
+    {type: ExternalIP, address: 192.0.2.99}]}
+    """
+
   init() throws {
-    let ready = """
-      spec: {podCIDRs: [10.244.2.0/24]}, status: {conditions: [{type: Ready, status: 'True'}],
-      addresses: [{type: InternalIP, address: 192.0.2.2}, {type: ExternalIP, address: 192.0.2.99}]}
-      """
+    var dead = try Self.object(Self.status("192.0.2.3"), "dead")
+    dead.set("metadata", "annotations", "tern.dev/configured-pod-cidrs", to: "")
     cluster = try Cluster([
-      (.nodes, Self.object(ready, "n2")), (.nodes, Self.object(Self.status("192.0.2.3"), "dead")),
+      (.nodes, Self.object(Self.ready, "n2")), (.nodes, dead),
       (resource("networking.k8s.io", "servicecidrs"), Self.object("spec: {cidrs: [10.96.0.0/12]}")),
+      (resource("networking.k8s.io", "ipaddresses"), Self.object("", "10.96.0.1")),
     ])
+  }
+
+  private static func addresses(of node: JSONValue) -> [String] {
+    node.array(at: "status", "addresses").map { $0.string(at: "address") }
   }
 
   private static func object(_ fields: String, _ name: JSONValue = "n1") throws -> JSONValue {
@@ -54,30 +64,98 @@ struct NodeIsolationTests {
   }
 
   @Test(arguments: [
-    ("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.1", false), ("192.0.2.3", true),
-    ("192.0.2.99", true),
+    ("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.9", false), ("192.0.2.3", true),
+    ("192.0.2.99", true), ("172.17.0.1", true),
   ])
-  func `a node can move only to an address that is free`(address: String, isAllowed: Bool) async throws {
-    let (old, new) = try (Self.object(Self.status("192.0.2.1")), Self.object(Self.status(address)))
+  func `a node can move only to an address that is free, and its status is stored anyway`(
+    address: String, isAllowed: Bool
+  ) async throws {
+    var (old, new) = try (Self.object(Self.status("192.0.2.1")), Self.object(Self.status(address)))
+    old.set("status", "conditions", to: [["type": "Ready", "status": "False"]])
+    new.set("status", "conditions", to: [["type": "Ready", "status": "True"]])
 
-    #expect(
-      await cluster.refusal(new, .nodes, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
+    let stored = try await cluster.write(new, .nodes, old: old, subresource: "status", by: kubelet)
+
+    #expect(Self.addresses(of: stored) == [isAllowed ? address : "192.0.2.1"])
+    #expect(stored.holds("Ready"))
   }
 
-  @Test(arguments: [("192.0.2.2", true), ("10.244.2.7", false), ("10.100.0.5", true)])
-  func `a new node cannot take the address of a pod`(address: String, isAllowed: Bool) async throws {
-    let node = try Self.object(Self.status(address))
+  @Test(arguments: [
+    ("192.0.2.2", false), ("10.244.2.7", false), ("10.96.0.1", false), ("192.0.2.3", true),
+    ("10.100.0.5", true),
+  ])
+  func `a new node registers without an address that is in use`(address: String, isAllowed: Bool) async throws
+  {
+    let stored = try await cluster.write(Self.object(Self.status(address)), .nodes, by: kubelet)
 
-    #expect(await cluster.refusal(node, .nodes, by: kubelet).isEmpty == isAllowed)
+    #expect(Self.addresses(of: stored) == (isAllowed ? [address] : []))
   }
 
-  @Test(arguments: [("127.0.0.1", false), ("fe80::1", false), ("10.244.1.7", true)])
-  func `a pod IP must be reachable`(address: String, isAllowed: Bool) async {
+  @Test func `only the disputed one of several addresses is left out, with a warning`() async throws {
+    let node = try Self.object(
+      "status: {addresses: [{address: 192.0.2.2}, {address: 192.0.2.1}, {address: n1}]}")
+    let notes = RequestNotes()
+
+    let stored = try await RequestNotes.$current.withValue(notes) {
+      try await cluster.write(node, .nodes, by: kubelet)
+    }
+
+    #expect(Self.addresses(of: stored) == ["192.0.2.1", "n1"])
+    #expect(notes.warnings.map { $0.contains(#"192.0.2.2, which belongs to node "n2""#) } == [true])
+  }
+
+  @Test func `a cloud provider is not given another node's address`() async throws {
+    let bare = try Self.object("")
+    let node = try Self.object("metadata: {annotations: {alpha.kubernetes.io/provided-node-ip: 192.0.2.2}}")
+
+    #expect(await cluster.refusal(node, .nodes, by: kubelet).contains("belongs to node"))
+    #expect(await cluster.refusal(node, .nodes, old: bare, by: kubelet).contains("belongs to node"))
+    let stored = try await cluster.write(node, .nodes, old: bare, subresource: "status", by: kubelet)
+    #expect(stored.annotations.count == 0)
+  }
+
+  @Test func `a synced index is used in place of the Nodes, and follows them`() async throws {
+    let nodes = NodeAddresses()
+    let cluster = Cluster(nodes: nodes)
+    let replacement = try Self.object(Self.status("192.0.2.2"))
+    var (holder, stored) = (try Self.object(Self.ready, "n2"), [[String]]())
+    nodes.markSynced()
+
+    let original = holder
+    holder.set("metadata", "labels", "tern.dev/simulated", to: "true")
+    for state in [original, nil, original, holder, try Self.object(Self.status("192.0.2.2"), "n2")] {
+      nodes.update("n2", state)
+      stored.append(Self.addresses(of: try await cluster.write(replacement, .nodes, by: kubelet)))
+    }
+
+    #expect(stored == [[], ["192.0.2.2"], [], ["192.0.2.2"], ["192.0.2.2"]])
+  }
+
+  private func refusal(ofPodIP address: String) async -> String {
     let old = pod("web", ["nodeName": "n1"])
     var new = old
     new.set("status", "podIPs", to: [["ip": .string(address)]])
+    return await cluster.refusal(new, .pods, old: old, subresource: "status", by: kubelet)
+  }
 
-    #expect(
-      await cluster.refusal(new, .pods, old: old, subresource: "status", by: kubelet).isEmpty == isAllowed)
+  @Test(arguments: [
+    ("127.0.0.1", false), ("fe80::1", false), ("10.244.2.7", false), ("192.0.2.2", false),
+    ("::ffff:192.0.2.2", false), ("10.96.0.1", false), ("10.244.1.7", true), ("10.100.0.5", true),
+    ("192.0.2.3", true),
+  ])
+  func `a pod IP must not lead somewhere else`(address: String, isAllowed: Bool) async {
+    #expect(await refusal(ofPodIP: address).isEmpty == isAllowed)
+  }
+
+  @Test func `a pod on the host's network has an address that its Node has`() async throws {
+    cluster.objects.put(.nodes, try Self.object(Self.status("192.0.2.2")))
+
+    #expect(await refusal(ofPodIP: "192.0.2.2") == "")
+  }
+
+  @Test func `with another CNI plugin, one node cannot reserve its pod range`() async throws {
+    for name: JSONValue in ["dead", "n3"] { cluster.objects.put(.nodes, try Self.object("", name)) }
+
+    #expect(await refusal(ofPodIP: "10.244.2.7") == "")
   }
 }

@@ -76,10 +76,11 @@ struct Cluster {
   /// With `shared` it is another API server of that cluster.
   init(
     _ more: [(GroupResource, JSONValue)] = [], sharing shared: Objects? = nil,
-    enabling: Set<AdmissionPluginName> = []
+    enabling: Set<AdmissionPluginName> = [], nodes: NodeAddresses = NodeAddresses()
   ) {
     var extensions = AdmissionChain.Extensions()
     extensions.disabled.subtract(enabling)
+    extensions.nodes = nodes
     let team: [(GroupResource, JSONValue)] = [
       (.namespaces, ["metadata": ["name": "team"], "status": ["phase": "Active"]]),
       (.serviceAccounts, ["metadata": ["name": "default", "namespace": "team"]]),

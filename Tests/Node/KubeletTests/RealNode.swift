@@ -38,9 +38,10 @@ final class RealNode {
       var (inputs, outputs) = (exchange(&machine.inbox, with: []), [ComponentOutput]())
       uptime = time.uptime
       if case .started = input, machine.reachesAPI {
-        outputs = [Node.resource, Pod.resource].enumerated().map {
-          .subscribe(SubscriptionID($0), Subscription($1))
-        }
+        outputs = [
+          .subscribe(SubscriptionID(0), Subscription(Node.resource, fieldSelector: "metadata.name=node-1")),
+          .subscribe(SubscriptionID(1), Subscription(Pod.resource, fieldSelector: "spec.nodeName=node-1")),
+        ]
       }
       inputs += translate(input, at: time)
       var ready: [KubeletTask] = []
@@ -88,13 +89,16 @@ final class RealNode {
   let machine = Machine()
   private var process: HostedProcess?
 
-  init(_ configure: (inout NodeDescription, Machine) throws -> Void = { _, _ in }) throws {
+  init(
+    as identity: Identity = .administrator, in cluster: InMemoryCluster? = nil,
+    _ configure: (inout NodeDescription, Machine) throws -> Void = { _, _ in }
+  ) throws {
     var description = NodeDescription(name: "node-1", address: IPAddress(.v4, 0xc000_0201))
     description.capacity = ["cpu": Quantity(2), "memory": Quantity(4 << 30), "pods": Quantity(10)]
     try configure(&description, machine)
     machine.settings.leaseDuration = .seconds(4000)
-    cluster = try InMemoryCluster(seed: 1)
-    process = cluster.start("kubelet", as: .administrator) { [machine, description] in
+    self.cluster = try cluster ?? InMemoryCluster(seed: 1)
+    process = self.cluster.start("kubelet", as: identity) { [machine, description] in
       Host(machine: machine, kubelet: Kubelet(description, settings: machine.settings))
     }
     try advance(0)

@@ -21,6 +21,8 @@ final class AdmissionComponents: ServerExtension {
   let parts: [any ServerExtension]
   private let caller: WebhookCaller
   private let webhooks: [(informer: ResourceInformer, set: WebhookSet)]
+  /// Nil if NodeRestriction is disabled.
+  private let nodes: (informer: ResourceInformer, addresses: NodeAddresses)?
 
   init(_ context: ServerContext, access: AccessComponents) throws {
     let options = context.options.admission
@@ -43,6 +45,9 @@ final class AdmissionComponents: ServerExtension {
 
     var extensions = AdmissionChain.Extensions()
     extensions.disabled = options.disabledPlugins
+    nodes =
+      extensions.disabled.contains(.nodeRestriction)
+      ? nil : (context.informer(GroupResource(group: "", resource: "nodes")), extensions.nodes)
     extensions.mutatingWebhooks = MutatingWebhooks(webhooks[0].set, caller: caller)
     extensions.validatingWebhooks = ValidatingWebhooks(webhooks[1].set, caller: caller)
     extensions.equivalents = { [handlers = context.handlers] in handlers.current.catalog.equivalents(of: $0) }
@@ -64,6 +69,9 @@ final class AdmissionComponents: ServerExtension {
     await withDiscardingTaskGroup { group in
       for (informer, set) in webhooks {
         group.addTask { await informer.run({ set.update($1, $2) }, onSync: set.markSynced) }
+      }
+      if let (informer, addresses) = nodes {
+        group.addTask { await informer.run({ addresses.update($1, $2) }, onSync: addresses.markSynced) }
       }
     }
   }

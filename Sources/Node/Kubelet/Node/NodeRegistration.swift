@@ -21,6 +21,8 @@ struct NodeRegistration: Sendable {
   /// Labels and annotations are set once after a start. From then on they are the operator's.
   private var hasSetLabels = false
   private var sentVersion = ""
+  /// The API server leaves out an address while another ready node has it, so it is reported again at this uptime.
+  private var addressRetry: Duration?
 
   init(_ description: NodeDescription) {
     self.description = description
@@ -37,7 +39,7 @@ struct NodeRegistration: Sendable {
 
   mutating func wake(at uptime: Duration, _ effects: inout KubeletEffects) {
     gate.wake(at: uptime, &effects)
-    if health.outageStart != nil { markDirty(&effects) }
+    if health.outageStart != nil || addressRetry != nil { markDirty(&effects) }
   }
 
   mutating func observe(_ new: Node?, _ effects: inout KubeletEffects) {
@@ -91,6 +93,17 @@ struct NodeRegistration: Sendable {
     let outcome = RequestGate.Outcome(response, sentVersion: sentVersion)
     if outcome == .failed, gate.failures == 0, case .failure(let status) = response {
       effects.logs.append((.warning, "cannot write the Node, and keeps trying: \(status.message)"))
+    }
+    if outcome == .settled, let node, description.status(of: node).addresses != node.status.addresses,
+      (addressRetry ?? uptime) <= uptime
+    {
+      if addressRetry == nil {
+        let advice = "delete the Node that has it if that is out of date, or set --node-ip to another"
+        effects.logs.append((.warning, "the API server does not accept this node's address; \(advice)"))
+      }
+      let retry = uptime + .seconds(5)
+      addressRetry = retry
+      effects.timers.append((.node, retry))
     }
     gate.finish(outcome, at: uptime, &effects)
   }

@@ -18,6 +18,7 @@ final class MemoryAPIServer {
   let authorizer = ClusterAuthorizer()
   let surroundings: Surroundings
   let executor = InlineExecutor()
+  private let nodeAddresses: NodeAddresses
   private let environment: RegistryEnvironment
   private let allocator: StoredServiceAllocator
   private var registries: [GroupVersionResource: Registry] = [:]
@@ -30,11 +31,14 @@ final class MemoryAPIServer {
     )
     environment.tracksManagedFields = false
     let quotas = BuiltInResources.resource(GroupResource(group: "", resource: "resourcequotas"))!
+    let extensions = AdmissionChain.Extensions()
+    nodeAddresses = extensions.nodes
+    nodeAddresses.markSynced()
     environment.admission = AdmissionChain(
       reader: StoreReader(store: store),
       quotas: QuotaRegistry(quotas, Registry(quotas, storage: store, environment: environment)),
       authorizer: authorizer,
-      random: random, accountPause: .zero)
+      random: random, accountPause: .zero, extensions: extensions)
     self.environment = environment
     var allocation = AllocationEnvironment(
       now: environment.now, makeUID: environment.makeUID, random: { surroundings.random.next() })
@@ -57,13 +61,17 @@ final class MemoryAPIServer {
     return registry
   }
 
-  /// Returns the writes since the last call, after telling the authorizer of them.
+  /// Returns the writes since the last call, after telling the authorizer and admission of them.
   func takeChanges() -> [MemoryStore.Change] {
     let changes = store.takeChanges()
     for change in changes where Self.authorizationInputs.contains(change.served.groupResource) {
       guard let object = (change.new ?? change.old)?.json else { continue }
       authorizer.apply(
         change.served.groupResource, namespace: object.namespace, name: object.name, object: change.new?.json)
+    }
+    for change in changes where change.served.groupResource == GroupResource(group: "", resource: "nodes") {
+      let node = change.new?.json
+      if let name = (node ?? change.old?.json)?.name { nodeAddresses.update(name, node) }
     }
     return changes
   }
