@@ -23,11 +23,11 @@ struct CertificateApprover: Reconciler {
   let serviceAccount = "certificate-controller"
   let queueName = "certificate"
 
-  func register(_ watches: inout Watches) { watches.reconcile(CertificateSigningRequest.self) }
+  func register(_ watches: inout Watches) { watches.reconcileSigningRequests() }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> ReconcilePlan<Step> {
     let signer = CertificateSigner.kubeletClient
-    guard let csr = context.cache.get(CertificateSigningRequest.self, key),
+    guard let csr = context.cache.signingRequest(queuedAs: key),
       csr.spec.signerName == signer.rawValue,
       !csr.isIssued, csr.condition(.approved) == nil, csr.condition(.denied) == nil,
       let request = try? csr.parsedRequest(), signer.objection(to: request, usages: csr.spec.usages) == nil

@@ -13,11 +13,11 @@ struct CertificateCleaner: Reconciler {
   let serviceAccount = "certificate-controller"
   let queueName = "certificate_cleaner"
 
-  func register(_ watches: inout Watches) { watches.reconcile(CertificateSigningRequest.self) }
+  func register(_ watches: inout Watches) { watches.reconcileSigningRequests() }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     var plan = Plan()
-    guard let csr = context.cache.get(CertificateSigningRequest.self, key), !csr.isDeleting,
+    guard let csr = context.cache.signingRequest(queuedAs: key), !csr.isDeleting,
       let deadline = Self.deadline(of: csr)
     else { return plan }
     if context.now.seconds > deadline {

@@ -38,11 +38,11 @@ struct CertificateSigningController: Reconciler {
   let maxValidity: Int64
   let serialNumberSeed: [UInt8]
 
-  func register(_ watches: inout Watches) { watches.reconcile(CertificateSigningRequest.self) }
+  func register(_ watches: inout Watches) { watches.reconcileSigningRequests() }
 
   func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
     var plan = Plan()
-    guard let csr = context.cache.get(CertificateSigningRequest.self, key), !csr.isIssued,
+    guard let csr = context.cache.signingRequest(queuedAs: key), !csr.isIssued,
       csr.condition(.approved)?.status == .true, csr.condition(.denied) == nil, csr.condition(.failed) == nil,
       let signer = CertificateSigner(rawValue: csr.spec.signerName), let authority = authorities[signer]
     else { return plan }

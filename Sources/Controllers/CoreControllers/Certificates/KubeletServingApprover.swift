@@ -20,14 +20,36 @@ struct KubeletServingApprover: Reconciler {
   let queueName = "kubelet_serving_certificate"
 
   private static let userPrefix = "system:node:"
+  private static let nodesByName = CacheIndex<Node>("nodes-by-name-or-address") { names(of: $0) }
+  /// The pending requests of nodes, by their requester and by each name and address that they ask for.
+  private static let pendingByName = CacheIndex<CertificateSigningRequest>("pending-serving-requests") {
+    csr in
+    guard isPending(csr), csr.spec.username.hasPrefix(userPrefix), let request = try? csr.parsedRequest()
+    else {
+      return []
+    }
+    let asked = request.alternativeNames
+    return [csr.spec.username] + asked.dns
+      + asked.addresses.compactMap { IPAddress(bytes: $0)?.unmapped.text }
+  }
 
   func register(_ watches: inout Watches) {
-    watches.reconcile(CertificateSigningRequest.self)
+    watches.reconcileSigningRequests()
     watches.read(ServiceCIDR.self)
+    watches.index(Self.nodesByName)
+    watches.index(Self.pendingByName)
     watches.watch(Node.self) { old, new, cache in
-      guard old?.status.addresses != new?.status.addresses else { return [] }
-      return cache.list(CertificateSigningRequest.self).filter(Self.isPending).map(\.key)
+      guard let node = new ?? old, old?.status.addresses != new?.status.addresses else { return [] }
+      let changed = Set(old.map(Self.names) ?? []).symmetricDifference(new.map(Self.names) ?? [])
+      let names = [Self.userPrefix + node.name] + changed.sorted()
+      // A request is read once, however many of the names it has.
+      return Set(names.flatMap { cache.keys(Self.pendingByName, $0) }).sorted()
+        .compactMap { cache.get(CertificateSigningRequest.self, $0)?.queueKey }
     }
+  }
+
+  private static func names(of node: Node) -> [String] {
+    [node.name] + node.status.addresses.map { canonical($0.address) }
   }
 
   private static func isPending(_ csr: CertificateSigningRequest) -> Bool {
@@ -72,7 +94,7 @@ struct KubeletServingApprover: Reconciler {
   private static func candidate(_ key: ObjectKey, _ cache: Cache)
     -> (csr: CertificateSigningRequest, names: AlternativeNames, node: Node)?
   {
-    guard let csr = cache.get(CertificateSigningRequest.self, key), isPending(csr),
+    guard let csr = cache.signingRequest(queuedAs: key), isPending(csr),
       let request = try? csr.parsedRequest(),
       CertificateSigner.kubeletServing.objection(to: request, usages: csr.spec.usages) == nil,
       exactly(csr.spec.username, request.subject.commonName), csr.spec.groups.contains("system:nodes"),
@@ -125,9 +147,10 @@ struct KubeletServingApprover: Reconciler {
     if let name = claimed.first(where: { name in servers.contains { covers($0, name) } }) {
       return "\(name) belongs to an API server"
     }
-    for other in cache.list(Node.self) where other.name != node.name {
-      let theirs = [other.name] + other.status.addresses.map { canonical($0.address) }
-      if let name = claimed.first(where: theirs.contains) { return "\(name) belongs to node \(other.name)" }
+    for name in claimed {
+      if let other = cache.keys(nodesByName, name).first(where: { $0.name != node.name }) {
+        return "\(name) belongs to node \(other.name)"
+      }
     }
     return nil
   }

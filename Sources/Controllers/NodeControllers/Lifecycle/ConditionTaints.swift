@@ -24,16 +24,20 @@ enum ConditionTaints {
   /// Returns the taints that the node should have. Those that it has already keep their place and time.
   static func taints(of node: Node, evicting: Bool, at now: Timestamp) -> [Taint] {
     var wanted: [(key: String, effect: TaintEffect)] = []
+    // A node may repeat a condition any number of times, and each entry is compared with all of its taints.
+    func want(_ key: String, _ effect: TaintEffect) {
+      if !wanted.contains(where: { $0.key == key && $0.effect == effect }) { wanted.append((key, effect)) }
+    }
     for condition in node.status.conditions {
       if condition.type == "Ready", condition.status != .true {
         let key = condition.status == .false ? notReady : unreachable
-        wanted.append((key, .noSchedule))
-        if evicting { wanted.append((key, .noExecute)) }
+        want(key, .noSchedule)
+        if evicting { want(key, .noExecute) }
       } else if condition.status == .true, let key = problems[condition.type] {
-        wanted.append((key, .noSchedule))
+        want(key, .noSchedule)
       }
     }
-    if node.spec.unschedulable { wanted.append((unschedulable, .noSchedule)) }
+    if node.spec.unschedulable { want(unschedulable, .noSchedule) }
 
     var taints = node.spec.taints.filter { taint in
       let isManaged = isEvicting(taint) || (taint.effect == .noSchedule && noScheduleKeys.contains(taint.key))

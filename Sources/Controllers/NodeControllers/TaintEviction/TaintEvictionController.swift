@@ -131,8 +131,9 @@ struct TaintEvictionController: Reconciler {
   /// Returns the uptime at which the first toleration ends, or nil if none does.
   private func deadline(_ timer: Timer, of pod: Pod, under taints: [Taint], at uptime: Duration) -> Duration?
   {
-    taints.compactMap { taint -> Duration? in
-      guard let toleration = Self.toleration(of: taint, by: pod) else { return nil }
+    let tolerations = NoExecuteTolerations(pod.spec.tolerations)
+    return taints.compactMap { taint -> Duration? in
+      guard let toleration = tolerations.duration(under: taint) else { return nil }
       let start = timer.starts[Self.timerKey(of: taint)] ?? uptime
       return max(start + toleration, timer.watchedSince + min(toleration, settings.nodeMonitorGracePeriod))
     }.min()
@@ -173,12 +174,6 @@ struct TaintEvictionController: Reconciler {
 
   private static func evictingTaints(_ node: Node?) -> [Taint] {
     node?.spec.taints.filter { $0.effect == .noExecute } ?? []
-  }
-
-  /// Returns how long the pod may stay under the taint, or nil for ever. The first toleration that matches counts.
-  private static func toleration(of taint: Taint, by pod: Pod) -> Duration? {
-    guard let toleration = pod.spec.tolerations.first(where: { $0.tolerates(taint) }) else { return .zero }
-    return toleration.tolerationSeconds.map { .seconds(min(max($0, 0), Int(Int32.max))) }
   }
 
   /// Returns how long the pod has been under the taint, as far as the objects tell.

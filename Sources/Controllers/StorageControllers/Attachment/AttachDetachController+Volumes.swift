@@ -112,6 +112,8 @@ extension AttachDetachController {
     var occupied = attachments.map(\.spec.nodeName)
     var creations: [APIRequest] = []
     var reported: [String: String] = [:]
+    // Who has the volume, as it is told to the pods of each namespace.
+    var descriptions: [String: String] = [:]
     let earlier = reports[volume] ?? [:]
     func report(_ use: Use, _ type: EventType, _ what: String, _ detail: String) {
       let message = "\(what) for volume \"\(use.volume.name)\" \(detail)"
@@ -137,10 +139,17 @@ extension AttachDetachController {
         }
       } else if occupied.isEmpty || first.volume.allowsSeveralNodes {
         occupied.append(node)
+        descriptions = [:]
         creations.append(.create(Self.attachment(of: volume, first.volume, to: node)))
       } else {
-        let holders = occupied.flatMap { uses[$0] ?? [] }.map(\.pod)
-        for use in local { report(use, .warning, "Multi-Attach error", Self.describe(holders, to: use.pod)) }
+        for use in local {
+          let namespace = use.pod.namespace
+          let description =
+            descriptions[namespace]
+            ?? Self.describe(occupied.flatMap { uses[$0] ?? [] }.map(\.pod), to: use.pod)
+          descriptions[namespace] = description
+          report(use, .warning, "Multi-Attach error", description)
+        }
       }
     }
     reports[volume] = reported.isEmpty ? nil : reported
@@ -158,13 +167,17 @@ extension AttachDetachController {
     }
   }
 
+  private static let maxNamedPods = 10
+
   /// Says who has the volume. Pods of other namespaces are only counted, as their names may be confidential.
   private static func describe(_ holders: [Pod], to pod: Pod) -> String {
     if holders.isEmpty {
       return "Volume is already exclusively attached to one node and can't be attached to another"
     }
     let names = holders.filter { $0.namespace == pod.namespace }.map(\.name)
-    var parts = names.isEmpty ? [] : ["pod(s) " + names.joined(separator: ", ")]
+    // Each waiting pod gets the message, and gets it again when it changes.
+    let shown = names.prefix(maxNamedPods) + (names.count > maxNamedPods ? ["..."] : [])
+    var parts = names.isEmpty ? [] : ["pod(s) " + shown.joined(separator: ", ")]
     if names.count < holders.count {
       parts.append("\(holders.count - names.count) pod(s) in different namespaces")
     }

@@ -113,8 +113,11 @@ struct AttachDetachController: Reconciler {
       return volume.map { [Self.key($0), ObjectKey(name: attachment.spec.nodeName)] } ?? []
     }
     guard let (old, new) = change.as(Node.self) else { return [] }
-    var keys = cache.list(Self.attachmentsByNode, name).compactMap { volume(of: $0, in: cache).map(Self.key) }
-    if !keys.isEmpty || new?.status.volumesAttached.isEmpty == false { keys.append(change.key) }
+    let attachments = cache.keys(Self.attachmentsByNode, name)
+    // The status of a node changes with each of its volumes, and matters only to those that are leaving.
+    var keys = attachments.filter { unneededSince[$0.name] != nil }
+      .compactMap { cache.get(VolumeAttachment.self, $0).flatMap { volume(of: $0, in: cache) }.map(Self.key) }
+    if !attachments.isEmpty || new?.status.volumesAttached.isEmpty == false { keys.append(change.key) }
     if new?.leavesAttachingToController == true && old?.leavesAttachingToController != true {
       keys += cache.pods(onNode: name).flatMap { Self.volumeKeys(of: $0, in: cache) }
     }
@@ -141,18 +144,20 @@ struct AttachDetachController: Reconciler {
     let cache = context.cache
     guard let node = cache.get(Node.self, name: name), node.leavesAttachingToController else { return plan }
     var wanted: [String] = []
+    let inUse = Set(node.status.volumesInUse)
     for attachment in cache.list(Self.attachmentsByNode, name) {
       guard attachment.status.attached, !attachment.isDeleting, !detaching.contains(attachment.name),
         let volume = volume(of: attachment, in: cache)
       else { continue }
       let isLeaving = unneededSince[attachment.name].map {
-        mayDetach(volume, from: node, after: context.uptime - $0)
+        !inUse.contains(volume.uniqueName) || mayForceDetach(from: node, after: context.uptime - $0)
       }
       if isLeaving != true { wanted.append(volume.uniqueName) }
     }
     let listed = node.status.volumesAttached
-    var volumes = listed.filter { CSIVolume(uniqueName: $0.name) == nil || wanted.contains($0.name) }
-    for name in wanted where !listed.contains(where: { $0.name == name }) {
+    let (wantedNames, listedNames) = (Set(wanted), Set(listed.map(\.name)))
+    var volumes = listed.filter { CSIVolume(uniqueName: $0.name) == nil || wantedNames.contains($0.name) }
+    for name in wanted where !listedNames.contains(name) {
       volumes.append(AttachedVolume.with { $0.name = name })
     }
     guard volumes.map(\.name) != listed.map(\.name) else { return plan }
@@ -162,7 +167,10 @@ struct AttachDetachController: Reconciler {
 
   /// Whether a volume that no pod has needed for this long can be taken from the node.
   func mayDetach(_ volume: CSIVolume, from node: Node, after time: Duration) -> Bool {
-    if !node.status.volumesInUse.contains(volume.uniqueName) { return true }
+    !node.status.volumesInUse.contains(volume.uniqueName) || mayForceDetach(from: node, after: time)
+  }
+
+  private func mayForceDetach(from node: Node, after time: Duration) -> Bool {
     // With this taint an administrator vouches that the node is shut down (KEP-2268).
     if node.spec.taints.contains(where: { $0.key == "node.kubernetes.io/out-of-service" }) { return true }
     let isReady = node.status.conditions.contains { $0.type == "Ready" && $0.status == .true }

@@ -29,6 +29,7 @@ extension VolumeBinder {
     }
     if annotations[VolumeAnnotation.bindCompleted] != nil {
       standingEvents.forget(claim.key)
+      searches[claim.key] = nil
       return Self.check(bound: claim, in: cache)
     }
     return claim.spec.volumeName.isEmpty
@@ -51,24 +52,51 @@ extension VolumeBinder {
     }
     let storageClass = cache.get(StorageClass.self, name: claim.className)
     let delaysBinding = storageClass?.delaysBinding ?? false
-    if !delaysBinding {
-      let name = pool.first(in: claim.className, atLeast: claim.requestedStorage) { name in
-        cache.get(PersistentVolume.self, name: name).map(matcher.accepts(available:)) ?? false
-      }
-      if let name, let volume = cache.get(PersistentVolume.self, name: name) {
-        pool.remove(volume)
-        var plan = Plan()
-        plan.send(.update(volume.bound(to: claim)))
-        plan.resume(at: .take(volume))
-        return plan
-      }
+    let finding = delaysBinding ? .nothing(isOutdated: false) : search(for: claim, matcher, in: cache)
+    if case .volume(let name) = finding, let volume = cache.get(PersistentVolume.self, name: name) {
+      pool.remove(volume)
+      var plan = Plan()
+      plan.send(.update(volume.bound(to: claim)))
+      plan.resume(at: .take(volume))
+      return plan
     }
+    var plan = finding == .unfinished ? Plan() : wait(claim, storageClass, in: cache)
+    // The claim goes on after the other namespaces have had their turns.
+    if finding != .nothing(isOutdated: false) { plan.requeue(after: .zero) }
+    return plan
+  }
+
+  /// One turn of a claim compares at most about so many of its access modes, selector keys and values with volumes.
+  private static let comparisonsPerTurn = 2000
+
+  private mutating func search(for claim: PersistentVolumeClaim, _ matcher: VolumeMatcher, in cache: Cache)
+    -> VolumePool.Finding
+  {
+    let terms = claim.spec.selector.map { selector in
+      selector.matchExpressions.reduce(selector.matchLabels.count) { $0 + 1 + $1.values.count }
+    }
+    let cost = 1 + claim.spec.accessModes.count + (terms ?? 0)
+    let version = claim.resourceVersion
+    var search =
+      searches[claim.key].flatMap { $0.version == version ? $0.search : nil } ?? VolumePool.Search()
+    let finding = pool.advance(
+      &search, in: claim.className, atLeast: claim.requestedStorage,
+      limit: max(Self.comparisonsPerTurn / cost, 1)
+    ) { cache.get(PersistentVolume.self, name: $0).map(matcher.accepts(available:)) ?? false }
+    if case .volume = finding { searches[claim.key] = nil } else { searches[claim.key] = (version, search) }
+    return finding
+  }
+
+  /// Handles a claim that no volume fits.
+  private mutating func wait(_ claim: PersistentVolumeClaim, _ storageClass: StorageClass?, in cache: Cache)
+    -> Plan
+  {
     if !claim.specifiesClass, let fallback = Self.defaultClass(in: cache) {
       return Self.plan(.update(claim.with { $0.spec.storageClassName = fallback.name }))
     }
 
     var plan = Self.keepPending(claim)
-    if delaysBinding && claim.selectedNode == nil {
+    if storageClass?.delaysBinding == true && claim.selectedNode == nil {
       reportWaitForConsumer(of: claim, in: cache, &plan)
     } else if claim.className.isEmpty {
       let message = "no persistent volumes available for this claim and no storage class is set"

@@ -10,7 +10,7 @@ internal import PlantedBugs
 /// version as the precondition, and that write decides: so one volume never goes to two claims. Every later step
 /// follows from the objects, so any leader can finish it.
 ///
-/// A key with a namespace is a claim, and one without is a volume.
+/// A key with a namespace is a claim, and one without is a volume or, after `classPrefix`, a class with new volumes.
 struct VolumeBinder: Reconciler {
   typealias Plan = ReconcilePlan<Step>
 
@@ -22,6 +22,9 @@ struct VolumeBinder: Reconciler {
     /// The live read of a volume's claim, which the cache does not have.
     case confirmRelease(PersistentVolume)
   }
+
+  /// No volume has such a name.
+  private static let classPrefix = "/class/"
 
   static let volumesByClaim = CacheIndex<PersistentVolume>("volumes-by-claim") { volume in
     volume.claimKey.map { [$0.description] } ?? []
@@ -41,6 +44,8 @@ struct VolumeBinder: Reconciler {
   let settings: StorageControllerSet.Settings
   /// A volume leaves the pool when a claim chooses it, so that claims do not all race for the smallest.
   var pool = VolumePool()
+  /// The searches of the claims that wait, each for one version of its claim.
+  var searches: [ObjectKey: (version: String, search: VolumePool.Search)] = [:]
   var standingEvents = StandingEvents()
 
   init(_ settings: StorageControllerSet.Settings) { self.settings = settings }
@@ -73,19 +78,26 @@ struct VolumeBinder: Reconciler {
     keys += context.cache.keys(Self.claimsByVolume, change.key.name)
     if let old { pool.remove(old) }
     if let new, VolumePool.isAvailable(new) || PlantedControllerBug.binderIgnoresClaimRef.isPlanted {
-      keys += offer(new, in: context.cache)
+      pool.insert(new)
+      // Many volumes that arrive together queue the waiting claims once.
+      keys.append(ObjectKey(name: Self.classPrefix + new.className))
     }
     return keys
   }
 
-  /// Puts the volume into the pool, and returns the claims that may want it.
-  private mutating func offer(_ volume: PersistentVolume, in cache: Cache) -> [ObjectKey] {
-    pool.insert(volume)
-    if cache.get(StorageClass.self, name: volume.className)?.delaysBinding == true { return [] }
-    return cache.keys(Self.waitingClaimsByClass, volume.className)
+  /// Returns the claims that may want a new volume of the class.
+  private static func claims(waitingFor className: String, in cache: Cache) -> [ObjectKey] {
+    if cache.get(StorageClass.self, name: className)?.delaysBinding == true { return [] }
+    return cache.keys(waitingClaimsByClass, className)
   }
 
   mutating func reconcile(_ key: ObjectKey, in context: ReconcileContext) -> Plan {
+    if key.namespace.isEmpty, key.name.hasPrefix(Self.classPrefix) {
+      var plan = Plan()
+      let className = String(key.name.dropFirst(Self.classPrefix.count))
+      for claim in Self.claims(waitingFor: className, in: context.cache) { plan.enqueue(claim) }
+      return plan
+    }
     if key.namespace.isEmpty {
       if let volume = context.cache.get(PersistentVolume.self, key) {
         return reconcile(volume, in: context.cache)
@@ -94,6 +106,7 @@ struct VolumeBinder: Reconciler {
       return reconcile(claim, in: context.cache)
     }
     standingEvents.forget(key)
+    searches[key] = nil
     return Plan()
   }
 
@@ -109,7 +122,8 @@ struct VolumeBinder: Reconciler {
       if context.cache.get(PersistentVolume.self, volume.key)?.resourceVersion == volume.resourceVersion,
         status.code != 409, status.code != 404
       {
-        for other in offer(volume, in: context.cache) where other != key {
+        pool.insert(volume)
+        for other in Self.claims(waitingFor: volume.className, in: context.cache) where other != key {
           plan.enqueue(other, after: .seconds(1))
         }
         plan.retry(because: "cannot bind volume \(volume.name): \(status.message)")

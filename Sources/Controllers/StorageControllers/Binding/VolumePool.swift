@@ -5,10 +5,12 @@ internal import KubeTypes
 /// The available volumes of each class, in the order in which claims should take them: those with the fewest
 /// access modes first, and of those the smallest.
 struct VolumePool: Sendable {
-  private struct Entry: Comparable {
+  fileprivate struct Entry: Comparable {
     var modeCount: Int
     var capacity: Quantity
     var name: String
+    /// The number of insertions into the pool before this one.
+    var serial = 0
 
     init(_ volume: PersistentVolume) {
       modeCount = Set(volume.spec.accessModes).count
@@ -16,11 +18,32 @@ struct VolumePool: Sendable {
       name = volume.name
     }
 
+    static func == (one: Entry, other: Entry) -> Bool {
+      (one.modeCount, one.capacity, one.name) == (other.modeCount, other.capacity, other.name)
+    }
+
     static func < (one: Entry, other: Entry) -> Bool {
       (one.modeCount, one.capacity, one.name) < (other.modeCount, other.capacity, other.name)
     }
   }
 
+  /// How far one claim has got, so that it is compared with each volume once, and with only so many at a time.
+  struct Search: Sendable {
+    /// The volumes with a lower serial do not fit.
+    fileprivate var rejectedBefore = 0
+    /// The unfinished walk through the pool: where it goes on, and `insertions` when it began.
+    fileprivate var walk: (next: Entry, began: Int)?
+  }
+
+  enum Finding: Equatable {
+    case volume(String)
+    /// The limit of comparisons was reached first.
+    case unfinished
+    /// With `isOutdated`, volumes have arrived during the walk, and it may have missed them.
+    case nothing(isOutdated: Bool)
+  }
+
+  private var insertions = 0
   /// Each list is sorted, and none is empty.
   private var classes: [String: [Entry]] = [:]
 
@@ -29,9 +52,13 @@ struct VolumePool: Sendable {
   }
 
   mutating func insert(_ volume: PersistentVolume) {
-    let (entry, className) = (Entry(volume), volume.className)
-    let (index, isPresent) = position(of: entry, in: className)
-    if !isPresent { classes[className, default: []].insert(entry, at: index) }
+    remove(volume)
+    let className = volume.className
+    var entry = Entry(volume)
+    entry.serial = insertions
+    insertions += 1
+    let index = position(of: entry, in: className).index
+    classes[className, default: []].insert(entry, at: index)
   }
 
   mutating func remove(_ volume: PersistentVolume) {
@@ -42,9 +69,26 @@ struct VolumePool: Sendable {
     if classes[className]?.isEmpty == true { classes[className] = nil }
   }
 
-  /// Returns the name of the first volume of the class that is large enough and is accepted.
-  func first(in className: String, atLeast size: Quantity, where accepts: (String) -> Bool) -> String? {
-    classes[className]?.first { $0.capacity >= size && accepts($0.name) }?.name
+  /// Looks for the first volume of the class that is large enough and is accepted. It calls `accepts` at most
+  /// `limit` times.
+  func advance(
+    _ search: inout Search, in className: String, atLeast size: Quantity, limit: Int,
+    accepts: (String) -> Bool
+  ) -> Finding {
+    let start = search.walk.map { position(of: $0.next, in: className).index } ?? 0
+    let began = search.walk?.began ?? insertions
+    var remaining = limit
+    for entry in (classes[className] ?? [])[start...]
+    where entry.serial >= search.rejectedBefore && entry.capacity >= size {
+      guard remaining > 0 else {
+        search.walk = (entry, began)
+        return .unfinished
+      }
+      remaining -= 1
+      if accepts(entry.name) { return .volume(entry.name) }
+    }
+    search = Search(rejectedBefore: began)
+    return .nothing(isOutdated: began < insertions)
   }
 
   private func position(of entry: Entry, in className: String) -> (index: Int, isPresent: Bool) {

@@ -14,12 +14,13 @@ extension Pod {
     return lists.joined().allSatisfy { $0.state.terminated != nil || $0.state.waiting != nil }
   }
 
-  /// Whether one of the pod's volumes is this claim. An ephemeral volume counts only if the claim is the pod's.
+  /// Whether the pod, whose `claimNames` must include the claim's, really uses it. An ephemeral volume counts only if
+  /// the claim is the pod's.
   func uses(_ claim: PersistentVolumeClaim, countingEphemeral: Bool = true) -> Bool {
-    spec.volumes.contains { volume in
-      claimName(of: volume) == claim.name
-        && (volume.ephemeral == nil || (countingEphemeral && claim.isOwned(by: self)))
-    }
+    // No ephemeral volume has another name. This saves a scan of the pod's volumes for each of its claims.
+    guard claim.name.utf8.starts(with: "\(name)-".utf8) else { return true }
+    if countingEphemeral, claim.isOwned(by: self) { return true }
+    return spec.volumes.contains { $0.persistentVolumeClaim?.claimName == claim.name }
   }
 }
 

@@ -39,7 +39,7 @@ import Testing
     var (controller, cache) = (controller, Cache(for: controller))
     cache.put(csr)
     return controller.reconcile(
-      csr.key, in: ReconcileContext(cache: cache, now: Self.now.adding(seconds: seconds)))
+      csr.queueKey, in: ReconcileContext(cache: cache, now: Self.now.adding(seconds: seconds)))
   }
 
   /// Returns what the signer writes.
@@ -102,6 +102,15 @@ import Testing
       csr(isApproved: false).adding(.denied, reason: "", message: "", at: Self.now), csr(),
     ]
     #expect(others.allSatisfy { plan(of: CertificateApprover(), for: $0).requests.isEmpty })
+  }
+
+  @Test func `requests are queued by their requester, so that users take turns`() throws {
+    var cache = Cache(for: CertificateApprover())
+    let change = cache.put(try csr())
+
+    for watches in [Watches(of: CertificateApprover()), Watches(of: CertificateCleaner())] {
+      #expect(watches.keys(for: change, in: cache) == [ObjectKey(namespace: "system:node:a", name: "csr")])
+    }
   }
 
   // MARK: Signing

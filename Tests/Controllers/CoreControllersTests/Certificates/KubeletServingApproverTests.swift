@@ -22,23 +22,29 @@ import Testing
     }
   }
 
-  /// Returns "approved", the Event's message, or nil if the request is ignored. The node claims `address` in its status.
-  private func verdict(
-    name: String = "a", dns: String? = nil, address: String = "10.0.0.5", isListed: Bool = true,
-    user: String? = nil
-  ) throws -> String? {
+  private func csr(name: String, dns: String? = nil, address: String, user: String? = nil) throws
+    -> CertificateSigningRequest
+  {
     let request = try CertificateRequest.make(
       subject: DistinguishedName(commonName: "system:node:" + name, organizations: ["system:nodes"]),
       alternativeNames: AlternativeNames(
         dns: [dns ?? name], addresses: [try #require(IPAddress(address)).bytes]),
       key: .generateP256())
-    let csr = CertificateSigningRequest.with {
+    return CertificateSigningRequest.with {
       ($0.metadata.name, $0.spec.request) = ("csr", Base64Data(text: request.pem))
       ($0.spec.signerName, $0.spec.usages) = (
         "kubernetes.io/kubelet-serving", ["digital signature", "server auth"]
       )
       ($0.spec.username, $0.spec.groups) = (user ?? "system:node:" + name, ["system:nodes"])
     }
+  }
+
+  /// Returns "approved", the Event's message, or nil if the request is ignored. The node claims `address` in its status.
+  private func verdict(
+    name: String = "a", dns: String? = nil, address: String = "10.0.0.5", isListed: Bool = true,
+    user: String? = nil
+  ) throws -> String? {
+    let csr = try csr(name: name, dns: dns, address: address, user: user)
     let approver = KubeletServingApprover()
     var cache = Cache(for: approver)
     cache.put(csr)
@@ -46,9 +52,9 @@ import Testing
     cache.put(node("b", ["10.0.0.6", "B.example"]))
     cache.put(ServiceCIDR.with { ($0.metadata.name, $0.spec.cidrs) = ("kubernetes", ["10.96.0.0/12"]) })
     let context = ReconcileContext(cache: cache, now: Timestamp(seconds: 1))
-    guard let step = approver.reconcile(csr.key, in: context).step else { return nil }
+    guard let step = approver.reconcile(csr.queueKey, in: context).step else { return nil }
     let responses = try YAML.parse(Array(Self.servers.utf8)).array ?? []
-    let plan = approver.resume(csr.key, at: step, responses: responses.map { .success($0) }, in: context)
+    let plan = approver.resume(csr.queueKey, at: step, responses: responses.map { .success($0) }, in: context)
     return plan.requests.first?.subresource == "approval" ? "approved" : plan.events.first?.message
   }
 
@@ -79,5 +85,21 @@ import Testing
   ])
   func `a node does not get another's name by taking it`(name: String, reason: String) throws {
     #expect(try verdict(name: name)?.contains(reason) == true)
+  }
+
+  @Test func `a change of a node queues only the requests that it concerns`() throws {
+    let request = try csr(name: "a", address: "10.0.0.5")
+    let watches = Watches(of: KubeletServingApprover())
+    var cache = Cache(for: KubeletServingApprover())
+    cache.put(request)
+
+    let changes = [
+      cache.put(node("b", ["10.0.0.6"])), cache.put(node("a", ["10.0.0.7"])),
+      cache.put(node("b", ["10.0.0.5"])),
+      cache.remove(node("b", [])),
+    ]
+
+    let own = [request.queueKey]
+    #expect(changes.map { watches.keys(for: $0, in: cache) } == [[], own, own, own])
   }
 }

@@ -44,6 +44,22 @@ struct TaintEvictionTests {
     #expect(cluster.events.map(\.message) == ["Marking for deletion Pod default/p"])
   }
 
+  @Test func theFirstMatchingTolerationCountsWithOrWithoutAKey() {
+    let rules: [(key: String, effect: TaintEffect)] = [
+      ("a", .noSchedule), ("a", ""), ("a", .noExecute), ("", .noExecute), ("b", .noExecute),
+    ]
+    let tolerations = NoExecuteTolerations(
+      rules.enumerated().map { index, rule in
+        Toleration.with {
+          ($0.key, $0.effect) = rule
+          $0.operator = "Exists"
+          $0.tolerationSeconds = .init(index)
+        }
+      })
+    #expect(tolerations.duration(under: Self.taint("a")) == .seconds(1))
+    #expect(tolerations.duration(under: Self.taint("b")) == .seconds(3))
+  }
+
   @Test func aTolerationWithoutSecondsOrWithTheMostIsForEver() throws {
     #expect(try !isEvicted(in: cluster(tolerations: "[{key: k, operator: Exists}]"), after: 100_000))
     #expect(try !isEvicted(in: cluster(seconds: .max), after: 100_000))

@@ -86,6 +86,16 @@ struct AttachDetachTests {
     #expect(cluster.events.map(\.message) == (modes == "ReadWriteMany" ? [] : [refusal]))
   }
 
+  @Test func aMultiAttachErrorNamesTenPodsAtMost() throws {
+    try startPod()
+    for index in 10..<22 { try cluster.addPod("p\(index)", claim: "c", on: "n1") }
+    try cluster.addPod("second", claim: "c", on: "n2")
+    try cluster.settle()
+    #expect(
+      cluster.events.last?.message.hasSuffix("first, p10, p11, p12, p13, p14, p15, p16, p17, p18, ...")
+        == true)
+  }
+
   @Test func aVolumeMovesOnlyAfterItIsUnmounted() throws {
     try startPod()
     try attachAndMount()

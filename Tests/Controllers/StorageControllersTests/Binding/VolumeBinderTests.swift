@@ -52,6 +52,20 @@ struct VolumeBinderTests {
     #expect(cluster.claim("c")?.status.phase == "Bound")
   }
 
+  @Test func aClaimWithALargeSelectorFindsItsVolumeOverSeveralTurns() throws {
+    for name in ["a", "b", "c"] { try cluster.addVolume(name) }
+    try cluster.patch(PersistentVolume.self, "c", "metadata: {labels: {k: v0}}")
+    try cluster.settle()
+    let values = (0..<2000).map { "v\($0)" }.joined(separator: ",")
+
+    try cluster.addClaim(
+      "c", spec: "selector: {matchExpressions: [{key: k, operator: In, values: [\(values)]}]}")
+    try cluster.settle()
+
+    #expect(cluster.claim("c")?.spec.volumeName == "c")
+    #expect(cluster.takeEvents().isEmpty)
+  }
+
   @Test func manyClaimsDoNotRaceForOneVolume() throws {
     for index in 0..<10 { try cluster.addVolume("v\(index)") }
     try cluster.settle()
