@@ -122,15 +122,15 @@ class Namespace:
             return 0, ""
 
 
-def reaches_loopback(node):
+def reaches_loopback(node, link="probe"):
     """Whether a new neighbor's datagram to a loopback address gets in, with `route_localnet` on."""
     neighbor = Namespace()
     with contextlib.ExitStack() as stack:
         stack.callback(os.close, neighbor.descriptor)
-        node.ip(f"link add probe type veth peer name eth0 netns {neighbor.path}")
-        stack.callback(node.ip, "link delete probe")
-        node.ip("address add 198.51.100.1/24 dev probe", "link set probe up")
-        node.set("ipv4/conf/probe/route_localnet", 1)
+        node.ip(f"link add {link} type veth peer name eth0 netns {neighbor.path}")
+        stack.callback(node.ip, f"link delete {link}")
+        node.ip(f"address add 198.51.100.1/24 dev {link}", f"link set {link} up")
+        node.set(f"ipv4/conf/{link}/route_localnet", 1)
         neighbor.set("ipv4/conf/eth0/route_localnet", 1)
         neighbor.ip("address delete 127.0.0.1/8 dev lo", "address add 198.51.100.2/24 dev eth0")
         neighbor.ip("link set eth0 up", "route add default via 198.51.100.1")

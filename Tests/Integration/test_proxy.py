@@ -441,6 +441,8 @@ def test_a_setting_that_cannot_be_honored_is_refused(flag):
 @in_nftables
 def test_the_loopback_addresses_are_guarded(net):
     assert reaches_loopback(net.namespace()) and not reaches_loopback(net.node)
+    # WSL2's mirrored mode carries the machine's own loopback traffic over a link of this name.
+    assert reaches_loopback(net.node, link="loopback0")
 
 
 @in_nftables
@@ -481,6 +483,27 @@ def test_no_unusual_value_makes_nft_refuse_the_table(net):
     assert metric(net, "sync_proxy_rules_nftables_sync_failures_total") == 0
     net.api.done("DELETE", f"{SERVICES}/unusual")
     net.until(lambda: "add::" not in table(net), "the Service is gone")
+
+
+@in_nftables
+def test_a_service_that_nft_refuses_is_left_out_alone(net, tmp_path):
+    nft = tmp_path / "nft"
+    nft.write_text(f'#!/bin/sh\nsed s,172.31.0.13,@@, | {shutil.which("nft")} "$@"\n')
+    nft.chmod(0o755)
+    net.kill_proxy()
+    net.create("refused", ["b"], externalIPs=["172.31.0.13"])
+    address = net.create("beside-refused", ["b"])["clusterIP"]
+    try:
+        net.start_proxy("nftables", wrapper=["env", f"PATH={tmp_path}:{os.environ['PATH']}"])
+
+        reaches(net, net.a, address, "b")
+        path = "/api/v1/namespaces/default/events?fieldSelector=reason=ServiceRefused"
+        events = net.until(lambda: net.api.done("GET", path)["items"], "the owner is told")
+        assert [event["involvedObject"]["name"] for event in events] == ["refused"]
+    finally:
+        net.api.done("DELETE", f"{SERVICES}/refused")
+        net.kill_proxy()
+        net.start_proxy("nftables")
 
 
 @pytest.mark.slow

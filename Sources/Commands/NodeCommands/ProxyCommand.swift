@@ -37,7 +37,7 @@ struct ProxyCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "What tells pods from other clients: ClusterCIDR, or NodeCIDR for the ranges of this Node.",
       valueName: "mode"))
-  var detectLocalMode = ProxySettings.PodDetection.clusterCIDR.rawValue
+  var detectLocalMode = ServiceProxySettings.PodDetection.clusterCIDR.rawValue
 
   @Option(
     help: ArgumentHelp(
@@ -57,11 +57,11 @@ struct ProxyCommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "Limit of one Service's ports times addresses times endpoints. A larger one is served in part.",
       valueName: "count"))
-  var maxServiceEntries = ProxySettings.defaultServiceEntries
+  var maxServiceEntries = ServiceProxySettings.defaultServiceEntries
 
   @Option(
     help: ArgumentHelp("The same limit for all Services of one namespace together.", valueName: "count"))
-  var maxNamespaceEntries = ProxySettings.defaultNamespaceEntries
+  var maxNamespaceEntries = ServiceProxySettings.defaultNamespaceEntries
 
   @Flag(help: "Remove the table and the addresses that the proxy has made, and exit.")
   var cleanup = false
@@ -121,16 +121,16 @@ struct ProxyCommand: AsyncParsableCommand {
     return process
   }
 
-  private func settings() throws -> ProxySettings {
-    var settings = ProxySettings(nodeName: try MachineIdentity.nodeName(override: hostnameOverride))
-    guard let detection = ProxySettings.PodDetection(rawValue: detectLocalMode) else {
+  private func settings() throws -> ServiceProxySettings {
+    var settings = ServiceProxySettings(nodeName: try MachineIdentity.nodeName(override: hostnameOverride))
+    guard let detection = ServiceProxySettings.PodDetection(rawValue: detectLocalMode) else {
       throw ValidationError("--detect-local-mode must be ClusterCIDR or NodeCIDR, not '\(detectLocalMode)'")
     }
     guard (0...31).contains(iptablesMasqueradeBit) else {
       throw ValidationError(
         "--iptables-masquerade-bit must be between 0 and 31, not \(iptablesMasqueradeBit)")
     }
-    let limits = ProxySettings.entryLimits
+    let limits = ServiceProxySettings.entryLimits
     for (flag, value) in [
       ("--max-service-entries", maxServiceEntries), ("--max-namespace-entries", maxNamespaceEntries),
     ]

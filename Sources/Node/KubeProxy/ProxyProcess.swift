@@ -17,7 +17,7 @@ package enum ProxyMode: String, CaseIterable, Sendable {
 package struct ProxyProcess: Sendable {
   package typealias ListenAddress = (host: String, port: Int)
 
-  package var settings: ProxySettings
+  package var settings: ServiceProxySettings
   /// Nil for nftables where that works, and user space elsewhere.
   package var mode: ProxyMode?
   package var conntrack = ConntrackSettings()
@@ -26,7 +26,7 @@ package struct ProxyProcess: Sendable {
   private let logger: Logger
   private let metrics = ProxyMetrics()
 
-  package init(_ settings: ProxySettings, logger: Logger) {
+  package init(_ settings: ServiceProxySettings, logger: Logger) {
     self.settings = settings
     self.logger = logger
   }
@@ -62,6 +62,7 @@ package struct ProxyProcess: Sendable {
         await withTaskExecutorPreference(globalConcurrentExecutor) {
           await apply(update, with: forwarder, link)
         }
+        guard !update.isTrial else { continue }
         if let layout = update.layout { healthChecks.yield(.ranges(layout.nodePortRanges)) }
         if let ports = update.healthCheckPorts { healthChecks.yield(.ports(ports)) }
       }
@@ -116,6 +117,9 @@ package struct ProxyProcess: Sendable {
   private func apply(
     _ update: ProxyUpdate, with forwarder: any ServiceForwarder, _ link: ComponentLink<ServiceProxy>
   ) async {
+    if update.isTrial, let layout = update.layout {
+      return await runTrial(layout, routes: update.changes, with: forwarder, link)
+    }
     let start = Clocks.monotonicNanoseconds()
     do {
       try await forwarder.apply(update)
@@ -123,7 +127,7 @@ package struct ProxyProcess: Sendable {
       guard !Task.isCancelled else { return }
       metrics.failedUpdates.add(1)
       return link.send { proxy, time in
-        proxy.updateFailed(at: time)
+        if update.layout == nil { proxy.updateFailed(at: time) } else { proxy.replacementFailed(at: time) }
         return [.log(.error, "cannot update the rules, and will replace them all: \(error)")]
       }
     }
@@ -139,6 +143,19 @@ package struct ProxyProcess: Sendable {
       level: update.layout == nil ? .debug : .info, "\(verb) \(count) routes in \(elapsed / 1_000_000) ms")
     link.send { proxy, time in
       proxy.updateSucceeded(at: time, flowSearch: .nanoseconds(end - applied))
+      return []
+    }
+  }
+
+  private func runTrial(
+    _ layout: NetworkLayout, routes: [RouteChange], with forwarder: any ServiceForwarder,
+    _ link: ComponentLink<ServiceProxy>
+  ) async {
+    var refusal: String?
+    do { try await forwarder.check(layout, routes: routes) } catch { refusal = "\(error)" }
+    guard !Task.isCancelled else { return }
+    link.send { [refusal] proxy, time in
+      proxy.trialEnded(refusal: refusal, at: time)
       return []
     }
   }

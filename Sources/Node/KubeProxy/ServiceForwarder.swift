@@ -3,6 +3,9 @@ protocol ServiceForwarder: AnyObject {
   /// After a failure, the next update replaces everything.
   func apply(_ update: ProxyUpdate) async throws
 
+  /// Throws unless a replacement with these routes would succeed. It changes nothing.
+  func check(_ layout: NetworkLayout, routes: [RouteChange]) async throws
+
   /// Forgets these flows, so that their next packets get another endpoint.
   func delete(_ flows: StaleFlows)
 

@@ -46,6 +46,8 @@ extension [Destination] {
 struct ProxyHarness {
   var proxy: ServiceProxy
   var uptime = Duration.zero
+  /// Whether nft refuses an update or a trial.
+  var refuses: (ProxyUpdate) -> Bool = { _ in false }
   private(set) var routes: [String: Route] = [:]
   private(set) var elements: Set<SetElement> = []
   private(set) var chains: Set<String> = []
@@ -56,7 +58,7 @@ struct ProxyHarness {
 
   init(
     services: [PackedObject] = [], slices: [PackedObject] = [], synced: Bool = true,
-    settings: ProxySettings = ProxySettings(nodeName: "node")
+    settings: ServiceProxySettings = ServiceProxySettings(nodeName: "node")
   ) throws {
     proxy = ServiceProxy(settings)
     guard synced else { return }
@@ -85,6 +87,14 @@ struct ProxyHarness {
   @discardableResult
   mutating func settle(flowSearch: Duration = .zero) -> ProxyUpdate? {
     guard let update = proxy.takeEffects().first else { return nil }
+    guard !update.isTrial else {
+      proxy.trialEnded(refusal: refuses(update) ? "no" : nil, at: time)
+      return update
+    }
+    guard !refuses(update) else {
+      if update.layout == nil { proxy.updateFailed(at: time) } else { proxy.replacementFailed(at: time) }
+      return update
+    }
     if let layout = update.layout {
       (ruleset, routes, elements, chains) = (Ruleset(layout), [:], [], [TableSchema.refuseChain])
     }

@@ -15,7 +15,7 @@ struct NetworkLayout: Equatable, Sendable {
 }
 
 extension NetworkLayout {
-  init(_ settings: ProxySettings, node: NodeInfo, serviceRanges: [CIDR]) {
+  init(_ settings: ServiceProxySettings, node: NodeInfo, serviceRanges: [CIDR]) {
     let usesClusterRanges = settings.podDetection == .clusterCIDR && !settings.clusterRanges.isEmpty
     podRanges = usesClusterRanges ? settings.clusterRanges : node.podRanges
     // Unless it is configured, the Node's range is a guess: some network plugins allocate elsewhere.

@@ -9,6 +9,8 @@ struct ProxyUpdate: Equatable, Sendable {
   var staleFlows = StaleFlows()
   /// The Service of each health check node port, or nil if they are the same as before.
   var healthCheckPorts: [UInt16: ObjectKey]?
+  /// Nothing is changed. The outcome only says whether a replacement with these routes would be accepted.
+  var isTrial = false
 }
 
 /// What a load balancer is told about a Service with the external traffic policy `Local`.

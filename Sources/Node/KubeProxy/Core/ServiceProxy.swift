@@ -19,6 +19,10 @@ struct ServiceProxy: HostedComponent {
   private enum Phase: Equatable {
     case idle
     case applying
+    /// A trial of the search is in flight.
+    case searching
+    /// The trial of a refused Service is in flight.
+    case retrying(ObjectKey)
     case backingOff(until: Duration)
   }
 
@@ -33,7 +37,7 @@ struct ServiceProxy: HostedComponent {
   /// After a search for stale flows that has taken longer than this, the next waits four times as long as it took.
   private static let slowFlowSearch = Duration.milliseconds(250)
 
-  private let settings: ProxySettings
+  private let settings: ServiceProxySettings
   private var directory: ServiceDirectory
   private(set) var node = NodeInfo()
   private var serviceRanges: [String: [CIDR]] = [:]
@@ -51,6 +55,11 @@ struct ServiceProxy: HostedComponent {
   private var needsReplacement = true
   private var phase = Phase.idle
   private var failures: (count: Int, lastAt: Duration)?
+  /// Invariant: `table` does not change during a search.
+  private var search: CulpritSearch?
+  private var refused: RefusedServices
+  /// The replacement after a search takes no further change, or a stream of refused Services could starve it.
+  private var hasFoundCulprits = false
 
   private var uptime = Duration.zero
   private var pendingSince: Duration?
@@ -58,18 +67,19 @@ struct ServiceProxy: HostedComponent {
   private(set) var lastUpdated: Timestamp?
   private var changeCounts = (services: 0, slices: 0)
 
-  init(_ settings: ProxySettings) {
+  init(_ settings: ServiceProxySettings) {
     self.settings = settings
     directory = ServiceDirectory(nodeName: settings.nodeName)
     limiter = ServiceLimiter(settings)
+    refused = RefusedServices(nodeName: settings.nodeName)
   }
 
   var deadline: Duration? {
-    guard limiter.reports.isEmpty else { return uptime }
+    guard limiter.reports.isEmpty, refused.reports.isEmpty else { return uptime }
     if case .backingOff(let until) = phase { return until }
     guard phase == .idle, unsynced.isEmpty else { return nil }
     guard directory.changed.isEmpty else { return uptime }
-    return staleFlows.isEmpty ? nil : nextFlowSearch
+    return [staleFlows.isEmpty ? nil : nextFlowSearch, refused.deadline].compactMap(\.self).min()
   }
 
   func isHealthy(at uptime: Duration) -> Bool {
@@ -87,7 +97,7 @@ struct ServiceProxy: HostedComponent {
       if let watch = Watch(rawValue: id.rawValue) { return handle(update, of: watch) }
     case .timer:
       if case .backingOff(let until) = phase, until <= uptime { phase = .idle }
-      return limiter.takeReports()
+      return limiter.takeReports() + refused.takeReports()
     case .response, .becameLeader, .lostLeadership:
       break
     }
@@ -110,6 +120,32 @@ struct ServiceProxy: HostedComponent {
     uptime = time.uptime
     needsReplacement = true
     backOff()
+  }
+
+  /// The last update has failed although it depended on nothing that was in force. A Service may be the cause.
+  mutating func replacementFailed(at time: ComponentTime) {
+    updateFailed(at: time)
+    search = CulpritSearch(among: table.services)
+  }
+
+  /// The last update was a trial. `refusal` is nil if it was accepted.
+  mutating func trialEnded(refusal: String?, at time: ComponentTime) {
+    uptime = time.uptime
+    if case .retrying(let key) = exchange(&phase, with: .idle) {
+      refused.trialEnded(of: key, isAccepted: refusal == nil, at: uptime)
+      if refusal == nil { directory.changed.insert(key) }
+      return
+    }
+    search?.record(refusal: refusal)
+    guard search?.next == nil, let culprits = search.take()?.culprits else { return }
+    hasFoundCulprits = !culprits.isEmpty
+    for culprit in culprits {
+      let key = culprit.service
+      if let service = directory.services[key] {
+        refused.insert(culprit, uid: service.uid, routes: table.routes(of: key), at: uptime)
+      }
+      leaveOut(key)
+    }
   }
 
   /// Another program has changed what was in force. Returns false if a replacement was already due.
@@ -205,11 +241,19 @@ struct ServiceProxy: HostedComponent {
     let ranges = serviceRanges.sorted { $0.key < $1.key }.flatMap(\.value)
     let current = NetworkLayout(settings, node: node, serviceRanges: ranges)
     let replaces = needsReplacement || current != layout
+    if let group = search?.next {
+      phase = .searching
+      return [trial(of: group.map { ($0, table.routes(of: $0)) })]
+    }
+    if !replaces, let (key, routes) = refused.takeTrial(at: uptime) {
+      phase = .retrying(key)
+      return [trial(of: [(key, routes)])]
+    }
     isDeletingFlows = nextFlowSearch <= uptime
     let isDue = replaces || (isDeletingFlows && !staleFlows.isEmpty)
     guard isDue || !directory.changed.isEmpty else { return [] }
 
-    let portsChanged = reconcileChangedServices()
+    let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
     var update = ProxyUpdate(changes: table.takeChanges())
     guard isDue || portsChanged || !update.changes.isEmpty else { return [] }
     for change in update.changes { staleFlows.note(change) }
@@ -225,6 +269,17 @@ struct ServiceProxy: HostedComponent {
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]
+  }
+
+  private func trial(of services: [(ObjectKey, [(Frontend, Route)])]) -> ProxyUpdate {
+    var routes = RouteTable()
+    for (key, claimed) in services { routes.set(claimed, of: key) }
+    return ProxyUpdate(layout: layout, changes: routes.all, isTrial: true)
+  }
+
+  private mutating func leaveOut(_ key: ObjectKey) {
+    table.set([], of: key)
+    healthChecks[key] = nil
   }
 
   /// Returns whether a health check node port has changed.
@@ -261,8 +316,8 @@ struct ServiceProxy: HostedComponent {
     var work = 1 + unread + (entries.removeValue(forKey: key) ?? 0)
     for slice in slices { work += 1 + slice.ports.count + slice.members.count }
     guard let size, let service = directory.services[key] else {
-      table.set([], of: key)
-      healthChecks[key] = nil
+      leaveOut(key)
+      refused.remove(key)
       return work
     }
     let served = limiter.admit(size, of: key, uid: service.uid, unreadSlices: unread)
@@ -270,8 +325,9 @@ struct ServiceProxy: HostedComponent {
     if served[.endpoints] < size[.endpoints] {
       subset = EndpointSelection.Subset(count: served[.endpoints], seed: FNV1a.hash64(settings.nodeName.utf8))
     }
-    table.set(
-      service.reduced(to: served).routes(of: key, slices: slices, node: node, subset: subset), of: key)
+    let routes = service.reduced(to: served).routes(of: key, slices: slices, node: node, subset: subset)
+    guard !refused.holdBack(routes, of: key) else { return work + served.cost }
+    table.set(routes, of: key)
     healthChecks[key] = HealthCheck(service, slices: slices)
     entries[key] = served.cost
     return work + served.cost
@@ -291,5 +347,7 @@ struct ServiceProxy: HostedComponent {
       Double(directory.changed.members.count))
     text.family("tern_proxy_reduced_services", .gauge, "Services that are too large to be served in full.")
     text.sample("tern_proxy_reduced_services", "", Double(limiter.reducedCount))
+    text.family("tern_proxy_refused_services", .gauge, "Services that are left out because nft refuses them.")
+    text.sample("tern_proxy_refused_services", "", Double(refused.count))
   }
 }

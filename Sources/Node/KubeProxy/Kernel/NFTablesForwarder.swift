@@ -32,7 +32,16 @@ final class NFTablesForwarder: ServiceForwarder {
 
   /// Throws unless the kernel would take the table from this process. It changes nothing.
   static func checkSupport() async throws {
-    let script = TableTransaction().replacementScript(NetworkLayout(), affinity: [])
+    try await check(script: TableTransaction().replacementScript(NetworkLayout(), affinity: []))
+  }
+
+  func check(_ layout: NetworkLayout, routes: [RouteChange]) async throws {
+    var ruleset = Ruleset(layout)
+    try await Self.check(script: ruleset.apply(routes).replacementScript(layout, affinity: []))
+  }
+
+  /// The kernel goes through the whole transaction, and then rolls it back.
+  private static func check(script: String) async throws {
     try await nft.run(["--check", "-f", "-"], input: Array(script.utf8))
   }
 

@@ -51,6 +51,9 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
     }.get()
   }
 
+  /// A frontend that cannot be served fails no update.
+  func check(_ layout: NetworkLayout, routes: [RouteChange]) {}
+
   /// A listener checks the endpoint of a flow at each datagram.
   func delete(_ flows: StaleFlows) {}
 

@@ -10,9 +10,10 @@ import Testing
     "[\((1...count).map(item).joined(separator: ", "))]"
   }
 
-  private static func settings(node: String = "node", service: Int, namespace: Int = 250_000) -> ProxySettings
+  private static func settings(node: String = "node", service: Int, namespace: Int = 250_000)
+    -> ServiceProxySettings
   {
-    var settings = ProxySettings(nodeName: node)
+    var settings = ServiceProxySettings(nodeName: node)
     (settings.maxServiceEntries, settings.maxNamespaceEntries) = (service, namespace)
     return settings
   }

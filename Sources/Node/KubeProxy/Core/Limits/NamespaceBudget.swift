@@ -9,7 +9,7 @@ struct NamespaceBudget: Sendable {
   /// Invariant: the allowances descend, and each total is what the Services would cost under its allowance.
   private var levels: [(allowance: Int, total: Int)] = []
 
-  init(_ settings: ProxySettings) {
+  init(_ settings: ServiceProxySettings) {
     limit = settings.maxNamespaceEntries
     var allowance = settings.maxServiceEntries
     while allowance > Self.minimumAllowance {

@@ -3,13 +3,13 @@ internal import KubeObject
 
 /// Decides how much of each Service is served, and tells its owner if that is not all of it.
 struct ServiceLimiter: Sendable {
-  private let settings: ProxySettings
+  private let settings: ServiceProxySettings
   private var budgets: [String: NamespaceBudget] = [:]
   /// What each reduced Service was last told to lack. A mere change of the numbers is no news.
   private var reported: [ObjectKey: [ServiceSize.Dimension]] = [:]
   private(set) var reports: [ComponentOutput] = []
 
-  init(_ settings: ProxySettings) { self.settings = settings }
+  init(_ settings: ServiceProxySettings) { self.settings = settings }
 
   var reducedCount: Int { reported.count }
 

@@ -23,6 +23,17 @@ struct RouteTable: Sendable {
 
   subscript(frontend: Frontend) -> Route? { claims[frontend]?.first?.route }
 
+  /// The Services that have a route.
+  var services: [ObjectKey] { Array(frontends.keys) }
+
+  /// All that the Service claims, also where another takes precedence.
+  func routes(of service: ObjectKey) -> [(Frontend, Route)] {
+    (frontends[service] ?? []).map { frontend, rank in
+      let list = claims[frontend] ?? []
+      return (frontend, list[Self.position(of: service, rank: rank, in: list)].route)
+    }
+  }
+
   /// Replaces the Service's routes. If it has a frontend twice, the first route of the best rank counts.
   mutating func set(_ routes: [(Frontend, Route)], of service: ObjectKey) {
     for (frontend, rank) in frontends[service] ?? [] {

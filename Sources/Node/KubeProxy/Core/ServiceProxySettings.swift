@@ -1,6 +1,6 @@
 package import KubeObject
 
-package struct ProxySettings: Sendable {
+package struct ServiceProxySettings: Sendable {
   package enum NodePortAddresses: Equatable, Sendable {
     case all
     /// The Node's first address of each family.
