@@ -15,6 +15,7 @@ from polling import eventually
 pytestmark = pytest.mark.tern
 
 KUBERNETES = "kubernetes.default.svc.cluster.local"
+UNAVAILABLE = "tern.dev/DNSUnavailable"
 
 
 @pytest.fixture(scope="module")
@@ -120,6 +121,41 @@ def test_names_resolve_after_a_start_without_an_api_server(plane, tmp_path):
     start(plane, "dns", tmp_path, *dns_flags(port), f"--master=https://127.0.0.1:{dead}")
 
     eventually(lambda: resolves(port), 90, plane.logs)
+
+
+@pytest.mark.slow
+def test_a_server_without_a_zone_does_not_take_over(plane, tmp_path):
+    port, dead = free_ports(2)
+    first, saved = start(plane, "dns", tmp_path, *dns_flags(port)), tmp_path / "zone.json"
+    eventually(lambda: saved.exists() and "10.96.0.1" in saved.read_text(), 90, plane.logs)
+    saved.unlink()
+
+    second = start(plane, "dns", tmp_path, *dns_flags(port), f"--master=https://127.0.0.1:{dead}")
+
+    eventually(lambda: "has not been read yet" in second.log.read_text(), 90, plane.logs)
+    assert f"process {first.process.pid} keeps answering" in second.log.read_text()
+    assert (tmp_path / "standby-lock/tern.pid").read_text().strip() == str(second.process.pid)
+    assert all(resolves(port) for _ in range(20))
+
+
+@pytest.mark.parametrize("recovers", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_the_node_reports_a_server_that_keeps_failing(plane, tmp_path, recovers):
+    def conditions():
+        return {each["type"]: each["status"] for each in plane.api.done("GET", path)["status"]["conditions"]}
+
+    path, status = "/api/v1/nodes/a", {"conditions": [{"type": "Other", "status": "True"}]}
+    plane.api.done("POST", "/api/v1/nodes", {"metadata": {"name": "a"}, "status": status})
+    with udp_socket() as occupant:
+        occupant.bind(("127.0.0.1", 0))
+        node = start_node(plane, tmp_path, occupant.getsockname()[1])
+
+        eventually(lambda: conditions() == {"Other": "True", UNAVAILABLE: "True"}, 90, plane.logs)
+
+    if recovers:
+        eventually(lambda: conditions()[UNAVAILABLE] == "False", 90, plane.logs)
+    node.process.send_signal(signal.SIGINT)
+    assert node.process.wait(30) == 0
+    plane.api.done("DELETE", path)
 
 
 def test_a_lost_datagram_is_sent_again(plane, tmp_path):

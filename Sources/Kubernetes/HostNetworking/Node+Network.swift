@@ -9,6 +9,8 @@ package enum NodeNetworkKey {
   package static let nextHops = "tern.dev/route-via"
   /// A label with the port on which the node runs `tern dns`.
   package static let dnsPort = "tern.dev/dns-port"
+  /// A condition, written by `tern node`: its DNS server keeps failing.
+  package static let dnsUnavailable = "tern.dev/DNSUnavailable"
 }
 
 extension Node {

@@ -85,6 +85,34 @@ import Testing
     #expect(!holders.contains(nil) && holders[0] != holders[1] && holders[1] == holders[2])
   }
 
+  private func setAddresses(_ entries: [String]) throws {
+    try cluster.patch(
+      Node.self, "node-1", subresource: "status", type: .merge,
+      "status: {addresses: [{type: InternalIP, address: 192.0.2.1}, \(entries.joined(separator: ", "))]}")
+    try cluster.settle()
+  }
+
+  @Test(arguments: ["InternalIP", "ExternalIP", "Hostname"])
+  func `no Service gets a further address of a node while that lists it`(type: String) throws {
+    try setAddresses(["{type: \(type), address: 192.0.2.3}"])
+
+    for name in ["a", "b"] { try cluster.addService(name) }
+    try cluster.settle()
+    let whileListed = claims
+    try setAddresses(["{type: Hostname, address: node-1}"])
+
+    #expect(whileListed == ["192.0.2.4"] && claims == ["192.0.2.3", "192.0.2.4"])
+  }
+
+  @Test func `no Service can ask for an address of a node, however many that lists`() throws {
+    try setAddresses((3...4).map { "{type: InternalIP, address: 192.0.2.\($0)}" })
+
+    try cluster.addService("a", "loadBalancerIP: 192.0.2.3")
+    try cluster.settle()
+
+    #expect(service("a").status.conditions.map(\.reason) == ["AddressInUse"] && claims == [])
+  }
+
   @Test func `a node cannot empty the pool by listing its addresses`() throws {
     let all = (1...4).map { "{type: InternalIP, address: 192.0.2.\($0)}" }.joined(separator: ", ")
     try cluster.patch(

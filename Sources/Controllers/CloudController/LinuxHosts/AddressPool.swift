@@ -48,14 +48,23 @@ package struct AddressPool: Sendable {
     address.isRoutable && ranges.contains { $0.contains(address) }
   }
 
+  /// How many addresses of the family `firstAddress` chooses from.
+  func count(of family: IPAddress.Family) -> Int {
+    ranges.filter { $0.lowerBound.family == family }.reduce(0) { $0 + Int(Self.usedCount(of: $1)) }
+  }
+
+  /// A larger range has no use, and the search for a free address must end soon.
+  private static func usedCount(of range: ClosedRange<IPAddress>) -> UInt128 {
+    min(range.upperBound.number - range.lowerBound.number, 0xffff) + 1
+  }
+
   /// Searches the ranges in order, each round from a place that follows from the seed. Services that are created
   /// together thus rarely want the same address, and one that is created again tends to get its old one.
   func firstAddress(of family: IPAddress.Family, seed: UInt64, where isFree: (IPAddress) -> Bool)
     -> IPAddress?
   {
     for range in ranges where range.lowerBound.family == family {
-      // A larger range has no use, and the search for a free address must end soon.
-      let count = min(range.upperBound.number - range.lowerBound.number, 0xffff) + 1
+      let count = Self.usedCount(of: range)
       for step in 0..<count {
         let address = IPAddress(family, range.lowerBound.number + (UInt128(seed) + step) % count)
         if address.isRoutable, isFree(address) { return address }

@@ -21,20 +21,19 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     return isComplete ? ["all"] : ["all", "waiting"]
   }
 
-  private static let nodesByAddress = CacheIndex<Node>("load-balancer-node-address") {
-    Set(reservedAddresses(of: $0)).sorted().map(\.text)
-  }
+  private let pool: AddressPool
+  private let nodesByListedAddress: CacheIndex<Node>
+  private let nodesByReservedAddress: CacheIndex<Node>
 
-  /// The addresses of a node that no Service gets: its first of each type and family. A node writes its own list, and
-  /// could otherwise empty the pool.
-  private static func reservedAddresses(of node: Node) -> [IPAddress] {
-    ["InternalIP", "ExternalIP"].flatMap { type -> [IPAddress] in
-      let addresses = node.ipAddresses(ofType: type)
-      return [IPAddress.Family.v4, .v6].compactMap { family in addresses.first { $0.family == family } }
+  init(pool: AddressPool) {
+    self.pool = pool
+    nodesByListedAddress = CacheIndex("load-balancer-node-address") {
+      pool.addresses(listedBy: $0).map(\.text)
+    }
+    nodesByReservedAddress = CacheIndex("load-balancer-reserved-address") {
+      pool.addresses(reservedBy: $0).map(\.text)
     }
   }
-
-  let pool: AddressPool
 
   var controllers: [any Reconciler] { [AddressClaimCollector()] }
 
@@ -43,15 +42,16 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(AddressClaim.byService)
     watches.index(HolderChoice.eligibleNodes)
     watches.index(HolderChoice.cordonedNodes)
-    watches.index(Self.nodesByAddress)
+    watches.index(nodesByListedAddress)
+    watches.index(nodesByReservedAddress)
     watches.index(HolderChoice.slicesByService)
-    watches.watch(Node.self) { old, new, cache in
+    watches.watch(Node.self) { [pool] old, new, cache in
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
         && old?.spec.unschedulable == new?.spec.unschedulable
       guard isSame else { return cache.keys(Self.services, "all") }
-      let before = old.map(Self.reservedAddresses) ?? []
-      let mayRelease = before.contains(where: pool.contains) && before != new.map(Self.reservedAddresses)
+      let listsAny = old.map { !pool.addresses(listedBy: $0).isEmpty } ?? false
+      let mayRelease = listsAny && old?.status.addresses != new?.status.addresses
       return mayRelease ? cache.keys(Self.services, "waiting") : []
     }
     watches.watch(EndpointSlice.self) { old, new, cache in
@@ -169,15 +169,21 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     }
     if let address = usable.first { return .usable(address) }
     func isFree(_ address: IPAddress) -> Bool {
-      isUnclaimed(address) && cache.count(Self.nodesByAddress, address.text) == 0
+      isUnclaimed(address) && cache.count(nodesByListedAddress, address.text) == 0
+    }
+    func isUnreserved(_ address: IPAddress) -> Bool {
+      isUnclaimed(address) && cache.count(nodesByReservedAddress, address.text) == 0
     }
     if let requested {
       return isFree(requested)
         ? .free(requested)
         : .failed(reason: "AddressInUse", message: "loadBalancerIP \(requested.text) is in use")
     }
-    return pool.firstAddress(of: family, seed: HolderChoice.hash(service.key.description), where: isFree)
-      .map(Allocation.free)
+    let seed = HolderChoice.hash(service.key.description)
+    let address =
+      pool.firstAddress(of: family, seed: seed, where: isFree)
+      ?? pool.firstAddress(of: family, seed: seed, where: isUnreserved)
+    return address.map(Allocation.free)
       ?? .failed(
         reason: "NoAddress", message: "all \(family.rawValue) addresses of --load-balancer-pool are in use")
   }

@@ -3,7 +3,8 @@ internal import HostNetworking
 internal import KubeObject
 internal import KubeTypes
 
-/// Keeps the Service kube-system/kube-dns, whose endpoints are the ready nodes that run `tern dns`.
+/// Keeps the Service kube-system/kube-dns, whose endpoints are the ready nodes that run `tern dns`. A node
+/// that reports its server as unavailable is left out.
 ///
 /// Once the Service selects a ready pod, such as CoreDNS's, the controller removes its slices.
 ///
@@ -100,6 +101,9 @@ struct ClusterDNSController: Reconciler {
   private func server(on node: Node) -> Server? {
     guard let port = node.labels[NodeNetworkKey.dnsPort].flatMap({ Int($0) }), (1...65535).contains(port),
       node.isReady,
+      !node.status.conditions.contains(where: {
+        $0.type == NodeNetworkKey.dnsUnavailable && $0.status == .true
+      }),
       let address = node.ipAddresses(ofType: "InternalIP").first(where: { $0.family == address.family })
     else { return nil }
     return Server(node: node.name, address: address, port: port)

@@ -87,11 +87,19 @@ package final class DNSServer: @unchecked Sendable {
     }
   }
 
-  /// The saved zone is used early if no other server answers meanwhile.
+  /// The saved zone is used early if no other server answers meanwhile. Without a zone, this server does not replace
+  /// one that may have it.
   private func stopWaitingForSync(after seconds: Int) {
-    let isOverdue = seconds >= Self.syncTimeout
-    guard isOverdue || (seconds == 1 && handover.predecessor == nil) else { return }
+    let (isOverdue, predecessor) = (seconds >= Self.syncTimeout, handover.predecessor)
+    if predecessor != nil { handover.standBy() }
+    guard isOverdue || (seconds == 1 && predecessor == nil) else { return }
     let saved = file?.read()
+    if saved == nil, let predecessor {
+      guard seconds == Self.syncTimeout else { return }
+      return logger.warning(
+        "the cluster has not been read yet; until an API server responds, process \(predecessor) keeps answering"
+      )
+    }
     guard isOverdue || saved != nil else { return }
     waitsForSync = false
     let consequence = saved == nil ? "get SERVFAIL" : "are as they were last saved"

@@ -17,6 +17,8 @@ package struct NodeSupervisor {
   private let logger: Logger
   private var schedule: RestartSchedule
   private var dnsWatchdog = Watchdog()
+  private var dnsHealth = DNSHealth()
+  private let dnsCondition: DNSConditionReporter
 
   /// `runDirectory` gets a file `COMPONENT.pid` for each running component.
   package init(_ plan: NodePlan, runDirectory: String, logger: Logger) {
@@ -24,6 +26,7 @@ package struct NodeSupervisor {
     self.runDirectory = runDirectory
     self.logger = logger
     schedule = RestartSchedule(plan.components)
+    dnsCondition = DNSConditionReporter(plan, logger: logger)
   }
 
   private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
@@ -37,9 +40,12 @@ package struct NodeSupervisor {
     let signals = Signals.pipe([SIGTERM, SIGINT, SIGCHLD, SIGUSR1])
     Signals.ignoreBrokenPipes()
     defer { stop(signals) }
+    let reporting = Task { [dnsCondition] in await dnsCondition.run() }
+    defer { reporting.cancel() }
     while true {
       for component in schedule.due(at: now) { start(component) }
       checkDNS()
+      dnsCondition.report(dnsHealth)
       let check = schedule.process(of: .dns).map { _ in dnsWatchdog.nextCheck }
       if let request = wait(for: signals, until: [schedule.nextStart, check].compactMap(\.self).min()) {
         // SIGINT comes from a terminal, and no restart follows it.
@@ -52,6 +58,7 @@ package struct NodeSupervisor {
             "`tern \(plan.arguments(of: component).joined(separator: " "))` has an invalid command line; "
               + "see its message above", status: .usage)
         }
+        if component == .dns { dnsHealth.failed() }
         logger.warning("\(component.rawValue) \(termination); starting it again in \(delay)")
       }
     }
@@ -86,6 +93,7 @@ package struct NodeSupervisor {
       logger.error("cannot start \(component.rawValue): \(String(cString: strerror(errno)))")
       schedule.started(component, as: Self.noProcess, at: now)
       schedule.exited(Self.noProcess, at: now)
+      if component == .dns { dnsHealth.failed() }
       return
     }
     schedule.started(component, as: process, at: now)
@@ -104,7 +112,10 @@ package struct NodeSupervisor {
     var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
     poll(&waiting, 1, deadline.map { Int32(max(($0 - now) / .milliseconds(1), 0).rounded(.up)) } ?? -1)
     let received = Signals.drain(signals)
-    if received.contains(SIGUSR1) { dnsWatchdog.heartbeat() }
+    if received.contains(SIGUSR1) {
+      dnsWatchdog.heartbeat()
+      dnsHealth.heartbeat()
+    }
     return received.first { $0 == SIGTERM || $0 == SIGINT }
   }
 

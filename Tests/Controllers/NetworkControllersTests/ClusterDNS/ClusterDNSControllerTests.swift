@@ -42,6 +42,19 @@ import Testing
     #expect(endpoints == ["192.0.2.2:1053 node-2"])
   }
 
+  @Test func `a node is no endpoint while its server is unavailable`() throws {
+    var counts: [Int] = []
+
+    for status in ["True", "False"] {
+      try setStatus(
+        "node-1",
+        "conditions: [{type: Ready, status: 'True'}, {type: tern.dev/DNSUnavailable, status: '\(status)'}]")
+      counts.append(endpoints.count)
+    }
+
+    #expect(counts == [1, 2])
+  }
+
   private func addSelector() throws {
     try cluster.patch(Service.self, "kube-dns", in: "kube-system", "spec: {selector: {k8s-app: kube-dns}}")
     try cluster.settle()
