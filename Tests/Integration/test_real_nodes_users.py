@@ -1,6 +1,7 @@
 """Which local users can use a cluster with real nodes, and through it become root."""
 
 import contextlib
+import os
 import socket
 
 import pytest
@@ -67,6 +68,47 @@ def test_a_firewall_reload_never_opens_the_store_and_the_tables_return(real_clus
         real_cluster.kill(*real_cluster.nodes, signal="CONT")
 
     wait_for(lambda: ruleset() == before)
+
+
+@pytest.mark.parametrize(("family", "suffix", "chain"), [("ip", "", "input"), ("inet", "-store", "owners")])
+def test_a_flushed_chain_returns(real_cluster, family, suffix, chain):
+    bridge = next(word for word in real_cluster.output("nft", "list tables ip").split() if "tern-" in word)
+    name = f"{family} {bridge}{suffix}"
+    before = real_cluster.output("nft", f"list chain {name} {chain}")
+
+    real_cluster.output("nft", f"flush chain {name} {chain}")
+
+    wait_for(lambda: real_cluster.output("nft", f"list chain {name} {chain}") == before)
+
+
+def admitted_users(cluster):
+    return [user for user in (INVOKING_USER, STRANGER) if connects(cluster, user, CLIENT)]
+
+
+def up_as(cluster, user):
+    return cluster.run("env", f"SUDO_UID={user}", cluster.binary, "up", "--detach")
+
+
+def test_a_running_cluster_stays_with_its_user(real_cluster):
+    result = up_as(real_cluster, STRANGER)
+
+    assert f"stays with user {INVOKING_USER}" in result.stderr
+    assert admitted_users(real_cluster) == [INVOKING_USER]
+    assert real_cluster.kubeconfig.stat().st_uid == INVOKING_USER
+
+
+def test_the_first_user_of_a_running_cluster_is_admitted(real_cluster):
+    try:
+        # As if it had been started in root's own shell.
+        os.chown(real_cluster.kubeconfig, 0, -1)
+
+        up_as(real_cluster, STRANGER)
+
+        wait_for(lambda: admitted_users(real_cluster) == [STRANGER])
+    finally:
+        os.chown(real_cluster.kubeconfig, 0, -1)
+        up_as(real_cluster, INVOKING_USER)
+        wait_for(lambda: admitted_users(real_cluster) == [INVOKING_USER])
 
 
 @pytest.mark.slow

@@ -21,7 +21,7 @@ package struct NodeHost: Sendable {
 
   var bridge: NodeBridge { NodeBridge(name: name, directory: directory) }
   var storeTable: HostTable {
-    HostTable(name: "inet \(name)-store", file: directory + "/tern.store.nft", markers: ["skuid", "jump"])
+    HostTable(family: .inet, identifier: name + "-store", file: directory + "/tern.store.nft")
   }
   private var planFile: String { directory + "/tern.network" }
 

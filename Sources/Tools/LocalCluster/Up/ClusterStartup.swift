@@ -56,7 +56,7 @@ package enum ClusterStartup {
         ServerProcess(name: member.name, directory: Directories.absolute(directory)),
         kind: .master, addresses: [member.client, member.peer, member.metrics])
     }
-    let user = InvokingUser(dataDirectory: parent)
+    let user = InvokingUser(dataDirectory: parent, hasRealNodes: host.isActive)
     let runtime = try NodeRuntime.prepare(configuration, on: host, user: user)
     if let plan = runtime.plan { NodeEnvironment.exemptFromProxies(plan) }
     let apiServers = try configuration.kubernetes.map { kubernetes in

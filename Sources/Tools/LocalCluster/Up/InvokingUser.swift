@@ -8,15 +8,19 @@ struct InvokingUser {
   let id: UInt32
   private let credentials: ClusterCredentials
 
-  /// Nil unless this process is root's and acts for another user. A later `tern up` in root's own shell keeps
-  /// the user who has the kubeconfig.
-  init?(dataDirectory: String) {
+  /// Nil unless this process is root's and acts for another user. The user who has the kubeconfig stays if this is
+  /// root's own shell, or while real nodes run: a `tern up` that may well be refused must not take the store away.
+  init?(dataDirectory: String, hasRealNodes: Bool) {
     credentials = ClusterCredentials(directory: dataDirectory + "/kubernetes")
     var kubeconfig = stat()
     stat(credentials.kubeconfigFile, &kubeconfig)
     let caller = getenv("SUDO_UID").flatMap { UInt32(String(cString: $0)) } ?? 0
-    id = caller != 0 ? caller : kubeconfig.st_uid
+    id = caller == 0 || (hasRealNodes && kubeconfig.st_uid != 0) ? kubeconfig.st_uid : caller
     guard geteuid() == 0, id != 0 else { return nil }
+    guard caller != 0, caller != id else { return }
+    StandardError.print(
+      "warning: the cluster in \(dataDirectory) stays with user \(id), so user \(caller) needs sudo to use it. "
+        + "To take it over, stop it with `tern down` first.")
   }
 
   /// Gives the user the administrator's credentials, and a way through `directories` to them and to the logs.

@@ -14,10 +14,7 @@ struct NodeBridge {
   private static let forwardingFile = "/proc/sys/net/ipv4/ip_forward"
   private static let forwardingAlias = "tern-turned-forwarding-on"
 
-  var table: HostTable {
-    HostTable(
-      name: "ip " + name, file: directory + "/tern.bridge.nft", markers: ["masquerade", "drop", "iifkind"])
-  }
+  var table: HostTable { HostTable(family: .ip, identifier: name, file: directory + "/tern.bridge.nft") }
 
   var exists: Bool { Self.linkExists(name) }
 

@@ -25,7 +25,8 @@ package struct StoreFilter {
       // The kernel's own packets, such as a reset, have no owner. They may pass, but not open a connection.
       "tcp flags & syn == syn reject with tcp reset",
     ]
-    var output = ["type filter hook output priority filter", #"oifname != "lo" accept"#]
+    // In WSL2's mirrored mode, connections to 127.0.0.1 leave by `loopback0`.
+    var output = ["type filter hook output priority filter", #"oifname != { "lo", "loopback0" } accept"#]
     for address in addresses {
       // A name or a wildcard can stand for any of the machine's addresses.
       let ip = address.isWildcard ? nil : IPAddress(address.host)
