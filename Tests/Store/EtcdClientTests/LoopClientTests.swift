@@ -4,6 +4,7 @@ import HTTP2
 import NIOCore
 import NIOEmbedded
 import SwiftProtobuf
+import Synchronization
 import Testing
 
 @testable import EtcdClient
@@ -75,12 +76,14 @@ private final class FakeCluster {
   var callLimit = Int.max
   var refusing: Set<String> = []
   var credentials: Credentials?
+  var warn: (@Sendable (String) -> Void)?
 
   func client(_ names: String..., strategy: Balancer.Strategy = .pinned, maxTries: Int = 10) -> LoopClient {
     var options = ClientOptions()
     options.strategy = strategy
     options.timeout = nil
     options.credentials = credentials
+    options.warn = warn
     options.retries.maxTries = maxTries
     let endpoints = names.map { Endpoint(host: $0, port: 2379) }
     return LoopClient(endpoints: endpoints, on: loop, options: options) { endpoint, eventLoop, answer in
@@ -132,6 +135,24 @@ private final class LongCall: ConnectionSeeker, CallReceiver {
     #expect(cluster.opened[0].calls.last?.summary == "Put -")
     client.shutdown()
     #expect(cluster.opened.allSatisfy { !$0.isUsable })
+  }
+
+  @Test func `A further connection that is refused is reported once, and retried`() {
+    let cluster = FakeCluster()
+    let warnings = Mutex<[String]>([])
+    cluster.callLimit = 2
+    cluster.warn = { message in warnings.withLock { $0.append(message) } }
+    let client = cluster.client("a")
+    client.dispatch(LongCall())
+    cluster.refusing = ["a"]
+
+    for _ in 0..<2 { client.dispatch(LongCall()) }
+    cluster.refusing = []
+    cluster.loop.advanceTime(to: .now() + .seconds(1))
+
+    #expect(warnings.withLock { $0 }.map { $0.contains("a:2379 refuses") } == [true])
+    #expect(cluster.opened.map(\.openCalls) == [1, 2])
+    client.shutdown()
   }
 
   @Test func `A read on a connection that breaks is answered by another member`() throws {

@@ -37,7 +37,8 @@ package enum APIServerInstance {
     let storeTLS =
       options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
-    let store = EtcdStore(StoreAccess(endpoints: options.stores, tls: storeTLS), on: group)
+    let store = EtcdStore(
+      StoreAccess(endpoints: options.stores, tls: storeTLS), on: group, warn: { logger.warning("\($0)") })
     let components = try ServerComponents(
       ServerContext(options, store: store, group: group, logger: logger), credentials)
     let clientCAs = credentials.acceptedCAs

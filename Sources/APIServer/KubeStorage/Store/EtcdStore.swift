@@ -28,7 +28,8 @@ package final class EtcdStore: ObjectStore {
   /// Connects with the first call. Each loop's calls go to one member as long as it lives, so that they share
   /// packets and system calls; which one is left to chance, so that replicas differ.
   package init(
-    _ store: StoreAccess, on group: any EventLoopGroup, options: Options = Options()
+    _ store: StoreAccess, on group: any EventLoopGroup, options: Options = Options(),
+    warn: (@Sendable (String) -> Void)? = nil
   ) {
     let endpoints = store.endpoints
     precondition(!endpoints.isEmpty, "a store needs an endpoint")
@@ -39,6 +40,7 @@ package final class EtcdStore: ObjectStore {
     client.retries.maxTries = .max
     client.requiresLeader = true
     client.tellsTimeout = false
+    client.warn = warn
     self.group = group
     self.options = options
     monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next())

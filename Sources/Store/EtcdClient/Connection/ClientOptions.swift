@@ -21,6 +21,8 @@ package struct ClientOptions: Sendable {
   /// For all endpoints but those with `http://`. Without it, `https://` trusts the CAs of the operating system.
   package var tls: ClientTLS?
   package var credentials: Credentials?
+  /// Hears of problems that fail no call, for a log. It is called on the client's loop.
+  package var warn: (@Sendable (String) -> Void)?
 
   package init() {
     limits = ClientLimits()

@@ -37,6 +37,8 @@ package final class LoopClient {
   /// Further connections to each endpoint, for the long-lived streams that its first has no room for.
   private var overflow: [Int: [any ClientConnection]] = [:]
   private var overflowsOpening: Set<Int> = []
+  /// The endpoints whose last further connection has failed, which was reported.
+  private var overflowsFailing: Set<Int> = []
   private var waiting: [any ConnectionSeeker] = []
   /// Why each endpoint is not connected, if the TLS settings of the two sides do not fit.
   private var mismatches: [GRPCStatus?]
@@ -161,16 +163,28 @@ package final class LoopClient {
   private func openOverflow(_ index: Int) {
     guard overflowsOpening.insert(index).inserted else { return }
     connect(endpoints[index], eventLoop) { [weak self] result in
-      let connection = try? result.get()
       guard let self, !self.isShutDown else {
-        connection?.close()
+        if case .success(let connection) = result { connection.close() }
         return
       }
       self.overflowsOpening.remove(index)
-      guard let connection else { return self.reconnect(at: .now() + .milliseconds(200)) }
-      self.overflow[index, default: []].append(connection)
-      self.dispatchWaiting()
+      switch result {
+      case .success(let connection):
+        self.overflowsFailing.remove(index)
+        self.overflow[index, default: []].append(connection)
+        self.dispatchWaiting()
+      case .failure(let status): self.overflowRefused(index, status)
+      }
     }
+  }
+
+  private func overflowRefused(_ index: Int, _ status: GRPCStatus) {
+    if overflowsFailing.insert(index).inserted {
+      options.warn?(
+        "cannot open a further connection to \(endpoints[index]), so new watches and leases wait "
+          + "while it is retried: \(status.message); check the limits on connections and open files")
+    }
+    reconnect(at: .now() + .milliseconds(200))
   }
 
   private func closeOverflow(_ index: Int) {
