@@ -1,15 +1,15 @@
-/// Lets a number of tasks work at a time. The others wait in a `FairQueue`, and leave when they are cancelled.
+/// Lets a number of tasks work at a time. The others wait for `TaskSlots`, and leave when they are cancelled.
 actor ConcurrencyLimit {
   private let slowAfter: Duration?
   private let pauseAfterWaiting: Duration?
-  private var queue: FairQueue
+  private var queue: TaskSlots
   private var waiters: [Int: CheckedContinuation<Void, any Error>] = [:]
 
   /// - Parameters:
   ///   - slowAfter: A task that has worked for this long counts only against its owner's limit.
   ///   - pauseAfterWaiting: Bounds the rate of an owner that always has tasks waiting.
   init(total: Int = .max, perOwner: Int, slowAfter: Duration? = nil, pauseAfterWaiting: Duration? = nil) {
-    queue = FairQueue(total: total, perOwner: perOwner)
+    queue = TaskSlots(total: total, perOwner: perOwner)
     self.slowAfter = slowAfter
     self.pauseAfterWaiting = pauseAfterWaiting
   }

@@ -23,6 +23,22 @@ struct ContainerWorker: Sendable {
     case done
   }
 
+  private struct Stop: Sendable {
+    enum Phase: Equatable, Sendable {
+      /// The preStop hook is among the calls in flight.
+      case preStop
+      /// The runtime has yet to be told, or has failed.
+      case due
+      case requested(killTime: Duration)
+    }
+
+    /// The uptime at which the instance is to be killed. It only ever moves earlier.
+    var killTime: Duration
+    var phase = Phase.due
+
+    var isRequested: Bool { if case .requested = phase { true } else { false } }
+  }
+
   /// What is known of the current instance only.
   private struct Run: Sendable {
     var startup = ProbeState()
@@ -36,12 +52,8 @@ struct ContainerWorker: Sendable {
     var exitTime: Duration?
     /// An old instance could not be removed. That is tried again beside the next one.
     var hasFailedRemoval = false
-    /// The uptime at which the instance is to be killed, once its stop has begun.
-    var killTime: Duration?
-    /// The kill time that the runtime was last told.
-    var toldKillTime: Duration?
-    /// The preStop hook is among the calls in flight.
-    var awaitsPreStop = false
+    /// Nil until its stop has begun.
+    var stop: Stop?
     /// It was stopped in order to be replaced, so its exit code does not count.
     var isReplaced = false
     /// It was stopped because its spec has changed, so no back-off follows.
@@ -257,7 +269,9 @@ struct ContainerWorker: Sendable {
       run.hasFailedRemoval = true
       return
     case .stopContainer:
-      if !PlantedKubeletBug.forgetsFailedStop.isPlanted { run.toldKillTime = nil }
+      if run.stop?.isRequested == true, !PlantedKubeletBug.forgetsFailedStop.isPlanted {
+        run.stop?.phase = .due
+      }
       actions.event(.warning, "FailedKillPod", "Failed to stop the container: \(error)", about: container)
     default:
       break
@@ -290,7 +304,8 @@ struct ContainerWorker: Sendable {
   /// it is an init container that has yet to run in this sandbox.
   mutating func keepRunning(in sandbox: Sandbox, pod: Pod, mayCreate: Bool, _ actions: inout PodActions) {
     if isRunning { supervise(pod, &actions) }
-    if PlantedKubeletBug.replacesBeforeExit.isPlanted, isRunning, run.toldKillTime != nil, callsInFlight == 1
+    if PlantedKubeletBug.replacesBeforeExit.isPlanted, isRunning, run.stop?.isRequested == true,
+      callsInFlight == 1
     {
       return create(in: sandbox, imageID: "", &actions)
     }
@@ -303,7 +318,7 @@ struct ContainerWorker: Sendable {
       run.postStart = container.spec.lifecycle?.postStart == nil ? .done : .due
       return call(.startContainer(id: current.id), &actions)
     }
-    if let id = history.obsoleteID, !run.hasFailedRemoval, run.killTime == nil || !isRunning {
+    if let id = history.obsoleteID, !run.hasFailedRemoval, run.stop == nil || !isRunning {
       return call(.removeContainer(id: id), &actions)
     }
     if isRunning || (hasFinished && (isInSandbox || !container.isInit)) { return }
@@ -351,7 +366,7 @@ struct ContainerWorker: Sendable {
   private mutating func supervise(_ pod: Pod, _ actions: inout PodActions) {
     // It runs, whatever the result of its start has said.
     waiting = nil
-    if let killTime = run.killTime { return stop(by: killTime, &actions) }
+    if let killTime = run.stop?.killTime { return stop(by: killTime, &actions) }
     let spec = container.spec
     var gracePeriod = pod.spec.terminationGracePeriodSeconds ?? 30
     let why: String
@@ -421,31 +436,38 @@ struct ContainerWorker: Sendable {
   mutating func stop(
     by killTime: Duration, because why: String? = nil, isHeldUp: Bool = false, _ actions: inout PodActions
   ) {
-    let killTime = min(run.killTime ?? killTime, killTime)
+    let killTime = min(run.stop?.killTime ?? killTime, killTime)
     // The hook's own timeout is that of the grace period in which it began.
-    if run.awaitsPreStop, actions.hasReached(killTime) {
+    if run.stop?.phase == .preStop, actions.hasReached(killTime) {
       endPreStop()
       actions.changesStatus = true
     }
     guard let current, current.isRunning else { return confirmStart(&actions) }
     if hasStarted { probe(.readiness, container.spec.readinessProbe, &actions) }
     let remaining = killTime - actions.time.uptime
-    if exchange(&run.killTime, with: killTime) == nil {
+    run.stop?.killTime = killTime
+    if run.stop == nil {
+      run.stop = Stop(killTime: killTime)
       actions.event(.normal, "Killing", why ?? "Stopping container \(container.name)", about: container)
       if let hook = container.spec.lifecycle?.preStop, remaining > .zero {
-        run.awaitsPreStop = true
+        run.stop?.phase = .preStop
         call(.runHook(id: current.id, .preStop, hook, timeout: remaining), &actions)
       }
     }
-    let waits = run.toldKillTime == nil && (isHeldUp || callsInFlight > 0) && !actions.hasReached(killTime)
-    guard !waits, run.toldKillTime != killTime, actions.hasReached(retryTime) else { return }
-    run.toldKillTime = killTime
+    let waits =
+      run.stop?.isRequested == false && (isHeldUp || callsInFlight > 0) && !actions.hasReached(killTime)
+    guard !waits, run.stop?.phase != .requested(killTime: killTime), actions.hasReached(retryTime) else {
+      return
+    }
+    run.stop?.phase = .requested(killTime: killTime)
     let timeout = PlantedKubeletBug.cutsGracePeriod.isPlanted ? .zero : remaining
     call(.stopContainer(id: current.id, timeout: max(timeout, Self.minStopTimeout)), &actions)
   }
 
   private mutating func endPreStop() {
-    if exchange(&run.awaitsPreStop, with: false) { callsInFlight -= 1 }
+    guard run.stop?.phase == .preStop else { return }
+    run.stop?.phase = .due
+    callsInFlight -= 1
   }
 
   private mutating func call(_ operation: RuntimeCall.Operation, _ actions: inout PodActions) {

@@ -24,7 +24,7 @@ import Testing
   }
 
   @Test func `owners take turns, however many tasks each has`() {
-    var queue = FairQueue(total: 1, perOwner: 9)
+    var queue = TaskSlots(total: 1, perOwner: 9)
     let owners = Dictionary(
       uniqueKeysWithValues: ["a", "a", "a", "b", "b", "c"].map { (queue.add(for: $0), $0) })
 
@@ -38,7 +38,7 @@ import Testing
   }
 
   @Test func `slow tasks hold up only their owner`() {
-    var queue = FairQueue(total: 1, perOwner: 2)
+    var queue = TaskSlots(total: 1, perOwner: 2)
     let own = (1...3).map { _ in queue.add(for: "a") }
     var started = [queue.next(), queue.next()]
 

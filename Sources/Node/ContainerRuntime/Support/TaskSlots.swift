@@ -4,7 +4,7 @@ internal import DequeModule
 /// among equals the one that has waited longest.
 ///
 /// Invariant: no owner runs more than `perOwner` tasks, and at most `total` tasks run that are not marked as slow.
-struct FairQueue: Sendable {
+struct TaskSlots: Sendable {
   private struct Owner {
     var waiting = Deque<Int>()
     var running = 0
