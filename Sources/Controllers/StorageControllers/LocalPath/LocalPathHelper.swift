@@ -1,17 +1,11 @@
+internal import KubeHelpers
 internal import KubeObject
 internal import KubeTypes
 
 /// A pod that creates or deletes the directory of one volume on its node. It works with any kubelet.
 struct LocalPathHelper: Equatable, Sendable {
-  enum Job: String, CaseIterable, Sendable {
-    case create, delete
+  typealias Job = LocalPathPod.Job
 
-    var failureReason: String { self == .create ? "ProvisioningFailed" : "VolumeFailedDelete" }
-  }
-
-  static let namespace = "kube-system"
-  /// Its value is the volume's name.
-  static let label = "tern.dev/local-path-volume"
   /// Its value is the namespace of the volume's claim.
   static let claimNamespaceLabel = "tern.dev/local-path-namespace"
 
@@ -23,7 +17,7 @@ struct LocalPathHelper: Equatable, Sendable {
   var parent: String
 
   static func key(_ job: Job, volumeName: String) -> ObjectKey {
-    ObjectKey(namespace: namespace, name: "local-path-\(job.rawValue)-\(volumeName)")
+    ObjectKey(namespace: LocalPathPod.namespace, name: job.namePrefix + volumeName)
   }
 
   var key: ObjectKey { Self.key(job, volumeName: volumeName) }
@@ -63,7 +57,7 @@ struct LocalPathHelper: Equatable, Sendable {
     var pod = Pod()
     pod.metadata.namespace = key.namespace
     pod.metadata.name = key.name
-    pod.metadata.labels = [Self.label: volumeName, Self.claimNamespaceLabel: claimNamespace]
+    pod.metadata.labels = [LocalPathPod.label: volumeName, Self.claimNamespaceLabel: claimNamespace]
     pod.spec.nodeName = nodeName
     pod.spec.containers = [container]
     pod.spec.volumes = [volume]
@@ -84,4 +78,8 @@ struct LocalPathHelper: Equatable, Sendable {
     return (["pod \(pod.key) failed on node \(pod.spec.nodeName)"] + cause.map(String.init)).joined(
       separator: ": ")
   }
+}
+
+extension LocalPathPod.Job {
+  var failureReason: String { self == .create ? "ProvisioningFailed" : "VolumeFailedDelete" }
 }

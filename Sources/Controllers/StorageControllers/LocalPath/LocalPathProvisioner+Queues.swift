@@ -20,7 +20,7 @@ extension LocalPathProvisioner {
     let pods = context.cache.pods(onNode: nodeName)
     // A helper that has failed counts until it is retried, which limits the rate of failures.
     var served: [String] = pods.compactMap { pod in
-      guard pod.namespace == LocalPathHelper.namespace, pod.labels[LocalPathHelper.label] != nil,
+      guard pod.namespace == LocalPathPod.namespace, pod.labels[LocalPathPod.label] != nil,
         pod.status.phase != .succeeded
       else { return nil }
       return pod.labels[LocalPathHelper.claimNamespaceLabel] ?? ""
@@ -35,12 +35,11 @@ extension LocalPathProvisioner {
       // This brings the volume back if it gets no pod now.
       plan.enqueue(ObjectKey(name: name), after: .seconds(Self.retrySeconds))
       // The volume may have changed while it waited, for example to be retained.
-      var unused = Plan()
-      guard let helper = advance(name, in: context, &unused), helper.nodeName == nodeName,
+      guard let helper = nextStep(of: name, in: context.cache)?.helper, helper.nodeName == nodeName,
         context.cache.get(Pod.self, helper.key) == nil
       else { continue }
-      // A deletion must work on a node that is short of disk space. Such a node admits no ordinary pod, so a place
-      // that is free stays free, and nobody is preempted.
+      // A deletion must work on a node that is short of disk space, where other kubelets than Tern's admit only
+      // critical pods. So a place that is free stays free, and nobody is preempted.
       let isCritical = helper.job == .delete && isUnderPressure && freePlaces > 0
       plan.send(
         .create(helper.pod(image: settings.localPathHelperImage, isCritical: isCritical)),

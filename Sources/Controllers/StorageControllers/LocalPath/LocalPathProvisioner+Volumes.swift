@@ -6,54 +6,64 @@ internal import KubeTypes
 extension LocalPathProvisioner {
   private static let hostnameLabel = "kubernetes.io/hostname"
 
+  func carryOut(_ step: VolumeStep, in context: ReconcileContext, _ plan: inout Plan) {
+    let failed = LocalPathHelper.Job.create.failureReason
+    switch step {
+    case .refuse(let claim, let problem): plan.event(claim, .warning, reason: failed, message: problem)
+    case .reschedule(let claim, let problem):
+      plan.event(claim, .warning, reason: failed, message: problem)
+      plan.send(Self.rescheduling(of: claim))
+    case .create(let helper, let claim, let storageClass, let hostname):
+      switch run(helper, for: claim, in: context, &plan) {
+      case .waiting: break
+      case .retrying: plan.send(Self.rescheduling(of: claim))
+      case .succeeded:
+        let message = "Successfully provisioned volume \(helper.volumeName)"
+        plan.send(
+          .create(Self.volume(for: claim, storageClass, madeBy: helper, hostname: hostname)),
+          onSuccess: SuccessEvent(claim, reason: "ProvisioningSucceeded", message: message),
+          onFailure: FailureEvent(claim, reason: failed))
+      }
+    case .retain(let volume): plan.send(all: [Self.finalizer.removal(from: volume)])
+    case .refuseDeletion(let volume):
+      plan.event(
+        volume, .warning, reason: LocalPathHelper.Job.delete.failureReason,
+        message:
+          "the volume was not created by this provisioner. Set its reclaim policy to Retain and delete it")
+    case .delete(let helper, let volume): delete(volume, with: helper, in: context, &plan)
+    }
+  }
+
   // MARK: Creating
 
-  /// Returns the helper that is needed now.
-  func provision(
-    _ claim: PersistentVolumeClaim, as volumeName: String, in context: ReconcileContext, _ plan: inout Plan
-  ) -> LocalPathHelper? {
-    guard let storageClass = context.cache.get(StorageClass.self, name: claim.className),
+  func provisioningStep(of claim: PersistentVolumeClaim, as volumeName: String, in cache: Cache)
+    -> VolumeStep?
+  {
+    guard let storageClass = cache.get(StorageClass.self, name: claim.className),
       storageClass.provisioner == Self.provisioner
     else { return nil }
-    let failed = LocalPathHelper.Job.create.failureReason
-    if let problem = Self.problem(with: claim, storageClass) {
-      plan.event(claim, .warning, reason: failed, message: problem)
-      return nil
-    }
+    if let problem = Self.problem(with: claim, storageClass) { return .refuse(claim, problem: problem) }
     guard let nodeName = claim.selectedNode else { return nil }
-    // Without the annotation, the scheduler chooses again.
-    let reschedule = APIRequest.update(
-      claim.with { $0.metadata.annotations[VolumeAnnotation.selectedNode] = nil })
-    guard let node = context.cache.get(Node.self, name: nodeName),
-      let hostname = node.labels[Self.hostnameLabel]
+    guard let node = cache.get(Node.self, name: nodeName), let hostname = node.labels[Self.hostnameLabel]
     else {
-      let problem = "node \(nodeName) does not exist or lacks the label \(Self.hostnameLabel)"
-      plan.event(claim, .warning, reason: failed, message: problem)
-      plan.send(reschedule)
-      return nil
+      return .reschedule(
+        claim, problem: "node \(nodeName) does not exist or lacks the label \(Self.hostnameLabel)")
     }
     let helper = LocalPathHelper(
       job: .create, claimNamespace: claim.namespace, volumeName: volumeName, nodeName: nodeName,
       parent: settings.localPathDirectory)
     // Otherwise the claims in the queue of a dead node would time out one after another.
-    if context.cache.get(Pod.self, helper.key) == nil,
+    if cache.get(Pod.self, helper.key) == nil,
       node.status.conditions.contains(where: { $0.type == "Ready" && $0.status == .unknown })
     {
-      plan.event(claim, .warning, reason: failed, message: "node \(nodeName) is unreachable")
-      plan.send(reschedule)
-      return nil
+      return .reschedule(claim, problem: "node \(nodeName) is unreachable")
     }
-    switch run(helper, for: claim, in: context, &plan) {
-    case .waiting: break
-    case .retrying: plan.send(reschedule)
-    case .succeeded:
-      plan.send(
-        .create(Self.volume(for: claim, storageClass, madeBy: helper, hostname: hostname)),
-        onSuccess: SuccessEvent(
-          claim, reason: "ProvisioningSucceeded", message: "Successfully provisioned volume \(volumeName)"),
-        onFailure: FailureEvent(claim, reason: failed))
-    }
-    return helper
+    return .create(helper, claim, storageClass, hostname: hostname)
+  }
+
+  /// Without the annotation, the scheduler chooses again.
+  private static func rescheduling(of claim: PersistentVolumeClaim) -> APIRequest {
+    .update(claim.with { $0.metadata.annotations[VolumeAnnotation.selectedNode] = nil })
   }
 
   private static func problem(with claim: PersistentVolumeClaim, _ storageClass: StorageClass) -> String? {
@@ -102,35 +112,28 @@ extension LocalPathProvisioner {
 
   // MARK: Deleting
 
-  /// Returns the helper that is needed now.
-  func reclaim(_ volume: PersistentVolume, in context: ReconcileContext, _ plan: inout Plan)
-    -> LocalPathHelper?
-  {
-    let isHeld = Self.finalizer.holds(volume)
+  static func reclaimStep(of volume: PersistentVolume) -> VolumeStep? {
+    let isHeld = finalizer.holds(volume)
     guard volume.spec.persistentVolumeReclaimPolicy == "Delete", volume.spec.claimRef != nil else {
-      if isHeld { plan.send(all: [Self.finalizer.removal(from: volume)]) }
-      return nil
+      return isHeld ? .retain(volume) : nil
     }
     guard volume.status.phase == VolumePhase.released, isHeld || !volume.isDeleting else { return nil }
-    let failed = LocalPathHelper.Job.delete.failureReason
-    guard let helper = Self.deletionHelper(for: volume) else {
-      plan.event(
-        volume, .warning, reason: failed,
-        message:
-          "the volume was not created by this provisioner. Set its reclaim policy to Retain and delete it")
-      return nil
-    }
+    return deletionHelper(for: volume).map { .delete($0, volume) } ?? .refuseDeletion(volume)
+  }
+
+  private func delete(
+    _ volume: PersistentVolume, with helper: LocalPathHelper, in context: ReconcileContext, _ plan: inout Plan
+  ) {
     if context.cache.get(Node.self, name: helper.nodeName) == nil {
       plan.log("deleting volume \(volume.name) without its data, because node \(helper.nodeName) is gone")
     } else if run(helper, for: volume, in: context, &plan) != .succeeded {
-      return helper
+      return
     }
-    if isHeld {
+    if Self.finalizer.holds(volume) {
       plan.send(all: [Self.finalizer.removal(from: volume)])
     } else {
       plan.send(.delete(volume, ifUnchanged: true), ignoring: { $0.code == 404 })
     }
-    return helper
   }
 
   /// Nil unless the path is a directory with the name of a provisioned volume. Its parent is not compared with the

@@ -34,8 +34,8 @@ struct LocalPathProvisioner: Reconciler {
       [old, new].compactMap { $0?.isLocalPath == true ? $0?.key : nil }
     }
     watches.watch(Pod.self) { old, new, _ in
-      guard let pod = new ?? old, pod.namespace == LocalPathHelper.namespace else { return [] }
-      return pod.labels[LocalPathHelper.label].map {
+      guard let pod = new ?? old, pod.namespace == LocalPathPod.namespace else { return [] }
+      return pod.labels[LocalPathPod.label].map {
         [ObjectKey(name: $0), Self.queueKey(pod.spec.nodeName)]
       } ?? []
     }
@@ -54,7 +54,9 @@ struct LocalPathProvisioner: Reconciler {
     guard key != Self.classKey else { return Self.planClass(in: context.cache) }
     guard key != Self.queueKey(key.name) else { return startHelpers(on: key.name, in: context) }
     var plan = Plan()
-    let helper = advance(key.name, in: context, &plan)
+    let step = nextStep(of: key.name, in: context.cache)
+    if let step { carryOut(step, in: context, &plan) }
+    let helper = step?.helper
     if let helper, context.cache.get(Pod.self, helper.key) == nil {
       queues[helper.nodeName, default: HelperQueue()].add(key.name, of: helper.claimNamespace)
       plan.enqueue(Self.queueKey(helper.nodeName))
@@ -69,13 +71,13 @@ struct LocalPathProvisioner: Reconciler {
     return plan
   }
 
-  /// Plans the next step of a volume, and returns the helper that it needs now.
-  func advance(_ volumeName: String, in context: ReconcileContext, _ plan: inout Plan) -> LocalPathHelper? {
-    if let volume = context.cache.get(PersistentVolume.self, name: volumeName) {
-      return volume.isLocalPath ? reclaim(volume, in: context, &plan) : nil
+  /// Nil if the volume needs nothing now.
+  func nextStep(of volumeName: String, in cache: Cache) -> VolumeStep? {
+    if let volume = cache.get(PersistentVolume.self, name: volumeName) {
+      return volume.isLocalPath ? Self.reclaimStep(of: volume) : nil
     }
-    guard let claim = context.cache.list(.localPathClaims, volumeName).first else { return nil }
-    return provision(claim, as: volumeName, in: context, &plan)
+    guard let claim = cache.list(.localPathClaims, volumeName).first else { return nil }
+    return provisioningStep(of: claim, as: volumeName, in: cache)
   }
 
   /// A class that exists is left as it is, so an administrator can make another one the default.

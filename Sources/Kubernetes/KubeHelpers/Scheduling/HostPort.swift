@@ -8,9 +8,11 @@ package struct HostPort: Hashable, Sendable {
   package let transport: String
   package let number: Int
 
+  package var isOnAllAddresses: Bool { address == Self.anyAddress }
+
   package func conflicts(with other: HostPort) -> Bool {
     number == other.number && transport == other.transport
-      && (address == other.address || address == Self.anyAddress || other.address == Self.anyAddress)
+      && (address == other.address || isOnAllAddresses || other.isOnAllAddresses)
   }
 
   fileprivate init?(_ port: ContainerPort) {

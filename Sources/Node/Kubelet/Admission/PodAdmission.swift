@@ -103,14 +103,15 @@ struct PodAdmission: Sendable {
     return victims
   }
 
-  /// Pods can have thousands of ports each, so not every pair is compared.
+  /// Pods can have thousands of ports each, so not every pair is compared: a port that is held can conflict only
+  /// with its equal, or with the widest of those that are wanted under its number.
   private func isTaken(anyOf wanted: [HostPort]) -> Bool {
     guard !wanted.isEmpty else { return false }
-    var addresses: [String: Set<String>] = [:]
-    for port in wanted { addresses["\(port.number)/\(port.transport)", default: []].insert(port.address) }
-    return ports.values.joined().contains { port in
-      guard let own = addresses["\(port.number)/\(port.transport)"] else { return false }
-      return port.address == "0.0.0.0" || own.contains("0.0.0.0") || own.contains(port.address)
+    func key(_ port: HostPort) -> String { "\(port.number)/\(port.transport)" }
+    let exact = Set(wanted)
+    let widest = Dictionary(wanted.map { (key($0), $0) }) { $0.isOnAllAddresses ? $0 : $1 }
+    return ports.values.joined().contains {
+      exact.contains($0) || widest[key($0)]?.conflicts(with: $0) == true
     }
   }
 
@@ -120,7 +121,10 @@ struct PodAdmission: Sendable {
 
   private static func amounts(of pod: Pod) -> [Amount] {
     let requests = pod.requests().filter { $0.value.sign > 0 }.sorted { $0.key < $1.key }
-    return [Amount(resource: "pods", value: 1)]
+    // A full node must still delete volumes, and the scheduler has set no place aside for a helper. The provisioner
+    // runs only a few at a time, and they take no pod address.
+    let place = LocalPathPod.job(of: pod) == nil ? [Amount(resource: "pods", value: 1)] : []
+    return place
       + requests.map { Amount(resource: $0.key, value: value($0.value, of: $0.key)) }
   }
 

@@ -64,6 +64,8 @@ struct NodePressure: Sendable {
   /// Why a new pod is turned away, if it is.
   func obstacle(to pod: Pod) -> PodWorker.Failure? {
     guard let conditions, !conditions.isEmpty, !pod.isCritical else { return nil }
+    // The deletion of a volume may be what ends the shortage.
+    if LocalPathPod.job(of: pod) == .delete { return nil }
     if conditions == [.memory] {
       let taint = Taint.with { ($0.key, $0.effect) = ("node.kubernetes.io/memory-pressure", .noSchedule) }
       let isTolerated = pod.spec.tolerations.firstUntolerated(of: [taint], effects: [.noSchedule]) == nil

@@ -99,6 +99,7 @@ struct LocalPathTests {
     try cluster.advance(by: .seconds(11))
     let helper = try finishHelper()
 
+    #expect(LocalPathPod.job(of: helper) == .delete)
     #expect(helper.spec.containers[0].command.last == "/volumes/\(volume.name)")
     #expect(volumes.isEmpty && helpers.isEmpty)
   }
