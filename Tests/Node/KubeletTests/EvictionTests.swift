@@ -96,6 +96,27 @@ struct EvictionTests {
     #expect(try evicted == ["web"] && node.condition("DiskPressure") == .true)
   }
 
+  @Test(
+    "given deleted files that are still open, then they count for the order, and not towards a limit",
+    arguments: [false, true])
+  func deletedFiles(isInLayer: Bool) throws {
+    try node.add()
+    try node.add(
+      "holder", container: "resources: {limits: {ephemeral-storage: 5Mi}, requests: {ephemeral-storage: 0}}")
+
+    for (free, expected) in [(50, []), (5, []), (5, ["holder"])] {
+      try measure(freeDiskPercent: free, ["holder": 0, "web": 9]) { usage in
+        let held = ResourceUsage.Disk(bytes: 10 << 20)
+        if isInLayer {
+          usage.pods[0].deletedOnImageDisk = held
+        } else {
+          usage.pods[0].deletedOnNodeDisk = held
+        }
+      }
+      #expect(evicted == expected)
+    }
+  }
+
   private func addFinishedPod(_ name: String) throws {
     try node.add(name, spec: "restartPolicy: Never")
     try node.exit(name, code: 0, message: "done")

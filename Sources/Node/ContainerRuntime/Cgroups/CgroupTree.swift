@@ -103,9 +103,13 @@ struct CgroupTree: Sendable {
   private static func killProcesses(in directory: String) {
     // This also catches processes that fork. It needs v2 and Linux 5.14.
     guard (try? Files.write("1", to: directory + "/cgroup.kill")) == nil else { return }
+    for process in processes(inDirectory: directory) { kill(process, SIGKILL) }
+  }
+
+  private static func processes(inDirectory directory: String) -> [Int32] {
     let listed = Files.text(directory + "/cgroup.procs")?.split(separator: "\n") ?? []
     // A process of another PID namespace shows as 0.
-    for process in listed.compactMap({ Int32($0) }) where process > 0 { kill(process, SIGKILL) }
+    return listed.compactMap { Int32($0) }.filter { $0 > 0 }
   }
 
   // MARK: Reading
@@ -142,6 +146,11 @@ struct CgroupTree: Sendable {
   }
 
   func processCount(of cgroup: String) -> Int? { Files.number(file("pids.current", of: cgroup)) }
+
+  /// Those in the cgroup and below it.
+  func processes(of cgroup: String) -> [Int32] {
+    Self.subtree(directory(cgroup, "cpu")).flatMap(Self.processes(inDirectory:))
+  }
 
   private var weightFile: String { isV2 ? "cpu.weight" : "cpu.shares" }
 

@@ -35,10 +35,7 @@ actor UsageMeter {
   func measure(_ records: [String: PodRecord], includingDisks: Bool) async -> ResourceUsage {
     let pods = records.filter { $0.value.sandboxes.last?.state == .ready }.sorted { $0.key < $1.key }
     var walks: [String: StorageMeter.Walk] = [:]
-    for (uid, record) in pods where includingDisks {
-      let others = runtimePaths(of: record)
-      walks[uid] = StorageMeter.walk { [environment] in environment.storagePaths(podUID: uid) + others }
-    }
+    for (uid, record) in pods where includingDisks { walks[uid] = walk(uid, record) }
     let disks = includingDisks ? await storage.usage(walks) : [:]
     let statistics = pods.isEmpty ? [:] : await containerStatistics()
     var usage = await node(includingDisks: includingDisks)
@@ -59,12 +56,31 @@ actor UsageMeter {
         case .emptyDir(let name): pod.volumes[name] = disk
         case .kubelet: pod.kubeletFiles = .sum([pod.kubeletFiles, disk])
         case .runtime: pod.runtimeFiles = .sum([pod.runtimeFiles, disk])
+        case .deletedOnNodeDisk: pod.deletedOnNodeDisk = disk
+        case .deletedOnImageDisk: pod.deletedOnImageDisk = disk
         }
       }
       usage.pods.append(pod)
     }
     rates.keep(only: keys)
     return usage
+  }
+
+  private func walk(_ uid: String, _ record: PodRecord) -> StorageMeter.Walk {
+    let others = runtimePaths(of: record)
+    let trees = StorageMeter.walk { [environment] in environment.storagePaths(podUID: uid) + others }
+    return { [cgroups, rootDirectory, imageDirectory] report in
+      // These come first, since their number is bounded and that of the files in directories is not.
+      let deleted = DeletedFiles(
+        heldBy: cgroups.find(podUID: uid).map(cgroups.tree.processes(of:)) ?? [],
+        nodeDevice: Files.device(rootDirectory), imageDevice: imageDirectory.flatMap(Files.device))
+      let figures = [
+        StoragePath(.deletedOnNodeDisk, ""): deleted.onNodeDisk,
+        StoragePath(.deletedOnImageDisk, ""): deleted.onImageDisk,
+      ]
+      for (path, disk) in figures { report(path, disk) }
+      return trees(report).merging(figures) { found, _ in found }
+    }
   }
 
   /// containerd mounts these into containers, and leaves them out of its statistics: /etc/resolv.conf, /etc/hostname

@@ -74,8 +74,8 @@ struct EvictionCandidate {
   private func disk(_ signal: EvictionThreshold.Signal) -> ResourceUsage.Disk? {
     let containers = usage.containers + usage.exitedContainers
     let volumes = ResourceUsage.Disk.sum(Array(usage.volumes.values))
-    let onNode = containers.map(\.logs) + [volumes, usage.kubeletFiles]
-    let onImages = containers.map(\.writableLayer) + [usage.runtimeFiles]
+    let onNode = containers.map(\.logs) + [volumes, usage.kubeletFiles, usage.deletedOnNodeDisk]
+    let onImages = containers.map(\.writableLayer) + [usage.runtimeFiles, usage.deletedOnImageDisk]
     guard hasDedicatedImageFileSystem else { return .sum(onNode + onImages) }
     return .sum(signal.isOfImageFileSystem ? onImages : onNode)
   }

@@ -106,6 +106,10 @@ package struct ResourceUsage: Equatable, Sendable {
     package var kubeletFiles: Disk?
     /// What the runtime keeps outside the writable layers, such as resolv.conf.
     package var runtimeFiles: Disk?
+    /// Files that are deleted but that the pod holds open. They may be those of a claim, so they count only for the
+    /// order of eviction.
+    package var deletedOnNodeDisk: Disk?
+    package var deletedOnImageDisk: Disk?
 
     /// What counts towards the pod's limit. That leaves room only for the containers that run at one time.
     package var ephemeralStorage: Disk? {

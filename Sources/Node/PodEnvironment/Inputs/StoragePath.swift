@@ -6,6 +6,8 @@ package struct StoragePath: Hashable, Sendable {
     case kubelet
     /// One that the runtime keeps outside the writable layers.
     case runtime
+    /// Files that the pod holds open after their deletion, on the kubelet's disk or on that of the images.
+    case deletedOnNodeDisk, deletedOnImageDisk
   }
 
   package var kind: Kind

@@ -56,6 +56,14 @@ import Testing
     #expect(tree.cpuNanoseconds(of: "") == 5000 && scratch.names(in: "").contains("cpu.stat"))
   }
 
+  @Test func `a pod's processes are those of all its containers`() throws {
+    let scratch = try unified()
+    try scratch.write("7\n0\n", to: pod + "/a/cgroup.procs")
+    try scratch.write("8\n9\n", to: pod + "/b/cgroup.procs")
+
+    #expect(CgroupTree(mountPoint: scratch.path).processes(of: pod) == [7, 8, 9])
+  }
+
   /// Plain files keep their directory from being removed, as a process that does not end would.
   @Test func `a cgroup that stays busy has its processes killed, and is reported`() throws {
     let scratch = try unified()

@@ -1,4 +1,5 @@
 import Dispatch
+import Glibc
 import KubeObject
 import KubeTypes
 import Kubelet
@@ -40,6 +41,28 @@ import Testing
     try await eventually { await bytes() == ["a": 5, "b": 1, "c": 5] }
     release.signal()
     try await eventually { await bytes() == ["a": 9, "b": 1, "c": 9] }
+  }
+
+  @Test func `a deleted file counts once for those who hold it open, on its own disk`() throws {
+    var template = Array("/tmp/tern-deleted-XXXXXX".utf8CString)
+    let file = mkstemp(&template)
+    try #require(file >= 0 && posix_fallocate(file, 0, 16 << 20) == 0)
+    let copy = dup(file)
+    defer { for descriptor in [file, copy] { close(descriptor) } }
+    let device = Files.device("/tmp")
+    // Other tests of this process hold deleted files too, but only small ones.
+    func counts(node: UInt?, images: UInt?, limit: Int = 100_000) -> [Int] {
+      let found = DeletedFiles(
+        heldBy: [getpid(), getpid()], nodeDevice: node, imageDevice: images, limit: limit)
+      return [found.onNodeDisk, found.onImageDisk].map { $0.bytes / (16 << 20) }
+    }
+    #expect(counts(node: device, images: nil) == [0, 0])
+
+    unlink(template)
+
+    #expect(counts(node: device, images: device) == [1, 0])
+    #expect(counts(node: nil, images: device) == [0, 1])
+    #expect(counts(node: device, images: nil, limit: 1) == [0, 0])
   }
 
   @Test func `the machine has a capacity, also before the root directory exists`() throws {
