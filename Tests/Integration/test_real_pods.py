@@ -125,6 +125,10 @@ def test_restarts_of_the_kubelet_and_of_the_machine_keep_what_they_should():
 
         cluster.kill_in("node-1", "kubelet", "STOP")
         cluster.api("DELETE", "/api/v1/namespaces/default/pods/orphan?gracePeriodSeconds=0")
+        # The same pod, as a stricter version sees it: invalid, and with an unknown field.
+        invalid = json.loads(static)
+        invalid["metadata"] |= {"finalizers": ["not a name"], "lables": {}}
+        cluster.output("sh", "-c", f"cat >{MANIFEST}", node="node-1", input=json.dumps(invalid))
         cluster.kill_in("node-1", "kubelet")
 
         wait_for(lambda: orphan not in cluster.output("ls", "/var/lib/kubelet/pods", node="node-1"))

@@ -4,7 +4,7 @@ package import KubeClient
 internal import KubeObject
 package import Logging
 internal import Metrics
-internal import NIOCore
+package import NIOCore
 internal import NIOPosix
 package import TLS
 
@@ -56,6 +56,12 @@ package struct ComponentHost: Sendable {
   package init(_ options: Options, logger: Logger) {
     self.options = options
     self.logger = logger
+  }
+
+  /// A client whose connections are on another loop, for traffic that must not hold up the component's thread.
+  /// The caller closes it.
+  package func makeClient(on loop: any EventLoop) throws(KubeConfigError) -> KubeClient {
+    try ComponentClients.client(options.config, options, loop, limit: options.rateLimit)
   }
 
   /// Runs until the task is cancelled, and then releases the Lease. Throws only if it cannot start.

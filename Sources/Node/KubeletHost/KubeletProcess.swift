@@ -76,21 +76,28 @@ package struct KubeletProcess: Sendable {
     let credentials = try NodeCredentials(settings, group: serving, logger: logger)
     let host = ComponentHost(.init(name: "kubelet", config: credentials.clientConfig()), logger: logger)
     logger.info("starting the node \(node.name) at \(node.addresses.map(\.text).joined(separator: ", "))")
+    // Pods decide how many ConfigMaps and Secrets are watched, how large they are and how often they change. So
+    // those are received and decoded on a thread of their own too.
+    let sourceLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    let sourceClient = try host.makeClient(on: sourceLoop)
+    defer { sourceClient.close() }
+    var environmentSettings = configuration.environment
+    (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
+    let environment = PodEnvironment(
+      settings: environmentSettings, client: sourceClient, on: sourceLoop, logger: logger)
     try await host.run(KubeletComponent(Kubelet(node, settings: configuration.kubelet))) { link in
-      try await run(link, credentials, serving: serving.next())
+      try await run(link, credentials, environment, serving: serving.next())
     }
   }
 
   private func run(
-    _ link: ComponentLink<KubeletComponent>, _ credentials: NodeCredentials, serving: any EventLoop
+    _ link: ComponentLink<KubeletComponent>, _ credentials: NodeCredentials, _ environment: PodEnvironment,
+    serving: any EventLoop
   ) async throws {
     let deliver: @Sendable (Kubelet.Input) -> Void = { input in link.send { $0.deliver(input, at: $1) } }
-    var (environmentSettings, runtimeSettings) = (configuration.environment, configuration.runtime)
-    (environmentSettings.nodeIPs, environmentSettings.allocatable) = (node.addresses, node.allocatable)
+    var runtimeSettings = configuration.runtime
     runtimeSettings.nodeIPs = node.addresses
     for (resource, amount) in podLimits { runtimeSettings.allocatable[resource] = amount }
-    let environment = PodEnvironment(
-      settings: environmentSettings, client: link.client, on: link.loop, logger: logger)
     // Pods decide how many probes there are and how much they return, so those stay off the thread of the Lease.
     let runtimeLoop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let runtime = ContainerRuntime(
@@ -105,9 +112,12 @@ package struct KubeletProcess: Sendable {
     let health = try await serveHealth(of: backend, on: serving)
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await credentials.run() }
-      tasks.addTask { await environment.run() }
-      tasks.addTask { await runtime.run() }
-      tasks.addTask(executorPreference: globalConcurrentExecutor) { await watchManifests(deliver) }
+      // A child task would otherwise run on the thread of the Lease, even inside an actor.
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await environment.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await runtime.run() }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) {
+        await watchManifests(environment, deliver)
+      }
       for await effect in link.effects {
         switch effect {
         case .call(let call): runtime.submit(call)
@@ -128,12 +138,16 @@ package struct KubeletProcess: Sendable {
     logger.warning("oomScoreAdj: cannot set the kubelet's score to \(score): \(cause)")
   }
 
-  private func watchManifests(_ deliver: (Kubelet.Input) -> Void) async {
+  private func watchManifests(_ environment: PodEnvironment, _ deliver: (Kubelet.Input) -> Void) async {
     guard !configuration.staticPodPath.isEmpty else { return deliver(.staticPods([])) }
-    var directory = ManifestDirectory(path: configuration.staticPodPath, read: readManifest)
+    let inherited = Set(await environment.podUIDs())
+    var directory = ManifestDirectory(
+      path: configuration.staticPodPath, read: readManifest,
+      isInherited: { inherited.contains(Kubelet.staticPodUID(of: $0, nodeName: node.name)) })
     while !Task.isCancelled {
       let scan = directory.scan()
       for problem in scan.problems { logger.error("\(problem)") }
+      for warning in scan.warnings { logger.warning("\(warning)") }
       if let pods = scan.pods { deliver(.staticPods(pods)) }
       try? await Task.sleep(for: Self.manifestPeriod)
     }

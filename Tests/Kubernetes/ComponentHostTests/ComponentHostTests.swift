@@ -1,4 +1,5 @@
 import ControllerRuntime
+import Dispatch
 import HTTP
 import KubeClient
 import KubeObject
@@ -87,6 +88,32 @@ private struct Copier: Reconciler {
     #expect(holder == "standby")
     standby.cancel()
     try await standby.value
+    await server.drain(deadline: .now())
+  }
+
+  @Test func `a watch on a loop of its own does not hold up the component`() async throws {
+    let server = try await cluster.serve()
+    let config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: server.port, isSecure: false))
+    let host = ComponentHost(
+      .init(name: "test", config: config), logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() })
+    let running = Task { try await host.run(ControllerManager(reconcilers: [Copier()], seed: 1)) }
+    let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
+    let client = try host.makeClient(on: loop)
+    let (isBusy, release) = (Shared(false), DispatchSemaphore(value: 0))
+
+    let watch = ObjectWatch(Subscription(ConfigMap.resource), client: client, on: loop) { _ in
+      isBusy.withLock { $0 = true }
+      release.wait()
+      release.signal()
+    }
+    try await eventually { isBusy.withLock { $0 } }
+
+    try await expectCopy(of: "a")
+    release.signal()
+    watch.stop()
+    client.close()
+    running.cancel()
+    try await running.value
     await server.drain(deadline: .now())
   }
 

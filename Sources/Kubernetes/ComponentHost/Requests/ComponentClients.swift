@@ -36,7 +36,7 @@ struct ComponentClients: Sendable {
     self.metrics = metrics
   }
 
-  private static func client(
+  static func client(
     _ config: KubeConfig, _ options: ComponentHost.Options, _ loop: any EventLoop,
     limit: (rate: Double, burst: Int)?, pingAfter: Duration? = nil
   ) throws(KubeConfigError) -> KubeClient {

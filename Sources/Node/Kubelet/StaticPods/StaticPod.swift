@@ -1,5 +1,5 @@
 internal import KubeObject
-internal import KubeTypes
+package import KubeTypes
 
 /// How a manifest on the node becomes a pod, and that pod a mirror pod in the API.
 enum StaticPod {
@@ -66,6 +66,13 @@ enum StaticPod {
     for byte in text.utf8 { hash = (hash ^ UInt128(byte)) &* (1 << 88 + 0x13b) }
     let digits = String(hash, radix: 16)
     return String(repeating: "0", count: 32 - digits.count) + digits
+  }
+}
+
+extension Kubelet {
+  /// The UID of the pod that the manifest becomes on this node.
+  package static func staticPodUID(of manifest: Pod, nodeName: String) -> String {
+    StaticPod.pod(from: manifest, nodeName: nodeName).uid
   }
 }
 

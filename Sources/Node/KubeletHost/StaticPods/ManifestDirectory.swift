@@ -1,21 +1,20 @@
 internal import Glibc
 internal import Host
-package import KubeObject
-package import KubeTypes
-
-/// Checks a manifest as the API server would, and returns the pod with the API's defaults.
-package typealias ManifestReader = @Sendable (JSONValue) throws -> Pod
+internal import KubeObject
+internal import KubeTypes
 
 /// The static pods of a directory, or of a single file.
 ///
 /// A file that was valid and no longer is keeps its pod: a mistake in an edit, or a file that is half written,
-/// must not stop a control plane.
+/// must not stop a control plane. For the same reason, what upstream's kubelet ignores in a file is only warned of.
 struct ManifestDirectory {
   struct Scan {
     /// All pods in the order of their files' names, or nil if they are the same as after the last scan.
     var pods: [Pod]?
     /// Each is reported once.
     var problems: [String] = []
+    /// About manifests whose pods run all the same. Each is reported once.
+    var warnings: [String] = []
   }
 
   /// Tells a changed file without reading it.
@@ -35,20 +34,24 @@ struct ManifestDirectory {
 
   private static let maxFiles = 1000
   private static let maxBytes = 3 << 20
+  private static let maxFindings = 10
 
   private let path: String
   private let read: ManifestReader
+  private let isInherited: (Pod) -> Bool
   private let load: (String) throws -> [UInt8]
   private var entries: [String: Entry] = [:]
   private var pods: [Pod]?
   private var listingProblem: String?
 
+  /// - Parameter isInherited: Whether an earlier kubelet has run this very pod.
   init(
-    path: String, read: @escaping ManifestReader,
+    path: String, read: @escaping ManifestReader, isInherited: @escaping (Pod) -> Bool = { _ in false },
     load: @escaping (String) throws -> [UInt8] = { try SmallFile.read($0, limit: maxBytes) }
   ) {
     self.path = path
     self.read = read
+    self.isInherited = isInherited
     self.load = load
   }
 
@@ -73,7 +76,7 @@ struct ManifestDirectory {
         do {
           let bytes = try load(file)
           entry.isUnread = false
-          entry.pod = try read(YAML.parse(bytes))
+          entry.pod = try decode(bytes, of: file, warnings: &scan.warnings)
           hasChanged = true
         } catch {
           let outcome = entry.pod == nil ? "is ignored" : "keeps its last valid pod"
@@ -89,6 +92,33 @@ struct ManifestDirectory {
     let current = files.compactMap { found[$0]?.pod }
     if current != pods { (pods, scan.pods) = (current, current) }
     return scan
+  }
+
+  private func decode(_ bytes: [UInt8], of file: String, warnings: inout [String]) throws -> Pod {
+    func list(_ findings: [String]) -> String {
+      let more = findings.count > Self.maxFindings ? ["and more"] : []
+      return (Array(findings.prefix(Self.maxFindings)) + more).joined(separator: "; ")
+    }
+    let document = try YAML.document(bytes)
+    let manifest = try read(document.value)
+    if !manifest.errors.isEmpty {
+      // Validation gets stricter between versions, and an upgrade must stop no pod.
+      guard isInherited(manifest.pod) else { throw CommandFailure(list(manifest.errors)) }
+      warnings.append(
+        "the manifest \(file) is invalid, and its pod runs only because it did before; correct it: "
+          + list(manifest.errors))
+    }
+    var ignored = document.duplicateKeys + manifest.ignored
+    if document.duplicateKeys.isEmpty {
+      // Without a repeated key, this fails only at what follows the first document.
+      do { _ = try YAML.parseStrictly(bytes) } catch { ignored.insert(error.message, at: 0) }
+    }
+    if !ignored.isEmpty {
+      warnings.append(
+        "a part of the manifest \(file) is ignored, since only known fields, the last value of a key and "
+          + "the first document count; correct it: \(list(ignored))")
+    }
+    return manifest.pod
   }
 
   private func listFiles() throws(CommandFailure) -> [String] {
