@@ -33,7 +33,7 @@ struct NodeIsolation {
     let old = request.old ?? .null
     let added = Self.addresses(of: new).subtracting(Self.addresses(of: old))
     guard added.count <= Self.maxNewAddresses else { return }
-    let disputes = try await disputes(over: added, isRegistration: old.isNull)
+    let disputes = try await disputes(over: added, joining: Self.joiningAddresses(new, old))
     guard let first = disputes.min(by: { $0.key < $1.key }) else { return }
     RequestNotes.current?.warn("the Node is stored without the address \(first.key.text), \(first.value)")
 
@@ -50,6 +50,29 @@ struct NodeIsolation {
     guard !old.isNull, Self.provided(by: new).contains(where: { disputes[$0] != nil }) else { return }
     new.update("metadata") { metadata in
       metadata.update("annotations") { $0[Self.providedAddresses] = old.annotations[Self.providedAddresses] }
+    }
+  }
+
+  /// Does the same for a pod's status. A pod on the host's network has the address that its Node may be waiting for.
+  func withholdDisputedPodAddresses(_ new: inout JSONValue, _ request: AdmissionRequest)
+    async throws(APIStatus)
+  {
+    guard request.scope.resource == .pods, request.scope.subresource == "status" else { return }
+    let old = request.old ?? .null
+    let added = Self.addresses(ofPod: new).subtracting(Self.addresses(ofPod: old))
+    // Validation refuses more than one address of each family, and `obstacle` those that nobody can reach.
+    guard added.count <= 2, added.allSatisfy(\.isGlobalUnicast) else { return }
+    let disputes = try await disputes(overPodAddresses: added)
+    guard let first = disputes.min(by: { $0.key < $1.key }) else { return }
+    RequestNotes.current?.warn("the Pod is stored without the pod IP \(first.key.text), \(first.value)")
+
+    var kept = new.array(at: "status", "podIPs").filter {
+      Self.parsed([$0.string(at: "ip")]).allSatisfy { disputes[$0] == nil }
+    }
+    if kept.isEmpty { kept = old.array(at: "status", "podIPs") }
+    new.update("status") { status in
+      status["podIPs"] = kept.isEmpty ? .none : .array(kept)
+      status["podIP"] = kept.first?["ip"]
     }
   }
 
@@ -90,12 +113,24 @@ struct NodeIsolation {
     if let address = added.first(where: { !$0.isGlobalUnicast }) {
       return "report the address \(address.text), which other machines cannot reach; set --node-ip to another"
     }
-    return try await disputes(over: Set(added), isRegistration: old.isNull).min { $0.key < $1.key }
-      .map { "report the address \($0.key.text), \($0.value)" }
+    return try await disputes(over: Set(added), joining: Self.joiningAddresses(new, old))
+      .min { $0.key < $1.key }.map { "report the address \($0.key.text), \($0.value)" }
+  }
+
+  /// The addresses with which a machine joins: all of a new Node, and later the first internal one of a family of
+  /// which the Node has none, since that may have been left out at its registration.
+  private static func joiningAddresses(_ new: JSONValue, _ old: JSONValue) -> Set<IPAddress> {
+    guard !old.isNull else { return addresses(of: new) }
+    func internals(_ node: JSONValue) -> [IPAddress] {
+      node.array(at: "status", "addresses").filter { $0.string(at: "type") == "InternalIP" }
+        .compactMap { IPAddress($0.string(at: "address"))?.unmapped }
+    }
+    var families = Set(internals(old).map(\.family))
+    return Set(internals(new).filter { families.insert($0.family).inserted })
   }
 
   /// Returns those of the addresses that the node may not have, each with a clause that says why.
-  private func disputes(over addresses: Set<IPAddress>, isRegistration: Bool) async throws(APIStatus)
+  private func disputes(over addresses: Set<IPAddress>, joining: Set<IPAddress>) async throws(APIStatus)
     -> [IPAddress: String]
   {
     guard !addresses.isEmpty else { return [:] }
@@ -107,15 +142,14 @@ struct NodeIsolation {
       return found
     }
     // The default range of Services is so wide that it covers some sites' machines, which must be able to join.
-    if isRegistration {
-      for address in addresses {
-        disputes[address] = try await serviceDispute(over: address) ?? disputes[address]
-      }
-      return disputes
+    for address in addresses.intersection(joining) {
+      disputes[address] = try await serviceDispute(over: address) ?? disputes[address]
     }
+    let others = addresses.subtracting(joining)
+    guard !others.isEmpty else { return disputes }
     let ranges = try await reader.objects(Self.serviceRanges, namespace: "")
       .flatMap { $0.strings(at: "spec", "cidrs") }.compactMap { CIDR($0) }
-    for address in addresses where ranges.contains(where: { $0.contains(address) }) {
+    for address in others where ranges.contains(where: { $0.contains(address) }) {
       disputes[address] = "which is in the range of Services"
     }
     return disputes
@@ -133,19 +167,21 @@ struct NodeIsolation {
   /// Services send their traffic to a pod's address, and API servers dial it for proxy requests and webhooks. CNI
   /// plugins take addresses from anywhere, so only those are refused that are known to lead somewhere else.
   private func forbiddenPodAddress(_ new: JSONValue, _ old: JSONValue) async throws(APIStatus) -> String? {
-    func addresses(_ pod: JSONValue) -> Set<IPAddress> {
-      Self.parsed(
-        pod.array(at: "status", "podIPs").map { $0.string(at: "ip") } + [pod.string(at: "status", "podIP")])
-    }
-    for address in addresses(new).subtracting(addresses(old)).sorted(by: <) {
-      guard let dispute = try await dispute(overPodAddress: address) else { continue }
-      // A pod on the host's network has the address that its Node has.
-      let own = try await reader.object(.nodes, namespace: "", name: node, isNewest: false)
-      if !Self.addresses(of: own ?? .null).contains(address) {
-        return "report the pod IP \(address.text), \(dispute)"
-      }
-    }
-    return nil
+    let added = Self.addresses(ofPod: new).subtracting(Self.addresses(ofPod: old))
+    return try await disputes(overPodAddresses: added).min { $0.key < $1.key }
+      .map { "report the pod IP \($0.key.text), \($0.value)" }
+  }
+
+  private func disputes(overPodAddresses addresses: Set<IPAddress>) async throws(APIStatus)
+    -> [IPAddress: String]
+  {
+    var found: [IPAddress: String] = [:]
+    for address in addresses { found[address] = try await dispute(overPodAddress: address) }
+    guard !found.isEmpty else { return found }
+    // A pod on the host's network has the address that its Node has.
+    let stored = try await reader.object(.nodes, namespace: "", name: node, isNewest: false)
+    for address in Self.addresses(of: stored ?? .null) { found[address] = nil }
+    return found
   }
 
   private func dispute(overPodAddress address: IPAddress) async throws(APIStatus) -> String? {
@@ -161,6 +197,11 @@ struct NodeIsolation {
   /// An entry of any type counts if it is an IP address. Names are checked when they are resolved.
   private static func addresses(of node: JSONValue) -> Set<IPAddress> {
     parsed(node.array(at: "status", "addresses").map { $0.string(at: "address") }).union(provided(by: node))
+  }
+
+  private static func addresses(ofPod pod: JSONValue) -> Set<IPAddress> {
+    parsed(
+      pod.array(at: "status", "podIPs").map { $0.string(at: "ip") } + [pod.string(at: "status", "podIP")])
   }
 
   private static func provided(by node: JSONValue) -> Set<IPAddress> {

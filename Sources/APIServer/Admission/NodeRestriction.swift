@@ -29,6 +29,7 @@ struct NodeRestriction: AdmissionPlugin {
     guard let node = try nodeName(object, request) else { return }
     try await check(object, request, node)
     try await isolation(of: node).withholdDisputedAddresses(&object, request)
+    try await isolation(of: node).withholdDisputedPodAddresses(&object, request)
   }
 
   func validate(_ object: JSONValue?, _ request: AdmissionRequest) async throws(APIStatus) {

@@ -74,7 +74,9 @@ extension Kubelet {
         let pause = min(stepPause(of: entry) * PodBudget.statusPauseFactor, KubeletEffects.timerHorizon)
         entries[uid]?.gate.pause(until: time.uptime + pause, &effects)
       }
-      let written = RequestGate.Outcome(response, sentVersion: sentVersion)
+      let written = RequestGate.Outcome(
+        response, sentVersion: sentVersion,
+        wanted: pod.isTerminal ? nil : entries[uid]?.status(on: registration.description, now: time.now))
       let isInvalid = if case .failure(let status) = response { status.code == 422 } else { false }
       if written != .settled, !isInvalid { entries[uid]?.isStatusFutile = false }
       // No watch event follows a write that has changed nothing.

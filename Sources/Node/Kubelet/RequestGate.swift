@@ -1,5 +1,6 @@
 internal import ControllerRuntime
 internal import KubeObject
+internal import KubeTypes
 internal import Timing
 
 /// Lets one task have one request at a time, each based on an object that shows the task's last write.
@@ -19,6 +20,14 @@ struct RequestGate: Sendable {
       case .success(let object): self = object.resourceVersion == sentVersion ? .settled : .superseded
       case .failure(let status): self = status.code == 404 || status.code == 409 ? .superseded : .failed
       }
+    }
+
+    /// For a write of a pod's status. The API server leaves out a pod IP while another node has it, and no event
+    /// says when it is free. So a write that has changed nothing is repeated while the addresses differ.
+    init(_ response: APIResponse, sentVersion: String, wanted: @autoclosure () -> PodStatus?) {
+      self.init(response, sentVersion: sentVersion)
+      guard self == .settled, case .success(let stored) = response, let status = wanted() else { return }
+      if status.podIPs != Pod(stored).status.podIPs { self = .failed }
     }
   }
 

@@ -91,6 +91,60 @@ struct NodeIsolationTests {
     #expect(Self.addresses(of: stored) == (isAllowed ? [address] : []))
   }
 
+  @Test(arguments: ["", status("2001:db8::5"), status("192.0.2.99", type: "ExternalIP")])
+  func `a replacement in the range of Services gets its address once that is free`(other: String) async throws
+  {
+    let (waiting, node) = try (Self.object(other), Self.object(Self.status("10.100.0.5")))
+    var holder = try Self.object(Self.status("10.100.0.5"), "n3")
+    var stored: [Bool] = []
+
+    for ready: JSONValue in ["True", "Unknown"] {
+      holder.set("status", "conditions", to: [["type": "Ready", "status": ready]])
+      cluster.objects.put(.nodes, holder)
+      let result = try await cluster.write(node, .nodes, old: waiting, subresource: "status", by: kubelet)
+      stored.append(Self.addresses(of: result).contains("10.100.0.5"))
+    }
+
+    #expect(stored == [false, true])
+  }
+
+  @Test func `a node that has cleared its addresses gets no loopback or cluster IP`() async throws {
+    let (bare, loopback) = try (Self.object(""), Self.object(Self.status("127.0.0.1")))
+    let entries = ["10.96.0.1", "10.96.0.9", "192.0.2.1"].map { "{type: InternalIP, address: \($0)}" }
+    let greedy = try Self.object("status: {addresses: [\(entries.joined(separator: ", "))]}")
+
+    let refusal = await cluster.refusal(loopback, .nodes, old: bare, subresource: "status", by: kubelet)
+    let stored = try await cluster.write(greedy, .nodes, old: bare, subresource: "status", by: kubelet)
+
+    #expect(refusal.contains("cannot reach"))
+    #expect(Self.addresses(of: stored) == ["192.0.2.1"])
+  }
+
+  private struct GatedReader: ObjectReader {
+    let gate: AsyncStream<Void>
+
+    func object(
+      _ resource: GroupResource, namespace: String, name: String, isNewest: Bool
+    ) async throws(APIStatus) -> JSONValue? { nil }
+
+    func objects(_ resource: GroupResource, namespace: String) async throws(APIStatus) -> [JSONValue] {
+      for await _ in gate {}
+      return []
+    }
+  }
+
+  @Test func `requests before the sync share the load that is under way`() async {
+    let (gate, opener) = AsyncStream<Void>.makeStream()
+    let (nodes, reader) = (NodeAddresses(), GatedReader(gate: gate))
+
+    let (first, second) = (nodes.load(from: reader), nodes.load(from: reader))
+    opener.finish()
+    _ = await first.value
+
+    #expect(first == second)
+    #expect(nodes.load(from: reader) != first)
+  }
+
   @Test func `only the disputed one of several addresses is left out, with a warning`() async throws {
     let node = try Self.object(
       "status: {addresses: [{address: 192.0.2.2}, {address: 192.0.2.1}, {address: n1}]}")
@@ -131,11 +185,27 @@ struct NodeIsolationTests {
     #expect(stored == [[], ["192.0.2.2"], [], ["192.0.2.2"], ["192.0.2.2"]])
   }
 
-  private func refusal(ofPodIP address: String) async -> String {
+  private func report(podIPs: [String]) async throws -> JSONValue {
     let old = pod("web", ["nodeName": "n1"])
     var new = old
-    new.set("status", "podIPs", to: [["ip": .string(address)]])
-    return await cluster.refusal(new, .pods, old: old, subresource: "status", by: kubelet)
+    new.set("status", "phase", to: "Running")
+    new.set("status", "podIP", to: .string(podIPs[0]))
+    new.set("status", "podIPs", to: .array(podIPs.map { ["ip": .string($0)] }))
+    return try await cluster.write(new, .pods, old: old, subresource: "status", by: kubelet)
+  }
+
+  private func isStored(podIP: String) async -> Bool {
+    (try? await report(podIPs: [podIP]))?.string(at: "status", "podIP") == podIP
+  }
+
+  @Test(arguments: [(["192.0.2.2"], [String]()), (["192.0.2.2", "2001:db8::1"], ["2001:db8::1"])])
+  func `a pod's status is stored without a disputed address`(reported: [String], kept: [String]) async throws
+  {
+    let stored = try await report(podIPs: reported)
+
+    #expect(stored.string(at: "status", "phase") == "Running")
+    #expect(stored.string(at: "status", "podIP") == (kept.first ?? ""))
+    #expect(stored.array(at: "status", "podIPs").map { $0.string(at: "ip") } == kept)
   }
 
   @Test(arguments: [
@@ -144,18 +214,18 @@ struct NodeIsolationTests {
     ("192.0.2.3", true),
   ])
   func `a pod IP must not lead somewhere else`(address: String, isAllowed: Bool) async {
-    #expect(await refusal(ofPodIP: address).isEmpty == isAllowed)
+    #expect(await isStored(podIP: address) == isAllowed)
   }
 
   @Test func `a pod on the host's network has an address that its Node has`() async throws {
     cluster.objects.put(.nodes, try Self.object(Self.status("192.0.2.2")))
 
-    #expect(await refusal(ofPodIP: "192.0.2.2") == "")
+    #expect(await isStored(podIP: "192.0.2.2"))
   }
 
   @Test func `with another CNI plugin, one node cannot reserve its pod range`() async throws {
     for name: JSONValue in ["dead", "n3"] { cluster.objects.put(.nodes, try Self.object("", name)) }
 
-    #expect(await refusal(ofPodIP: "10.244.2.7") == "")
+    #expect(await isStored(podIP: "10.244.2.7"))
   }
 }

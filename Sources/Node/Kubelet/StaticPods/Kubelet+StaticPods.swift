@@ -111,7 +111,11 @@ extension Kubelet {
     guard let request = mirrors[key]?.request.take() else { return }
     let outcome: RequestGate.Outcome
     switch (request, response) {
-    case (.other(let version), _): outcome = RequestGate.Outcome(response, sentVersion: version)
+    case (.other(let version), _):
+      let mirror = mirrors[key]?.pod
+      let pod = staticPods?.first { $0.key == key && $0.uid == mirror?.mirroredUID }
+      outcome = RequestGate.Outcome(
+        response, sentVersion: version, wanted: pod.flatMap { entries[$0.uid]?.worker.pod.status })
     case (.creation, .success): outcome = .superseded
     // The namespace may be missing, or the name be taken by a pod that this node does not see.
     case (.creation, .failure): outcome = .failed
