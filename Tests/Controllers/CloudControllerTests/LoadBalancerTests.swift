@@ -124,6 +124,15 @@ import Testing
     #expect((addresses("a") + addresses("b")).sorted() == ["192.0.2.3", "192.0.2.4"])
   }
 
+  @Test(arguments: [(2, 2), (3, 1), (5, 1)])
+  func `a node reserves two addresses of a family at most`(listed: Int, reserved: Int) throws {
+    let pool = try AddressPool("192.0.2.1-192.0.2.10")
+    let entries = (1...listed).map { "{type: InternalIP, address: 192.0.2.\($0)}" }.joined(separator: ", ")
+    let node = Node(try YAML.parse(Array("status: {addresses: [\(entries)]}".utf8)))
+
+    #expect(pool.addresses(reservedBy: node).map(\.text) == (1...reserved).map { "192.0.2.\($0)" })
+  }
+
   @Test func `an address moves from a node that is not ready, and does not move back`() throws {
     try cluster.addNode("without-agent")
     try cluster.addService("a")
