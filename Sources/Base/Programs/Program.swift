@@ -7,6 +7,8 @@ import Timing
 package struct Program: Sendable {
   package struct Failure: Error, CustomStringConvertible {
     package var description: String
+    /// Nil unless the program has run and exited by itself.
+    package var exitCode: Int?
   }
 
   /// The `PATH` of a service or of `sudo` often lacks these.
@@ -37,7 +39,7 @@ package struct Program: Sendable {
         try await Self.run(path, arguments, input: input)
       }
     } catch {
-      throw Failure(description: "`\(command)` failed: \(error)")
+      throw Failure(description: "`\(command)` failed: \(error)", exitCode: (error as? Failure)?.exitCode)
     }
   }
 
@@ -51,8 +53,11 @@ package struct Program: Sendable {
     }
     guard result.terminationStatus.isSuccess else {
       let lines = String(decoding: result.standardError.prefix(2048), as: UTF8.self).split(separator: "\n")
+      var exitCode: Int?
+      if case .exited(let code) = result.terminationStatus { exitCode = Int(code) }
       throw Failure(
-        description: lines.isEmpty ? "\(result.terminationStatus)" : lines.joined(separator: "; "))
+        description: lines.isEmpty ? "\(result.terminationStatus)" : lines.joined(separator: "; "),
+        exitCode: exitCode)
     }
     return String(decoding: result.standardOutput, as: UTF8.self)
   }

@@ -151,12 +151,19 @@ package struct ProxyProcess: Sendable {
     _ layout: NetworkLayout, routes: [RouteChange], with forwarder: any ServiceForwarder,
     _ link: ComponentLink<ServiceProxy>
   ) async {
-    var refusal: String?
-    do { try await forwarder.check(layout, routes: routes) } catch { refusal = "\(error)" }
-    guard !Task.isCancelled else { return }
-    link.send { [refusal] proxy, time in
-      proxy.trialEnded(refusal: refusal, at: time)
-      return []
+    do {
+      let refusal = try await forwarder.refusal(of: layout, routes: routes)
+      guard !Task.isCancelled else { return }
+      link.send { proxy, time in
+        proxy.trialEnded(refusal: refusal, at: time)
+        return []
+      }
+    } catch {
+      guard !Task.isCancelled else { return }
+      link.send { proxy, time in
+        proxy.trialFailed(at: time)
+        return [.log(.warning, "cannot find out which Services nft refuses, and will try again: \(error)")]
+      }
     }
   }
 

@@ -3,8 +3,9 @@ protocol ServiceForwarder: AnyObject {
   /// After a failure, the next update replaces everything.
   func apply(_ update: ProxyUpdate) async throws
 
-  /// Throws unless a replacement with these routes would succeed. It changes nothing.
-  func check(_ layout: NetworkLayout, routes: [RouteChange]) async throws
+  /// Returns why a replacement with these routes would be refused, or nil. Changes nothing, and throws if it cannot
+  /// tell.
+  func refusal(of layout: NetworkLayout, routes: [RouteChange]) async throws -> String?
 
   /// Forgets these flows, so that their next packets get another endpoint.
   func delete(_ flows: StaleFlows)

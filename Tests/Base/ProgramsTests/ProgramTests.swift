@@ -18,6 +18,15 @@ import Testing
       try await Program("sh").run(["-c", "echo broken >&2; exit 1"], input: input)
     }
     #expect(failure?.description.hasSuffix("failed: broken") == true)
+    #expect(failure?.exitCode == 1)
+  }
+
+  @Test(arguments: ["sh", "/no/such/program"])
+  func `a program that is killed or cannot start has no exit code`(name: String) async {
+    let failure = await #expect(throws: Program.Failure.self) {
+      try await Program(name).run(["-c", "kill -KILL $$"])
+    }
+    #expect(failure?.exitCode == nil)
   }
 
   @Test func `a program that does not read is stopped at the timeout`() async {
@@ -25,5 +34,6 @@ import Testing
       try await Program("sleep").run(["30"], input: input, timeout: .milliseconds(50))
     }
     #expect(failure?.description.contains("did not finish") == true)
+    #expect(failure?.exitCode == nil)
   }
 }

@@ -148,6 +148,16 @@ struct ServiceProxy: HostedComponent {
     }
   }
 
+  /// The last update was a trial that could not be run, which says nothing about its Services. A search ends
+  /// without culprits, and a refused Service waits for its next trial.
+  mutating func trialFailed(at time: ComponentTime) {
+    uptime = time.uptime
+    search = nil
+    if case .retrying(let key) = exchange(&phase, with: .idle) {
+      refused.trialEnded(of: key, isAccepted: false, at: uptime)
+    }
+  }
+
   /// Another program has changed what was in force. Returns false if a replacement was already due.
   mutating func rulesWereLost(at time: ComponentTime) -> Bool {
     uptime = time.uptime

@@ -35,14 +35,25 @@ final class NFTablesForwarder: ServiceForwarder {
     try await check(script: TableTransaction().replacementScript(NetworkLayout(), affinity: []))
   }
 
-  func check(_ layout: NetworkLayout, routes: [RouteChange]) async throws {
+  func refusal(of layout: NetworkLayout, routes: [RouteChange]) async throws -> String? {
     var ruleset = Ruleset(layout)
-    try await Self.check(script: ruleset.apply(routes).replacementScript(layout, affinity: []))
+    return try await Self.refusal(
+      of: ruleset.apply(routes).replacementScript(layout, affinity: []), by: Self.nft.name)
+  }
+
+  /// Only the status 1 judges the script. nft exits with 2 if it lacks memory, and with 3 if it gets no socket.
+  static func refusal(of script: String, by program: String) async throws -> String? {
+    do {
+      try await check(script: script, with: Program(program))
+      return nil
+    } catch let failure as Program.Failure where failure.exitCode == 1 {
+      return failure.description
+    }
   }
 
   /// The kernel goes through the whole transaction, and then rolls it back.
-  private static func check(script: String) async throws {
-    try await nft.run(["--check", "-f", "-"], input: Array(script.utf8))
+  private static func check(script: String, with program: Program = nft) async throws {
+    try await program.run(["--check", "-f", "-"], input: Array(script.utf8))
   }
 
   func apply(_ update: ProxyUpdate) async throws {

@@ -52,7 +52,7 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   }
 
   /// A frontend that cannot be served fails no update.
-  func check(_ layout: NetworkLayout, routes: [RouteChange]) {}
+  func refusal(of layout: NetworkLayout, routes: [RouteChange]) -> String? { nil }
 
   /// A listener checks the endpoint of a flow at each datagram.
   func delete(_ flows: StaleFlows) {}

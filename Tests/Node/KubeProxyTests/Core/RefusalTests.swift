@@ -69,6 +69,35 @@ import Testing
     #expect(ports == ["1:80", "2:13", "3:80", "4:80"] && harness.proxy.deadline == nil)
   }
 
+  @Test mutating func `a trial that cannot be run ends the search without culprits`() throws {
+    try put(2, port: 13)
+    while harness.settle()?.layout == nil, harness.uptime < .seconds(10) {
+      harness.uptime += .seconds(1)
+      _ = harness.proxy.handle(.timer, at: harness.time)
+    }
+    harness.uptime += .seconds(10)
+    _ = harness.proxy.handle(.timer, at: harness.time)
+    try #require(harness.settle()?.isTrial == true)
+    try #require(harness.proxy.takeEffects().map(\.isTrial) == [true])
+
+    harness.proxy.trialFailed(at: harness.time)
+    harness.refuses = { _ in false }
+
+    #expect(run(seconds: 3).map(\.isTrial) == [false])
+    #expect(ports == ["1:80", "2:13", "3:80", "4:80"] && events.isEmpty)
+  }
+
+  @Test func `only the exit status 1 is a refusal`() async throws {
+    #expect(try await NFTablesForwarder.refusal(of: "", by: "true") == nil)
+    #expect(try await NFTablesForwarder.refusal(of: "", by: "false") != nil)
+    // `ls` exits with 2 at an option that it does not know.
+    for name in ["ls", "/no/such/nft"] {
+      await #expect(throws: (any Error).self) {
+        try await NFTablesForwarder.refusal(of: "", by: name)
+      }
+    }
+  }
+
   @Test mutating func `no Service is blamed while nft refuses everything`() throws {
     harness.refuses = { _ in true }
     try put(3, port: 81)
