@@ -6,11 +6,16 @@ internal import Synchronization
 /// Measures the files of pods. A pod can make that take minutes by creating millions of them. That must hold up
 /// neither eviction nor the figures of other pods, and must not hide what the pod itself uses.
 ///
-/// Invariant: a pod has at most one walk at a time.
+/// Invariant: each of a pod's walks runs at most once at a time.
 actor StorageMeter {
   typealias Figures = [StoragePath: ResourceUsage.Disk]
   /// Blocks. It reports what it has found below a path so far, and returns the whole.
   typealias Walk = @Sendable (_ report: (StoragePath, ResourceUsage.Disk) -> Void) -> Figures
+
+  private struct WalkID: Hashable {
+    var pod: String
+    var position: Int
+  }
 
   /// The lock lets the thread of a walk publish figures while it runs.
   private final class Account: Sendable {
@@ -21,7 +26,7 @@ actor StorageMeter {
   private static let turn = Duration.milliseconds(50)
 
   private let timeout: Duration
-  private var accounts: [String: Account] = [:]
+  private var accounts: [WalkID: Account] = [:]
   /// Set while a round of measurements runs. It ends with the round, or after `timeout`.
   private var wait: Task<Void, Never>?
 
@@ -42,22 +47,30 @@ actor StorageMeter {
   }
 
   /// By pod. While a walk runs, its pod has the greater of the earlier figures and what has been found so far.
-  func usage(_ walks: [String: Walk]) async -> [String: Figures] {
+  /// The walks of one pod cover different paths, and one that hangs does not hold up the others.
+  func usage(_ walks: [String: [Walk]]) async -> [String: Figures] {
     if wait == nil {
       wait = Task { [timeout] in try? await Task.sleep(for: timeout) }
       Task { await measureAll(walks) }
     }
     await wait?.value
-    return accounts.mapValues { account in account.state.withLock { $0.figures } }
+    var figures: [String: Figures] = [:]
+    for (id, account) in accounts {
+      figures[id.pod, default: [:]].merge(account.state.withLock { $0.figures }) { first, _ in first }
+    }
+    return figures
   }
 
-  private func measureAll(_ walks: [String: Walk]) async {
-    accounts = accounts.filter { uid, account in
-      walks[uid] != nil || account.state.withLock { $0.nextWalk == nil }
+  private func measureAll(_ walks: [String: [Walk]]) async {
+    accounts = accounts.filter { id, account in
+      walks[id.pod] != nil || account.state.withLock { $0.nextWalk == nil }
     }
-    for (uid, walk) in walks {
-      let account = accounts[uid] ?? Account()
-      accounts[uid] = account
+    let all = walks.flatMap { pod, list in
+      list.enumerated().map { (WalkID(pod: pod, position: $0.offset), $0.element) }
+    }
+    for (id, walk) in all {
+      let account = accounts[id] ?? Account()
+      accounts[id] = account
       guard let due = account.state.withLock({ $0.nextWalk }), due <= .now else { continue }
       account.state.withLock { $0.nextWalk = nil }
       let turn = Task<Void, Never> { try? await Task.sleep(for: Self.turn) }

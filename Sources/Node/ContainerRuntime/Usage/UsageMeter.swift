@@ -34,8 +34,8 @@ actor UsageMeter {
 
   func measure(_ records: [String: PodRecord], includingDisks: Bool) async -> ResourceUsage {
     let pods = records.filter { $0.value.sandboxes.last?.state == .ready }.sorted { $0.key < $1.key }
-    var walks: [String: StorageMeter.Walk] = [:]
-    for (uid, record) in pods where includingDisks { walks[uid] = walk(uid, record) }
+    var walks: [String: [StorageMeter.Walk]] = [:]
+    for (uid, record) in pods where includingDisks { walks[uid] = self.walks(uid, record) }
     let disks = includingDisks ? await storage.usage(walks) : [:]
     let statistics = pods.isEmpty ? [:] : await containerStatistics()
     var usage = await node(includingDisks: includingDisks)
@@ -66,21 +66,20 @@ actor UsageMeter {
     return usage
   }
 
-  private func walk(_ uid: String, _ record: PodRecord) -> StorageMeter.Walk {
+  private func walks(_ uid: String, _ record: PodRecord) -> [StorageMeter.Walk] {
     let others = runtimePaths(of: record)
     let trees = StorageMeter.walk { [environment] in environment.storagePaths(podUID: uid) + others }
-    return { [cgroups, rootDirectory, imageDirectory] report in
-      // These come first, since their number is bounded and that of the files in directories is not.
+    // This is a walk of its own, since it blocks on a deleted file of an NFS or FUSE mount that hangs.
+    let descriptors: StorageMeter.Walk = { [cgroups, rootDirectory, imageDirectory] _ in
       let deleted = DeletedFiles(
         heldBy: cgroups.find(podUID: uid).map(cgroups.tree.processes(of:)) ?? [],
         nodeDevice: Files.device(rootDirectory), imageDevice: imageDirectory.flatMap(Files.device))
-      let figures = [
+      return [
         StoragePath(.deletedOnNodeDisk, ""): deleted.onNodeDisk,
         StoragePath(.deletedOnImageDisk, ""): deleted.onImageDisk,
       ]
-      for (path, disk) in figures { report(path, disk) }
-      return trees(report).merging(figures) { found, _ in found }
     }
+    return [trees, descriptors]
   }
 
   /// containerd mounts these into containers, and leaves them out of its statistics: /etc/resolv.conf, /etc/hostname

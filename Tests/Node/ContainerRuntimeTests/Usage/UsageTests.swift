@@ -35,12 +35,31 @@ import Testing
     let quick: StorageMeter.Walk = { _ in [path: .init(bytes: 1)] }
     let meter = StorageMeter(timeout: .milliseconds(1))
     let bytes: @Sendable () async -> [String: Int] = {
-      await meter.usage(["a": slow, "b": quick, "c": slow]).compactMapValues { $0[path]?.bytes }
+      await meter.usage(["a": [slow], "b": [quick], "c": [slow]]).compactMapValues { $0[path]?.bytes }
     }
 
     try await eventually { await bytes() == ["a": 5, "b": 1, "c": 5] }
     release.signal()
     try await eventually { await bytes() == ["a": 9, "b": 1, "c": 9] }
+  }
+
+  @Test func `a scan of descriptors that hangs does not hold up the pod's directories`() async throws {
+    let release = DispatchSemaphore(value: 0)
+    let (volume, deleted) = (StoragePath(.emptyDir(name: "v"), "/v"), StoragePath(.deletedOnNodeDisk, ""))
+    let hanging: StorageMeter.Walk = { _ in
+      release.wait()
+      release.signal()
+      return [deleted: .init(bytes: 9)]
+    }
+    let quick: StorageMeter.Walk = { _ in [volume: .init(bytes: 1)] }
+    let meter = StorageMeter(timeout: .milliseconds(1))
+    let bytes: @Sendable () async -> [StoragePath: Int]? = {
+      await meter.usage(["a": [hanging, quick]])["a"]?.mapValues(\.bytes)
+    }
+
+    try await eventually { await bytes() == [volume: 1] }
+    release.signal()
+    try await eventually { await bytes() == [volume: 1, deleted: 9] }
   }
 
   @Test func `a deleted file counts once for those who hold it open, on its own disk`() throws {
