@@ -63,8 +63,8 @@ extension AttachDetachController {
         claim.uid == persistent.spec.claimRef?.uid, claim.spec.volumeName == persistent.name,
         claim.status.phase == ClaimPhase.bound
       else { return [] }
-      return cache.list(.podsByClaim, key.description)
-        .filter { !$0.spec.nodeName.isEmpty && !$0.hasReleasedVolumes && $0.uses(claim) }
+      return cache.pods(using: claim)
+        .filter { !$0.spec.nodeName.isEmpty && !$0.hasReleasedVolumes }
         .map { Use(pod: $0, volume: persistent) }
     }
   }

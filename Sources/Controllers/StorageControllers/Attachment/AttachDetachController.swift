@@ -65,6 +65,7 @@ struct AttachDetachController: Reconciler {
     watches.index(Self.attachmentsByVolume)
     watches.index(Self.attachmentsByNode)
     watches.index(.podsByClaim)
+    watches.index(.podsByOrdinaryClaim)
     watches.observe(PersistentVolume.self)
     watches.observe(VolumeAttachment.self)
     watches.observe(Node.self)

@@ -33,6 +33,7 @@ struct ClaimProtectionController: Reconciler {
     }
     guard watchesPods else { return }
     watches.index(.podsByClaim)
+    watches.index(.podsByOrdinaryClaim)
     watches.watch(Pod.self) { old, new, cache in
       guard let old, new?.isDeleting ?? true, cache.count(Self.heldClaims, old.namespace) > 0,
         !old.claimNames.isEmpty
@@ -51,8 +52,10 @@ struct ClaimProtectionController: Reconciler {
       return plan
     }
     let unused = context.cache.list(Self.heldClaims, key.namespace).filter { claim in
-      !watchesPods
-        || !context.cache.list(.podsByClaim, claim.key.description).contains { Self.blocks($0, claim) }
+      guard watchesPods else { return true }
+      let name = claim.key.description
+      return !context.cache.list(.podsByOrdinaryClaim, name).contains { !$0.spec.nodeName.isEmpty }
+        && !context.cache.list(.podsByClaim, name).contains { Self.keepsAsEphemeral($0, claim) }
     }
     return unused.isEmpty ? plan : Self.listPods(in: key.namespace, for: unused, continuation: "")
   }
@@ -67,11 +70,14 @@ struct ClaimProtectionController: Reconciler {
       return plan
     }
     var users: [String: [Pod]] = [:]
+    var ordinary: Set<String> = []
     for pod in list.array(at: "items").map({ Pod($0) }) {
       for name in pod.claimNames { users[name, default: []].append(pod) }
+      if !pod.spec.nodeName.isEmpty { ordinary.formUnion(pod.ordinaryClaimNames) }
     }
     let unused = step.unused.filter { claim in
-      !users[claim.name, default: []].contains { Self.blocks($0, claim) }
+      !ordinary.contains(claim.name)
+        && !users[claim.name, default: []].contains { Self.keepsAsEphemeral($0, claim) }
     }
     let continuation = list.string(at: "metadata", "continue")
     if continuation.isEmpty || unused.isEmpty {
@@ -96,8 +102,8 @@ struct ClaimProtectionController: Reconciler {
   }
 
   /// A pod that has shut down may be waiting for the deletion of its own ephemeral claim, so it does not keep that.
-  private static func blocks(_ pod: Pod, _ claim: PersistentVolumeClaim) -> Bool {
+  private static func keepsAsEphemeral(_ pod: Pod, _ claim: PersistentVolumeClaim) -> Bool {
     let hasShutDown = pod.isDeleting && pod.metadata.deletionGracePeriodSeconds == 0
-    return !pod.spec.nodeName.isEmpty && pod.uses(claim, countingEphemeral: !hasShutDown)
+    return !pod.spec.nodeName.isEmpty && !hasShutDown && claim.isOwned(by: pod)
   }
 }

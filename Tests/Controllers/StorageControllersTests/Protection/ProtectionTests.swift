@@ -41,6 +41,32 @@ struct ProtectionTests {
     #expect(cluster.claim("c") == nil)
   }
 
+  @Test func anOrdinaryClaimNamedLikeAnEphemeralOneIsKeptButAForeignOneIsNot() throws {
+    for name in ["p-0", "p-1"] { try cluster.addClaim(name) }
+    try cluster.apply(
+      """
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: p}
+      spec:
+        nodeName: n1
+        containers: [{name: c, image: i}]
+        volumes:
+        - {name: data, persistentVolumeClaim: {claimName: p-0}}
+        - name: "1"
+          ephemeral:
+            volumeClaimTemplate: {spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+      """)
+    try cluster.advance(by: .seconds(1))
+    let foreign = try #require(cluster.claim("p-1")).uid
+
+    for name in ["p-0", "p-1"] { try cluster.delete(PersistentVolumeClaim.self, name) }
+    try cluster.advance(by: .seconds(1))
+
+    #expect(cluster.claim("p-0")?.isDeleting == true)
+    #expect(cluster.claim("p-1")?.uid != foreign)
+  }
+
   @Test func anAttributesClassOutlivesItsUsers() throws {
     try cluster.apply(
       """
