@@ -280,7 +280,8 @@ let modules: [Target] = [
   library(
     "KubeDiscovery", in: .apiServer,
     ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
-  library("KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", nio, protobuf]),
+  library(
+    "KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Timing", nio, protobuf]),
   library(
     "PodSecurity", in: .apiServer,
     [

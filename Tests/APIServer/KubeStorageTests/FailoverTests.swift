@@ -95,6 +95,47 @@ struct FailoverTests {
   }
 
   @Test(
+    "A member is killed under creations, updates and deletions: each succeeds, and is applied once",
+    arguments: TestCluster.systems)
+  func lostResponses(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+    let start = try await store.currentRevision()
+    let (writers, rounds) = (8, 12)
+
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for writer in 0..<writers {
+        group.addTask {
+          let name = key("l/\(writer)")
+          for round in 0..<rounds {
+            if writer == 0, round == 3 {
+              cluster.kill(0)
+              try cluster.start(0)
+            }
+            let created = try committed(await store.create(name, value: bytes("c\(round)"), ttl: nil))
+            let updated = try committed(
+              await store.update(name, value: bytes("u\(round)"), at: created, ttl: nil))
+            _ = try committed(await store.delete(name, at: updated))
+          }
+        }
+      }
+      try await group.waitForAll()
+    }
+
+    let watch = try await store.watch(prefix: key("l/"), after: start)
+    var seen: [String: [String]] = [:]
+    var count = 0
+    while count < 3 * writers * rounds {
+      guard case .changes(let changes, _) = try await watch.next() else { continue }
+      for change in changes { seen[change.object.name, default: []].append(change.object.text) }
+      count += changes.count
+    }
+    let expected: [String] = (0..<rounds).flatMap { round -> [String] in ["c\(round)", "u\(round)", ""] }
+    #expect(Array(seen.values) == Array(repeating: expected, count: writers))
+    await store.shutdown()
+  }
+
+  @Test(
     "The only member is killed and comes back: the watch goes on where it was",
     arguments: TestCluster.systems)
   func restart(system: TestCluster.System) async throws {
@@ -106,9 +147,6 @@ struct FailoverTests {
       if index == 2 {
         cluster.kill(0)
         try cluster.start(0)
-        // A write that is sent before the client has seen the connection close fails, because its outcome is
-        // unknown. A read is retried until the member is back.
-        _ = try await store.currentRevision()
       }
     }
 

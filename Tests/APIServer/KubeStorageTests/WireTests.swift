@@ -10,8 +10,9 @@ import Testing
 @Suite struct WireTests {
   @Test func `A conditional write is the transaction that it should be`() throws {
     let value = [UInt8](repeating: 3, count: 300)
+    let update = StoreWrite(key: [1, 2], value: value, modRevision: 77)
     let put = try ProtobufBytes.decode(
-      Etcdserverpb_TxnRequest.self, StoreRequests.put([1, 2], value, at: 77, lease: 1 << 60))
+      Etcdserverpb_TxnRequest.self, StoreRequests.write(update, lease: 1 << 60))
 
     #expect(put.compare.count == 1 && put.success.count == 1 && put.failure.count == 1)
     #expect(put.compare[0].result == .equal && put.compare[0].target == .mod)
@@ -20,9 +21,22 @@ import Testing
     #expect(put.failure[0].requestRange.key == Data([1, 2]))
 
     let delete = try ProtobufBytes.decode(
-      Etcdserverpb_TxnRequest.self, StoreRequests.delete([9], at: 0))
+      Etcdserverpb_TxnRequest.self,
+      StoreRequests.write(StoreWrite(key: [9], value: nil, modRevision: 0), lease: 0))
     #expect(delete.success[0].requestDeleteRange.key == Data([9]))
     #expect(delete.compare[0].targetUnion == .modRevision(0))
+  }
+
+  @Test func `A creation compares the epoch and a further key, and reads the epoch if it fails`() throws {
+    let request = StoreRequests.write(
+      StoreWrite(key: [1], value: [7], modRevision: 0), lease: 0,
+      epoch: WriteCondition(key: [2], modRevision: 5), condition: WriteCondition(key: [3], modRevision: 300))
+
+    let txn = try ProtobufBytes.decode(Etcdserverpb_TxnRequest.self, request)
+
+    #expect(txn.compare.map { Array($0.key) } == [[1], [2], [3]])
+    #expect(txn.compare.map(\.modRevision) == [0, 5, 300])
+    #expect(txn.failure.map { Array($0.requestRange.key) } == [[1], [2]])
   }
 
   @Test func `A watch asks for pieces, reports and former values`() throws {

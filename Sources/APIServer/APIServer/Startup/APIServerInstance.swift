@@ -38,7 +38,8 @@ package enum APIServerInstance {
       options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
     let store = EtcdStore(
-      StoreAccess(endpoints: options.stores, tls: storeTLS), on: group, warn: { logger.warning("\($0)") })
+      StoreAccess(endpoints: options.stores, tls: storeTLS), on: group,
+      options: EtcdStore.Options(prefix: options.storePrefix), warn: { logger.warning("\($0)") })
     let components = try ServerComponents(
       ServerContext(options, store: store, group: group, logger: logger), credentials)
     let clientCAs = credentials.acceptedCAs

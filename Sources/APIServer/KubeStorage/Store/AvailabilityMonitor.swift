@@ -22,8 +22,14 @@ final class AvailabilityMonitor: Sendable {
   private let state = Mutex(State())
   /// Whether `state` has a cause. Every call to the store reads it.
   private let hasOutage = Atomic(false)
+  private let onRevision: @Sendable (Int64) -> Void
 
-  init(endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop) {
+  /// - onRevision: gets the store's revision from each probe that succeeds.
+  init(
+    endpoints: [Endpoint], options: ClientOptions, on eventLoop: any EventLoop,
+    onRevision: @escaping @Sendable (Int64) -> Void
+  ) {
+    self.onRevision = onRevision
     var options = options
     options.timeout = Self.probeTimeout
     // A frozen member must not get every probe.
@@ -66,6 +72,7 @@ final class AvailabilityMonitor: Sendable {
   private func read() async -> Bool {
     let result = await withUnsafeContinuation { asker in reads.enter { $0.revisions.ask(asker) } }
     if case .failure(.unavailable) = result { return false }
+    if case .success(let revision) = result { onRevision(revision) }
     state.withLock { state in
       state.detector.readSucceeded()
       state.cause = nil

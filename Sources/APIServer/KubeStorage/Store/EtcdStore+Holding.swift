@@ -14,8 +14,9 @@ extension EtcdStore {
       let request = ProtobufBytes.encode(Etcdserverpb_LeaseGrantRequest.with { $0.ttl = seconds })
       let granted = await lane.call(RPC.Lease.leaseGrant, request, kind: .read)
       lease = try ProtobufBytes.decode(Etcdserverpb_LeaseGrantResponse.self, granted.get())
-      let put = StoreRequests.put(key, value, at: revision, lease: lease.id)
-      guard case .done = try await outcome(lane.call(RPC.KV.txn, put, kind: .write)) else { return }
+      let write = StoreWrite(key: key, value: value, modRevision: revision)
+      let response = try await transact(StoreRequests.write(write, lease: lease.id), kind: .write, lane)
+      guard response.isDone else { return }
     } catch {
       throw StoreFailure(error)
     }

@@ -1,82 +1,69 @@
-internal import EtcdAPI
 internal import EtcdClient
-internal import HTTP2
 internal import NIOCore
+internal import Timing
 
-/// What became of a write whose answer was lost: the member died, or lost its leader, after it had been sent.
-/// Its caller is told a definite outcome wherever the store can tell one.
-///
-/// Each of them takes an object of exactly the caller's bytes for the caller's own. Objects have a uid and
-/// say who wrote them, so that two writers hardly write the same; where they might, and one must know that it
-/// was not the other, they have to write something of their own into it.
+/// Finds out what became of a write whose response was lost, because its member died, fell silent or lost its
+/// leader. Such a member may still apply the write much later, so each result here is given only once the
+/// write's conditions can never hold again.
 extension EtcdStore {
-  /// Whether there is any use in asking: after a whole timeout without an answer, there would be none to this
-  /// either.
-  private func mayAsk(_ failure: CallFailure) -> Bool {
-    failure.status.code != .deadlineExceeded
-  }
-
-  /// It is not sent again: had it been done, and the object been deleted since, it would rise from the dead.
-  func resolveCreation(
-    _ key: [UInt8], _ value: [UInt8], _ failure: CallFailure
-  ) async throws(StoreFailure) -> WriteOutcome {
-    guard mayAsk(failure), let found = try await get(key).object else { throw StoreFailure(failure) }
-    let first =
-      found.modRevision == found.createRevision ? found : try await object(key, at: found.createRevision)
-    return first?.value == value
-      ? .done(revision: found.createRevision) : .conflict(current: found)
-  }
-
-  /// It can be sent again, since it is good for one revision only. But where that finds another revision,
-  /// that may be the first try's work, or stand upon it: whoever took it for a conflict would make his change
-  /// twice.
-  func resolveUpdate(
-    _ key: [UInt8], _ value: [UInt8], at modRevision: Int64, _ request: ByteBuffer, _ failure: CallFailure,
-    _ lane: StoreLane
-  ) async throws(StoreFailure) -> WriteOutcome {
-    guard mayAsk(failure) else { throw StoreFailure(failure) }
-    let again = try await repeated(request, lane)
-    guard case .conflict(var successor?) = again else { return again }
-    for _ in 0..<Self.maxSteps {
-      if successor.value == value { return .done(revision: successor.modRevision) }
-      guard let former = try await object(key, at: successor.modRevision - 1),
-        former.modRevision > modRevision
-      else { return again }
-      successor = former
-    }
-    throw StoreFailure(failure)
-  }
-
-  /// How many later writes of the key are looked through for the one in question.
-  private static let maxSteps = 20
-
-  /// It can be sent again. Where nothing stands any more, the object is gone as it was wanted to be.
-  func resolveDeletion(
-    at modRevision: Int64, _ request: ByteBuffer, _ failure: CallFailure, _ lane: StoreLane
-  ) async throws(StoreFailure) -> WriteOutcome {
-    guard mayAsk(failure) else { throw StoreFailure(failure) }
-    let again = try await repeated(request, lane)
-    guard case .conflict(let found) = again else { return again }
-    // Another object by now: this one is gone.
-    if let found, found.createRevision <= modRevision { return again }
-    return .done(revision: try await currentRevision())
-  }
-
-  private func repeated(_ request: ByteBuffer, _ lane: StoreLane) async throws(StoreFailure) -> WriteOutcome {
+  /// Sends an update or a deletion again, which is safe because it applies to one revision only. A conflict
+  /// may then be the work of the first attempt, and a caller who was told of it would make its change twice.
+  ///
+  /// Returns nil if the key is unchanged, and so another condition of the request has failed.
+  func resolveChange(
+    _ lost: LostWrite, _ request: ByteBuffer, _ lane: StoreLane
+  ) async throws(StoreFailure) -> WriteOutcome? {
+    let response: WriteResponse
     do throws(CallFailure) {
-      return try await outcome(lane.call(RPC.KV.txn, request, kind: .read))
+      response = try await transact(request, kind: .read, lane)
     } catch {
-      throw StoreFailure(error)
+      throw StoreFailure.unknownOutcome(error.description)
     }
+    let outcome = response.outcome(of: lost.write)
+    guard case .conflict(let current)? = outcome else { return outcome }
+    if let current {
+      if current.modRevision <= lost.since { return outcome }
+      if current.value == lost.write.value { return .done(revision: current.modRevision) }
+    }
+    guard let revision = try await appliedRevision(of: lost) else { return outcome }
+    return .done(revision: revision)
   }
 
-  private func object(
-    _ key: [UInt8], at revision: Int64
-  ) async throws(StoreFailure) -> StoredObject? {
-    do throws(StoreFailure) {
-      return try await range(StoreRequests.range(key, revision: revision)).objects.first
-    } catch .compacted {
-      throw .unavailable("the outcome of the write is unknown: its revision has been compacted")
+  /// Returns the revision at which the write was applied, or nil if it was not and now never will be. An update
+  /// or a deletion must be known to have lost its revision; a creation is voided here.
+  func appliedRevision(of lost: LostWrite) async throws(StoreFailure) -> Int64? {
+    guard lost.write.key.starts(with: epoch.prefix) else {
+      throw StoreFailure.unknownOutcome("its key is outside the prefix of the objects")
     }
+    return try await lostWrites.verdict(on: lost, in: self).get()
+  }
+
+  /// Begins a new epoch, and reads the history up to there.
+  ///
+  /// The watch covers the whole prefix, so that the put of the epoch key marks its end. A watch of single keys
+  /// would need a progress notification, which etcd before 3.4.31 and 3.5.13 may send ahead of the changes.
+  func searchHistory(for writes: [LostWrite]) async throws -> [Int64?] {
+    let end = try await transact(StoreRequests.touch(epoch.key), kind: .read, lane).revision
+    epoch.record(epoch: end)
+    let initial = HistorySearch(writes)
+    let history = EtcdWatch(lane, prefix: epoch.prefix, after: initial.start, options: options)
+    defer { history.cancel() }
+    let timeout = Duration.nanoseconds(options.timeout.nanoseconds)
+    return try await withTimeout(timeout, throwing: StoreFailure.unavailable("timed out")) {
+      () async throws -> [Int64?] in
+      var search = initial
+      while true {
+        guard case .changes(let changes, let revision) = try await history.next() else { continue }
+        for change in changes where change.object.modRevision <= end { search.see(change) }
+        if revision >= end { return search.revisions }
+      }
+    }
+  }
+}
+
+extension StoreFailure {
+  /// Whatever stops the search for a lost write must not read as a refusal of that write.
+  static func unknownOutcome(_ cause: String) -> StoreFailure {
+    .unavailable("the outcome of the write is unknown: \(cause)")
   }
 }

@@ -16,14 +16,21 @@ package final class EtcdStore: ObjectStore {
     package var previousValues = false
     /// A watch that has this much waiting for its reader asks the store for no more until it is read.
     package var watchBufferBytes = 8 << 20
+    /// What the keys of all objects begin with, without a slash at its end.
+    package var prefix: String
 
-    package init() {}
+    package init(prefix: String = "/registry") { self.prefix = prefix }
   }
 
+  /// Each API server begins a few epochs after a failure, and each of them may cost a creation one attempt.
+  private static let maxAttempts = 20
+
   private let group: any EventLoopGroup
-  private let lanes: [StoreLane]
-  private let options: Options
-  private let monitor: AvailabilityMonitor
+  let lanes: [StoreLane]
+  let options: Options
+  let monitor: AvailabilityMonitor
+  let epoch: WriteEpoch
+  let lostWrites = LostWriteQueue()
 
   /// Connects with the first call. Each loop's calls go to one member as long as it lives, so that they share
   /// packets and system calls; which one is left to chance, so that replicas differ.
@@ -43,7 +50,12 @@ package final class EtcdStore: ObjectStore {
     client.warn = warn
     self.group = group
     self.options = options
-    monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next())
+    let epoch = WriteEpoch(prefix: options.prefix)
+    self.epoch = epoch
+    // The probes keep the history short that an idle server has to search for a lost write.
+    monitor = AvailabilityMonitor(endpoints: endpoints, options: client, on: group.next()) {
+      epoch.record(revision: $0)
+    }
     lanes = group.makeIterator().enumerated().map { index, loop in
       client.seed = UInt64(index) + 1
       client.firstEndpoint = Int.random(in: endpoints.indices)
@@ -101,7 +113,9 @@ package final class EtcdStore: ObjectStore {
     if outage != nil { try await failIfUnavailable(as: StoreFailure.unavailable) }
     let result = await lane.call(RPC.KV.range, request, kind: .read)
     do throws(CallFailure) {
-      return try RangeResponse(result.get())
+      let response = try RangeResponse(result.get())
+      epoch.record(revision: response.revision)
+      return response
     } catch {
       throw StoreFailure(error)
     }
@@ -147,40 +161,82 @@ package final class EtcdStore: ObjectStore {
   package func create(
     _ key: [UInt8], value: [UInt8], ttl: Int64?
   ) async throws(StoreFailure) -> WriteOutcome {
-    try await put(key, value, at: 0, ttl)
+    try await commit(StoreWrite(key: key, value: value, modRevision: 0, ttl: ttl))
   }
 
   package func update(
     _ key: [UInt8], value: [UInt8], at modRevision: Int64, ttl: Int64?
   ) async throws(StoreFailure) -> WriteOutcome {
-    try await put(key, value, at: modRevision, ttl)
+    try await commit(StoreWrite(key: key, value: value, modRevision: modRevision, ttl: ttl))
   }
 
-  private func put(
-    _ key: [UInt8], _ value: [UInt8], at modRevision: Int64, _ ttl: Int64?
-  ) async throws(StoreFailure) -> WriteOutcome {
+  package func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome {
+    try await commit(StoreWrite(key: key, value: nil, modRevision: modRevision))
+  }
+
+  package func commit(
+    _ write: StoreWrite, if condition: WriteCondition
+  ) async throws(StoreFailure) -> WriteOutcome? {
+    try await send(write, condition)
+  }
+
+  private func commit(_ write: StoreWrite) async throws(StoreFailure) -> WriteOutcome {
+    guard let outcome = try await send(write, nil) else {
+      throw .refused("the store rejected a transaction whose conditions hold")
+    }
+    return outcome
+  }
+
+  /// Returns nil if `condition` has failed. No attempt follows another that can still be applied.
+  private func send(
+    _ write: StoreWrite, _ condition: WriteCondition?
+  ) async throws(StoreFailure) -> WriteOutcome? {
     if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
+    if epoch.knownRevision == 0 { try await learnRevision() }
     let lane = lane
-    var lease = ttl == nil ? 0 : try await lease(ttl, lane)
-    var isFirst = true
-    while true {
-      let request = StoreRequests.put(key, value, at: modRevision, lease: lease)
+    var leaseID: Int64 = 0
+    if write.ttl != nil { leaseID = try await lease(write.ttl, lane) }
+    var hasReplacedLease = false
+    for _ in 0..<Self.maxAttempts {
+      let since = epoch.knownRevision
+      let assumed = write.isCreation ? epoch.condition : nil
+      let request = StoreRequests.write(write, lease: leaseID, epoch: assumed, condition: condition)
+      let failure: CallFailure
       do throws(CallFailure) {
-        return try await outcome(lane.call(RPC.KV.txn, request, kind: .write))
+        let response = try await transact(request, kind: .write, lane)
+        if let outcome = response.outcome(of: write) { return outcome }
+        guard let assumed else { return nil }
+        let current = response.object(at: assumed.key)?.modRevision ?? 0
+        if current == assumed.modRevision { return nil }
+        epoch.record(epoch: current)
+        continue
       } catch {
-        if lease != 0, error.status.code == .notFound, isFirst {
-          // It was revoked, or lost with the store's data.
-          isFirst = false
-          lane.enter { [lease] in $0.leases.forget(lease) }
-          lease = try await self.lease(ttl, lane)
-        } else if error.leavesOpen, modRevision == 0 {
-          return try await resolveCreation(key, value, error)
-        } else if error.leavesOpen {
-          return try await resolveUpdate(key, value, at: modRevision, request, error, lane)
-        } else {
-          throw StoreFailure(ofWrite: error)
-        }
+        failure = error
       }
+      if leaseID != 0, failure.status.code == .notFound, !hasReplacedLease {
+        // It was revoked, or lost with the store's data.
+        hasReplacedLease = true
+        lane.enter { [leaseID] in $0.leases.forget(leaseID) }
+        leaseID = try await lease(write.ttl, lane)
+        continue
+      }
+      // After a whole timeout without a response, there would be none to a question either.
+      guard failure.leavesOpen, failure.status.code != .deadlineExceeded else {
+        throw StoreFailure(ofWrite: failure)
+      }
+      let lost = LostWrite(write: write, since: since)
+      guard write.isCreation else { return try await resolveChange(lost, request, lane) }
+      if let revision = try await appliedRevision(of: lost) { return .done(revision: revision) }
+    }
+    throw .notWritten("failures of members voided \(Self.maxAttempts) attempts at the write")
+  }
+
+  private func learnRevision() async throws(StoreFailure) {
+    do throws(StoreFailure) {
+      epoch.record(revision: try await currentRevision())
+    } catch {
+      if case .unavailable(let cause) = error { throw StoreFailure.notWritten(cause) }
+      throw error
     }
   }
 
@@ -192,20 +248,12 @@ package final class EtcdStore: ObjectStore {
     return try result.get()
   }
 
-  package func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome {
-    if outage != nil { try await failIfUnavailable(as: StoreFailure.notWritten) }
-    let lane = lane
-    let request = StoreRequests.delete(key, at: modRevision)
-    do throws(CallFailure) {
-      return try await outcome(lane.call(RPC.KV.txn, request, kind: .write))
-    } catch {
-      guard error.leavesOpen else { throw StoreFailure(ofWrite: error) }
-      return try await resolveDeletion(at: modRevision, request, error, lane)
-    }
-  }
-
-  func outcome(_ result: Result<ByteBuffer, CallFailure>) throws(CallFailure) -> WriteOutcome {
+  func transact(
+    _ request: ByteBuffer, kind: RetryPolicy.Kind, _ lane: StoreLane
+  ) async throws(CallFailure) -> WriteResponse {
+    let result = await lane.call(RPC.KV.txn, request, kind: kind)
     let response = try WriteResponse(result.get())
-    return response.isDone ? .done(revision: response.revision) : .conflict(current: response.found)
+    epoch.record(revision: response.revision)
+    return response
   }
 }

@@ -22,47 +22,65 @@ enum StoreRequests {
     }
   }
 
-  /// Writes the value where the key stands at `modRevision` (0: nowhere), and else reads what is there.
-  static func put(_ key: [UInt8], _ value: [UInt8], at modRevision: Int64, lease: Int64) -> ByteBuffer {
-    let put = WireSize.field(key) + WireSize.field(value) + WireSize.field(lease)
-    return transaction(key, at: modRevision, operation: WireSize.message(put)) { writer in
+  /// Applies the write if its key, the epoch key and the key of `condition` are at their revisions. Otherwise
+  /// it reads the first two.
+  static func write(
+    _ write: StoreWrite, lease: Int64, epoch: WriteCondition? = nil, condition: WriteCondition? = nil
+  ) -> ByteBuffer {
+    let own = WriteCondition(key: write.key, modRevision: write.modRevision)
+    var operation = WireSize.field(write.key)
+    if let value = write.value { operation += WireSize.field(value) + WireSize.field(lease) }
+    var size = WireSize.message(compareSize(own)) + nestedSize(operation)
+    size += nestedSize(WireSize.field(own.key))
+    if let epoch { size += WireSize.message(compareSize(epoch)) + nestedSize(WireSize.field(epoch.key)) }
+    if let condition { size += WireSize.message(compareSize(condition)) }
+    return WireWriter.buffer(size: size) { writer in
+      compare(own, &writer)
+      if let epoch { compare(epoch, &writer) }
+      if let condition { compare(condition, &writer) }
+      writer.message(0x12, size: WireSize.message(operation))
+      writer.message(write.value == nil ? 0x1A : 0x12, size: operation)
+      writer.field(0x0A, write.key)
+      if let value = write.value {
+        writer.field(0x12, value)
+        writer.field(0x18, lease)
+      }
+      readOnFailure(own.key, &writer)
+      if let epoch { readOnFailure(epoch.key, &writer) }
+    }
+  }
+
+  /// A transaction that puts an empty value, whatever the key has.
+  static func touch(_ key: [UInt8]) -> ByteBuffer {
+    let put = WireSize.field(key)
+    return WireWriter.buffer(size: nestedSize(put)) { writer in
+      writer.message(0x12, size: WireSize.message(put))
       writer.message(0x12, size: put)
       writer.field(0x0A, key)
-      writer.field(0x12, value)
-      writer.field(0x18, lease)
     }
   }
 
-  /// Deletes the key where it stands at `modRevision`, and else reads what is there.
-  static func delete(_ key: [UInt8], at modRevision: Int64) -> ByteBuffer {
-    let delete = WireSize.field(key)
-    return transaction(key, at: modRevision, operation: WireSize.message(delete)) { writer in
-      writer.message(0x1A, size: delete)
-      writer.field(0x0A, key)
-    }
+  /// The size of a request within a `RequestOp` within a transaction.
+  private static func nestedSize(_ request: Int) -> Int { WireSize.message(WireSize.message(request)) }
+
+  private static func compareSize(_ condition: WriteCondition) -> Int {
+    WireSize.explicitField(modTarget) + WireSize.field(condition.key)
+      + WireSize.explicitField(condition.modRevision)
   }
 
-  private static func transaction(
-    _ key: [UInt8], at modRevision: Int64, operation: Int, _ write: (inout WireWriter) -> Void
-  ) -> ByteBuffer {
-    // "Equal" is the comparison that is 0 and so left out.
-    let compare =
-      WireSize.explicitField(modTarget) + WireSize.field(key) + WireSize.explicitField(modRevision)
+  /// "Equal" is the comparison that is 0 and so left out.
+  private static func compare(_ condition: WriteCondition, _ writer: inout WireWriter) {
+    writer.message(0x0A, size: compareSize(condition))
+    writer.explicitField(0x10, modTarget)
+    writer.field(0x1A, condition.key)
+    writer.explicitField(0x30, condition.modRevision)
+  }
+
+  private static func readOnFailure(_ key: [UInt8], _ writer: inout WireWriter) {
     let range = WireSize.field(key)
-    let otherwise = WireSize.message(range)
-    let size =
-      WireSize.message(compare) + WireSize.message(operation) + WireSize.message(otherwise)
-    return WireWriter.buffer(size: size) { writer in
-      writer.message(0x0A, size: compare)
-      writer.explicitField(0x10, modTarget)
-      writer.field(0x1A, key)
-      writer.explicitField(0x30, modRevision)
-      writer.message(0x12, size: operation)
-      write(&writer)
-      writer.message(0x1A, size: otherwise)
-      writer.message(0x0A, size: range)
-      writer.field(0x0A, key)
-    }
+    writer.message(0x1A, size: WireSize.message(range))
+    writer.message(0x0A, size: range)
+    writer.field(0x0A, key)
   }
 
   /// Compare the revision of the key's last write.

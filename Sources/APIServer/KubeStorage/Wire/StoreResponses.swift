@@ -28,12 +28,21 @@ struct RangeResponse {
   }
 }
 
-/// Of a transaction with one comparison.
+/// Of a transaction that reads some keys if it fails.
 struct WriteResponse {
   var revision: Int64 = 0
   var isDone = false
-  /// What stands there where it isn't done.
-  var found: StoredObject?
+  /// Those of the keys that exist, if it is not done.
+  var found: [StoredObject] = []
+
+  func object(at key: [UInt8]) -> StoredObject? { found.first { $0.key == key } }
+
+  /// Returns nil if the write's key was at its revision, and so another comparison has failed.
+  func outcome(of write: StoreWrite) -> WriteOutcome? {
+    if isDone { return .done(revision: revision) }
+    let current = object(at: write.key)
+    return (current?.modRevision ?? 0) == write.modRevision ? nil : .conflict(current: current)
+  }
 
   init(decoding buffer: ByteBuffer) throws(WireError) {
     self = try WireReader.read(buffer) { (reader) throws(WireError) in try Self(&reader) }.get()
@@ -52,7 +61,7 @@ struct WriteResponse {
             continue
           }
           var range = try operation.message()
-          found = try RangeResponse(&range).objects.first
+          found.append(contentsOf: try RangeResponse(&range).objects)
         }
       default: try reader.skip(field)
       }
