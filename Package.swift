@@ -173,7 +173,8 @@ let modules: [Target] = [
   library(
     "ComponentHost", in: .kubernetes,
     [
-      "Bytes", "ControllerRuntime", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "Bytes", "ControllerRuntime", "Fencing", "HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema",
+      "KubeTypes",
       "Metrics", "TLS", "Timing", deque, logging, nio, nioPosix,
     ]),
   library(
@@ -183,6 +184,7 @@ let modules: [Target] = [
       "Timing", deque,
     ]),
   library("Cron", in: .kubernetes, ["KubeObject", "TimeZones"]),
+  library("Fencing", in: .kubernetes, ["Bytes", "KubeObject"]),
   library("HostNetworking", in: .kubernetes, ["KubeObject", "KubeTypes"]),
   library("KubeCEL", in: .kubernetes, ["CEL", "KubeObject", "Regex", "StringFormats", "TimeZones"]),
   library(
@@ -208,7 +210,8 @@ let modules: [Target] = [
     [
       "APICredentials", "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit",
       "BootstrapTokens", "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions",
-      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FlowControl", "Forwarding", "HTTP",
+      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "Fencing",
+      "FlowControl", "Forwarding", "HTTP",
       "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
       "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
       "Strategies", "TLS", "Timing", "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
@@ -292,8 +295,9 @@ let modules: [Target] = [
   library(
     "Registry", in: .apiServer,
     [
-      "Admission", "Catalog", "Conversions", "CustomResources", "KubeAccess", "KubeObject", "KubePatch",
-      "KubeSchema", "KubeStorage", "ServiceAllocation", "Strategies", "ValidationCore",
+      "Admission", "Catalog", "Conversions", "CustomResources", "Fencing", "KubeAccess", "KubeObject",
+      "KubePatch",
+      "KubeSchema", "KubeStorage", "PlantedBugs", "ServiceAllocation", "Strategies", "ValidationCore",
     ]),
   library("ResourceMetrics", in: .apiServer, ["Catalog", "KubeObject", "KubeSchema"]),
   library(
@@ -439,7 +443,8 @@ let modules: [Target] = [
   library(
     "ClusterSimulator", in: .tools,
     [
-      "Bytes", "ControllerRuntime", "ControllerSet", "Host", "InMemoryCluster", "KubeClient", "KubeObject",
+      "Bytes", "ControllerRuntime", "ControllerSet", "Fencing", "Host", "InMemoryCluster", "KubeClient",
+      "KubeObject",
       "KubeSchema", "KubeTypes", "Kubelet", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler",
       "SimulatedNodes",
     ]),
@@ -467,7 +472,8 @@ let modules: [Target] = [
   library(
     "InMemoryCluster", in: .tools,
     [
-      "Admission", "Bytes", "Catalog", "ControllerRuntime", "KubeAccess", "KubeClient", "KubeDiscovery",
+      "Admission", "Bytes", "Catalog", "ControllerRuntime", "Fencing", "KubeAccess", "KubeClient",
+      "KubeDiscovery",
       "KubeObject", "KubePatch", "KubeSchema", "KubeStorage", "KubeTypes", "Registry", "ServiceAllocation",
       deque, heap,
     ]),
@@ -608,13 +614,14 @@ let moduleTests: [Target] = [
   tests(
     "ComponentHost", in: .kubernetes,
     [
-      "Bytes", "ControllerRuntime", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
+      "Bytes", "ControllerRuntime", "Fencing", "HTTP", "KubeClient", "KubeObject", "KubePatch", "KubeSchema",
       "KubeTypes", "TLS", "TestSupport", logging, nio, nioPosix,
     ]),
   tests(
     "ControllerRuntime", in: .kubernetes,
     ["Bytes", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "Metrics"]),
   tests("Cron", in: .kubernetes, ["KubeObject"]),
+  tests("Fencing", in: .kubernetes, ["KubeObject"]),
   tests("KubeCEL", in: .kubernetes, ["Bytes", "CEL", "KubeObject", "TestSupport"]),
   tests(
     "KubeClient", in: .kubernetes,
@@ -666,7 +673,10 @@ let moduleTests: [Target] = [
   tests("Printers", in: .apiServer, ["KubeObject", "KubeSchema"]),
   tests(
     "Registry", in: .apiServer,
-    ["Admission", "Catalog", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage", "ServiceAllocation"]),
+    [
+      "Admission", "Catalog", "Fencing", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage",
+      "ServiceAllocation",
+    ]),
   tests("ResourceMetrics", in: .apiServer, ["KubeObject"]),
   tests(
     "ServiceAllocation", in: .apiServer,

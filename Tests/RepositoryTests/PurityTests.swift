@@ -13,7 +13,7 @@ import Testing
     "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Tools/Checkers",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
-    "APIServer/ValidationRules",
+    "Kubernetes/Fencing", "APIServer/ValidationRules",
     "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
     "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",

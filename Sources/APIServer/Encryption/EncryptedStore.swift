@@ -94,6 +94,15 @@ package final class EncryptedStore: ObjectStore {
     decrypted(try await base.delete(key, at: modRevision))
   }
 
+  package func commit(
+    _ write: StoreWrite, if condition: WriteCondition
+  ) async throws(StoreFailure) -> WriteOutcome? {
+    var stored = write
+    if let value = write.value { stored.value = try encrypted(value, write.key) }
+    guard let outcome = try await base.commit(stored, if: condition) else { return nil }
+    return decrypted(outcome)
+  }
+
   private func encrypted(_ value: [UInt8], _ key: [UInt8]) throws(StoreFailure) -> [UInt8] {
     guard let encrypted = providers(of: key).encrypt(value, key: key) else {
       throw .refused("unable to encrypt \"\(String(decoding: key, as: UTF8.self))\"")

@@ -15,6 +15,8 @@ package struct DeleteOptions: Sendable {
   package var resourceVersion: String?
   package var isDryRun = false
   package var ignoresUnreadable = false
+  /// Set if the request names the Lease of its sender.
+  package var fence: WriteFence?
 
   package init() {}
 }

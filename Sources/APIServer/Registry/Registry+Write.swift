@@ -41,7 +41,7 @@ extension Registry {
     var claim: ServiceClaim?
     do throws(APIStatus) {
       let prepared = try await prepare(change, of: stored, at: key, call, &claim)
-      let attempt = try await commit(prepared, at: key, over: stored)
+      let attempt = try await commit(prepared, at: key, over: stored, fence: call.options.fence)
       if let claim { await finish(claim, after: attempt) }
       if configuresAdmission, case .written(let written) = attempt {
         await awaitAdmission(at: written.revision)
@@ -164,7 +164,7 @@ extension Registry {
   }
 
   private func commit(
-    _ prepared: PreparedWrite, at key: String, over stored: StoredObject?
+    _ prepared: PreparedWrite, at key: String, over stored: StoredObject?, fence: WriteFence?
   ) async throws(APIStatus) -> WriteAttempt {
     let content: WrittenObject.Content
     switch prepared.action {
@@ -172,7 +172,7 @@ extension Registry {
       // Encryption keys are rotated by updates that change nothing.
       if try await storage.isStale(key) {
         let rewrite = PreparedWrite(action: .put(stored.value), warnings: prepared.warnings)
-        return try await commit(rewrite, at: key, over: stored)
+        return try await commit(rewrite, at: key, over: stored, fence: fence)
       }
       content = .stored(stored)
     case .dryRun(let object):
@@ -180,19 +180,13 @@ extension Registry {
       if stored == nil, let existing = try await storage.get(key) { return .conflict(existing) }
       content = .notStored(try await codec.roundTripped(object))
     case .delete(let last, let revision):
-      if case .conflict(let current) = try await storage.delete(key, at: revision) {
+      if case .conflict(let current) = try await transact(nil, at: key, over: revision, fence: fence) {
         return .conflict(current)
       }
       await allocator?.release(of: last)
       content = .notStored(last)
     case .put(let bytes):
-      let outcome: WriteOutcome
-      if let stored {
-        outcome = try await storage.update(key, bytes, at: stored.modRevision, ttl: ttl)
-      } else {
-        outcome = try await storage.create(key, bytes, ttl: ttl)
-      }
-      switch outcome {
+      switch try await transact(bytes, at: key, over: stored?.modRevision ?? 0, fence: fence) {
       case .conflict(let current): return .conflict(current)
       case .done(let revision):
         content = .stored(

@@ -14,6 +14,8 @@ package protocol Storage: Sendable {
   func update(_ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?) async throws(APIStatus)
     -> WriteOutcome
   func delete(_ key: String, at revision: Int64) async throws(APIStatus) -> WriteOutcome
+  /// Applies the write only if `condition` holds too. Returns nil if that alone has failed.
+  func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(APIStatus) -> WriteOutcome?
   /// Whether the object is stored under another encryption key than new writes use.
   func isStale(_ key: String) async throws(APIStatus) -> Bool
 }

@@ -14,6 +14,8 @@ package struct WriteOptions: Sendable {
   package var isForced = false
   /// Whether the request's verb is patch, which includes apply.
   package var isPatch = false
+  /// Set if the request names the Lease of its sender.
+  package var fence: WriteFence?
 
   package init() {}
 }

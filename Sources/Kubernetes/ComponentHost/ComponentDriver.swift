@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import Fencing
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -29,7 +30,9 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   private var reflectors: [SubscriptionID: Reflector] = [:]
   private var timer: (at: Duration, task: Scheduled<Void>)?
   /// The term in which the component believes that it leads.
-  private var term: Int?
+  private var term: Leadership.Term?
+  /// That of the last term. It outlasts the term, so that no write of a former leader goes without one.
+  private var fence: LeaseFence?
   private var isRunning = false
   private var tokenRenewal: Task<Void, Never>?
   private var outageLoggedAt: Duration?
@@ -107,7 +110,8 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
   }
 
   private func followLeadership(at time: ComponentTime) {
-    let current = leadership.map { $0.term(at: time.uptime) } ?? 0
+    var current: Leadership.Term? = Leadership.Term(number: 0)
+    if let leadership { current = leadership.term(at: time.uptime) }
     guard current != term else { return }
     if term != nil {
       let unsent = sender.dropPending()
@@ -115,7 +119,9 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
       for id in unsent { handle(.response(id, .failure(.notSent("this process no longer leads"))), at: time) }
     }
     term = current
-    if current != nil { handle(.becameLeader, at: time) }
+    guard let begun = current else { return }
+    fence = begun.fence
+    handle(.becameLeader, at: time)
   }
 
   private func scheduleTimer() {
@@ -147,7 +153,8 @@ final class ComponentDriver<Hosted: Component>: @unchecked Sendable {
       case .subscribe(let id, let subscription): subscribe(id, subscription)
       case .unsubscribe(let id): reflectors.removeValue(forKey: id)?.stop()
       case .synchronize(let id): reflectors[id]?.synchronize()
-      case .send(let id, let request, let serviceAccount): sender.send(id, request, as: serviceAccount)
+      case .send(let id, let request, let serviceAccount):
+        sender.send(id, request, as: serviceAccount, fence: fence)
       case .event(let event): events.record(event, at: time.now)
       case .log(let level, let message): logger.log(level: Logger.Level(level), "\(message)")
       }

@@ -135,9 +135,8 @@ package struct ComponentHost: Sendable {
     if let election, let leadership {
       await control.run {
         election.afterInputs = { state in
-          guard leadership.update(term: state.term, until: state.leadsUntil, at: control.uptime) else {
-            return
-          }
+          let term = Leadership.Term(number: state.term, fence: state.fence)
+          guard leadership.update(term: term, until: state.leadsUntil, at: control.uptime) else { return }
           work.loop.execute { driver.poll() }
         }
         election.start()

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Catalog
 package import ControllerRuntime
+internal import Fencing
 internal import KubeAccess
 package import KubeObject
 internal import KubeSchema
@@ -159,7 +160,7 @@ package final class InMemoryCluster {
 
   func execute(
     _ request: APIRequest, from sender: RequestRecord.Sender, as identity: Identity,
-    isResponseLost: Bool = false
+    fence: LeaseFence? = nil, isResponseLost: Bool = false
   ) -> APIResponse {
     let isFromComponent = !sender.process.isEmpty
     let user = identity.user(serviceAccount: sender.serviceAccount)
@@ -170,7 +171,7 @@ package final class InMemoryCluster {
         throw denial
       }
       if isFromComponent, let error = intercept?(request) { throw error }
-      return try server.respond(to: request, from: user)
+      return try server.respond(to: request, from: user, in: fence)
     }
     let record = RequestRecord(
       uptime: uptime, sender: sender, request: request, response: response, isResponseLost: isResponseLost,

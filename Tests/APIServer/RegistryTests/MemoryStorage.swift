@@ -37,6 +37,13 @@ final class MemoryStorage: Storage {
     try write(key, nil, at: revision)
   }
 
+  func commit(_ change: StoreWrite, if condition: WriteCondition) throws(APIStatus) -> WriteOutcome? {
+    let compared = get(String(decoding: condition.key, as: UTF8.self))
+    guard compared?.modRevision == condition.modRevision else { return nil }
+    let expected: Int64? = change.modRevision == 0 ? nil : change.modRevision
+    return try write(String(decoding: change.key, as: UTF8.self), change.value, at: expected)
+  }
+
   private func write(_ key: String, _ bytes: [UInt8]?, at expected: Int64?) throws(APIStatus) -> WriteOutcome
   {
     let (outcome, isLost) = state.withLock { state -> (WriteOutcome, Bool) in

@@ -104,6 +104,10 @@ final class MemoryStore: ObjectStore {
     throw .refused("not in this store")
   }
 
+  func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(StoreFailure) -> WriteOutcome? {
+    throw .refused("not in this store")
+  }
+
   func watch(prefix: [UInt8], after revision: Int64) async throws(StoreFailure) -> any StoreWatch {
     let watch = MemoryWatch(self, prefix, after: revision)
     content.withLock { $0.watches.append(watch) }

@@ -1,5 +1,6 @@
 import ControllerRuntime
 import Dispatch
+import Fencing
 import HTTP
 import KubeClient
 import KubeObject
@@ -91,6 +92,20 @@ private struct Copier: Reconciler {
     await server.drain(deadline: .now())
   }
 
+  @Test func `a leader's writes name its term, and those of its election do not`() async throws {
+    let server = try await cluster.serve()
+    let leader = start("leader", on: server)
+
+    try await expectCopy(of: "a")
+
+    let lease = try #require(cluster.objects("leases")["kube-system/test"])
+    let fenced = cluster.fences
+    #expect(fenced == ["POST /api/v1/namespaces/copies/configmaps": LeaseFence(of: lease).headerValue])
+    leader.cancel()
+    try await leader.value
+    await server.drain(deadline: .now())
+  }
+
   @Test func `a watch on a loop of its own does not hold up the component`() async throws {
     let server = try await cluster.serve()
     let config = KubeConfig(server: ServerAddress(host: "127.0.0.1", port: server.port, isSecure: false))
@@ -136,12 +151,12 @@ private struct Copier: Reconciler {
   }
 
   @Test func `leadership expires without word from the election`() {
-    let leadership = Leadership()
+    let (leadership, term) = (Leadership(), Leadership.Term(number: 1))
 
-    #expect(leadership.update(term: 1, until: .seconds(2), at: .zero))
-    #expect(!leadership.update(term: 1, until: .seconds(3), at: .seconds(1)))
+    #expect(leadership.update(term: term, until: .seconds(2), at: .zero))
+    #expect(!leadership.update(term: term, until: .seconds(3), at: .seconds(1)))
 
-    #expect(leadership.term(at: .seconds(2)) == 1)
+    #expect(leadership.term(at: .seconds(2)) == term)
     #expect(leadership.term(at: .seconds(3)) == nil)
   }
 }

@@ -34,6 +34,8 @@ final class FakeCluster: Sendable {
     /// Given instead of what would be, one after another.
     var answers: [Answer] = []
     var requests: [String] = []
+    /// The last header Tern-Fence, by method and path.
+    var fences: [String: String] = [:]
   }
 
   let state = Mutex(State())
@@ -47,6 +49,7 @@ final class FakeCluster: Sendable {
   }
 
   func objects(_ resource: String) -> [String: JSONValue] { state.withLock { $0.objects[resource] ?? [:] } }
+  var fences: [String: String] { state.withLock { $0.fences } }
   func compact() { state.withLock { $0.compacted = $0.revision } }
   func breakWatches() { state.withLock { $0.breaks += 1 } }
   func answer(_ answers: Answer...) { state.withLock { $0.answers += answers } }

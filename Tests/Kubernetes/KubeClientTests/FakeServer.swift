@@ -51,6 +51,9 @@ extension FakeCluster {
   private func handle(_ request: WebRequest) async -> WebResponse {
     let ordered = state.withLock { state -> Answer? in
       state.requests.append("\(request.method) \(request.path)?\(request.query ?? "")")
+      if let fence = request.headers["tern-fence"] {
+        state.fences["\(request.method) \(request.path)"] = fence
+      }
       return state.answers.isEmpty ? nil : state.answers.removeFirst()
     }
     if let ordered {

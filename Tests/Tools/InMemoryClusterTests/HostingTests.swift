@@ -96,6 +96,22 @@ extension HostedProcess {
     #expect(cluster.get(Pod.self, "a") != nil)
   }
 
+  @Test(arguments: [(false, "success"), (true, "LeaseLost")])
+  func `a write on its way is refused if another process has won`(isDeposed: Bool, expected: String) throws {
+    let cluster = try InMemoryCluster()
+    let pod = Pod(try YAML.parse(Array(podYAML("a").utf8))).with { $0.metadata.namespace = "default" }
+    let create = ComponentOutput.send(RequestID(1), .create(pod), serviceAccount: "replicaset-controller")
+    let old = cluster.start("old", as: .controllerManager, leads: false) { Probe(outputs: [create]) }
+    let new = cluster.start("new", as: .controllerManager, leads: false) { Probe(outputs: []) }
+    old.win(election: "manager")
+
+    if isDeposed { new.win(election: "manager") }
+    try cluster.settle()
+
+    #expect(old.inputs == [expected])
+    #expect((cluster.get(Pod.self, "a") == nil) == isDeposed)
+  }
+
   @Test func `a request outside the role of its service account stops the cluster`() throws {
     let cluster = try InMemoryCluster()
     let request = APIRequest.get(Secret.resource, ObjectKey(namespace: "default", name: "a"))

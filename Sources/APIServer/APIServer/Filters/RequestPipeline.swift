@@ -30,6 +30,7 @@ final class RequestPipeline: Sendable {
   private let identity: RequestIdentity
   private let auditor: Auditor?
   private let flows: FlowFilter
+  private let fences: FenceFilter
   private let authorizer: any Authorizer
   private let router: Router
   private let barrier: SyncBarrier
@@ -44,6 +45,7 @@ final class RequestPipeline: Sendable {
     identity = access.identity
     auditor = audit.auditor
     flows = FlowFilter(context, flowControl)
+    fences = FenceFilter(context.handlers)
     authorizer = access.authorizer
     self.router = router
     barrier = SyncBarrier(context: context, authenticator: access.authenticator)
@@ -136,8 +138,9 @@ final class RequestPipeline: Sendable {
     if let id = progress.auditID { request.headers["audit-id"] = id }
     let isConnection = info.isLongRunning && info.verb != "watch"
     if isConnection { identity.removeFrontProxyHeaders(from: &request.headers) }
+    let fence = try fences.fence(of: request, info)
     let call = APICall(
-      request: request, info: info, query: query, user: user,
+      request: request, info: info, query: query, user: user, fence: fence,
       recordBody: progress.trail.map { bodyRecorder($0, request, info) })
     let attributes = info.attributes(of: user)
     progress.flow = flows.classify(info, attributes)
@@ -212,6 +215,9 @@ final class RequestPipeline: Sendable {
     if info.verb == "get", info.group.isEmpty, ["exec", "attach", "portforward"].contains(info.subresource) {
       // A WebSocket can only begin with GET, and does what else takes a POST.
       try await authorize(call, "create")
+    }
+    if let fence = call.fence, let reading = FenceFilter.permission(for: fence, of: call.user) {
+      try await authorize(reading, notes: nil)
     }
     if let dump = flows.dump(call) { return dump }
     if !info.isResource, info.path == SyncBarrier.path {

@@ -99,7 +99,9 @@ extension ResourceHandler {
   func deleteOptions(_ call: APICall) async throws(APIStatus) -> DeleteOptions {
     let kind = GroupVersionKind(group: "", version: "v1", kind: "DeleteOptions")
     let body = try await call.body(as: kind, WriteOptions())
-    return try DeleteOptions(body: body?.object, query: call.query)
+    var options = try DeleteOptions(body: body?.object, query: call.query)
+    options.fence = call.fence
+    return options
   }
 
   /// Kinds whose last state is the answer to their deletion.

@@ -128,6 +128,7 @@ extension ResourceHandler {
     try await registry.admit(&eviction, writeCall(call, creation, "eviction"))
     var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
     options.isDryRun = options.isDryRun || creation.isDryRun
+    options.fence = call.fence
     try await registry.evict(scope(call.info), options, user: call.user, budgets: budgets)
     return try Self.respond(201, Self.success, format, warnings: body?.warnings ?? [])
   }

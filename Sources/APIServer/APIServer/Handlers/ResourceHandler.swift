@@ -52,7 +52,9 @@ final class ResourceHandler: Sendable {
   func writeCall(
     _ call: APICall, _ options: WriteOptions, _ subresource: String = "", mayCreate: PermissionCheck? = nil
   ) -> WriteCall {
-    WriteCall(
+    var options = options
+    options.fence = call.fence
+    return WriteCall(
       scope(call.info, subresource: subresource), options: options, user: call.user,
       manager: options.manager(userAgent: call.userAgent), mayCreate: mayCreate)
   }

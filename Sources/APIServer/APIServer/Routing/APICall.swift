@@ -2,6 +2,7 @@ internal import FlowControl
 internal import HTTP
 internal import KubeAccess
 internal import KubeObject
+internal import Registry
 internal import Synchronization
 
 /// A request that was let in, with what its path and query say.
@@ -12,17 +13,21 @@ final class APICall: Sendable {
   let info: RequestInfo
   let query: QueryItems
   let user: UserInfo
+  /// Set for a write that names the Lease of its sender.
+  let fence: WriteFence?
   /// Passes the body to the audit log.
   private let recordBody: BodyRecorder?
   private let bulk = Mutex<BulkRequest?>(nil)
 
   init(
-    request: WebRequest, info: RequestInfo, query: QueryItems, user: UserInfo, recordBody: BodyRecorder? = nil
+    request: WebRequest, info: RequestInfo, query: QueryItems, user: UserInfo, fence: WriteFence?,
+    recordBody: BodyRecorder? = nil
   ) {
     self.request = request
     self.info = info
     self.query = query
     self.user = user
+    self.fence = fence
     self.recordBody = recordBody
   }
 

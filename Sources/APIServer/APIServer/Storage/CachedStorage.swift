@@ -49,6 +49,14 @@ struct CachedStorage: Storage {
     try await write { () throws(StoreFailure) in try await store.delete(Array(key.utf8), at: revision) }
   }
 
+  func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(APIStatus) -> WriteOutcome? {
+    do throws(StoreFailure) {
+      return try await store.commit(write, if: condition)
+    } catch {
+      throw error.status
+    }
+  }
+
   private func write(_ body: () async throws(StoreFailure) -> WriteOutcome) async throws(APIStatus)
     -> WriteOutcome
   {

@@ -113,6 +113,10 @@ package protocol ObjectStore: Sendable {
   /// Deletes `key` where it stands at `modRevision`.
   func delete(_ key: [UInt8], at modRevision: Int64) async throws(StoreFailure) -> WriteOutcome
 
+  /// Applies the write only if `condition` holds too, in the same transaction. Returns nil if that alone has
+  /// failed, and then the write was not applied and never will be.
+  func commit(_ write: StoreWrite, if condition: WriteCondition) async throws(StoreFailure) -> WriteOutcome?
+
   /// Every change below `prefix` after `revision`.
   func watch(prefix: [UInt8], after revision: Int64) async throws(StoreFailure) -> any StoreWatch
 

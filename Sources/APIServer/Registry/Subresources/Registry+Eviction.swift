@@ -9,9 +9,18 @@ package protocol DisruptionBudgets: Sendable {
   func covering(_ pod: JSONValue) async throws(APIStatus) -> [JSONValue]
   /// Takes one disruption from the budget, by changing its status.
   func take(
-    _ name: String, namespace: String,
+    _ name: String, namespace: String, options: WriteOptions,
     _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
   ) async throws(APIStatus)
+}
+
+extension DeleteOptions {
+  /// The writes that lead up to an eviction are the server's own, but they share its fence.
+  fileprivate var ofSideEffects: WriteOptions {
+    var options = WriteOptions()
+    options.fence = fence
+    return options
+  }
 }
 
 extension Registry {
@@ -38,7 +47,8 @@ extension Registry {
       if options.isDryRun {
         _ = try Self.disrupt(budget, pod: scope.name, now: now)
       } else {
-        try await budgets.take(name, namespace: scope.namespace) { (current) throws(APIStatus) in
+        try await budgets.take(name, namespace: scope.namespace, options: options.ofSideEffects) {
+          (current) throws(APIStatus) in
           try Self.disrupt(current, pod: scope.name, now: now)
         }
       }
@@ -57,7 +67,7 @@ extension Registry {
     status.subresource = "status"
     let asked = options
     let now = environment.now().text
-    let call = WriteCall(status, options: WriteOptions(), user: .server, manager: "tern")
+    let call = WriteCall(status, options: asked.ofSideEffects, user: .server, manager: "tern")
     let written = try await guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
       guard var pod = current else { throw scope.notFound() }
       do throws(DeletionPlan.PreconditionFailure) {

@@ -78,7 +78,7 @@ extension Registry {
       if options.isDryRun { return .done(DeletedObject(object: marked, isGone: false)) }
       let bytes = try codec.encode(marked)
       if bytes == stored.value { return .done(DeletedObject(object: object, isGone: false)) }
-      switch try await storage.update(key, bytes, at: stored.modRevision, ttl: ttl) {
+      switch try await transact(bytes, at: key, over: stored.modRevision, fence: options.fence) {
       case .done(let revision):
         marked.set("metadata", "resourceVersion", to: .string(String(revision)))
         return .done(DeletedObject(object: marked, isGone: false))
@@ -88,7 +88,7 @@ extension Registry {
       var last = object
       if case .markAndRemove(let marked) = plan { last = marked }
       if options.isDryRun { return .done(DeletedObject(object: last, isGone: true)) }
-      switch try await storage.delete(key, at: stored.modRevision) {
+      switch try await transact(nil, at: key, over: stored.modRevision, fence: options.fence) {
       case .done(let revision):
         await allocator?.release(of: object)
         last.set("metadata", "resourceVersion", to: .string(String(revision)))
@@ -117,7 +117,7 @@ extension Registry {
         details: why.details)
     }
     if options.isDryRun { return DeletedObject(object: nil, isGone: true) }
-    switch try await storage.delete(scope.key, at: stored.modRevision) {
+    switch try await transact(nil, at: scope.key, over: stored.modRevision, fence: options.fence) {
     case .done: return DeletedObject(object: nil, isGone: true)
     case .conflict: throw scope.conflict(ObjectScope.isStale)
     }

@@ -1,4 +1,5 @@
 package import ControllerRuntime
+package import Fencing
 internal import KubeClient
 package import KubeObject
 internal import KubeTypes
@@ -7,6 +8,9 @@ internal import KubeTypes
 ///
 /// Clocks of different machines are never compared. A Lease is taken once it has not changed for the duration that
 /// its holder wrote into it. The leader stops earlier, counted from before it sent its last successful renewal.
+///
+/// Invariant: no two terms have the same fence. So unlike client-go, a holder that has stood by raises
+/// `leaseTransitions` before it leads again, which voids its own writes that are still on their way.
 package struct LeaderElection: Component {
   package struct Settings: Sendable {
     package var lease: ObjectKey
@@ -53,6 +57,8 @@ package struct LeaderElection: Component {
   package private(set) var leadsUntil: Duration?
   /// Counts the times that leadership began.
   package private(set) var term = 0
+  /// What the Lease says in that term.
+  package private(set) var fence: LeaseFence?
 
   package init(_ settings: Settings) { self.settings = settings }
 
@@ -103,6 +109,8 @@ package struct LeaderElection: Component {
     if case .present(let lease) = knowledge { lease.spec.holderIdentity == settings.identity } else { false }
   }
 
+  private func isOver(_ other: LeaseFence) -> Bool { leadsUntil == nil && other == fence }
+
   private mutating func nextRequest(at time: ComponentTime) -> APIRequest? {
     switch knowledge {
     case .unknown:
@@ -122,7 +130,7 @@ package struct LeaderElection: Component {
 
   private mutating func claim(_ lease: Lease, at time: ComponentTime) -> Lease {
     var lease = lease
-    if !isHolder {
+    if !isHolder || isOver(LeaseFence(of: lease.json)) {
       lease.spec.acquireTime = time.now
       let transitions = Int32(truncatingIfNeeded: lease.spec.leaseTransitions ?? 0)
       lease.spec.leaseTransitions = lease.resourceVersion.isEmpty ? 0 : Int(max(transitions &+ 1, 0))
@@ -169,7 +177,7 @@ package struct LeaderElection: Component {
     let (spec, before) = (lease.spec, seenSpec)
     seenSpec = spec
     let holder = spec.holderIdentity ?? ""
-    if isHolder { return confirm(spec, at: now) }
+    if isHolder { return confirm(lease, at: now) }
     let wasLeading = leadsUntil.take() != nil
     if spec != before {
       freeAt = holder.isEmpty ? now : now + .seconds(max(spec.leaseDurationSeconds ?? 0, 0))
@@ -180,14 +188,22 @@ package struct LeaderElection: Component {
     ]
   }
 
-  private mutating func confirm(_ spec: LeaseSpec, at now: Duration) -> [ComponentOutput] {
-    guard !isResigning, let claim = claims.first(where: { $0.renewTime == spec.renewTime?.microText }),
+  private mutating func confirm(_ lease: Lease, at now: Duration) -> [ComponentOutput] {
+    let renewTime = lease.spec.renewTime?.microText
+    guard !isResigning, let claim = claims.first(where: { $0.renewTime == renewTime }),
       claim.sentAt + settings.renewDeadline > now
     else { return [] }
+    let stored = LeaseFence(of: lease.json)
+    if isOver(stored) {
+      // The renewal came too late for its term, and the next claim begins another.
+      nextAttemptAt = now
+      return []
+    }
     let until = claim.sentAt + settings.renewDeadline
-    defer { leadsUntil = max(until, leadsUntil ?? until) }
-    guard leadsUntil == nil else { return [] }
+    leadsUntil = max(until, leadsUntil ?? until)
+    guard stored != fence else { return [] }
     term += 1
+    fence = stored
     return [.log(.info, "acquired the Lease \(settings.lease) as \(settings.identity)")]
   }
 }

@@ -1,5 +1,6 @@
 internal import ControllerRuntime
 internal import DequeModule
+internal import Fencing
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
@@ -14,6 +15,7 @@ final class RequestSender: @unchecked Sendable {
     var id: RequestID
     var request: APIRequest
     var serviceAccount: String?
+    var headers: [String: String]
   }
 
   private final class Queue {
@@ -40,12 +42,14 @@ final class RequestSender: @unchecked Sendable {
 
   var inFlight: Int { others.inFlight + renewals.inFlight }
 
-  func send(_ id: RequestID, _ request: APIRequest, as serviceAccount: String?) {
-    let next = Pending(id: id, request: request, serviceAccount: serviceAccount)
+  /// - fence: the term in which the request was decided, however long it then waits.
+  func send(_ id: RequestID, _ request: APIRequest, as serviceAccount: String?, fence: LeaseFence? = nil) {
+    var next = Pending(id: id, request: request, serviceAccount: serviceAccount, headers: [:])
+    if let fence, request.isWrite { next.headers[LeaseFence.header] = fence.headerValue }
     let queue = queue(for: request)
     guard queue.inFlight < queue.maxInFlight else { return queue.pending.append(next) }
     queue.inFlight += 1
-    executor.start { await self.work(startingWith: next) }
+    executor.start { [next] in await self.work(startingWith: next) }
   }
 
   /// Returns the requests that were still waiting. They get no response from here.
@@ -64,18 +68,18 @@ final class RequestSender: @unchecked Sendable {
     let queue = queue(for: first.request)
     var next: Pending? = first
     while let current = next {
-      let response = await perform(current.request, as: current.serviceAccount)
+      let response = await perform(current)
       onResponse?(current.id, response)
       next = queue.pending.popFirst()
     }
     queue.inFlight -= 1
   }
 
-  private func perform(_ request: APIRequest, as serviceAccount: String?, isRetry: Bool = false) async
-    -> APIResponse
-  {
-    guard let serviceAccount, var client = clients.withoutCredentials else {
+  private func perform(_ pending: Pending, isRetry: Bool = false) async -> APIResponse {
+    let request = pending.request
+    guard let serviceAccount = pending.serviceAccount, var client = clients.withoutCredentials else {
       var own = clients.requests
+      own.headers = pending.headers
       if queue(for: request) === renewals { own.traffic = .leases }
       return await own.perform(request, counting: clients.metrics)
     }
@@ -83,10 +87,11 @@ final class RequestSender: @unchecked Sendable {
     case .failure(let status): return .failure(status)
     case .success(let token):
       client.token = token
+      client.headers = pending.headers
       let response = await client.perform(request, counting: clients.metrics)
       guard case .failure(let status) = response, status.code == 401, !isRetry else { return response }
       tokens.discard(token, of: serviceAccount)
-      return await perform(request, as: serviceAccount, isRetry: true)
+      return await perform(pending, isRetry: true)
     }
   }
 }

@@ -39,6 +39,8 @@ package struct KubeClient: Sendable {
   package var impersonation: KubeConfig.Impersonation?
   /// Sent in place of the configuration's token. A server prefers a client certificate, so have none.
   package var token: String?
+  /// Further headers of each request, by their names in lower case.
+  package var headers: [String: String] = [:]
 
   package init(
     _ config: KubeConfig, group: any EventLoopGroup, options: Options = Options()
@@ -102,6 +104,7 @@ package struct KubeClient: Sendable {
     call.headers["user-agent"] = userAgent
     if let token { call.headers["authorization"] = "Bearer " + token }
     impersonation?.add(to: &call.headers)
+    for (name, value) in headers { call.headers[name] = value }
     return try await transport.send(call)
   }
 

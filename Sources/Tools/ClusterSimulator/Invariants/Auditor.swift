@@ -1,4 +1,5 @@
 internal import ControllerRuntime
+internal import Fencing
 internal import InMemoryCluster
 internal import KubeObject
 internal import KubeSchema
@@ -50,13 +51,12 @@ final class Auditor {
     requests += 1
     if record.request.isWrite { lastWrite = (record.uptime, record.description, record.request.key.name) }
     if let failure = record.failure { check(failure, of: record) }
+    checkFence(of: record, isDeposed: isDeposed)
     for change in record.changes {
       writes += 1
-      if isDeposed { world.reach(.writeOfDeposedLeader) }
       let isPod = change.resource == Pod.resource
       let write = Write(
-        change: change, author: author(record.sender), isDeposed: isDeposed,
-        subresource: record.request.subresource,
+        change: change, author: author(record.sender), subresource: record.request.subresource,
         pod: isPod ? (change.old.map(PodFacts.init), change.new.map(PodFacts.init)) : (nil, nil))
       audit.history.add(write)
       for index in checks.indices { checks[index].check(write, in: audit) }
@@ -78,6 +78,16 @@ final class Auditor {
       break
     }
     audit.containers.add(event, on: machine, audit)
+  }
+
+  private func checkFence(of record: RequestRecord, isDeposed: Bool) {
+    let (world, name) = (audit.world, record.request.key.name)
+    if isDeposed, !record.changes.isEmpty {
+      world.violate(.fencing, "`\(record)` of the deposed \(record.sender.process) was applied", about: name)
+    }
+    guard record.failure?.reason == LeaseFence.refusalReason else { return }
+    world.reach(.writeOfDeposedLeader)
+    if !isDeposed { world.violate(.fencing, "`\(record)` of the leader was refused", about: name) }
   }
 
   /// A component never sends what validation rejects. The exceptions are patches that rest on a state that has

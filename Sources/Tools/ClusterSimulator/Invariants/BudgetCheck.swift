@@ -5,8 +5,7 @@ internal import KubeTypes
 /// An eviction never leaves fewer healthy pods than a disruption budget asks for.
 ///
 /// Relaxed: a pod that has just become unhealthy for another reason than an eviction still counts, since the
-/// budget's status cannot show it yet. And a deposed leader can, as upstream's, write a status from pods that its
-/// successor has seen go, so an eviction is not checked just after such a write. The status is exact at rest.
+/// budget's status cannot show it yet. The status is exact at rest.
 struct BudgetCheck: WriteCheck {
   func check(_ write: Write, in audit: Audit) {
     guard write.subresource == "eviction", write.beginsDeletion, let pod = write.pod.old, pod.isHealthy else {
@@ -14,8 +13,7 @@ struct BudgetCheck: WriteCheck {
     }
     let budgets = audit.cluster.list(PodDisruptionBudget.self, in: pod.namespace)
     guard let budget = budgets.first(where: { $0.spec.selector?.matchLabels["app"] == pod.app }),
-      case .int(let required)? = budget.spec.minAvailable,
-      !audit.history.wasWrittenByDeposedLeader(budget.uid)
+      case .int(let required)? = budget.spec.minAvailable
     else { return }
     audit.world.reach(.evictionWithinBudget)
     let lost = audit.history.recentPodWrites.filter { write in

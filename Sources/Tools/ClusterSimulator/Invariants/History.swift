@@ -14,8 +14,6 @@ struct Write {
 
   let change: ObjectWrite
   let author: Author
-  /// Whether the author's successor had taken over when the write arrived.
-  let isDeposed: Bool
   /// Of the request, such as `eviction`.
   let subresource: String
   /// The old and new state, if the object is a pod.
@@ -29,7 +27,7 @@ struct Write {
 
   var createdPod: PodFacts? { pod.old == nil ? pod.new : nil }
 
-  func isByLeader(_ serviceAccount: String) -> Bool { !isDeposed && author == .controller(serviceAccount) }
+  func isBy(_ serviceAccount: String) -> Bool { author == .controller(serviceAccount) }
 }
 
 /// All objects as they are, and as they recently were.
@@ -49,8 +47,6 @@ final class History {
   private unowned let world: World
   /// By UID. The first version is the last one that is older than the window, if there is one.
   private var versions: [String: [Version]] = [:]
-  /// When a deposed leader last wrote each object, by UID.
-  private var deposedWrites: [String: Duration] = [:]
   /// Those that exist, in the order of their creation.
   private(set) var pods: [PodFacts] = []
   /// Recent changes of pods.
@@ -65,7 +61,6 @@ final class History {
     let (now, horizon) = (world.activeTime, horizon)
     versions[uid] =
       Self.trimmed(versions[uid] ?? [], to: horizon) + [Version(time: now, object: write.change.new)]
-    if write.isDeposed { deposedWrites[uid] = now }
     guard write.pod.old != nil || write.pod.new != nil else { return }
     let index = pods.firstIndex { $0.uid == uid }
     pods.replaceSubrange(
@@ -85,8 +80,6 @@ final class History {
     let horizon = horizon
     return podWrites.filter { $0.time >= horizon }.map(\.write)
   }
-
-  func wasWrittenByDeposedLeader(_ uid: String) -> Bool { deposedWrites[uid].map { $0 >= horizon } ?? false }
 
   private static func trimmed(_ versions: [Version], to horizon: Duration) -> [Version] {
     Array(versions[(versions.lastIndex { $0.time < horizon } ?? 0)...])

@@ -3,6 +3,8 @@ package enum Invariant: String, CaseIterable, Sendable {
   /// No component is denied a request, and none keeps the cluster busy without letting time pass.
   case liveness
   case validRequests = "valid-requests"
+  /// No write of a leader is applied after its successor has taken over, and no other is refused by its fence.
+  case fencing
   case podCount = "pod-count"
   case surge
   case availability

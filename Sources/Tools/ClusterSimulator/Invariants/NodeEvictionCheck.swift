@@ -4,7 +4,7 @@ internal import KubeTypes
 /// A node is declared silent only if it was silent while the control plane was up, and the node controller evicts
 /// pods only from such a node, or from one that has itself reported that it is not ready. So no eviction follows from an outage.
 ///
-/// A deposed leader is not exempt: the time for which it was paused is no silence of the nodes.
+/// The time for which a leader was paused is no silence of the nodes.
 struct NodeEvictionCheck: WriteCheck {
   /// A watch may keep a heartbeat from the controller for the rest of the Lease's duration.
   private static let minimumSilence = Machines.leaseDuration - .seconds(7)

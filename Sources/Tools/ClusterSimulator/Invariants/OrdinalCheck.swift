@@ -5,7 +5,7 @@ internal import KubeTypes
 /// Never two pods of one StatefulSet ordinal, and with OrderedReady no pod before those below it are ready.
 ///
 /// Names keep two pod objects of an ordinal apart, so the danger is a pod that is removed from the API while it may
-/// still run. That is never allowed, not even for a deposed leader.
+/// still run. That is never allowed.
 struct OrdinalCheck: WriteCheck {
   /// The names of pods that were removed, and for each the node on which it may still run, if any.
   private var removed: [String: String?] = [:]

@@ -1,10 +1,6 @@
 internal import KubeTypes
 
 /// No node is overcommitted, required anti-affinity holds, and only pods of a lower priority are preempted.
-///
-/// Relaxed: a binding has no precondition on the node, so two leaders can fill the same room. Pods that a deposed
-/// leader has bound are therefore left out while its successor cannot know of them. The kubelet must then reject
-/// what does not fit: the pods that run never exceed their node.
 struct PlacementCheck: WriteCheck {
   func check(_ write: Write, in audit: Audit) {
     if write.author == .scheduler, write.beginsDeletion, let victim = write.pod.old {
@@ -15,13 +11,9 @@ struct PlacementCheck: WriteCheck {
     if old.phase != .running, pod.phase == .running {
       checkRoom(for: pod, among: neighbours.filter { $0.phase == .running }, "started", audit)
     }
-    guard old.node.isEmpty, write.author == .scheduler, !write.isDeposed else { return }
-    let excused = Set(
-      audit.history.recentPodWrites.filter { $0.isDeposed && $0.subresource == "binding" }
-        .compactMap { $0.pod.new?.uid })
-    let known = neighbours.filter { !excused.contains($0.uid) }
-    checkRoom(for: pod, among: known, "bound", audit)
-    if pod.isAntiAffine, let rival = known.first(where: { $0.app == pod.app && $0.uid != pod.uid }) {
+    guard old.node.isEmpty, write.author == .scheduler else { return }
+    checkRoom(for: pod, among: neighbours, "bound", audit)
+    if pod.isAntiAffine, let rival = neighbours.first(where: { $0.app == pod.app && $0.uid != pod.uid }) {
       audit.world.violate(
         .placement, "pod \(pod.name) was bound to \(pod.node) beside \(rival.name)", about: pod.app)
     }

@@ -2,28 +2,23 @@ internal import KubeObject
 internal import KubeTypes
 
 /// A leader never creates more pods, and never deletes more, than their owner asks for.
-///
-/// Relaxed: two leaders cannot see each other's pods in time, because generated names do not collide. So what a
-/// deposed leader has just done is not held against its successor. The count must still be exact at rest.
 struct PodCountCheck: WriteCheck {
   func check(_ write: Write, in audit: Audit) {
     if let pod = write.createdPod { checkCreation(of: pod, write, audit) }
-    if let pod = write.pod.old, pod.isActive, write.beginsDeletion, write.isByLeader("replicaset-controller")
-    {
+    if let pod = write.pod.old, pod.isActive, write.beginsDeletion, write.isBy("replicaset-controller") {
       checkDeletion(of: pod, audit)
     }
   }
 
   private func checkCreation(of pod: PodFacts, _ write: Write, _ audit: Audit) {
     let history = audit.history
-    let excused = Set(history.recentPodWrites.filter(\.isDeposed).compactMap { $0.pod.new?.uid })
-    var siblings = history.pods.filter { $0.owner == pod.owner && $0.isActive && !excused.contains($0.uid) }
+    var siblings = history.pods.filter { $0.owner == pod.owner && $0.isActive }
     let limit: Int?
-    if write.isByLeader("replicaset-controller") {
+    if write.isBy("replicaset-controller") {
       limit = history.recent(ReplicaSet.self, pod.owner).map { $0.spec.replicas ?? 1 }.max()
-    } else if write.isByLeader("job-controller") {
+    } else if write.isBy("job-controller") {
       limit = history.recent(Job.self, pod.owner).map { $0.spec.parallelism ?? 1 }.max()
-    } else if write.isByLeader("daemon-set-controller") {
+    } else if write.isBy("daemon-set-controller") {
       let node = pod.pinnedNode
       siblings = siblings.filter { $0.pinnedNode == node }
       limit = 1
@@ -46,7 +41,7 @@ struct PodCountCheck: WriteCheck {
     let takenByOthers = history.recentPodWrites.count { write in
       guard let old = write.pod.old, old.owner == pod.owner, old.isActive else { return false }
       let stays = write.pod.new.map { $0.isActive && $0.owner == pod.owner } ?? false
-      return !stays && !write.isByLeader("replicaset-controller")
+      return !stays && !write.isBy("replicaset-controller")
     }
     guard left + takenByOthers < wanted else { return }
     audit.world.violate(

@@ -3,9 +3,6 @@ internal import KubeObject
 internal import KubeTypes
 
 /// A Deployment stays within `maxSurge` and `maxUnavailable`.
-///
-/// Relaxed: a resource version guards one ReplicaSet, and the bounds are about the sum of several. So the sum is not
-/// checked just after a deposed leader has scaled one of them. No single ReplicaSet may exceed the surge even then.
 struct RolloutCheck: WriteCheck {
   func check(_ write: Write, in audit: Audit) {
     guard write.author == .controller("deployment-controller"),
@@ -19,10 +16,9 @@ struct RolloutCheck: WriteCheck {
     let sets = audit.cluster.list(ReplicaSet.self, in: new.namespace).filter {
       $0.controller?.uid == owner.uid
     }
-    let hasTwoLeaders = sets.contains { audit.history.wasWrittenByDeposedLeader($0.uid) }
     if after > before {
-      checkSurge(of: hasTwoLeaders ? [new] : sets, owner.name, specs, audit)
-    } else if let old, !hasTwoLeaders, !isResizing(sets + [old], specs) {
+      checkSurge(of: sets, owner.name, specs, audit)
+    } else if let old, !isResizing(sets + [old], specs) {
       checkAvailability(of: sets, scaledDownFrom: old, owner.name, specs, audit)
     }
   }

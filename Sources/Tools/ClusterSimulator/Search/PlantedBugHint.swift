@@ -34,8 +34,15 @@ package struct PlantedBugHint: Sendable {
       case .sliceIgnoresReadiness: Self([.service], [])
       case .allocatorForgetsPendingCIDR: Self([.node], [.staleWatch])
       case .binderIgnoresClaimRef: Self([.volume], [])
-      case .blamesNodesForOutage: Self([], [.outage], seed: 7)
+      case .blamesNodesForOutage: Self([], [.outage], seed: 9)
       case .schedulerForgetsAssumedPod, .schedulerLeaksDeletedPod: Self([.priority], [.delay])
+      }
+  }
+
+  init(for bug: PlantedFencingBug) {
+    self =
+      switch bug {
+      case .ignoresFence: Self([.deployment], [.pause], seed: 2)
       }
   }
 

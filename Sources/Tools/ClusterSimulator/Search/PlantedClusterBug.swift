@@ -1,14 +1,12 @@
 internal import PlantedBugs
 
-/// A planted bug of a controller or of the kubelet.
+/// A planted bug of a controller, of fencing or of the kubelet.
 package struct PlantedClusterBug: Sendable {
-  package static let all: [PlantedClusterBug] =
-    PlantedControllerBug.allCases.map { bug in
-      Self(name: bug.rawValue, hint: PlantedBugHint(for: bug), plant: { bug.plant() })
-    }
-    + PlantedKubeletBug.allCases.map { bug in
-      Self(name: bug.rawValue, hint: PlantedBugHint(for: bug), plant: { bug.plant() })
-    }
+  package static let all: [PlantedClusterBug] = [
+    PlantedControllerBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+    PlantedFencingBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+    PlantedKubeletBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+  ].flatMap { (bugs: [PlantedClusterBug]) in bugs }
 
   /// Whether this build has the switches.
   package static let canBePlanted = PlantedControllerBug.canBePlanted
@@ -17,4 +15,10 @@ package struct PlantedClusterBug: Sendable {
   package let hint: PlantedBugHint
   /// Switches the bug on, for all simulations of this process.
   package let plant: @Sendable () -> Void
+
+  private init(_ bug: some ClusterBugSwitch, hint: PlantedBugHint) {
+    name = bug.rawValue
+    self.hint = hint
+    plant = { bug.plant() }
+  }
 }

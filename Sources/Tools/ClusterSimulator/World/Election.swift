@@ -1,6 +1,7 @@
 internal import InMemoryCluster
 
-/// Decides which replica of a component leads, with the timing of a Lease but without its requests.
+/// Decides which replica of a component leads, with the timing of a Lease but without its requests. The API
+/// server sees each takeover in a Lease, and fences the replicas' writes by it.
 ///
 /// Invariant: at most one replica holds the Lease. Another one may still believe that it does.
 final class Election {
@@ -11,15 +12,17 @@ final class Election {
   /// The uptime until which a disruption is under way. They do not overlap.
   private(set) var busyUntil = Duration.zero
   private var holderTerm: Int
+  private let lease: String
   private unowned let cluster: InMemoryCluster
   private let story: Story
 
-  init(_ replicas: [HostedProcess], _ cluster: InMemoryCluster, _ story: Story) {
+  init(_ lease: String, _ replicas: [HostedProcess], _ cluster: InMemoryCluster, _ story: Story) {
+    self.lease = lease
     self.replicas = replicas
     self.cluster = cluster
     self.story = story
     holder = replicas[0]
-    holder.becomeLeader()
+    holder.win(election: lease)
     holderTerm = holder.term
   }
 
@@ -68,7 +71,7 @@ final class Election {
 
   private func elect(_ replica: HostedProcess) {
     story.note("\(replica.name) becomes the leader")
-    replica.becomeLeader()
+    replica.win(election: lease)
     (holder, holderTerm) = (replica, replica.term)
   }
 

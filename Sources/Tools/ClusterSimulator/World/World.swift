@@ -23,8 +23,9 @@ final class World {
     random = SplitMix64(seed: SplitMix64.mixed(scenario.seed))
     cluster = try InMemoryCluster(seed: random.next(), createsDefaultAccounts: false)
     story = Story(cluster, echo: echo)
-    managers = Election(ControlPlane.startControllerManagers(in: cluster), cluster, story)
-    schedulers = Election(ControlPlane.startSchedulers(in: cluster, random: random.split()), cluster, story)
+    managers = Election("manager", ControlPlane.startControllerManagers(in: cluster), cluster, story)
+    schedulers = Election(
+      "scheduler", ControlPlane.startSchedulers(in: cluster, random: random.split()), cluster, story)
     machines = Machines(
       cluster, provisionsVolumes: scenario.workloads.contains(.statefulSet), random: random.split())
     for _ in 0..<scenario.nodes { machines.add() }

@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Catalog
 package import ControllerRuntime
+internal import Fencing
 internal import KubeAccess
 internal import KubeObject
 package import KubeSchema
@@ -33,6 +34,8 @@ package final class HostedProcess {
   private var inbox: [ComponentInput] = []
   private var isRunScheduled = false
   private var timerDue: Duration?
+  /// That of the last term, if the process takes part in an election.
+  private var fence: LeaseFence?
 
   init(
     _ name: String, as identity: Identity, in cluster: InMemoryCluster, random: SplitMix64,
@@ -72,6 +75,12 @@ package final class HostedProcess {
     isLeader = true
     term += 1
     receive(.becameLeader)
+  }
+
+  /// Takes the Lease of that name and leads. From now on the writes of all earlier terms are refused.
+  package func win(election: String) {
+    fence = cluster.server.elect(name, in: election)
+    becomeLeader()
   }
 
   package func loseLeadership() {
@@ -203,9 +212,9 @@ package final class HostedProcess {
   }
 
   private func send(_ id: RequestID, _ request: APIRequest, as account: String?) {
-    let (life, term) = (life, term)
+    let (life, term, fence) = (life, term, fence)
     cluster.timeline.schedule(at: cluster.uptime + networkDelay()) { [unowned self] in
-      let (response, delay) = transmit(request, as: account, term: term)
+      let (response, delay) = transmit(request, as: account, term: term, fence: fence)
       cluster.timeline.schedule(at: cluster.uptime + delay) { [unowned self] in
         if self.life == life { receive(.response(id, response)) }
       }
@@ -213,7 +222,9 @@ package final class HostedProcess {
   }
 
   /// Returns what the client learns of a request, and after how long.
-  private func transmit(_ request: APIRequest, as account: String?, term: Int) -> (APIResponse, Duration) {
+  private func transmit(
+    _ request: APIRequest, as account: String?, term: Int, fence: LeaseFence?
+  ) -> (APIResponse, Duration) {
     var lost = APIStatus.timeout("no response from the API server")
     lost.isUnknownOutcome = request.isWrite
     if cluster.uptime < cluster.availableFrom {
@@ -225,7 +236,7 @@ package final class HostedProcess {
     }
     let isLost = random.chance(network.responseLoss)
     let sender = RequestRecord.Sender(process: name, term: term, serviceAccount: account)
-    let response = cluster.execute(request, from: sender, as: identity, isResponseLost: isLost)
+    let response = cluster.execute(request, from: sender, as: identity, fence: fence, isResponseLost: isLost)
     return isLost ? (.failure(lost), networkDelay()) : (response, networkDelay())
   }
 }

@@ -1,5 +1,6 @@
 internal import Catalog
 internal import ControllerRuntime
+internal import Fencing
 internal import KubeAccess
 internal import KubeClient
 internal import KubeObject
@@ -15,7 +16,11 @@ extension MemoryAPIServer {
     return denial(of: request.verbName, on: scope, fields: fields, to: user)
   }
 
-  func respond(to request: APIRequest, from user: UserInfo) throws(APIStatus) -> JSONValue {
+  func respond(to request: APIRequest, from user: UserInfo, in term: LeaseFence?) throws(APIStatus)
+    -> JSONValue
+  {
+    fence = term.map { writeFence($0) }
+    defer { fence = nil }
     var response = try route(request, user)
     guard request.onlyMetadata, response.kind != "Status" else { return response }
     guard let items = response["items"]?.array else { return response.partialObjectMetadata }

@@ -50,7 +50,7 @@ extension MemoryAPIServer {
 
   /// Most writes of a cluster renew a Lease. One that changes nothing but the renewal time skips the registry.
   private func renewLease(_ body: JSONValue, _ scope: ObjectScope) -> JSONValue? {
-    guard scope.served.name.resource == "leases", let old = store.object(scope),
+    guard fence == nil, scope.served.name.resource == "leases", let old = store.object(scope),
       let time = body.at("spec", "renewTime"), time != old.json.at("spec", "renewTime")
     else { return nil }
     var new = old.json
@@ -88,7 +88,7 @@ extension MemoryAPIServer {
   /// Returns the object if it still exists or is a pod, and a Status otherwise, much as the real server does.
   /// - options: a DeleteOptions object.
   func delete(_ scope: ObjectScope, options: JSONValue, user: UserInfo) throws(APIStatus) -> JSONValue {
-    let (registry, options) = (registry(scope.served), Self.deleteOptions(options))
+    let (registry, options) = (registry(scope.served), deleteOptions(options))
     let deleted = try executor.run { () async throws(APIStatus) in
       try await registry.delete(scope, options, user: user)
     }
@@ -125,7 +125,7 @@ extension MemoryAPIServer {
     else { throw .noSuchPath }
     let budgets = StoredBudgets(store: store, served: served, registry: registry(served))
     let (registry, call) = (registry(scope.served), call(scope, user))
-    let options = Self.deleteOptions(body["deleteOptions"] ?? [:])
+    let options = deleteOptions(body["deleteOptions"] ?? [:])
     let pod = ObjectScope(scope.served, namespace: scope.namespace, name: scope.name)
     try executor.run { () async throws(APIStatus) in
       _ = try await Self.admit(body, call, registry)
@@ -151,6 +151,7 @@ extension MemoryAPIServer {
     options.fieldValidation = .strict
     options.isPatch = isPatch
     options.isForced = true
+    options.fence = fence
     return WriteCall(scope, options: options, user: user, manager: "test")
   }
 
@@ -176,8 +177,9 @@ extension MemoryAPIServer {
     }
   }
 
-  private static func deleteOptions(_ body: JSONValue) -> DeleteOptions {
+  private func deleteOptions(_ body: JSONValue) -> DeleteOptions {
     var options = DeleteOptions()
+    options.fence = fence
     options.gracePeriodSeconds = body["gracePeriodSeconds"]?.int64
     options.propagation = body["propagationPolicy"]?.string.flatMap { .init(rawValue: $0) }
     options.uid = body.at("preconditions", "uid")?.string

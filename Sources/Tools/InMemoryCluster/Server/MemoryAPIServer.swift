@@ -18,6 +18,9 @@ final class MemoryAPIServer {
   let authorizer = ClusterAuthorizer()
   let surroundings: Surroundings
   let executor = InlineExecutor()
+  let fenceRevisions = FenceRevisions()
+  /// That of the request that is being served.
+  var fence: WriteFence?
   private let nodeAddresses: NodeAddresses
   private let environment: RegistryEnvironment
   private let allocator: StoredServiceAllocator

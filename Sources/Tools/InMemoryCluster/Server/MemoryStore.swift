@@ -16,7 +16,7 @@ final class MemoryStore: @unchecked Sendable {
   private(set) var revision: Int64 = 1
   /// By storage prefix, and then by key.
   private var objects: [String: [String: ObjectVersion]] = [:]
-  /// What the service allocator keeps that is no API object.
+  /// What is no API object: the service allocator's bitmaps, and the Leases of elections.
   private var records: [String: StoredObject] = [:]
   private var changes: [Change] = []
 
@@ -42,6 +42,14 @@ final class MemoryStore: @unchecked Sendable {
     objects[old.served.storagePrefix]?[old.key] = new
     changes.append(Change(served: old.served, revision: revision, old: old, new: new))
     return new
+  }
+
+  /// Each election counts its own revisions, from 1.
+  func electionRevision(_ key: String) -> Int64 { records[key]?.modRevision ?? 0 }
+
+  func putElection(_ key: String, _ bytes: [UInt8]) {
+    let next = electionRevision(key) + 1
+    records[key] = StoredObject(key: Array(key.utf8), value: bytes, modRevision: next, createRevision: 1)
   }
 
   private func read(_ key: String) -> StoredObject? {
@@ -76,7 +84,8 @@ final class MemoryStore: @unchecked Sendable {
 
 extension MemoryStore: Storage {
   func get(_ key: String) -> StoredObject? { read(key) }
-  func cached(_ key: String) -> StoredObject? { read(key) }
+  /// No cache shows a takeover, so the transaction has to find it.
+  func cached(_ key: String) -> StoredObject? { records[key] == nil ? read(key) : nil }
   func create(_ key: String, _ bytes: [UInt8], ttl: Int64?) -> WriteOutcome { write(key, bytes, at: nil) }
 
   func update(_ key: String, _ bytes: [UInt8], at revision: Int64, ttl: Int64?) -> WriteOutcome {
@@ -84,6 +93,11 @@ extension MemoryStore: Storage {
   }
 
   func delete(_ key: String, at revision: Int64) -> WriteOutcome { write(key, nil, at: revision) }
+
+  func commit(_ change: StoreWrite, if condition: WriteCondition) -> WriteOutcome? {
+    guard (read(Self.text(condition.key))?.modRevision ?? 0) == condition.modRevision else { return nil }
+    return write(Self.text(change.key), change.value, at: change.modRevision == 0 ? nil : change.modRevision)
+  }
 }
 
 /// What the service allocator uses. It reads whole prefixes and never watches.

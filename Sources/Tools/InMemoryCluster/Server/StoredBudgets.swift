@@ -20,11 +20,11 @@ struct StoredBudgets: DisruptionBudgets {
   }
 
   func take(
-    _ name: String, namespace: String,
+    _ name: String, namespace: String, options: WriteOptions,
     _ change: @escaping @Sendable (JSONValue) throws(APIStatus) -> JSONValue
   ) async throws(APIStatus) {
     let scope = ObjectScope(served, subresource: "status", namespace: namespace, name: name)
-    let call = WriteCall(scope, options: WriteOptions(), user: .server, manager: "tern")
+    let call = WriteCall(scope, options: options, user: .server, manager: "tern")
     _ = try await registry.guaranteedUpdate(call) { (current) async throws(APIStatus) -> JSONValue in
       guard let current else { throw scope.notFound() }
       return try change(current)

@@ -1,6 +1,7 @@
 import Bytes
 import ComponentHost
 import ControllerRuntime
+import Fencing
 import KubeObject
 import KubeTypes
 import Testing
@@ -127,6 +128,22 @@ private final class Contest {
 
     #expect(contest.leaders == [0])
     #expect(contest.candidates[0].election.term == 2)
+  }
+
+  @Test func `a holder that has stood by leads again with another fence`() throws {
+    let before = contest.candidates[0].election.fence
+    contest.candidates[1].isPaused = true
+    contest.candidates[0].isCutOff = true
+    contest.run(for: .seconds(3))
+
+    contest.candidates[0].isCutOff = false
+    contest.run(for: .seconds(1))
+
+    let lease = try #require(contest.lease)
+    #expect(contest.leaders == [0])
+    #expect(lease.spec.leaseTransitions == 1)
+    #expect(contest.candidates[0].election.fence == LeaseFence(of: lease.json))
+    #expect(contest.candidates[0].election.fence != before)
   }
 
   @Test func `a renewal counts even if its response is lost`() {
