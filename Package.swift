@@ -113,7 +113,10 @@ let modules: [Target] = [
     "HTTP", in: .network,
     ["Bytes", "COpenSSL", "CZlib", "HTTP2", "Host", "Sockets", "TLS", deque, nio, nioPosix]),
   library("HTTP2", in: .network, ["Bytes", "CZlib", "Sockets", "TLS", deque, nio, nioHTTP1, nioPosix]),
-  library("LoadBalancer", in: .network, ["HTTP", "Host", "Sockets", "TLS", "Timing", nio, nioPosix]),
+  library("FailureDetection", in: .network, ["CScheduling", "Host", "Sockets", logging, nio, nioPosix]),
+  library(
+    "LoadBalancer", in: .network,
+    ["FailureDetection", "HTTP", "Host", "Sockets", "TLS", "Timing", nio, nioPosix]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
   library("SPDY", in: .network),
@@ -148,8 +151,9 @@ let modules: [Target] = [
   library(
     "MasterProcess", in: .store,
     [
-      "Authentication", "CCrash", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints", "HTTP2", "Host",
-      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "PKI", "Raft", "SnapshotFile", "TLS", logging,
+      "Authentication", "CCrash", "Configuration", "EtcdFlags", "EtcdServer", "Failpoints",
+      "FailureDetection", "HTTP2", "Host", "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "PKI",
+      "Raft", "SnapshotFile", "TLS", logging,
       nio, nioPosix,
     ]),
   library(
@@ -190,7 +194,8 @@ let modules: [Target] = [
   library(
     "KubeClient", in: .kubernetes,
     [
-      "Bytes", "ComponentConfig", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS",
+      "Bytes", "ComponentConfig", "FailureDetection", "HTTP", "Host", "KubeObject", "KubeSchema", "KubeTypes",
+      "PKI", "TLS",
       "Timing", deque, nio,
     ]),
   library("KubeHelpers", in: .kubernetes, ["KubeObject", "KubeSchema", "KubeTypes", "PlantedBugs"]),
@@ -210,7 +215,7 @@ let modules: [Target] = [
     [
       "APICredentials", "Admission", "AdmissionPolicies", "AdmissionWebhooks", "Aggregation", "Audit",
       "BootstrapTokens", "Bytes", "Catalog", "ComponentConfig", "ConversionWebhooks", "Conversions",
-      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "Fencing",
+      "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FailureDetection", "Fencing",
       "FlowControl", "Forwarding", "HTTP",
       "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
       "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
@@ -526,7 +531,8 @@ let modules: [Target] = [
       "APICredentials", "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers",
       "BootstrapTokens", "CloudController", "ClusterControl", "CommandSupport", "ComponentHost",
       "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
-      "Dashboard", "EtcdClient", "ExternalAccess", "Host", "Images", "JoinTokens", "KubeAccess", "KubeClient",
+      "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
+      "KubeAccess", "KubeClient",
       "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "NetworkControllers", "NodeControllers",
       "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "TLS", "TimeZones", "Top",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
@@ -571,6 +577,7 @@ let moduleTests: [Target] = [
   tests("Timing", in: .base),
   tests("HTTP2", in: .network, ["TestSupport", nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
+  tests("FailureDetection", in: .network, ["TestSupport", logging, nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
   tests("Netlink", in: .network),
   tests("PKI", in: .network),
@@ -626,7 +633,8 @@ let moduleTests: [Target] = [
   tests(
     "KubeClient", in: .kubernetes,
     [
-      "HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS", "TestSupport", nio,
+      "FailureDetection", "HTTP", "KubeObject", "KubePatch", "KubeSchema", "KubeTypes", "PKI", "TLS",
+      "TestSupport", logging, nio,
       nioPosix,
     ]),
   tests("KubeHelpers", in: .kubernetes, ["ControllerRuntime", "KubeObject", "KubeTypes"]),

@@ -10,7 +10,7 @@ import Testing
     "Store/Keyspace/Model", "Store/Keyspace/Apply", "Store/Keyspace/Lease", "Store/Keyspace/Watch",
     "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
-    "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Tools/Checkers",
+    "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Tools/Checkers",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
     "Kubernetes/Fencing", "APIServer/ValidationRules",

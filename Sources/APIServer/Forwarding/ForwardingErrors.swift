@@ -65,7 +65,7 @@ package enum DialFailure {
     case .tls(let reason): return "tls: \(reason)"
     case .disconnected, .refused: return "EOF"
     case .malformed(let reason): return "malformed HTTP response: \(reason)"
-    case .bodyTooLarge, .notUpgraded, nil: return "\(error)"
+    case .bodyTooLarge, .notUpgraded, .serverAbandoned, nil: return "\(error)"
     }
   }
 }

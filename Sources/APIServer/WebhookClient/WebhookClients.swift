@@ -145,7 +145,7 @@ package final class WebhookClients: Sendable {
     case .disconnected, .refused: return "the server closed the connection"
     case .bodyTooLarge: return "the response is larger than \(limit) bytes"
     case .malformed(let why): return "malformed HTTP response: \(why)"
-    case .notUpgraded, nil: return "\(error)"
+    case .notUpgraded, .serverAbandoned, nil: return "\(error)"
     }
   }
 

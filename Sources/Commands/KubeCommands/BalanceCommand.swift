@@ -1,6 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import Configuration
+import FailureDetection
 import Glibc
 import Host
 import LoadBalancer
@@ -17,6 +18,8 @@ struct BalanceCommand: AsyncParsableCommand {
       connection is forwarded unchanged to an API server that is ready. If a server stops responding, its \
       connections are closed so that their clients reconnect to another. `tern up` starts a load balancer \
       itself.
+
+      \(DurationArgument.help)
       """)
 
   @Option(help: ArgumentHelp("Address to listen on.", valueName: "host:port"))
@@ -26,8 +29,24 @@ struct BalanceCommand: AsyncParsableCommand {
   var servers: String
 
   @Option(
+    help: ArgumentHelp(
+      """
+      Time without a response to pings after which a server is left. It grows up to five times for a server \
+      that has been slow. (default: 200ms)
+      """, valueName: "duration"))
+  var failureTimeout: DurationArgument?
+
+  @Option(
     help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
   var claim: String?
+
+  func validate() throws {
+    if let timeout = failureTimeout?.duration,
+      !(Duration.milliseconds(50) ... .seconds(3600)).contains(timeout)
+    {
+      throw ValidationError("--failure-timeout: expected a duration between 50ms and 1h")
+    }
+  }
 
   func run() async throws {
     FileLimit.raise()
@@ -62,8 +81,10 @@ struct BalanceCommand: AsyncParsableCommand {
       throw ExitCode.failure
     }
     logger.info("serving", metadata: ["address": "\(address)"])
+    let bounds =
+      failureTimeout.map { FailureDetector.Bounds(minimum: $0.duration) } ?? FailureDetector.Bounds()
     let probing = Task {
-      await balancer.probe { server, isReady in
+      await balancer.probe(bounds: bounds) { server, isReady in
         logger.notice(
           isReady ? "API server is ready again" : "API server is silent or not ready; routing to the others",
           metadata: ["server": "\(server.host):\(server.port)"])

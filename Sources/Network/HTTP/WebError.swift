@@ -14,6 +14,8 @@ package enum WebError: Error, Hashable, Sendable {
   /// The server stops; the request was not processed.
   case refused
   case notUpgraded
+  /// The client has given the server up. The request may have been processed.
+  case serverAbandoned
 
   /// Converts the errors of TLS and of an open socket, so that callers of the client handle one error type.
   static func wrapping(_ error: any Error) -> any Error {

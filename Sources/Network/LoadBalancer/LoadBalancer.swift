@@ -1,3 +1,4 @@
+package import FailureDetection
 internal import HTTP
 internal import Host
 package import NIOCore
@@ -34,6 +35,7 @@ package final class LoadBalancer: Sendable {
 
   private struct State {
     var pool: ServerPool
+    /// To each server, including those that are still being opened.
     var connections: [Int: [ObjectIdentifier: any Channel]] = [:]
   }
 
@@ -45,7 +47,7 @@ package final class LoadBalancer: Sendable {
   private let group: any EventLoopGroup
   private let handshakeTimeout: TimeAmount
   private let connectionLimit: ConnectionLimit
-  /// Invariant: the pool counts what `connections` has.
+  /// Invariant: the pool counts the open ones of `connections`.
   private let state: Mutex<State>
 
   private init(_ servers: [Server], _ group: any EventLoopGroup, _ limits: Limits) {
@@ -90,6 +92,10 @@ package final class LoadBalancer: Sendable {
       .channelOption(.maxMessagesPerRead, value: 1)
       .channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
+      .channelInitializer { upstream in
+        self.register(upstream, index)
+        return upstream.eventLoop.makeSucceededVoidFuture()
+      }
       .connect(host: server.host, port: server.port)
       .whenComplete { result in
         switch result {
@@ -101,19 +107,17 @@ package final class LoadBalancer: Sendable {
       }
   }
 
+  /// If the server fails while the connection is being opened, its client gets another server at once.
+  private func register(_ upstream: any Channel, _ index: Int) {
+    let key = ObjectIdentifier(upstream)
+    state.withLock { $0.connections[index, default: [:]][key] = upstream }
+    upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.connections[index]?[key] = nil } }
+  }
+
   /// On the loop of both.
   private func join(_ client: any Channel, _ upstream: any Channel, _ index: Int) {
-    let key = ObjectIdentifier(upstream)
-    state.withLock { state in
-      state.pool.connected(index)
-      state.connections[index, default: [:]][key] = upstream
-    }
-    upstream.closeFuture.whenComplete { _ in
-      self.state.withLock { state in
-        state.pool.closed(index)
-        state.connections[index]?[key] = nil
-      }
-    }
+    state.withLock { $0.pool.connected(index) }
+    upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.pool.closed(index) } }
     let slot = connectionLimit.slot(of: client)
     let timer = client.eventLoop.scheduleTask(in: handshakeTimeout) {
       for channel in [client, upstream] { channel.close(promise: nil) }
@@ -141,9 +145,22 @@ package final class LoadBalancer: Sendable {
     }
   }
 
-  /// Asks each server whether it is ready, again and again, until the task is cancelled.
+  /// Pings each server and asks it whether it is ready, again and again, until the task is cancelled.
   /// - changed: hears of each server that falls silent or comes back.
-  package func probe(changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void) async {
+  package func probe(
+    bounds: FailureDetector.Bounds = FailureDetector.Bounds(),
+    changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void
+  ) async {
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.bounds = bounds
+    let monitor = PeerMonitor(servers.map { .init(host: $0.host, port: $0.port) }, settings: settings)
+    let observer = monitor.addObserver { change in
+      switch change {
+      case .failed(let index): self.update(index, changed) { $0.pinged(index, hasFailed: true) }
+      case .recovered(let index): self.update(index, changed) { $0.pinged(index, hasFailed: false) }
+      }
+    }
+    defer { monitor.removeObserver(observer) }
     // Whom the certificate names doesn't matter here: nothing is told to the server, and little is believed.
     guard let tls = try? TLSClientContext(trust: .anyone) else { return }
     var options = WebClient.Options(tls: tls)
@@ -156,7 +173,7 @@ package final class LoadBalancer: Sendable {
           while !Task.isCancelled {
             let health = await Self.health(of: server, client)
             guard !Task.isCancelled else { return }
-            if self.record(health, of: index) { changed(server, health == .ready) }
+            self.update(index, changed) { $0.probed(index, health) }
             try? await Task.sleep(nanoseconds: UInt64(Self.probeInterval.nanoseconds))
           }
         }
@@ -174,15 +191,16 @@ package final class LoadBalancer: Sendable {
     return response.status < 500 ? .ready : .notReady
   }
 
-  /// Returns whether the probe has changed the server's health.
-  private func record(_ health: ServerPool.Health, of index: Int) -> Bool {
-    let (hasChanged, closing) = state.withLock { state in
+  /// Applies news of a server to the pool. `record` returns whether the server's connections should be closed.
+  private func update(
+    _ index: Int, _ changed: (Server, _ isReady: Bool) -> Void, record: (inout ServerPool) -> Bool
+  ) {
+    let (wasHealthy, isHealthy, closing) = state.withLock { state in
       let wasHealthy = state.pool.isHealthy(index)
-      let shouldClose = state.pool.probed(index, health)
-      let closing = shouldClose ? Array((state.connections[index] ?? [:]).values) : []
-      return (wasHealthy != state.pool.isHealthy(index), closing)
+      let closing = record(&state.pool) ? Array((state.connections[index] ?? [:]).values) : []
+      return (wasHealthy, state.pool.isHealthy(index), closing)
     }
     for channel in closing { channel.close(promise: nil) }
-    return hasChanged
+    if wasHealthy != isHealthy { changed(servers[index], isHealthy) }
   }
 }

@@ -20,11 +20,17 @@ package struct ServerPool: Sendable {
     var restsUntil: NIODeadline = .uptimeNanoseconds(0)
     /// Probes that failed one after the other.
     var failedProbes = 0
+    /// Set while its pings fail: how many probes in a row have found it ready all the same.
+    var readyProbesSinceFailure: Int?
+
+    var effectiveHealth: Health { readyProbesSinceFailure == nil ? health : max(health, .notReady) }
   }
 
   private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
   /// One may be lost on a busy machine.
   private static let probesToFail = 2
+  /// After this many, it is the pings that are broken, as by a new firewall rule.
+  private static let probesToOverrulePings = 15
 
   private var servers: [Server]
   /// Among equals the next one, so that a first few connections are spread.
@@ -40,14 +46,14 @@ package struct ServerPool: Sendable {
   package mutating func choose(at now: NIODeadline, tried: Set<Int>) -> Int? {
     let left = servers.indices.map { ($0 + turn) % servers.count }.filter { !tried.contains($0) }
     func rank(_ index: Int) -> (Int, Health, Int) {
-      (servers[index].restsUntil <= now ? 0 : 1, servers[index].health, servers[index].connections)
+      (servers[index].restsUntil <= now ? 0 : 1, servers[index].effectiveHealth, servers[index].connections)
     }
     guard let found = left.min(by: { rank($0) < rank($1) }) else { return nil }
     turn = (found + 1) % servers.count
     return found
   }
 
-  package func isHealthy(_ server: Int) -> Bool { servers[server].health == .ready }
+  package func isHealthy(_ server: Int) -> Bool { servers[server].effectiveHealth == .ready }
 
   package mutating func connected(_ server: Int) {
     servers[server].connections += 1
@@ -61,9 +67,20 @@ package struct ServerPool: Sendable {
     servers[server].restsUntil = now + TimeAmount(Self.backoff.delay(afterFailures: servers[server].refusals))
   }
 
+  /// Records what pings have shown. Returns whether the server's connections should be closed, which they are only if
+  /// their clients can turn to a healthy server.
+  package mutating func pinged(_ server: Int, hasFailed: Bool) -> Bool {
+    servers[server].readyProbesSinceFailure = hasFailed ? 0 : nil
+    return hasFailed && servers.indices.contains(where: isHealthy)
+  }
+
   /// Returns whether the server's connections should be closed. They are when it becomes unhealthy. Those that
   /// it gets later, for lack of a better server, are closed once there is one.
   package mutating func probed(_ server: Int, _ health: Health) -> Bool {
+    if let count = servers[server].readyProbesSinceFailure {
+      let next = health == .ready ? count + 1 : 0
+      servers[server].readyProbesSinceFailure = next < Self.probesToOverrulePings ? next : nil
+    }
     guard health != .ready else {
       servers[server].health = .ready
       servers[server].failedProbes = 0

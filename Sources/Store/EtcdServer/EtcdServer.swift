@@ -64,6 +64,7 @@ package final class EtcdServer: Sendable {
 
   /// The first of them.
   package var clientAddress: SocketAddress { listeners.clients[0].localAddress }
+  package var clientAddresses: [SocketAddress] { listeners.clients.map(\.localAddress) }
 
   /// Starts to serve `member` on the loops of `group`. Metrics of other parts go into `registry`.
   package static func start(

@@ -1,6 +1,7 @@
 import Configuration
 import EtcdServer
 import Failpoints
+import FailureDetection
 import Glibc
 import Host
 import Keyspace
@@ -64,6 +65,7 @@ func runMember(
     await member.stop()
     throw error
   }
+  let pings = await PingResponder.start(on: server.clientAddresses, logger: logger)
   Failpoints.reach(.startServing)
   logger.notice(
     "serving",
@@ -88,6 +90,7 @@ func runMember(
     }
     Failpoints.reach(.stopHandedOver)
     await server.stop(grace: .seconds(5))
+    await pings.stop()
     Failpoints.reach(.stopDrained)
   }.value
   // A member that is being removed serves no client, but its vote may be needed until it ends with `RemovedMember`.

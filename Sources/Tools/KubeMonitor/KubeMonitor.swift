@@ -75,6 +75,7 @@ package final class KubeMonitor: Sendable {
   ) throws(KubeConfigError) -> KubeClient {
     var options = KubeClient.Options()
     options.pingAfter = .seconds(2)
+    options.monitorsServers = true
     var client = try KubeClient(config, group: loop, options: options)
     client.userAgent = "tern-dashboard"
     return client

@@ -57,6 +57,15 @@ private let start = ContinuousClock.now
     #expect(choice.pick(start + .milliseconds(2500), except: [0]) == 1)
   }
 
+  @Test("given a server that does not respond to pings, then it is asked only after all others")
+  func lastResort() {
+    var choice = ServerChoice(count: 3, start: 0, stays: false)
+    choice.failed(1, start)
+    #expect(choice.pick(start, lastResorts: [0]) == 2)
+    #expect(choice.pick(start, except: [2], lastResorts: [0]) == 1)
+    #expect(choice.pick(start, except: [1, 2], lastResorts: [0]) == 0)
+  }
+
   @Test("given servers that are equal, when a client changed over, then it stays")
   func staying() {
     var choice = ServerChoice(count: 3, start: 2, stays: true)

@@ -77,6 +77,27 @@ struct LoadBalancerTests {
     #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [true, false])
   }
 
+  @Test func `a server whose pings fail loses its connections, unless no other is healthy`() {
+    var pool = ServerPool(count: 2)
+    pool.connected(1)
+
+    #expect([pool.pinged(0, hasFailed: true), pool.probed(0, .ready)] == [true, false])
+    #expect(pool.choose(at: .now(), tried: []) == 1)
+    #expect([pool.pinged(1, hasFailed: true), pool.pinged(0, hasFailed: false)] == [false, false])
+    #expect(pool.choose(at: .now(), tried: []) == 0)
+  }
+
+  @Test func `a server that stays ready without responding to pings is used again`() {
+    var pool = ServerPool(count: 2)
+    _ = pool.pinged(0, hasFailed: true)
+
+    for _ in 0..<14 { _ = pool.probed(0, .ready) }
+    #expect(!pool.isHealthy(0))
+    _ = pool.probed(0, .ready)
+
+    #expect(pool.isHealthy(0))
+  }
+
   /// A port that accepts connections and sends nothing, as that of a stopped process does.
   private func frozenServer(_ group: any EventLoopGroup) async throws -> LoadBalancer.Server {
     let socket = try await ServerBootstrap(group: group).bind(host: "127.0.0.1", port: 0).get()

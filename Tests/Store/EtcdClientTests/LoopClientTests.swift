@@ -123,6 +123,21 @@ private final class LongCall: ConnectionSeeker, CallReceiver {
     }
   }
 
+  @Test func `An abandoned member loses all its connections, and the next call goes to another`() {
+    let cluster = FakeCluster()
+    cluster.callLimit = 2
+    let client = cluster.client("a", "b", strategy: .sticky)
+    for _ in 0..<3 { client.dispatch(LongCall()) }
+    let used = cluster.opened.filter { !$0.calls.isEmpty }
+
+    client.abandon(0)
+    ask(client, .write) { _ in }
+
+    #expect(used.map(\.isUsable) == [false, false])
+    #expect(cluster.connections["b"]?.calls.map(\.summary) == ["Put -"])
+    client.shutdown()
+  }
+
   @Test func `Watches beyond the stream limit get further connections, and leave room for calls`() {
     let cluster = FakeCluster()
     cluster.callLimit = 4

@@ -1,5 +1,6 @@
 internal import Admission
 internal import EtcdClient
+internal import FailureDetection
 internal import Forwarding
 internal import HTTP
 internal import KubeAccess
@@ -61,6 +62,10 @@ package enum APIServerInstance {
     ) {
       await pipeline.respond($0)
     }
+    let pings = await PingResponder.start(on: [server.address], logger: logger) {
+      [members = components.members] in
+      members.hasMajority
+    }
     logger.info(
       "serving", metadata: ["address": "\(options.host):\(server.port)", "version": "\(ServerVersion.git)"])
     let isLocal = ["0.0.0.0", "::"].contains(options.host)
@@ -84,6 +89,7 @@ package enum APIServerInstance {
       await server.drain(deadline: .now() + TimeAmount(options.shutdownTimeout)) {
         components.watches.close()
       }
+      await pings.stop()
       await work.value
       for part in components.extensions { await part.shutDown() }
       components.stopCaches()

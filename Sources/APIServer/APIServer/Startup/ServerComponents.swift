@@ -17,6 +17,7 @@ final class ServerComponents: Sendable {
   let pipeline: RequestPipeline
   let forwarder: Forwarder
   let access: AccessComponents
+  let members: MemberMonitor
   let aggregation: AggregationComponents
   let extensions: [any ServerExtension]
 
@@ -35,8 +36,9 @@ final class ServerComponents: Sendable {
     aggregation = try AggregationComponents(context, credentials)
     let flowControl = try FlowControlComponents(context)
     let audit = try AuditComponents(context)
+    members = MemberMonitor(context)
     extensions =
-      [try EncryptionComponents(context), access, admission, aggregation, flowControl, audit]
+      [try EncryptionComponents(context), members, access, admission, aggregation, flowControl, audit]
       + admission.parts
 
     allocator = StoredServiceAllocator(

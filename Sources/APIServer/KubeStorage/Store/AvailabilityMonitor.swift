@@ -17,7 +17,7 @@ final class AvailabilityMonitor: Sendable {
   private static let probeTimeout = TimeAmount.seconds(2)
   private static let period = Duration.seconds(1)
 
-  private let reads: StoreLane
+  let reads: StoreLane
   private let members: [(endpoint: String, lane: StoreLane)]
   private let state = Mutex(State())
   /// Whether `state` has a cause. Every call to the store reads it.

@@ -42,6 +42,7 @@ struct ComponentClients: Sendable {
   ) throws(KubeConfigError) -> KubeClient {
     var clientOptions = KubeClient.Options()
     clientOptions.limit = limit
+    clientOptions.monitorsServers = true
     clientOptions.pingAfter = pingAfter ?? options.pingAfter
     var client = try KubeClient(config, group: loop, options: clientOptions)
     client.userAgent = options.name

@@ -17,6 +17,8 @@ package struct KubeClient: Sendable {
     package var limit: (rate: Double, burst: Int)?
     /// A connection that is silent for this long is pinged, and given up after twice as long.
     package var pingAfter = Duration.seconds(30)
+    /// Whether several servers are pinged, in order to leave a silent one within half a second.
+    package var monitorsServers = false
 
     package init(spreads: Bool = false) { self.spreads = spreads }
   }
@@ -50,7 +52,8 @@ package struct KubeClient: Sendable {
       count: count, start: options.spreads ? Int.random(in: 0..<count) : 0, stays: options.spreads)
     transport = try Transport(
       config, group: group, choice: choice, pingAfter: options.pingAfter,
-      bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) })
+      bucket: options.limit.map { TokenBucket(rate: $0.rate, burst: $0.burst) },
+      monitorsServers: options.monitorsServers)
     impersonation = config.impersonation
   }
 

@@ -24,8 +24,11 @@ struct ServerChoice: Sendable {
   }
 
   /// The first that isn't avoided, or else the one whose time is up soonest; none of `tried` while there are
-  /// others.
-  func pick(_ now: ContinuousClock.Instant, except tried: Set<Int> = []) -> Int {
+  /// others. One of `lastResorts` is taken only when all others have been tried.
+  func pick(_ now: ContinuousClock.Instant, except tried: Set<Int> = [], lastResorts: Set<Int> = []) -> Int {
+    if !lastResorts.isEmpty, tried.union(lastResorts).count < health.count {
+      return pick(now, except: tried.union(lastResorts))
+    }
     var best: (index: Int, until: ContinuousClock.Instant)?
     for step in health.indices {
       let index = (first + step) % health.count

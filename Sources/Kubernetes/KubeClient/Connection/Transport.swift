@@ -1,4 +1,5 @@
 internal import Bytes
+internal import FailureDetection
 internal import HTTP
 internal import KubeObject
 internal import NIOCore
@@ -25,6 +26,7 @@ final class Transport: Sendable {
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
+    var observer: Int?
   }
 
   /// How often the files of certificates and keys are looked at.
@@ -38,10 +40,11 @@ final class Transport: Sendable {
   private let token: TokenSource?
   private let state: Mutex<State>
   private let startingWatches = CollectionLimit()
+  private let monitor: PeerMonitor?
 
   init(
     _ config: KubeConfig, group: any EventLoopGroup, choice: ServerChoice, pingAfter: Duration,
-    bucket: TokenBucket?
+    bucket: TokenBucket?, monitorsServers: Bool
   ) throws(KubeConfigError) {
     self.config = config
     self.group = group
@@ -52,6 +55,32 @@ final class Transport: Sendable {
       State(
         choice: choice, web: try Self.web(config, material, group, pingAfter), material: material,
         materialCheckedAt: .now, bucket: bucket))
+    monitor = monitorsServers ? Self.monitor(of: config) : nil
+    let observer = monitor?.addObserver { [weak self] in self?.handle($0) }
+    state.withLock { $0.observer = observer }
+  }
+
+  deinit {
+    if let observer = state.withLock({ $0.observer }) { monitor?.removeObserver(observer) }
+  }
+
+  /// Nil if there is no other server to turn to, or if pings would bypass a proxy.
+  private static func monitor(of config: KubeConfig) -> PeerMonitor? {
+    let proxies = config.proxies
+    let isDirect = config.servers.allSatisfy { server in
+      do {
+        return try proxies.proxy(host: server.host, port: server.port, secure: server.isSecure) == nil
+      } catch {
+        return false
+      }
+    }
+    guard isDirect, config.servers.count > 1 else { return nil }
+    return .shared(config.servers.map { PeerMonitor.Peer(host: $0.host, port: $0.port) })
+  }
+
+  private func handle(_ change: PeerLiveness.Change) {
+    guard case .failed(let index) = change else { return }
+    state.withLock { $0.web }.abandon(host: config.servers[index].host, port: config.servers[index].port)
   }
 
   private static func web(
@@ -86,11 +115,13 @@ final class Transport: Sendable {
     while true {
       if call.traffic == .requests { try await throttle() }
       let now = ContinuousClock.now
+      let failed = monitor?.failed ?? []
       let (index, web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
-        return (state.choice.pick(now, except: attempts.tried), state.web, state.material.awaitedFile)
+        let index = state.choice.pick(now, except: attempts.tried, lastResorts: failed)
+        return (index, state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
       let (result, outcome) = await attempt(call, config.servers[index], web, usedToken)

@@ -178,8 +178,13 @@ final class HTTP2ClientHandler: ChannelInboundHandler, ClientConnection, @unchec
   }
 
   func errorCaught(context: ChannelHandlerContext, error: any Error) {
-    end(WebError.wrapping(error))
-    context.close(promise: nil)
+    abort(WebError.wrapping(error))
+  }
+
+  /// Fails all requests with `error`, and closes the connection.
+  func abort(_ error: any Error) {
+    end(error)
+    context?.close(promise: nil)
   }
 
   private func end(_ error: any Error) {

@@ -73,7 +73,7 @@ package final class WebClient: Sendable {
   private struct Host {
     var http2: [HTTP2ClientHandler] = []
     var idle: [HTTP1ClientHandler] = []
-    var connecting: EventLoopFuture<any ClientConnection>?
+    var connecting: EventLoopPromise<any ClientConnection>?
     /// Known to speak HTTP/1.1: each request connects for itself.
     var speaksHTTP1 = false
   }
@@ -86,6 +86,8 @@ package final class WebClient: Sendable {
   private let group: any EventLoopGroup
   private let options: Options
   private let hosts = Mutex<[String: Host]>([:])
+  /// The servers that were abandoned, by the prefix of their keys, and until when they are not dialed.
+  private let abandoned = Mutex<[String: NIODeadline]>([:])
 
   package init(group: any EventLoopGroup, options: Options) {
     self.group = group
@@ -149,6 +151,25 @@ package final class WebClient: Sendable {
     }
   }
 
+  /// Fails the requests to a server that is known to be silent, instead of letting them time out. Those under way
+  /// on HTTP/1.1 go on. It is not dialed for a moment, because some requests may have chosen it just before.
+  package func abandon(host: String, port: Int) {
+    let prefix = Self.keyPrefix(host: host, port: port)
+    abandoned.withLock { $0[prefix] = .now() + .milliseconds(500) }
+    let taken = hosts.withLock { hosts in
+      hosts.keys.filter { $0.hasPrefix(prefix) }.compactMap { hosts.removeValue(forKey: $0) }
+    }
+    for entry in taken {
+      entry.connecting?.fail(Self.abandonedError(host: host, port: port))
+      for connection in entry.idle { connection.loop.run { connection.close() } }
+      for connection in entry.http2 { connection.loop.run { connection.abort(WebError.serverAbandoned) } }
+    }
+  }
+
+  private static func abandonedError(host: String, port: Int) -> WebError {
+    .connect("\(host):\(port): the server has stopped responding")
+  }
+
   private func takeConnections() -> [any ClientConnection] {
     hosts.withLock { hosts in
       defer { hosts = [:] }
@@ -193,8 +214,11 @@ package final class WebClient: Sendable {
   // MARK: Connections
 
   private func key(_ request: WebClientRequest) -> String {
-    "\(request.secure ? "s" : "p")|\(request.host)|\(request.port)|\(request.partition)"
+    Self.keyPrefix(host: request.host, port: request.port)
+      + "\(request.secure ? "s" : "p")\(request.partition)"
   }
+
+  private static func keyPrefix(host: String, port: Int) -> String { "\(host)|\(port)|" }
 
   /// Returns a connection on which a place is reserved, or a new one that has failed already.
   private func connection(
@@ -232,10 +256,17 @@ package final class WebClient: Sendable {
         return .kept(shared)
       }
       if let idle = hosts[key]?.idle.popLast() { return .kept(idle) }
-      if mayShare, let connecting = hosts[key]?.connecting { return .connecting(connecting, isOwn: false) }
+      if mayShare, let connecting = hosts[key]?.connecting {
+        return .connecting(connecting.futureResult, isOwn: false)
+      }
       let future = connect(request)
-      if mayShare, hosts[key]?.speaksHTTP1 != true { hosts[key, default: Host()].connecting = future }
-      return .connecting(future, isOwn: true)
+      guard mayShare, hosts[key]?.speaksHTTP1 != true else { return .connecting(future, isOwn: true) }
+      // `abandon` may fail the promise first. Nobody takes the connection then.
+      let promise = future.eventLoop.makePromise(of: (any ClientConnection).self)
+      future.cascade(to: promise)
+      promise.futureResult.whenFailure { _ in future.whenSuccess { $0.close() } }
+      hosts[key, default: Host()].connecting = promise
+      return .connecting(promise.futureResult, isOwn: true)
     }
   }
 
@@ -307,6 +338,10 @@ package final class WebClient: Sendable {
   }
 
   private func connect(_ request: WebClientRequest) -> EventLoopFuture<any ClientConnection> {
+    let prefix = Self.keyPrefix(host: request.host, port: request.port)
+    if let until = abandoned.withLock({ $0[prefix] }), until > .now() {
+      return group.next().makeFailedFuture(Self.abandonedError(host: request.host, port: request.port))
+    }
     let (key, isUpgrade) = (key(request), request.isUpgrade)
     var options = options
     if isUpgrade { options.onlyHTTP1 = true }

@@ -153,6 +153,14 @@ package final class LoopClient {
     keepConnected()
   }
 
+  /// Closes the connections to a member that is known to be silent. Their calls fail or move on as when a member
+  /// dies, and the member gets no others until it has accepted a new connection.
+  package func abandon(_ index: Int) {
+    let open = [connections[index]].compactMap { $0 } + (overflow.removeValue(forKey: index) ?? [])
+    if connections[index] != nil { lose(index) }
+    for connection in open { connection.close() }
+  }
+
   /// Watches and leases never wait for a stream, and leave half of the first connection to unary calls.
   private func streamConnection(_ index: Int, first: any ClientConnection) -> (any ClientConnection)? {
     if first.openCalls < first.callLimit / 2 { return first }

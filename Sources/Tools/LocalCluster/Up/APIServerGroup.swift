@@ -64,12 +64,15 @@ final class APIServerGroup: Sendable {
           "--control-plane-endpoint", "\(configuration.address)", "--claim", "\(directory)/\(name)",
         ] + shared)
     }
+    // Whoever raises the election timeout expects pauses of that length, also of the API servers.
+    let failureTimeout = min(max(store.timing.electionTimeout * 2, .milliseconds(200)), .seconds(3600))
     processes.append(
       ServerProcess(
         name: "balancer", directory: "\(directory)/balancer",
         arguments: [
           "balance", "--listen", "\(configuration.address)", "--servers",
           layout.listening.map { "\($0)" }.joined(separator: ","), "--claim", "\(directory)/balancer",
+          "--failure-timeout", "\(failureTimeout / .seconds(1))",
         ]))
     servers = zip(processes, layout.listening + [configuration.address]).map {
       LocalServer($0, kind: $0.name == "balancer" ? .balancer : .apiserver, addresses: [$1])

@@ -1,0 +1,106 @@
+/// Decides when to ping a group of equivalent servers, and which of them a client should leave.
+///
+/// All are pinged in one round, and one that does not respond is pinged again at each step, so that lost packets
+/// are not taken for silence. A server *fails* if it is suspected, or has called itself unfit for a second, while
+/// another is healthy. That witness shows that the fault is not the client's own, and that it has somewhere to go.
+/// Suppose that the client's link is cut, or that all servers are paused. Then all are suspected, and none fails.
+/// When they come back one by one, the first is no witness until it has been healthy for half a second.
+///
+/// Invariant: `.failed` and `.recovered` alternate for each server, beginning with `.failed`.
+package struct PeerLiveness: Sendable {
+  package struct Settings: Sendable, Hashable {
+    package var bounds = FailureDetector.Bounds()
+    /// Whether the client is one of a few that others depend on. It pings twice as often, and ignores the pace.
+    package var isUrgent = false
+
+    package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
+  }
+
+  package enum Change: Sendable, Hashable {
+    case failed(Int)
+    case recovered(Int)
+  }
+
+  enum Output: Hashable {
+    case ping(Int)
+    case report(Change)
+  }
+
+  private struct Peer {
+    var detector: FailureDetector
+    var lastPingAt: Duration?
+    var healthySince: Duration?
+    var unfitSince: Duration?
+    var pace = Duration.zero
+    var hasFailed = false
+  }
+
+  private static let settlingTime = Duration.milliseconds(500)
+  /// Servers that lose the store together notice that at slightly different times.
+  private static let unfitTime = Duration.seconds(1)
+  /// For a server that has never responded, such as etcd or kube-apiserver.
+  private static let discoveryInterval = Duration.seconds(1)
+
+  private let settings: Settings
+  private var peers: [Peer]
+  private var lastTickAt = Duration.zero
+  private var nextRoundAt = Duration.zero
+
+  init(count: Int, settings: Settings) {
+    self.settings = settings
+    peers = Array(repeating: Peer(detector: FailureDetector(bounds: settings.bounds)), count: count)
+  }
+
+  /// When `tick` is due.
+  var deadline: Duration {
+    peers.contains(where: \.detector.isWaiting) ? lastTickAt + FailureDetector.step : nextRoundAt
+  }
+
+  func hasFailed(_ index: Int) -> Bool { peers[index].hasFailed }
+  func detector(_ index: Int) -> FailureDetector { peers[index].detector }
+
+  mutating func tick(at now: Duration) -> [Output] {
+    let isRound = now >= nextRoundAt
+    if isRound { nextRoundAt = now + interval }
+    var outputs: [Output] = []
+    for index in peers.indices {
+      peers[index].detector.wait(now - lastTickAt, at: now)
+      let peer = peers[index]
+      if peer.detector.isSuspected { peers[index].healthySince = nil }
+      let isDue = peer.detector.isKnown || peer.lastPingAt.map { $0 + Self.discoveryInterval <= now } ?? true
+      guard peer.detector.isWaiting || (isRound && isDue) else { continue }
+      peers[index].detector.recordRequest()
+      peers[index].lastPingAt = now
+      outputs.append(.ping(index))
+    }
+    lastTickAt = now
+    return outputs + changes(at: now).map(Output.report)
+  }
+
+  mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
+    peers[index].detector.recordResponse(at: now)
+    peers[index].pace = min(response.pace, PingPace.maximum)
+    peers[index].healthySince = response.isFit ? peers[index].healthySince ?? now : nil
+    peers[index].unfitSince = response.isFit ? nil : peers[index].unfitSince ?? now
+  }
+
+  private var interval: Duration {
+    if settings.isUrgent { return PingPace.minimum / 2 }
+    return peers.reduce(PingPace.minimum) { $1.detector.isSuspected ? $0 : max($0, $1.pace) }
+  }
+
+  private mutating func changes(at now: Duration) -> [Change] {
+    let isHealthy = { (peer: Peer) in
+      peer.detector.isPunctual && peer.healthySince.map { $0 + Self.settlingTime <= now } ?? false
+    }
+    let hasWitness = peers.contains(where: isHealthy)
+    var changes: [Change] = []
+    for (index, peer) in peers.enumerated() {
+      let isSick = peer.detector.isSuspected || peer.unfitSince.map { $0 + Self.unfitTime <= now } ?? false
+      guard peer.hasFailed ? isHealthy(peer) : isSick && hasWitness else { continue }
+      peers[index].hasFailed.toggle()
+      changes.append(peer.hasFailed ? .recovered(index) : .failed(index))
+    }
+    return changes
+  }
+}

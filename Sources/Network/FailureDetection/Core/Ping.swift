@@ -1,0 +1,45 @@
+import NIOCore
+
+/// A datagram of the ping protocol: "tern", the version, the kind, the pace in milliseconds, and the token.
+///
+/// A response is no longer than its request and is never responded to, so forged senders gain nothing.
+struct Ping: Hashable {
+  struct Response: Hashable {
+    /// Whether the server can do its work. An API server that has lost the store cannot.
+    var isFit = true
+    /// The time that the server asks its clients to leave between pings.
+    var pace = Duration.zero
+  }
+
+  private static let size = 16
+  private static let magic: UInt32 = 0x7465_726e
+  private static let version: UInt8 = 1
+
+  /// The client chooses it, and the server returns it.
+  var token: UInt64
+  /// Nil in a request.
+  var response: Response?
+
+  init(token: UInt64, response: Response? = nil) {
+    self.token = token
+    self.response = response
+  }
+
+  init?(decoding datagram: ByteBuffer) {
+    var datagram = datagram
+    guard datagram.readableBytes == Self.size,
+      let (magic, version, kind, pace, token) = datagram.readMultipleIntegers(
+        as: (UInt32, UInt8, UInt8, UInt16, UInt64).self),
+      magic == Self.magic, version == Self.version, kind <= 2
+    else { return nil }
+    self.init(token: token, response: kind == 0 ? nil : Response(isFit: kind == 1, pace: .milliseconds(pace)))
+  }
+
+  var encoded: ByteBuffer {
+    let kind: UInt8 = response.map { $0.isFit ? 1 : 2 } ?? 0
+    let pace = UInt16(clamping: Int((response?.pace ?? .zero) / .milliseconds(1)))
+    var datagram = ByteBufferAllocator().buffer(capacity: Self.size)
+    datagram.writeMultipleIntegers(Self.magic, Self.version, kind, pace, token)
+    return datagram
+  }
+}

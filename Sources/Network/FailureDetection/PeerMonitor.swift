@@ -1,0 +1,151 @@
+import Host
+import NIOCore
+import Sockets
+import Synchronization
+
+/// Pings a group of servers for as long as it is referenced, and reports what `PeerLiveness` decides.
+package final class PeerMonitor: Sendable {
+  package struct Peer: Sendable, Hashable {
+    /// A name or an address, without brackets.
+    package var host: String
+    package var port: Int
+
+    package init(host: String, port: Int) {
+      self.host = host
+      self.port = port
+    }
+  }
+
+  private struct State {
+    var liveness: PeerLiveness
+    var addresses: [SocketAddress?]
+    var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<any Channel>] = [:]
+    var timer: Scheduled<Void>?
+    var observers: [Int: @Sendable (PeerLiveness.Change) -> Void] = [:]
+    var lastObserver = 0
+  }
+
+  private struct Shared {
+    weak var monitor: PeerMonitor?
+  }
+
+  private static let monitors = Mutex<[[Peer]: Shared]>([:])
+  private static let lookupInterval = Duration.seconds(30)
+
+  package let peers: [Peer]
+  /// A ping's token is this plus the index of its peer. Whoever does not see the pings cannot forge a response.
+  private let firstToken = UInt64.random(in: 0...UInt64.max)
+  private let state: Mutex<State>
+
+  package init(_ peers: [Peer], settings: PeerLiveness.Settings) {
+    self.peers = peers
+    let addresses = peers.map { try? SocketAddress(ipAddress: $0.host, port: $0.port) }
+    state = Mutex(State(liveness: PeerLiveness(count: peers.count, settings: settings), addresses: addresses))
+    for index in peers.indices where addresses[index] == nil { keepResolving(index) }
+    PingSocket.loop.execute { [weak self] in self?.tick() }
+  }
+
+  deinit {
+    for socket in state.withLock({ $0.sockets.values }) { socket.whenSuccess { $0.close(promise: nil) } }
+  }
+
+  /// The one monitor of this process for these servers, with the default settings.
+  package static func shared(_ peers: [Peer]) -> PeerMonitor {
+    monitors.withLock { monitors in
+      if let monitor = monitors[peers]?.monitor { return monitor }
+      let monitor = PeerMonitor(peers, settings: PeerLiveness.Settings())
+      monitors[peers] = Shared(monitor: monitor)
+      return monitor
+    }
+  }
+
+  /// The servers that have failed and not recovered.
+  package var failed: Set<Int> { state.withLock { Set(peers.indices.lazy.filter($0.liveness.hasFailed)) } }
+
+  package var suspectedCount: Int {
+    state.withLock { state in peers.indices.count { state.liveness.detector($0).isSuspected } }
+  }
+
+  /// The silence after which the server is suspected, or nil if it has never responded to a ping.
+  package func timeout(of index: Int) -> Duration? {
+    let detector = state.withLock { $0.liveness.detector(index) }
+    return detector.isKnown ? detector.timeout(at: PingSocket.uptime) : nil
+  }
+
+  /// `observer` runs on the thread of the pings, so it must not block. The result is for `removeObserver`.
+  @discardableResult
+  package func addObserver(_ observer: @escaping @Sendable (PeerLiveness.Change) -> Void) -> Int {
+    state.withLock { state in
+      state.lastObserver += 1
+      state.observers[state.lastObserver] = observer
+      return state.lastObserver
+    }
+  }
+
+  package func removeObserver(_ id: Int) { _ = state.withLock { $0.observers.removeValue(forKey: id) } }
+
+  // MARK: On the thread of the pings
+
+  private func tick() {
+    let (outputs, observers) = state.withLock { ($0.liveness.tick(at: PingSocket.uptime), $0.observers) }
+    for output in outputs {
+      switch output {
+      case .ping(let index): ping(index)
+      case .report(let change): for observer in observers.values { observer(change) }
+      }
+    }
+    scheduleTick()
+  }
+
+  private func scheduleTick() {
+    let delay = TimeAmount(state.withLock { $0.liveness.deadline } - PingSocket.uptime)
+    let timer = PingSocket.loop.scheduleTask(in: delay) { [weak self] in
+      if let self { tick() }
+    }
+    state.withLock { exchange(&$0.timer, with: timer) }?.cancel()
+  }
+
+  private func ping(_ index: Int) {
+    guard let address = state.withLock({ $0.addresses[index] }) else { return }
+    let datagram = Ping(token: firstToken &+ UInt64(index)).encoded
+    socket(for: address.protocol)?.whenSuccess { $0.sendDatagram(datagram, to: address) }
+  }
+
+  private func socket(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<any Channel>? {
+    if let socket = state.withLock({ $0.sockets[family] }) { return socket }
+    guard let any = try? SocketAddress(ipAddress: family == .inet6 ? "::" : "0.0.0.0", port: 0) else {
+      return nil
+    }
+    // The sender is not checked, because a server with several addresses may respond from another.
+    let socket = PingSocket.bind(to: any) { [weak self] ping, _, _ in self?.receive(ping) }
+    state.withLock { $0.sockets[family] = socket }
+    socket.flatMap(\.closeFuture).whenComplete { [weak self] _ in
+      self?.state.withLock { $0.sockets[family] = nil }
+    }
+    return socket
+  }
+
+  private func receive(_ ping: Ping) {
+    guard let response = ping.response, let index = Int(exactly: ping.token &- firstToken),
+      index < peers.count
+    else { return }
+    let hasMoved = state.withLock { state in
+      let before = state.liveness.deadline
+      state.liveness.receive(response, from: index, at: PingSocket.uptime)
+      return state.liveness.deadline != before
+    }
+    if hasMoved { scheduleTick() }
+  }
+
+  private func keepResolving(_ index: Int) {
+    Task { [weak self, peer = peers[index]] in
+      while self != nil {
+        let address = try? await BlockingThread.run {
+          try SocketAddress.makeAddressResolvingHost(peer.host, port: peer.port)
+        }
+        if let address { self?.state.withLock { $0.addresses[index] = address } }
+        try? await Task.sleep(for: Self.lookupInterval)
+      }
+    }
+  }
+}

@@ -1,0 +1,38 @@
+package import Logging
+package import NIOCore
+import Sockets
+
+/// Responds to pings on the UDP port with the number of a server's TCP port.
+package struct PingResponder: Sendable {
+  private let sockets: [any Channel]
+
+  /// A port that cannot be bound is logged, and is no failure: clients then depend on their own timeouts.
+  /// `isFit` runs for each ping, so it must not block.
+  package static func start(
+    on addresses: [SocketAddress], logger: Logger, isFit: @escaping @Sendable () -> Bool = { true }
+  ) async -> PingResponder {
+    let pace = NIOLoopBoundBox.makeBoxSendingValue(PingPace(), eventLoop: PingSocket.loop)
+    var sockets: [any Channel] = []
+    for address in addresses where address.port != nil {
+      let binding = PingSocket.bind(to: address) { ping, sender, socket in
+        guard ping.response == nil else { return }
+        pace.value.recordPing(at: PingSocket.uptime)
+        let response = Ping.Response(isFit: isFit(), pace: pace.value.pace)
+        socket.sendDatagram(Ping(token: ping.token, response: response).encoded, to: sender)
+      }
+      do {
+        sockets.append(try await binding.get())
+      } catch {
+        logger.warning(
+          "cannot listen for pings, so clients will need seconds to notice a loss of this machine",
+          metadata: ["udp-port": "\(address.port ?? 0)", "error": "\(SocketErrorText.of(error))"])
+      }
+    }
+    return PingResponder(sockets: sockets)
+  }
+
+  /// Call it after the last request has ended, because clients close their connections to a silent server.
+  package func stop() async {
+    for socket in sockets { try? await socket.close().get() }
+  }
+}

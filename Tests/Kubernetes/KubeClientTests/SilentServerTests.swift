@@ -1,0 +1,81 @@
+import FailureDetection
+import HTTP
+import KubeObject
+import Logging
+import NIOCore
+import NIOPosix
+import PKI
+import Synchronization
+import TLS
+import TestSupport
+import Testing
+
+@testable import KubeClient
+
+@Suite("A server that falls silent")
+struct SilentServerTests {
+  /// The first server takes requests and responds to none. Its clients wait an hour, unless pings tell them to leave.
+  @Test(
+    "given requests that wait, when pings fail, then a read moves on, and a write's outcome is unknown",
+    .timeLimit(.minutes(1)), arguments: [true, false])
+  func silence(completesHandshake: Bool) async throws {
+    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let key = try PrivateKey.generateP256()
+    let certificate = try CertificateTemplate(
+      subject: DistinguishedName(commonName: "server"),
+      alternativeNames: AlternativeNames(addresses: [[127, 0, 0, 1]]), notBefore: 0, notAfter: 1 << 33,
+      forServer: true
+    ).selfSigned(with: key)
+    let tls = try TLSServerContext(chain: [certificate], key: key)
+    let arrivals = Mutex(0)
+    let hanging = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) { _ in
+      arrivals.withLock { $0 += 1 }
+      try? await Task.sleep(for: .seconds(3600))
+      return .full(status: 500, headers: [:], body: [])
+    }
+    let frozen = try await ServerBootstrap(group: group)
+      .childChannelInitializer { channel in
+        arrivals.withLock { $0 += 2 }
+        return channel.eventLoop.makeSucceededVoidFuture()
+      }
+      .bind(host: "127.0.0.1", port: 0).get()
+    let healthy = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) {
+      .full(status: 200, headers: [:], body: Array($0.method.utf8))
+    }
+    let addresses = [
+      try #require(completesHandshake ? hanging.address : frozen.localAddress), healthy.address,
+    ]
+    let first = await PingResponder.start(on: [addresses[0]], logger: Logger(label: "test"))
+    let second = await PingResponder.start(on: [addresses[1]], logger: Logger(label: "test"))
+    let servers = addresses.map { ServerAddress(host: "127.0.0.1", port: $0.port ?? 0) }
+    var options = KubeClient.Options()
+    (options.monitorsServers, options.pingAfter) = (true, .seconds(3600))
+    let trust = Array(certificate.pem.utf8)
+    let client = try KubeClient(
+      KubeConfig(server: servers[0], more: [servers[1]], trust: .caBundle(.bytes(trust))), group: group,
+      options: options)
+    let monitor = PeerMonitor.shared(servers.map { .init(host: $0.host, port: $0.port) })
+    try await eventually { monitor.timeout(of: 0) != nil }
+    let outcomes = ["GET", "POST"].map { method in
+      Task {
+        do throws(APIStatus) {
+          return String(decoding: try await client.raw(method, "/").body, as: UTF8.self)
+        } catch {
+          return error.isUnknownOutcome ? "unknown" : error.message
+        }
+      }
+    }
+    try await eventually { arrivals.withLock { $0 >= 2 } }
+
+    await first.stop()
+
+    #expect(await outcomes[0].value == "GET")
+    // Without a handshake the write was never sent, so it moves on too.
+    #expect(await outcomes[1].value == (completesHandshake ? "unknown" : "POST"))
+    #expect(try await client.raw("PUT", "/").body == Array("PUT".utf8))
+    client.close()
+    await second.stop()
+    for server in [hanging, healthy] { await server.drain(deadline: .now()) }
+    try await group.shutdownGracefully()
+  }
+}

@@ -1,0 +1,166 @@
+import Testing
+
+@testable import FailureDetection
+
+/// Three servers and a client, on a virtual clock.
+private struct Network {
+  struct Server {
+    var isSilent = false
+    var delay = Duration.zero
+    /// This many pings are lost before the next arrives.
+    var losses = 0
+    var response = Ping.Response()
+    var pings = 0
+  }
+
+  var servers = [Server](repeating: Server(), count: 3)
+  var liveness: PeerLiveness
+  var now = Duration.zero
+  private var responses: [(due: Duration, server: Int)] = []
+
+  init(isUrgent: Bool = true) {
+    liveness = PeerLiveness(count: 3, settings: PeerLiveness.Settings(isUrgent: isUrgent))
+  }
+
+  static var settled: Network {
+    var network = Network()
+    network.run(for: 2000)
+    return network
+  }
+
+  @discardableResult
+  mutating func run(for milliseconds: Int) -> [PeerLiveness.Change] {
+    var changes: [PeerLiveness.Change] = []
+    for _ in 0..<milliseconds {
+      for output in liveness.deadline <= now ? liveness.tick(at: now) : [] {
+        switch output {
+        case .report(let change): changes.append(change)
+        case .ping(let index): deliver(to: index)
+        }
+      }
+      for response in responses where response.due <= now {
+        liveness.receive(servers[response.server].response, from: response.server, at: now)
+      }
+      responses.removeAll { [now] in $0.due <= now }
+      now += .milliseconds(1)
+    }
+    return changes
+  }
+
+  private mutating func deliver(to index: Int) {
+    servers[index].pings += 1
+    if servers[index].losses > 0 {
+      servers[index].losses -= 1
+    } else if !servers[index].isSilent {
+      responses.append((now + servers[index].delay, index))
+    }
+  }
+}
+
+@Suite("Which server a client leaves")
+struct PeerLivenessTests {
+  @Test("A silent server fails after 200 to 300 ms, and recovers half a second after its return")
+  func silence() {
+    for offset in stride(from: 0, to: 100, by: 9) {
+      var network = Network.settled
+      network.run(for: offset)
+
+      network.servers[1].isSilent = true
+      #expect(network.run(for: 200).isEmpty)
+      #expect(network.run(for: 101) == [.failed(1)])
+      #expect(network.run(for: 5000).isEmpty)
+
+      network.servers[1].isSilent = false
+      #expect(network.run(for: 500).isEmpty)
+      #expect(network.run(for: 201) == [.recovered(1)])
+      #expect(network.liveness.detector(1).timeout(at: network.now) == .milliseconds(200))
+    }
+  }
+
+  @Test("A server that has never responded does not fail, and is pinged once a second")
+  func upstream() {
+    var network = Network()
+    network.servers[0].isSilent = true
+
+    #expect(network.run(for: 10_000).isEmpty)
+    #expect(network.servers.map(\.pings) == [10, 100, 100])
+  }
+
+  @Test("Servers that fall silent together and return one by one do not fail")
+  func allSilent() {
+    var network = Network.settled
+    for index in 0..<3 { network.servers[index].isSilent = true }
+    #expect(network.run(for: 3000).isEmpty)
+
+    for index in 0..<3 {
+      network.servers[index].isSilent = false
+      #expect(network.run(for: 150).isEmpty)
+    }
+    #expect(network.run(for: 2000).isEmpty)
+  }
+
+  @Test("Neither lost pings nor a pause of the client make a server fail")
+  func lossAndPause() {
+    var network = Network.settled
+    network.servers[0].losses = 6
+    #expect(network.run(for: 30).isEmpty)
+
+    network.now += .seconds(5)
+
+    #expect(network.run(for: 1000).isEmpty)
+  }
+
+  @Test("The timeout grows with the delays, up to its bound, and shrinks again")
+  func adaptation() {
+    var network = Network.settled
+    for (stall, timeout) in [(160, 300), (260, 500), (460, 900), (860, 1000)] {
+      network.run(for: 100 - Int(network.now / .milliseconds(1)) % 100)
+      network.servers[0].isSilent = true
+      #expect(network.run(for: stall - 20).isEmpty)
+      network.servers[0].isSilent = false
+      #expect(network.run(for: 200).isEmpty)
+      #expect(network.liveness.detector(0).timeout(at: network.now) == .milliseconds(timeout))
+    }
+
+    network.run(for: 40_000)
+
+    #expect(network.liveness.detector(0).timeout(at: network.now) == .milliseconds(200))
+  }
+
+  @Test("A distant server does not fail")
+  func distance() {
+    var network = Network()
+    network.servers[2].delay = .milliseconds(150)
+
+    #expect(network.run(for: 30_000).isEmpty)
+  }
+
+  @Test("A server that is unfit for a second fails, unless all are")
+  func fitness() {
+    var one = Network.settled
+    one.servers[0].response.isFit = false
+    #expect(one.run(for: 1000).isEmpty)
+    #expect(one.run(for: 200) == [.failed(0)])
+
+    var all = Network.settled
+    for isFit in [false, true] {
+      for index in 0..<3 {
+        all.servers[index].response.isFit = isFit
+        #expect(all.run(for: 150).isEmpty)
+      }
+      #expect(all.run(for: 3000).isEmpty)
+    }
+  }
+
+  @Test("Only clients that are not urgent keep the pace", arguments: [(true, 100), (false, 5)])
+  func pace(isUrgent: Bool, pings: Int) {
+    var network = Network(isUrgent: isUrgent)
+    network.servers[1].response.pace = .seconds(2)
+    network.run(for: 1000)
+    network.servers[0].pings = 0
+
+    network.run(for: 10_000)
+
+    #expect(network.servers[0].pings == pings)
+  }
+}

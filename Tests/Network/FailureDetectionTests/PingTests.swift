@@ -1,0 +1,38 @@
+import NIOCore
+import Testing
+
+@testable import FailureDetection
+
+@Suite("The ping protocol")
+struct PingTests {
+  @Test("The bytes of a response are fixed, because releases ping each other")
+  func format() {
+    let ping = Ping(token: 0x0102_0304_0506_0708, response: .init(isFit: false, pace: .milliseconds(300)))
+    let bytes: [UInt8] = Array("tern".utf8) + [1, 2, 1, 44, 1, 2, 3, 4, 5, 6, 7, 8]
+
+    #expect(Array(ping.encoded.readableBytesView) == bytes)
+    #expect(Ping(decoding: ByteBuffer(bytes: bytes)) == ping)
+    #expect(Ping(decoding: Ping(token: 7).encoded) == Ping(token: 7))
+  }
+
+  @Test("A datagram of another length, protocol, version or kind is no ping")
+  func garbage() {
+    let bytes = Array(Ping(token: 7).encoded.readableBytesView)
+    var inputs = (0..<16).map { Array(bytes.prefix($0)) } + [bytes + [0]]
+    for index in 0..<6 { inputs.append(bytes.enumerated().map { $0 == index ? 9 : $1 }) }
+
+    for input in inputs { #expect(Ping(decoding: ByteBuffer(bytes: input)) == nil) }
+  }
+
+  @Test("Any number of clients settles at the budget", arguments: [(20, 200), (1000, 1000), (5000, 5000)])
+  func pace(clients: Int, milliseconds: Int) {
+    var (server, now) = (PingPace(), Duration.seconds(100))
+
+    while now < .seconds(160) {
+      server.recordPing(at: now)
+      now += server.pace / clients
+    }
+
+    #expect(abs(server.pace / .milliseconds(milliseconds) - 1) < 0.01)
+  }
+}
