@@ -144,7 +144,7 @@ package final class PeerMonitor: Sendable {
           try SocketAddress.makeAddressResolvingHost(peer.host, port: peer.port)
         }
         if let address { self?.state.withLock { $0.addresses[index] = address } }
-        try? await Task.sleep(for: Self.lookupInterval)
+        try? await Task.sleep(for: address == nil ? .seconds(1) : Self.lookupInterval)
       }
     }
   }

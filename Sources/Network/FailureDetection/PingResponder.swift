@@ -7,9 +7,10 @@ package struct PingResponder: Sendable {
   private let sockets: [any Channel]
 
   /// A port that cannot be bound is logged, and is no failure: clients then depend on their own timeouts.
-  /// `isFit` runs for each ping, so it must not block.
+  /// `condition` runs for each ping, so it must not block.
   package static func start(
-    on addresses: [SocketAddress], logger: Logger, isFit: @escaping @Sendable () -> Bool = { true }
+    on addresses: [SocketAddress], logger: Logger,
+    condition: @escaping @Sendable () -> ServerCondition = { .fit }
   ) async -> PingResponder {
     let pace = NIOLoopBoundBox.makeBoxSendingValue(PingPace(), eventLoop: PingSocket.loop)
     var sockets: [any Channel] = []
@@ -17,7 +18,7 @@ package struct PingResponder: Sendable {
       let binding = PingSocket.bind(to: address) { ping, sender, socket in
         guard ping.response == nil else { return }
         pace.value.recordPing(at: PingSocket.uptime)
-        let response = Ping.Response(isFit: isFit(), pace: pace.value.pace)
+        let response = Ping.Response(condition: condition(), pace: pace.value.pace)
         socket.sendDatagram(Ping(token: ping.token, response: response).encoded, to: sender)
       }
       do {

@@ -88,6 +88,20 @@ struct UnknownOutcomeTests {
     await store.shutdown()
   }
 
+  @Test("A deletion of a stale revision does not claim another client's", arguments: TestCluster.systems)
+  func staleDeletion(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+    let stale = try committed(await store.create(key("d"), value: bytes("0"), ttl: nil))
+    let current = try committed(await store.update(key("d"), value: bytes("1"), at: stale, ttl: nil))
+    let deletion = try await Attempt("d", nil, at: stale, in: store)
+
+    _ = try committed(await store.delete(key("d"), at: current))
+
+    if case .conflict(nil)? = try await deletion.resolve() {} else { Issue.record("it was not a conflict") }
+    await store.shutdown()
+  }
+
   @Test("A failed condition does not hide a first attempt that won", arguments: TestCluster.systems)
   func conditions(system: TestCluster.System) async throws {
     let cluster = try await TestCluster.start(system)

@@ -138,18 +138,57 @@ struct PeerLivenessTests {
   @Test("A server that is unfit for a second fails, unless all are")
   func fitness() {
     var one = Network.settled
-    one.servers[0].response.isFit = false
+    one.servers[0].response.condition = .unfit
     #expect(one.run(for: 1000).isEmpty)
-    #expect(one.run(for: 200) == [.failed(0)])
+    #expect(one.run(for: 201) == [.failed(0)])
 
     var all = Network.settled
-    for isFit in [false, true] {
+    for condition in [ServerCondition.unfit, .fit] {
       for index in 0..<3 {
-        all.servers[index].response.isFit = isFit
+        all.servers[index].response.condition = condition
         #expect(all.run(for: 150).isEmpty)
       }
       #expect(all.run(for: 3000).isEmpty)
     }
+  }
+
+  @Test("One response that calls a server unfit is not enough, however slow the pace")
+  func briefUnfitness() {
+    var network = Network(isUrgent: false)
+    network.servers[0].response.pace = .seconds(2)
+    network.run(for: 3000)
+
+    network.servers[0].response.condition = .unfit
+    #expect(network.run(for: 2000).isEmpty)
+    network.servers[0].response.condition = .fit
+
+    #expect(network.run(for: 6000).isEmpty)
+  }
+
+  @Test("A server that starts or stops does not fail, and is no witness")
+  func transition() {
+    var network = Network.settled
+    for index in 0..<2 { network.servers[index].response.condition = .inTransition }
+    #expect(network.run(for: 3000).isEmpty)
+
+    network.servers[2].isSilent = true
+
+    #expect(network.run(for: 3000).isEmpty)
+  }
+
+  @Test("A server that pauses again and again fails twice, and then gets more time")
+  func recurringPauses() {
+    var network = Network.settled
+    var changes: [PeerLiveness.Change] = []
+
+    for _ in 0..<4 {
+      network.servers[0].isSilent = true
+      changes += network.run(for: 500)
+      network.servers[0].isSilent = false
+      changes += network.run(for: 2000)
+    }
+
+    #expect(changes == [.failed(0), .recovered(0), .failed(0), .recovered(0)])
   }
 
   @Test("Only clients that are not urgent keep the pace", arguments: [(true, 100), (false, 5)])

@@ -7,7 +7,8 @@ import Testing
 struct PingTests {
   @Test("The bytes of a response are fixed, because releases ping each other")
   func format() {
-    let ping = Ping(token: 0x0102_0304_0506_0708, response: .init(isFit: false, pace: .milliseconds(300)))
+    let ping = Ping(
+      token: 0x0102_0304_0506_0708, response: .init(condition: .unfit, pace: .milliseconds(300)))
     let bytes: [UInt8] = Array("tern".utf8) + [1, 2, 1, 44, 1, 2, 3, 4, 5, 6, 7, 8]
 
     #expect(Array(ping.encoded.readableBytesView) == bytes)

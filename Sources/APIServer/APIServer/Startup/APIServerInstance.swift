@@ -11,6 +11,7 @@ internal import NIOCore
 internal import NIOPosix
 package import PKI
 internal import ServiceAllocation
+internal import Synchronization
 internal import TLS
 internal import WatchCache
 
@@ -26,6 +27,8 @@ package enum APIServerInstance {
     /// The key that signs service account tokens.
     package var tokenSigningKey: PrivateKey
   }
+
+  private enum Phase { case starting, serving, stopping }
 
   /// Serves until the task is cancelled; then says that it goes, answers what it was asked, and returns.
   /// - companion: runs beside the server, from when it is ready to its end. It is restarted when the CA
@@ -62,9 +65,11 @@ package enum APIServerInstance {
     ) {
       await pipeline.respond($0)
     }
+    let phase = Mutex(Phase.starting)
     let pings = await PingResponder.start(on: [server.address], logger: logger) {
       [members = components.members] in
-      members.hasMajority
+      guard phase.withLock({ $0 == .serving }) else { return .inTransition }
+      return members.hasMajority ? .fit : .unfit
     }
     logger.info(
       "serving", metadata: ["address": "\(options.host):\(server.port)", "version": "\(ServerVersion.git)"])
@@ -72,6 +77,7 @@ package enum APIServerInstance {
     let (host, port) = (isLocal ? "127.0.0.1" : options.host, server.port)
     let work = Task {
       await hooks.run {
+        phase.withLock { if $0 == .starting { $0 = .serving } }
         await controller.withPodCredentials { bundle, key in
           await companion(
             Loopback(
@@ -82,6 +88,7 @@ package enum APIServerInstance {
     }
     try? await Task.sleep(for: .seconds(Int64.max / 2_000_000_000))
     // From here on this task is cancelled: what has to wait does so in another.
+    phase.withLock { $0 = .stopping }
     await Task.detached {
       components.health.add(HealthChecks.Check("shutdown", .readiness) { "process is shutting down" })
       try? await Task.sleep(for: options.shutdownDelay)

@@ -26,7 +26,19 @@ extension EtcdStore {
       if current.value == lost.write.value { return .done(revision: current.modRevision) }
     }
     guard let revision = try await appliedRevision(of: lost) else { return outcome }
+    if lost.write.value == nil, try await !wasCurrent(lost.write, before: revision) { return outcome }
     return .done(revision: revision)
+  }
+
+  /// A deletion has no value to know it by. The history begins when the write was sent, and the key may have left
+  /// the write's revision before that. The deletion that was found is then another client's.
+  private func wasCurrent(_ write: StoreWrite, before revision: Int64) async throws(StoreFailure) -> Bool {
+    do throws(StoreFailure) {
+      let response = try await range(StoreRequests.range(write.key, revision: revision - 1))
+      return response.objects.first?.modRevision == write.modRevision
+    } catch {
+      throw StoreFailure.unknownOutcome("the history could not be read: \(error)")
+    }
   }
 
   /// Returns the revision at which the write was applied, or nil if it was not and now never will be. An update

@@ -30,7 +30,8 @@ package struct PeerLiveness: Sendable {
     var detector: FailureDetector
     var lastPingAt: Duration?
     var healthySince: Duration?
-    var unfitSince: Duration?
+    /// The first and the last of the responses in a row that called it unfit.
+    var unfit: (first: Duration, last: Duration)?
     var pace = Duration.zero
     var hasFailed = false
   }
@@ -80,8 +81,8 @@ package struct PeerLiveness: Sendable {
   mutating func receive(_ response: Ping.Response, from index: Int, at now: Duration) {
     peers[index].detector.recordResponse(at: now)
     peers[index].pace = min(response.pace, PingPace.maximum)
-    peers[index].healthySince = response.isFit ? peers[index].healthySince ?? now : nil
-    peers[index].unfitSince = response.isFit ? nil : peers[index].unfitSince ?? now
+    peers[index].healthySince = response.condition == .fit ? peers[index].healthySince ?? now : nil
+    peers[index].unfit = response.condition == .unfit ? (peers[index].unfit?.first ?? now, now) : nil
   }
 
   private var interval: Duration {
@@ -96,7 +97,8 @@ package struct PeerLiveness: Sendable {
     let hasWitness = peers.contains(where: isHealthy)
     var changes: [Change] = []
     for (index, peer) in peers.enumerated() {
-      let isSick = peer.detector.isSuspected || peer.unfitSince.map { $0 + Self.unfitTime <= now } ?? false
+      let isSick =
+        peer.detector.isSuspected || peer.unfit.map { $0.last - $0.first >= Self.unfitTime } ?? false
       guard peer.hasFailed ? isHealthy(peer) : isSick && hasWitness else { continue }
       peers[index].hasFailed.toggle()
       changes.append(peer.hasFailed ? .recovered(index) : .failed(index))

@@ -5,8 +5,7 @@ import NIOCore
 /// A response is no longer than its request and is never responded to, so forged senders gain nothing.
 struct Ping: Hashable {
   struct Response: Hashable {
-    /// Whether the server can do its work. An API server that has lost the store cannot.
-    var isFit = true
+    var condition = ServerCondition.fit
     /// The time that the server asks its clients to leave between pings.
     var pace = Duration.zero
   }
@@ -30,13 +29,14 @@ struct Ping: Hashable {
     guard datagram.readableBytes == Self.size,
       let (magic, version, kind, pace, token) = datagram.readMultipleIntegers(
         as: (UInt32, UInt8, UInt8, UInt16, UInt64).self),
-      magic == Self.magic, version == Self.version, kind <= 2
+      magic == Self.magic, version == Self.version, kind == 0 || ServerCondition(rawValue: kind) != nil
     else { return nil }
-    self.init(token: token, response: kind == 0 ? nil : Response(isFit: kind == 1, pace: .milliseconds(pace)))
+    let response = ServerCondition(rawValue: kind).map { Response(condition: $0, pace: .milliseconds(pace)) }
+    self.init(token: token, response: response)
   }
 
   var encoded: ByteBuffer {
-    let kind: UInt8 = response.map { $0.isFit ? 1 : 2 } ?? 0
+    let kind = response?.condition.rawValue ?? 0
     let pace = UInt16(clamping: Int((response?.pace ?? .zero) / .milliseconds(1)))
     var datagram = ByteBufferAllocator().buffer(capacity: Self.size)
     datagram.writeMultipleIntegers(Self.magic, Self.version, kind, pace, token)
