@@ -176,19 +176,17 @@ struct PeerLivenessTests {
     #expect(network.run(for: 3000).isEmpty)
   }
 
-  @Test("A server that pauses again and again fails twice, and then gets more time")
+  @Test("A server that has been away again and again still fails within 300 ms")
   func recurringPauses() {
     var network = Network.settled
-    var changes: [PeerLiveness.Change] = []
 
     for _ in 0..<4 {
       network.servers[0].isSilent = true
-      changes += network.run(for: 500)
+      #expect(network.run(for: 301) == [.failed(0)])
+      network.run(for: 199)
       network.servers[0].isSilent = false
-      changes += network.run(for: 2000)
+      #expect(network.run(for: 2000) == [.recovered(0)])
     }
-
-    #expect(changes == [.failed(0), .recovered(0), .failed(0), .recovered(0)])
   }
 
   @Test("Only clients that are not urgent keep the pace", arguments: [(true, 100), (false, 5)])

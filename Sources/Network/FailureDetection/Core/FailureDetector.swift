@@ -27,19 +27,17 @@ package struct FailureDetector: Sendable {
     case awaiting(silence: Duration)
     /// A response that comes before `silence` reaches `patience` shows that the timeout was too short.
     case suspected(silence: Duration, patience: Duration)
-    /// The silence is an outage, which says nothing about the usual delay unless it is short and recurs.
-    case down(silentSince: Duration)
+    /// The silence is an outage, which says nothing about the usual delay.
+    case down
   }
 
   /// How often `wait` must be called while `isWaiting`.
   package static let step = Duration.milliseconds(25)
   private static let halfLife = Duration.seconds(10)
-  private static let recurrence = Duration.seconds(5)
 
   private let bounds: Bounds
   private var state = State.unknown
   private var longest = (delay: Duration.zero, seenAt: Duration.zero)
-  private var shortOutageEndedAt: Duration?
 
   package init(bounds: Bounds) { self.bounds = bounds }
 
@@ -74,9 +72,6 @@ package struct FailureDetector: Sendable {
     switch state {
     case .awaiting(let silence), .suspected(let silence, _):
       if silence >= longestDelay(at: now) { longest = (silence, now) }
-    case .down(let start) where now - start < bounds.maximum:
-      if let last = shortOutageEndedAt, start - last < Self.recurrence { longest = (now - start, now) }
-      shortOutageEndedAt = now
     case .unknown, .responsive, .down: break
     }
     state = .responsive
@@ -92,10 +87,7 @@ package struct FailureDetector: Sendable {
         silence < timeout
         ? .awaiting(silence: silence) : .suspected(silence: silence, patience: timeout * 1.5)
     case .suspected(let before, let patience):
-      let silence = before + counted
-      state =
-        silence < patience
-        ? .suspected(silence: silence, patience: patience) : .down(silentSince: now - silence)
+      state = before + counted < patience ? .suspected(silence: before + counted, patience: patience) : .down
     case .unknown, .responsive, .down: break
     }
   }
