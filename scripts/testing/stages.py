@@ -88,8 +88,9 @@ def integration_tests(
     arguments: Sequence[str], markers: str, is_filtered: bool
 ) -> tuple[Stage, Stage, Stage]:
     """The tests that may run beside each other, those with containers, and those marked `failover`."""
-    # By file, because the tests of a file share a cluster.
-    parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)), 4)), "--dist", "loadfile"]
+    # By file, because the tests of a file share a cluster. A worker waits half of its time, so there are more
+    # workers than cores.
+    parallel = ["-n", setting("JOBS", min(len(os.sched_getaffinity(0)) + 1, 4)), "--dist", "loadfile"]
     relaxed = [*PYTEST, *parallel, *arguments, "-m", f"not failover and not real_nodes and ({markers})"]
     # In one process, because they share one cluster.
     nodes = [*PYTEST, *arguments, "-m", f"real_nodes and ({markers})"]
