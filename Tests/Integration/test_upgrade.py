@@ -244,7 +244,10 @@ def test_upgrade_from_0_2_restarts_no_container_of_real_nodes(monkeypatch):
     current = os.path.realpath(tern_binary())
     monkeypatch.setenv("TERN", released("0.2.0"))
     commands = dict.fromkeys(["node-1", "node-2"], '#!/bin/sh\nexec "$@"\n')
-    with RealCluster(masters=3, settings=NODE_LEASE, commands=commands) as cluster:
+    cluster = RealCluster(masters=3, settings=NODE_LEASE, commands=commands)
+    # 0.2.0 passes this on to its nodes' containerd, where it fails every exec.
+    del cluster.environment["XDG_RUNTIME_DIR"]
+    with cluster:
         upgrade_workloads.create(cluster)
         before, processes = upgrade_workloads.observe(cluster), container_processes(cluster)
         service = f"http://{cluster.get('services/web')['spec']['clusterIP']}"
