@@ -117,8 +117,10 @@ let modules: [Target] = [
   library(
     "LoadBalancer", in: .network,
     ["FailureDetection", "HTTP", "Host", "Sockets", "TLS", "Timing", nio, nioPosix]),
+  library("ConnectionReset", in: .network, ["RawPackets", nio]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
+  library("RawPackets", in: .network),
   library("SPDY", in: .network),
   library("Sockets", in: .network, [nio, nioPosix]),
   library("TLS", in: .network, ["COpenSSL", "Host", "PKI", logging, nio, nioPosix]),
@@ -579,6 +581,7 @@ let moduleTests: [Target] = [
   tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests("FailureDetection", in: .network, ["TestSupport", logging, nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
+  tests("ConnectionReset", in: .network, ["RawPackets", nio]),
   tests("Netlink", in: .network),
   tests("PKI", in: .network),
   tests("SPDY", in: .network),

@@ -11,6 +11,7 @@ import Testing
     "Store/EtcdClient/Balancing", "Store/EtcdClient/Retrying",
     "Store/EtcdClient/Watching/WatchResumption.swift", "Store/EtcdClient/Leasing/LeaseKeeping.swift",
     "Network/HTTP2/HPACK", "Network/HTTP2/Frames", "Network/FailureDetection/Core", "Tools/Checkers",
+    "Network/ConnectionReset/Core",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
     "Kubernetes/Fencing", "APIServer/ValidationRules",

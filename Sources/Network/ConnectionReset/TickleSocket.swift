@@ -1,0 +1,58 @@
+internal import Glibc
+package import RawPackets
+
+/// Sends tickle ACKs through a raw socket, which needs CAP_NET_RAW. It receives nothing.
+package final class TickleSocket: Sendable {
+  /// At most 25,600 connections a second, with two small packets each.
+  private static let batchSize = 256
+  private static let pause = Duration.milliseconds(10)
+  /// `SO_SNDBUFFORCE`. Packets count against the buffer while their neighbor is being resolved.
+  private static let forcedSendBufferOption: Int32 = 32
+  private static let maxQueuedBytes: Int32 = 4 << 20
+
+  private let isIPv6: Bool
+  private let descriptor: Int32
+
+  package init(isIPv6: Bool) throws(SystemFailure) {
+    // With `IPPROTO_RAW` the caller supplies the IP header, in both versions.
+    let type = Int32(SOCK_RAW.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue)
+    let descriptor = socket(isIPv6 ? AF_INET6 : AF_INET, type, Int32(IPPROTO_RAW))
+    guard descriptor >= 0 else { throw SystemFailure("open a raw socket to reset connections") }
+    var size = Self.maxQueuedBytes
+    setsockopt(
+      descriptor, SOL_SOCKET, Self.forcedSendBufferOption, &size, socklen_t(MemoryLayout<Int32>.size))
+    self.descriptor = descriptor
+    self.isIPv6 = isIPv6
+  }
+
+  deinit { close(descriptor) }
+
+  /// Sends both forms to each client of the socket's IP version, in batches, until the task is cancelled. Packets
+  /// may be lost, so call it a few times. Returns the number of connections for which the kernel took a packet.
+  @discardableResult
+  package func tickle(_ connections: some Sequence<TCPConnection>) async -> Int {
+    var sent = 0
+    for (index, connection) in connections.filter({ $0.isIPv6 == isIPv6 }).enumerated() {
+      if index > 0, index.isMultiple(of: Self.batchSize) { try? await Task.sleep(for: Self.pause) }
+      if Task.isCancelled { break }
+      let results = TickleACK.Form.allCases.map {
+        send(TickleACK(connection, form: $0, numbers: .random(in: 0...UInt64.max)))
+      }
+      if results.contains(true) { sent += 1 }
+    }
+    return sent
+  }
+
+  private func send(_ tickle: TickleACK) -> Bool {
+    // A `sockaddr_in` or `sockaddr_in6` without a port, which only selects the route.
+    var address = withUnsafeBytes(of: sa_family_t(isIPv6 ? AF_INET6 : AF_INET)) { Array($0) }
+    address += repeatElement(0, count: isIPv6 ? 6 : 2)
+    address += tickle.connection.client.address
+    address += repeatElement(0, count: isIPv6 ? 4 : 8)
+    let packet = tickle.packet
+    return address.withUnsafeBytes {
+      let target = $0.baseAddress?.assumingMemoryBound(to: sockaddr.self)
+      return sendto(descriptor, packet, packet.count, 0, target, socklen_t($0.count)) == packet.count
+    }
+  }
+}
