@@ -291,7 +291,8 @@ let modules: [Target] = [
     "KubeDiscovery", in: .apiServer,
     ["Bytes", "Catalog", "CustomResources", "KubeObject", "KubeSchema", "PKI"]),
   library(
-    "KubeStorage", in: .apiServer, ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "Timing", nio, protobuf]),
+    "KubeStorage", in: .apiServer,
+    ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "PlantedBugs", "Timing", nio, protobuf]),
   library(
     "PodSecurity", in: .apiServer,
     [
@@ -317,7 +318,7 @@ let modules: [Target] = [
     ]),
   library("ValidationCore", in: .apiServer, ["Bytes", "KubeObject", "KubePatch", "KubeSchema"]),
   library("ValidationRules", in: .apiServer, ["CEL", "CELCost", "KubeCEL", "KubeObject", "StringFormats"]),
-  library("WatchCache", in: .apiServer, ["KubeStorage", "Timing", deque, nio]),
+  library("WatchCache", in: .apiServer, ["KubeStorage", "PlantedBugs", "Timing", deque, nio]),
   library(
     "WebhookClient", in: .apiServer,
     ["Bytes", "HTTP", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "Timing", nio]),
@@ -442,7 +443,13 @@ let modules: [Target] = [
   library(
     "APILoadGenerator", in: .tools,
     ["HTTP", "Host", "KubeClient", "KubeObject", "KubeSchema", deque, histogram, nio, nioPosix]),
-  library("Checkers", in: .tools),
+  library(
+    "APISimulator", in: .tools,
+    [
+      "Admission", "Bytes", "Catalog", "Checkers", "KubeAccess", "KubeObject", "KubeSchema", "KubeStorage",
+      "Registry", "WatchCache", deque, heap,
+    ]),
+  library("Checkers", in: .tools, [heap]),
   library("ClusterCertificates", in: .tools, ["Configuration", "Host", "PKI", "Reporting"]),
   library(
     "ClusterControl", in: .tools,
@@ -450,8 +457,8 @@ let modules: [Target] = [
   library(
     "ClusterSimulator", in: .tools,
     [
-      "Bytes", "ControllerRuntime", "ControllerSet", "Fencing", "Host", "InMemoryCluster", "KubeClient",
-      "KubeObject",
+      "APISimulator", "Bytes", "Checkers", "ControllerRuntime", "ControllerSet", "Fencing", "Host",
+      "InMemoryCluster", "KubeClient", "KubeObject",
       "KubeSchema", "KubeTypes", "Kubelet", "NodeControllers", "PlantedBugs", "Reporting", "Scheduler",
       "SimulatedNodes",
     ]),
@@ -773,6 +780,7 @@ let moduleTests: [Target] = [
   tests(
     "SimulatedNodes", in: .node,
     ["ControllerRuntime", "InMemoryCluster", "KubeHelpers", "KubeObject", "KubeTypes"]),
+  tests("APISimulator", in: .tools, ["Checkers"]),
   tests("Checkers", in: .tools),
   tests("ClusterControl", in: .tools, ["EtcdAPI", "EtcdClient", "HTTP2", protobuf]),
   tests("ClusterSimulator", in: .tools),

@@ -9,6 +9,7 @@ closed.
 # that is not listed runs serially, which is always safe.
 PURE_MODULES = frozenset(
     {
+        "APISimulatorTests",
         "AdmissionExpressionsTests",
         "AdmissionPoliciesTests",
         "AdmissionTests",

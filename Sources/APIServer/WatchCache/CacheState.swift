@@ -1,4 +1,5 @@
 internal import KubeStorage
+internal import PlantedBugs
 
 /// What a cache knows and decides: the objects, the latest changes, and who is to hear of them. Pure: time
 /// comes in as seconds of any steady clock, and what must be told to subscribers comes back as deliveries.
@@ -78,12 +79,13 @@ package struct CacheState: Sendable {
   /// Takes in what happened up to `revision`, in the order of revisions. What is known already is passed
   /// over.
   package mutating func apply(_ writes: [Write], upTo revision: Int64, now: Int) -> Outcome {
-    guard revision > snapshot.revision else {
+    let known = snapshot.revision - (PlantedStoreClientBug.watchResumesEarly.isPlanted ? 1 : 0)
+    guard revision > known else {
       return Outcome(bookmarks: subscribers.takeDue(now: now), revision: snapshot.revision)
     }
     var changes: [Change] = []
     changes.reserveCapacity(writes.count)
-    for write in writes where write.revision > snapshot.revision {
+    for write in writes where write.revision > known {
       var change = Change(revision: write.revision, object: nil, previous: nil)
       switch write {
       case .put(let object):

@@ -12,6 +12,9 @@ final class DeadlineTimer: Sendable {
 
   /// Keeps one task at most that will fire: a task that finds another number than its own does nothing.
   private let setting = Mutex<Setting?>(nil)
+  private let runtime: any CacheRuntime
+
+  init(_ runtime: any CacheRuntime = SystemRuntime()) { self.runtime = runtime }
 
   /// Fires at `time`, unless it is already set to an earlier time. `action` returns when to fire next.
   func set(_ time: ContinuousClock.Instant, _ action: @escaping Action) {
@@ -19,7 +22,9 @@ final class DeadlineTimer: Sendable {
       if let setting, setting.time <= time { return }
       setting?.task.cancel()
       let number = (setting?.number ?? 0) &+ 1
-      let task = Task.detached { [self] in await sleep(until: time, number, action) }
+      let task = Task.detached(executorPreference: runtime.executor) { [self] in
+        await sleep(until: time, number, action)
+      }
       setting = Setting(time: time, number: number, task: task)
     }
   }
@@ -33,7 +38,7 @@ final class DeadlineTimer: Sendable {
 
   private func sleep(until time: ContinuousClock.Instant, _ number: Int, _ action: @escaping Action) async {
     do {
-      try await Task.sleep(until: time, clock: .continuous)
+      try await runtime.sleep(until: time)
     } catch {
       return
     }

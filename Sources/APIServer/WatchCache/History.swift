@@ -33,7 +33,7 @@ extension StoreCache {
         }
         hasTried = start == revision
         history.wanted = nil
-        let task = Task.detached { await self.extendWindow(to: start) }
+        let task = Task.detached(executorPreference: runtime.executor) { await self.extendWindow(to: start) }
         history.task = task
         return task
       }
@@ -69,10 +69,10 @@ extension StoreCache {
   private func storedChanges(after start: Int64, upTo end: Int64) async throws(StoreFailure) -> [Change]? {
     let watch = try await store.watch(prefix: prefix, after: start)
     // Where there were few changes or none, only a progress report tells that they were all.
-    let asking = Task.detached {
+    let asking = Task.detached(executorPreference: runtime.executor) { [runtime] in
       for _ in 0..<Self.historySteps {
         await watch.requestProgress()
-        try await Task.sleep(for: Self.askAgain)
+        try await runtime.sleep(until: runtime.now + Self.askAgain)
       }
       watch.cancel()
     }

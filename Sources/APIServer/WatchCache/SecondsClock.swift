@@ -1,8 +1,14 @@
 /// Whole seconds since it was made: small enough to stand with each event.
 struct SecondsClock: Sendable {
-  private let origin = ContinuousClock.now
+  private let runtime: any CacheRuntime
+  private let origin: ContinuousClock.Instant
 
-  var now: Int { second(of: .now) }
+  init(_ runtime: any CacheRuntime = SystemRuntime()) {
+    self.runtime = runtime
+    origin = runtime.now
+  }
+
+  var now: Int { second(of: runtime.now) }
 
   func second(of instant: ContinuousClock.Instant) -> Int {
     Int((instant - origin).components.seconds)

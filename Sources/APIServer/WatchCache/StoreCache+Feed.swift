@@ -22,7 +22,7 @@ extension StoreCache {
   package func start() {
     feed.withLock { feed in
       guard feed.task == nil, !feed.isStopped else { return }
-      feed.task = Task.detached { await self.run() }
+      feed.task = Task.detached(executorPreference: runtime.executor) { await self.run() }
     }
   }
 
@@ -50,7 +50,7 @@ extension StoreCache {
 
   private func run() async {
     var failures = 0
-    var nextReport = ContinuousClock.now
+    var nextReport = runtime.now
     while !feed.withLock({ $0.isStopped }) {
       do throws(StoreFailure) {
         if feed.withLock({ $0.mustLoad }) { try await load() }
@@ -61,14 +61,14 @@ extension StoreCache {
         case .refused(let reason):
           // A watch that was refused can be resumed without a gap, so only a refused load outdates the state.
           if feed.withLock({ $0.mustLoad }) { state.withLock { $0.refuse(reason) } }
-          guard nextReport <= .now else { break }
-          nextReport = .now + .seconds(60)
+          guard nextReport <= runtime.now else { break }
+          nextReport = runtime.now + .seconds(60)
           onRefusal?(reason)
         default: break
         }
         failures += 1
         let pause = Self.backoff.delay(afterFailures: failures)
-        try? await Task.sleep(for: pause * Double.random(in: 0.5...1))
+        try? await runtime.sleep(until: runtime.now + pause * runtime.jitter())
       }
     }
   }
@@ -168,7 +168,7 @@ extension StoreCache {
   /// Ends what waited too long, asks the store how far it is where somebody needs to know, and lets old
   /// changes go. Returns when there is something to do again; nil: when something happens.
   private func tick() async -> ContinuousClock.Instant? {
-    gate.expire(.now)
+    gate.expire(runtime.now)
     if feed.withLock({ $0.isStopped }) { return nil }
     let now = clock.now
     let (trim, bookmark) = state.withLock { state in
@@ -181,7 +181,7 @@ extension StoreCache {
     if isAwaited || bookmark.map({ $0 <= now }) ?? false {
       feed.withLock { $0.isAsked = false }
       await askProgress()
-      next.append(.now + (isAwaited ? Self.askAgain : .seconds(1)))
+      next.append(runtime.now + (isAwaited ? Self.askAgain : .seconds(1)))
     }
     if let bookmark { next.append(clock.instant(of: max(bookmark, now + 1))) }
     if let trim { next.append(clock.instant(of: max(trim, now + 10))) }

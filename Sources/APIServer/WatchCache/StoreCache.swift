@@ -1,4 +1,5 @@
 package import KubeStorage
+internal import PlantedBugs
 internal import Synchronization
 
 /// A resource's objects in step with the store, by one watch on it.
@@ -12,7 +13,8 @@ package final class StoreCache: ResourceCache {
   let prefix: [UInt8]
   let reader: AttributeReader
   let limits: CacheLimits
-  let clock = SecondsClock()
+  let runtime: any CacheRuntime
+  let clock: SecondsClock
   let onRefusal: (@Sendable (String) -> Void)?
 
   /// Keeps the objects, the window and the subscribers at one revision. Nothing slow is done under it:
@@ -26,14 +28,14 @@ package final class StoreCache: ResourceCache {
   let delivered = Atomic<Int64>(0)
   let consumers = Mutex<[CacheConsumer]>([])
   let history = Mutex(History())
-  let timer = DeadlineTimer()
+  let timer: DeadlineTimer
 
   /// `indexedField`: the path of a field by which many watchers select, for example "spec.nodeName" for pods;
   /// it is read from each object that comes in. `memory` is best shared by all caches of a replica.
   /// `onRefusal` gets the reason when the store refuses the feed, at most once a minute.
   package init(
     store: any ObjectStore, prefix: [UInt8], indexedField: String? = nil, limits: CacheLimits = CacheLimits(),
-    memory: DerivedMemory = DerivedMemory(),
+    memory: DerivedMemory = DerivedMemory(), runtime: any CacheRuntime = SystemRuntime(),
     attributes: @escaping @Sendable (StoredObject) -> ObjectAttributes?,
     indexedAttributes: (@Sendable (StoredObject) -> ObjectAttributes?)? = nil,
     onRefusal: (@Sendable (String) -> Void)? = nil
@@ -42,6 +44,9 @@ package final class StoreCache: ResourceCache {
     self.store = store
     self.prefix = prefix
     self.limits = limits
+    self.runtime = runtime
+    clock = SecondsClock(runtime)
+    timer = DeadlineTimer(runtime)
     reader = AttributeReader(
       indexedPath: indexedField, memory: memory, attributes: attributes, indexedAttributes: indexedAttributes)
     state = Mutex(CacheState(prefix: prefix, hasIndex: indexedField != nil, limits))
@@ -141,7 +146,7 @@ package final class StoreCache: ResourceCache {
     case .notOlderThan(let wanted), .exact(let wanted): revision = max(wanted, 1)
     case .consistent:
       guard let stored = try await storeRevision() else { return nil }
-      revision = stored
+      revision = PlantedCacheBug.skipsRevisionWait.isPlanted ? 1 : stored
     }
     if let snapshot = current(atLeast: revision) { return snapshot }
     if await wait(for: revision, limits.revisionTimeout) { return state.withLock { $0.snapshot } }
@@ -157,7 +162,9 @@ package final class StoreCache: ResourceCache {
   private func past(_ revision: Int64) async throws(CacheFailure) -> Snapshot? {
     if isReady, current(atLeast: revision) == nil { _ = try await newEnough(.notOlderThan(revision)) }
     guard case (var snapshot, let undo)? = state.withLock({ $0.past(revision) }) else { return nil }
-    if !undo.isEmpty || snapshot.revision != revision { snapshot.undo(undo, to: revision) }
+    if !undo.isEmpty || snapshot.revision != revision {
+      snapshot.undo(PlantedCacheBug.pagesFromLaterState.isPlanted ? [] : undo, to: revision)
+    }
     return snapshot
   }
 
@@ -201,7 +208,9 @@ package final class StoreCache: ResourceCache {
   func wait(for revision: Int64, _ timeout: Duration) async -> Bool {
     await askProgress()
     // Not before there is a waiter: a timer that finds none does not fire again.
-    return await gate.wait(for: revision, until: .now + timeout) { scheduleTick(at: .now + Self.askAgain) }
+    return await gate.wait(for: revision, until: runtime.now + timeout) {
+      scheduleTick(at: runtime.now + Self.askAgain)
+    }
   }
 
   /// The object as it is kept already, where it is the same version.

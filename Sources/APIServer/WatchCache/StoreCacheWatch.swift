@@ -1,4 +1,5 @@
 internal import KubeStorage
+internal import PlantedBugs
 internal import Synchronization
 
 extension StoreCache {
@@ -19,7 +20,8 @@ extension StoreCache {
       if revision > 0 { try await reachBack(to: revision) }
       if request.reportsCatchUp { try await reach(.consistent) }
       let begun = state.withLock { state -> Subscriber? in
-        let start = revision > 0 ? revision : state.revision
+        var start = revision > 0 ? revision : state.revision
+        if PlantedCacheBug.repeatsEvent.isPlanted, start > state.window.floor { start -= 1 }
         guard start >= state.window.floor else { return nil }
         let subscriber = Subscriber(selection, after: start, limits, reportsCatchUp: request.reportsCatchUp)
         state.subscribe(subscriber, bookmarks: request.bookmarks, deadline: deadline, now: now)

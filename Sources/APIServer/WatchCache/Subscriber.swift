@@ -1,3 +1,4 @@
+internal import PlantedBugs
 internal import Synchronization
 
 /// One watcher as the cache sees it: what it wants, what waits for it, and how far it has come.
@@ -180,6 +181,7 @@ package final class Subscriber: Sendable {
         events = changes.compactMap { $0.revision > inbox.revision ? selection.event(of: $0) : nil }
         bytes = events.reduce(0) { $0 + $1.size }
       }
+      if PlantedCacheBug.dropsEvent.isPlanted, events.count > 1 { events.removeFirst() }
       guard !events.isEmpty else {
         inbox.revision = revision
         return nil

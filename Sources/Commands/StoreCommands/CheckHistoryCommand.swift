@@ -11,6 +11,10 @@ struct CheckHistoryCommand: ParsableCommand {
       and the guarantees of watches and leases. The file has one JSON object a line. \
       Sources/Tools/Checkers/History/HistoryWriter.swift in Tern's source describes the format.
 
+      A history of the Kubernetes API is recognized by its first line. Its writes and consistent reads must be \
+      linearizable, its lists snapshots, and its watches without a gap, repeat or reordering. \
+      Sources/Tools/Checkers/API/APIHistoryReader.swift describes that format.
+
       Prints each violation, and exits with 1 if there is one or the file is not a history.
       """)
 
@@ -30,21 +34,29 @@ struct CheckHistoryCommand: ParsableCommand {
   }
 
   func run() throws {
-    let history: History
+    let result: (violations: [Violation], summary: String)
     do {
-      history = try HistoryReader.read(try SmallFile.read(path, limit: Self.maxBytes))
+      result = try check(try SmallFile.read(path, limit: Self.maxBytes))
     } catch let error as HistoryError {
       throw CommandFailure("\(path): \(error)")
     } catch {
       throw CommandFailure("\(error)")
     }
-    let violations = HistoryChecker.check(history, HistoryChecker.Options(lease: .init(drift: clockDrift)))
-    for violation in violations { StandardOutput.print(violation.description) }
-    StandardOutput.print(
-      """
+    for violation in result.violations { StandardOutput.print(violation.description) }
+    StandardOutput.print("\(result.summary), \(result.violations.count) violations")
+    if !result.violations.isEmpty { throw ExitCode.failure }
+  }
+
+  private func check(_ bytes: [UInt8]) throws -> (violations: [Violation], summary: String) {
+    if let history = try APIHistoryReader.read(bytes) {
+      let summary = "\(history.operations.count) operations, \(history.watches.count) watches"
+      return (APIChecker.check(history), summary)
+    }
+    let history = try HistoryReader.read(bytes)
+    let summary = """
       \(history.operations.count) operations, \(history.commits.count) revisions, \
-      \(history.watches.count) watches, \(violations.count) violations
-      """)
-    if !violations.isEmpty { throw ExitCode.failure }
+      \(history.watches.count) watches
+      """
+    return (HistoryChecker.check(history, HistoryChecker.Options(lease: .init(drift: clockDrift))), summary)
   }
 }

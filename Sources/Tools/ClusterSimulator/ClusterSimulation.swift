@@ -29,7 +29,7 @@ package final class ClusterSimulation {
     self.world = world
     auditor = Auditor(world)
     nemesis = Nemesis(world, scenario)
-    workloads = WorkloadKind.allCases.filter(scenario.workloads.contains).map { $0.make(in: world) }
+    workloads = WorkloadKind.allCases.filter(scenario.workloads.contains).compactMap { $0.make(in: world) }
     world.cluster.onRequest = { [unowned world, unowned auditor, unowned nemesis] record in
       auditor.observe(record)
       world.machines.observe(record)
@@ -42,6 +42,7 @@ package final class ClusterSimulation {
   }
 
   private func run() -> SeedOutcome {
+    if scenario.workloads.contains(.api) { APIHistoryCheck.run(scenario, in: world) }
     do throws(ClusterFailure) {
       try world.cluster.advance(by: .milliseconds(500))
       nemesis.start()

@@ -102,6 +102,43 @@ struct UnknownOutcomeTests {
     await store.shutdown()
   }
 
+  @Test("Of two equal writes that are lost, one succeeds", arguments: TestCluster.systems)
+  func equalWrites(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+    for (index, text) in ["same", "same", nil, nil].enumerated() {
+      let name = "e/\(index)"
+      let created = try committed(await store.create(key(name), value: bytes("0"), ttl: nil))
+      let first = try await Attempt(name, text, at: created, in: store)
+      let second = try await Attempt(name, text, at: created, in: store)
+      // Otherwise neither has arrived, and the first succeeds when it is sent again.
+      if index.isMultiple(of: 2) { _ = try await second.arrive() }
+
+      _ = try committed(await first.resolve())
+
+      if case .conflict? = try await second.resolve() {} else { Issue.record("both of \(name) succeeded") }
+    }
+    await store.shutdown()
+  }
+
+  @Test("A stale write leaves a change to the equal write that made it", arguments: TestCluster.systems)
+  func staleEqualWrite(system: TestCluster.System) async throws {
+    let cluster = try await TestCluster.start(system)
+    let store = cluster.store()
+    for (name, text) in [("s/put", "same"), ("s/delete", nil)] {
+      let old = try committed(await store.create(key(name), value: bytes("0"), ttl: nil))
+      let current = try committed(await store.update(key(name), value: bytes("1"), at: old, ttl: nil))
+      let stale = try await Attempt(name, text, at: old, in: store)
+      let winner = try await Attempt(name, text, at: current, in: store)
+      let revision = try committed(await winner.arrive())
+
+      if case .conflict? = try await stale.resolve() {} else { Issue.record("the stale \(name) succeeded") }
+
+      #expect(try committed(await winner.resolve()) == revision)
+    }
+    await store.shutdown()
+  }
+
   @Test("A failed condition does not hide a first attempt that won", arguments: TestCluster.systems)
   func conditions(system: TestCluster.System) async throws {
     let cluster = try await TestCluster.start(system)
@@ -154,5 +191,15 @@ struct UnknownOutcomeTests {
     search.see(change(nil, at: 6, created: 0))
 
     #expect(search.revisions == [6, nil])
+  }
+
+  @Test func `a claim is remembered for as many others as the capacity, and then forgotten`() {
+    var claims = ClaimedChanges()
+    let capacity = Int64(ClaimedChanges.capacity)
+
+    for revision in 1...2 * capacity { _ = claims.claim(key("k"), at: revision) }
+
+    let granted = [capacity + 1, capacity].map { claims.claim(key("k"), at: $0) }
+    #expect(granted == [false, true])
   }
 }

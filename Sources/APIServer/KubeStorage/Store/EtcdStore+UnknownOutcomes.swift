@@ -13,29 +13,39 @@ extension EtcdStore {
   func resolveChange(
     _ lost: LostWrite, _ request: ByteBuffer, _ lane: StoreLane
   ) async throws(StoreFailure) -> WriteOutcome? {
-    let response: WriteResponse
+    let outcome = try await resend(lost.write, request, lane)
+    switch outcome {
+    case nil: return nil
+    case .done(let revision)?:
+      if await lostWrites.claim(lost.write.key, at: revision) { return outcome }
+      // The search has given this change to an equal write meanwhile. So this one is told of the conflict.
+      return try await resend(lost.write, request, lane)
+    case .conflict(let current)?:
+      if let current, current.modRevision <= lost.since { return outcome }
+      guard try await wasCurrent(lost), let revision = try await appliedRevision(of: lost) else {
+        return outcome
+      }
+      return .done(revision: revision)
+    }
+  }
+
+  private func resend(
+    _ write: StoreWrite, _ request: ByteBuffer, _ lane: StoreLane
+  ) async throws(StoreFailure) -> WriteOutcome? {
     do throws(CallFailure) {
-      response = try await transact(request, kind: .read, lane)
+      return try await transact(request, kind: .read, lane).outcome(of: write)
     } catch {
       throw StoreFailure.unknownOutcome(error.description)
     }
-    let outcome = response.outcome(of: lost.write)
-    guard case .conflict(let current)? = outcome else { return outcome }
-    if let current {
-      if current.modRevision <= lost.since { return outcome }
-      if current.value == lost.write.value { return .done(revision: current.modRevision) }
-    }
-    guard let revision = try await appliedRevision(of: lost) else { return outcome }
-    if lost.write.value == nil, try await !wasCurrent(lost.write, before: revision) { return outcome }
-    return .done(revision: revision)
   }
 
-  /// A deletion has no value to know it by. The history begins when the write was sent, and the key may have left
-  /// the write's revision before that. The deletion that was found is then another client's.
-  private func wasCurrent(_ write: StoreWrite, before revision: Int64) async throws(StoreFailure) -> Bool {
+  /// Whether the key had the write's revision where the history begins. A write that was stale by then must stay
+  /// out of the search, where it could take the change of an equal write that was not.
+  private func wasCurrent(_ lost: LostWrite) async throws(StoreFailure) -> Bool {
+    guard lost.write.modRevision < lost.since else { return true }
     do throws(StoreFailure) {
-      let response = try await range(StoreRequests.range(write.key, revision: revision - 1))
-      return response.objects.first?.modRevision == write.modRevision
+      let response = try await range(StoreRequests.range(lost.write.key, revision: lost.since))
+      return response.objects.first?.modRevision == lost.write.modRevision
     } catch {
       throw StoreFailure.unknownOutcome("the history could not be read: \(error)")
     }
@@ -50,24 +60,25 @@ extension EtcdStore {
     return try await lostWrites.verdict(on: lost, in: self).get()
   }
 
-  /// Begins a new epoch, and reads the history up to there.
+  /// Begins a new epoch, and returns the changes of the writes' keys up to there.
   ///
   /// The watch covers the whole prefix, so that the put of the epoch key marks its end. A watch of single keys
   /// would need a progress notification, which etcd before 3.4.31 and 3.5.13 may send ahead of the changes.
-  func searchHistory(for writes: [LostWrite]) async throws -> [Int64?] {
+  func history(of writes: [LostWrite]) async throws -> [StoredChange] {
     let end = try await transact(StoreRequests.touch(epoch.key), kind: .read, lane).revision
     epoch.record(epoch: end)
-    let initial = HistorySearch(writes)
-    let history = EtcdWatch(lane, prefix: epoch.prefix, after: initial.start, options: options)
+    let keys = Set(writes.map(\.write.key))
+    let start = writes.map(\.since).min() ?? end
+    let history = EtcdWatch(lane, prefix: epoch.prefix, after: start, options: options)
     defer { history.cancel() }
     let timeout = Duration.nanoseconds(options.timeout.nanoseconds)
     return try await withTimeout(timeout, throwing: StoreFailure.unavailable("timed out")) {
-      () async throws -> [Int64?] in
-      var search = initial
+      () async throws -> [StoredChange] in
+      var found: [StoredChange] = []
       while true {
         guard case .changes(let changes, let revision) = try await history.next() else { continue }
-        for change in changes where change.object.modRevision <= end { search.see(change) }
-        if revision >= end { return search.revisions }
+        found += changes.filter { $0.object.modRevision <= end && keys.contains($0.object.key) }
+        if revision >= end { return found }
       }
     }
   }

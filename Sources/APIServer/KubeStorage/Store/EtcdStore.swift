@@ -2,6 +2,7 @@ internal import EtcdAPI
 package import EtcdClient
 internal import HTTP2
 package import NIOCore
+internal import PlantedBugs
 
 /// Keeps objects with Tern's masters, or with any etcd from 3.5 on.
 ///
@@ -38,6 +39,7 @@ package final class EtcdStore: ObjectStore {
     _ store: StoreAccess, on group: any EventLoopGroup, options: Options = Options(),
     warn: (@Sendable (String) -> Void)? = nil
   ) {
+    PlantedBugSetting.apply()
     let endpoints = store.endpoints
     precondition(!endpoints.isEmpty, "a store needs an endpoint")
     var client = store.options
@@ -197,6 +199,7 @@ package final class EtcdStore: ObjectStore {
     var leaseID: Int64 = 0
     if write.ttl != nil { leaseID = try await lease(write.ttl, lane) }
     var hasReplacedLease = false
+    var wasLost = false
     for _ in 0..<Self.maxAttempts {
       let since = epoch.knownRevision
       let assumed = write.isCreation ? epoch.condition : nil
@@ -204,6 +207,7 @@ package final class EtcdStore: ObjectStore {
       let failure: CallFailure
       do throws(CallFailure) {
         let response = try await transact(request, kind: .write, lane)
+        if wasLost, response.isDone, await !lostWrites.claim(write.key, at: response.revision) { continue }
         if let outcome = response.outcome(of: write) { return outcome }
         guard let assumed else { return nil }
         let current = response.object(at: assumed.key)?.modRevision ?? 0
@@ -224,6 +228,8 @@ package final class EtcdStore: ObjectStore {
       guard failure.leavesOpen, failure.status.code != .deadlineExceeded else {
         throw StoreFailure(ofWrite: failure)
       }
+      if PlantedStoreClientBug.repeatsLostWrite.isPlanted { continue }
+      wasLost = true
       let lost = LostWrite(write: write, since: since)
       guard write.isCreation else { return try await resolveChange(lost, request, lane) }
       if let revision = try await appliedRevision(of: lost) { return .done(revision: revision) }

@@ -1,3 +1,5 @@
+internal import PlantedBugs
+
 /// How far a watch has come, whatever stream carries it. A value without I/O.
 ///
 /// Invariants:
@@ -30,6 +32,8 @@ struct WatchPosition {
 
   /// A new stream begins, from `next` on.
   mutating func reopen() {
+    if isLive, PlantedStoreClientBug.watchResumesLate.isPlanted { next += 1 }
+    if isLive, PlantedStoreClientBug.watchResumesEarly.isPlanted { next -= 1 }
     watchID = nil
     partial = []
   }

@@ -6,6 +6,11 @@ actor LostWriteQueue {
 
   private var waiting: [(write: LostWrite, done: CheckedContinuation<Verdict, Never>)] = []
   private var isSearching = false
+  private var claims = ClaimedChanges()
+
+  /// Takes a change for a lost write that has succeeded when it was sent again. Returns false if an equal write
+  /// has taken it.
+  func claim(_ key: [UInt8], at revision: Int64) -> Bool { claims.claim(key, at: revision) }
 
   func verdict(on write: LostWrite, in store: EtcdStore) async -> Verdict {
     await withCheckedContinuation { (done: CheckedContinuation<Verdict, Never>) in
@@ -22,8 +27,13 @@ actor LostWriteQueue {
       let batch = waiting
       waiting = []
       do {
-        let revisions = try await store.searchHistory(for: batch.map(\.write))
-        for (item, revision) in zip(batch, revisions) { item.done.resume(returning: .success(revision)) }
+        let changes = try await store.history(of: batch.map(\.write))
+        var search = HistorySearch(batch.map(\.write), claims: claims)
+        for change in changes { search.see(change) }
+        claims = search.claims
+        for (item, revision) in zip(batch, search.revisions) {
+          item.done.resume(returning: .success(revision))
+        }
       } catch {
         let failure = StoreFailure.unknownOutcome("the history could not be read: \(error)")
         for item in batch { item.done.resume(returning: .failure(failure)) }

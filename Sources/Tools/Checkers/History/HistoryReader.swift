@@ -3,9 +3,11 @@ package struct HistoryError: Error, Hashable, Sendable, CustomStringConvertible 
   /// From 1.
   package var line: Int
   package var message: String
+  /// The type whose comment describes the format.
+  var format = "HistoryWriter"
 
   package var description: String {
-    "history line \(line): \(message); see HistoryWriter for the format"
+    "history line \(line): \(message); see \(format) for the format"
   }
 }
 
@@ -71,7 +73,7 @@ package struct HistoryReader {
 }
 
 /// An object's members, looked up with their types.
-private struct Members {
+struct Members {
   let all: [String: JSON]
 
   init(_ value: JSON) throws(JSONError) {

@@ -29,6 +29,8 @@ package enum Invariant: String, CaseIterable, Sendable {
   case convergence
   case endpoints
   case rest
+  /// The history of the clients of the workload `api` passes `APIChecker`.
+  case apiHistory = "api-history"
 }
 
 package struct Violation: Sendable, CustomStringConvertible {

@@ -1,3 +1,4 @@
+internal import Checkers
 internal import ControllerRuntime
 internal import InMemoryCluster
 internal import KubeObject
@@ -21,7 +22,7 @@ final class Story {
   private var entries: [Entry] = []
   private var isClosed = false
   private unowned let cluster: InMemoryCluster
-  private let echo: ((String) -> Void)?
+  let echo: ((String) -> Void)?
 
   init(_ cluster: InMemoryCluster, echo: ((String) -> Void)?) {
     self.cluster = cluster
@@ -47,6 +48,14 @@ final class Story {
         add(.call(cluster.uptime, node: node, result.call, outcome: "failed, \(error)"))
       }
     default: break
+    }
+  }
+
+  /// Only the fingerprint keeps it, because it is no part of the cluster's story.
+  func record(_ history: APIHistory) {
+    let events = history.watches.flatMap(\.events)
+    for number in history.operations.map(\.returned) + events.flatMap({ [$0.received, $0.object.revision] }) {
+      mix(withUnsafeBytes(of: number.littleEndian) { Array($0) })
     }
   }
 

@@ -46,6 +46,14 @@ package struct PlantedBugHint: Sendable {
       }
   }
 
+  init(for bug: PlantedCacheBug) {
+    self =
+      switch bug {
+      case .skipsRevisionWait, .dropsEvent: Self([.api], [.staleWatch])
+      case .repeatsEvent, .pagesFromLaterState: Self([.api], [])
+      }
+  }
+
   init(for bug: PlantedKubeletBug) {
     self =
       switch bug {

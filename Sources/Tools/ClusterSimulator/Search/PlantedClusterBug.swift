@@ -1,11 +1,12 @@
 internal import PlantedBugs
 
-/// A planted bug of a controller, of fencing or of the kubelet.
+/// A planted bug of a controller, of fencing, of the kubelet or of the watch cache.
 package struct PlantedClusterBug: Sendable {
   package static let all: [PlantedClusterBug] = [
     PlantedControllerBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedFencingBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
     PlantedKubeletBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
+    PlantedCacheBug.allCases.map { PlantedClusterBug($0, hint: PlantedBugHint(for: $0)) },
   ].flatMap { (bugs: [PlantedClusterBug]) in bugs }
 
   /// Whether this build has the switches.

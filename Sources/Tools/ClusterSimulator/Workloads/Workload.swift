@@ -27,8 +27,10 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
   case node
   case pod
   case staticPod = "static-pod"
+  /// Clients of several API servers, in a simulation of their own. See `APIHistoryCheck`.
+  case api
 
-  func make(in world: World) -> any Workload {
+  func make(in world: World) -> (any Workload)? {
     switch self {
     case .deployment: DeploymentWorkload(world)
     case .statefulSet: StatefulSetWorkload(world)
@@ -44,6 +46,7 @@ package enum WorkloadKind: String, CaseIterable, Sendable {
     case .node: NodeWorkload(world)
     case .pod: PodWorkload(world)
     case .staticPod: StaticPodWorkload(world)
+    case .api: nil
     }
   }
 }
