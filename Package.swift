@@ -172,6 +172,7 @@ let modules: [Target] = [
   library("SnapshotFile", in: .store, ["COpenSSL"]),
   library("WriteAheadLog", in: .store, ["Bytes", "Failpoints", "PlantedBugs", "Raft"]),
 
+  library("AddressAnnouncement", in: .kubernetes, ["KubeObject", "Netlink", "RawPackets"]),
   library("BootstrapTokens", in: .kubernetes, ["Bytes", "KubeObject", "PKI"]),
   library("CEL", in: .kubernetes, ["Bytes", "KubeObject", "Regex", "TimeZones"]),
   library("CELCost", in: .kubernetes, ["CEL"]),
@@ -277,6 +278,13 @@ let modules: [Target] = [
     [
       "Bytes", "CEL", "ComponentConfig", "Host", "KubeAccess", "KubeCEL", "KubeObject", "Metrics", "PKI",
       "TLS", "Timing", "WebhookClient", logging,
+    ]),
+  library(
+    "FloatingAddress", in: .apiServer,
+    [
+      "AddressAnnouncement", "Bytes", "CScheduling", "ConnectionReset", "EtcdAPI", "EtcdClient",
+      "FailureDetection", "Host", "KubeObject", "LoadBalancer", "Netlink", "PKI", "RawPackets", "Sockets",
+      logging, nio, nioPosix, protobuf,
     ]),
   library(
     "FlowControl", in: .apiServer,
@@ -411,15 +419,15 @@ let modules: [Target] = [
       "CLinux", "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "Kubelet", "Metrics", "PKI",
       "RemoteCommand", "TLS", "Timing", logging, nio, nioPosix, system,
     ]),
-  library("MachineIdentity", in: .node, ["Host", "KubeObject", nio]),
+  library("MachineIdentity", in: .node, ["Host", "KubeObject", "Netlink", nio]),
   library(
     "NodeCredentials", in: .node,
     ["Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI", "TLS", "Timing", logging, nio]),
   library(
     "NodeNetwork", in: .node,
     [
-      "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient", "KubeObject",
-      "KubeSchema", "KubeTypes", "Netlink", "Programs", "Timing", nio,
+      "AddressAnnouncement", "ComponentHost", "ControllerRuntime", "Host", "HostNetworking", "KubeClient",
+      "KubeObject", "KubeSchema", "KubeTypes", "Netlink", "Programs", "RawPackets", "Timing", nio,
     ]),
   library(
     "NodeSupervisor", in: .node,
@@ -541,7 +549,7 @@ let modules: [Target] = [
       "BootstrapTokens", "CloudController", "ClusterControl", "CommandSupport", "ComponentHost",
       "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
       "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
-      "KubeAccess", "KubeClient",
+      "FloatingAddress", "KubeAccess", "KubeClient",
       "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "NetworkControllers", "NodeControllers",
       "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "TLS", "TimeZones", "Top",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
@@ -677,6 +685,8 @@ let moduleTests: [Target] = [
   tests("ExternalAccess", in: .apiServer, ["Bytes", "ComponentConfig", "KubeAccess", "KubeObject"]),
   tests(
     "FlowControl", in: .apiServer, ["Bytes", "HTTP", "KubeAccess", "KubeObject", "Strategies", nio, nioPosix]),
+  tests(
+    "FloatingAddress", in: .apiServer, ["Bytes", "ConnectionReset", "FailureDetection", "KubeObject", nio]),
   tests("Forwarding", in: .apiServer, ["HTTP", "KubeObject", "PKI", "TLS", "TestSupport", nio, nioPosix]),
   tests(
     "KubeAccess", in: .apiServer,
@@ -772,7 +782,9 @@ let moduleTests: [Target] = [
       "HTTP", "Host", "KubeClient", "KubeObject", "KubeTypes", "PKI", "TLS", "TestSupport", logging, nio,
       nioPosix,
     ]),
-  tests("NodeNetwork", in: .node, ["ControllerRuntime", "KubeObject", "KubeTypes"]),
+  tests(
+    "NodeNetwork", in: .node,
+    ["AddressAnnouncement", "ControllerRuntime", "KubeObject", "KubeTypes", "RawPackets"]),
   tests("NodeSupervisor", in: .node, ["BootstrapTokens", "KubeClient", "KubeObject", "PKI"]),
   tests(
     "PodEnvironment", in: .node,

@@ -2,8 +2,8 @@
 
 Usage: host_tools.py TOOL ARGUMENT...
 
-systemctl starts the real units of packaging/systemd with their user, environment files and command line. It
-applies neither their sandbox nor their restart policy.
+systemctl starts the real units of packaging/systemd with their user, capabilities, environment files and
+command line. It applies neither their sandbox nor their restart policy.
 """
 
 import contextlib
@@ -95,7 +95,9 @@ def command_of(unit: str) -> list[str]:
     assignments = Path(settings["EnvironmentFile"].removeprefix("-")).read_text().replace("\\\n", "")
     variables = dict(re.findall(r'^(\w+)="(.*?)"', assignments, re.MULTILINE | re.DOTALL))
     line = re.sub(r"\$(\w+)", lambda match: variables[match[1]], settings["ExecStart"])
-    return [*as_user(settings.get("User", "root")), *line.split()]
+    capabilities = settings.get("AmbientCapabilities", "").lower().replace("cap_", "+").replace(" ", ",")
+    grants = [f"--inh-caps={capabilities}", f"--ambient-caps={capabilities}"] if capabilities else []
+    return [*as_user(settings.get("User", "root")), *grants, *line.split()]
 
 
 def systemctl(verb: str, *words: str) -> None:

@@ -2,6 +2,7 @@ import ArgumentParser
 import CommandSupport
 import Configuration
 import FailureDetection
+import FloatingAddress
 import Glibc
 import Host
 import LoadBalancer
@@ -16,8 +17,11 @@ struct BalanceCommand: AsyncParsableCommand {
     discussion: """
       Run it on the same machine as kubectl or any other client that accepts only one server address. Each \
       connection is forwarded unchanged to an API server that is ready. If a server stops responding, its \
-      connections are closed so that their clients reconnect to another. `tern up` starts a load balancer \
+      connections are reset so that their clients reconnect to another. `tern up` starts a load balancer \
       itself.
+
+      With --floating, run it on every master with the same flags. One of them holds the address of --listen, \
+      and another takes it over when that machine is lost.
 
       \(DurationArgument.help)
       """)
@@ -31,10 +35,12 @@ struct BalanceCommand: AsyncParsableCommand {
   @Option(
     help: ArgumentHelp(
       """
-      Time without a response to pings after which a server is left. It grows up to five times for a server \
-      that has been slow. (default: 200ms)
+      Time without a response to pings after which a server, or the holder of a floating address, is \
+      left. It grows up to five times for one that has been slow. (default: 200ms)
       """, valueName: "duration"))
   var failureTimeout: DurationArgument?
+
+  @OptionGroup(title: "Floating address") var floating: FloatingOptions
 
   @Option(
     help: ArgumentHelp("Lock this directory, so that `tern down` can find the process.", visibility: .hidden))
@@ -66,6 +72,9 @@ struct BalanceCommand: AsyncParsableCommand {
     guard !targets.isEmpty else { throw ValidationError("--servers: at least one server is required") }
     let logger = Logger(
       label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
+    let bounds =
+      failureTimeout.map { FailureDetector.Bounds(minimum: $0.duration) } ?? FailureDetector.Bounds()
+    let election = try floating.prepare(address, bounds: bounds, logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     var limits = LoadBalancer.Limits()
     limits.onConnectionLimit = { [limit = limits.maxConnections] in
@@ -75,14 +84,13 @@ struct BalanceCommand: AsyncParsableCommand {
     let balancer: LoadBalancer
     do {
       (balancer, _) = try await LoadBalancer.start(
-        host: address.host, port: address.port, servers: targets, group: group, limits: limits)
+        host: address.host, port: address.port, servers: targets, group: group, limits: limits,
+        isFloating: election != nil)
     } catch {
       logger.critical("cannot listen on \(address): \(error)")
       throw ExitCode.failure
     }
     logger.info("serving", metadata: ["address": "\(address)"])
-    let bounds =
-      failureTimeout.map { FailureDetector.Bounds(minimum: $0.duration) } ?? FailureDetector.Bounds()
     let probing = Task {
       await balancer.probe(bounds: bounds) { server, isReady in
         logger.notice(
@@ -90,7 +98,16 @@ struct BalanceCommand: AsyncParsableCommand {
           metadata: ["server": "\(server.host):\(server.port)"])
       }
     }
-    Signals.watch(signals) { _ in probing.cancel() }
+    if let election {
+      let keeping = Task {
+        try await FloatingAddress.run(election.options, on: election.link, for: balancer, logger: logger)
+      }
+      Signals.watch(signals) { _ in keeping.cancel() }
+      try await keeping.value
+      probing.cancel()
+    } else {
+      Signals.watch(signals) { _ in probing.cancel() }
+    }
     await probing.value
     try await group.shutdownGracefully()
   }

@@ -1,4 +1,5 @@
 package import FailureDetection
+internal import Glibc
 internal import HTTP
 internal import Host
 package import NIOCore
@@ -9,7 +10,7 @@ internal import TLS
 
 /// An address behind which several API servers stand: connections are carried as they are, so TLS reaches
 /// from client to server. A connection goes to a server that is ready; when one falls silent its connections
-/// are closed, and their clients come back to another.
+/// are reset, and their clients come back to another.
 package final class LoadBalancer: Sendable {
   package struct Server: Sendable, Hashable {
     package var host: String
@@ -33,12 +34,22 @@ package final class LoadBalancer: Sendable {
     package init() {}
   }
 
+  private struct Upstream {
+    var channel: any Channel
+    /// Nil while the connection is being opened.
+    var client: (any Channel)?
+  }
+
   private struct State {
     var pool: ServerPool
     /// To each server, including those that are still being opened.
-    var connections: [Int: [ObjectIdentifier: any Channel]] = [:]
+    var connections: [Int: [ObjectIdentifier: Upstream]] = [:]
+    var clients: [ObjectIdentifier: any Channel] = [:]
+    var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
   }
 
+  /// `IP_FREEBIND`, for both families.
+  private static let freeBind = NIOBSDSocket.Option(rawValue: 15)
   private static let connectTimeout: TimeAmount = .seconds(2)
   private static let probeTimeout: TimeAmount = .seconds(2)
   private static let probeInterval: TimeAmount = .seconds(1)
@@ -58,12 +69,17 @@ package final class LoadBalancer: Sendable {
     state = Mutex(State(pool: ServerPool(count: servers.count)))
   }
 
-  /// Listens, and returns what serves until its channel is closed.
+  /// Listens, and returns what serves until its channel is closed. With `isFloating` the machine need not
+  /// have the address yet.
   package static func start(
-    host: String, port: Int, servers: [Server], group: any EventLoopGroup, limits: Limits = Limits()
+    host: String, port: Int, servers: [Server], group: any EventLoopGroup, limits: Limits = Limits(),
+    isFloating: Bool = false
   ) async throws -> (balancer: LoadBalancer, socket: any Channel) {
     let balancer = LoadBalancer(servers, group, limits)
-    let socket = try await ServerBootstrap(group: group)
+    var bootstrap = ServerBootstrap(group: group)
+    if isFloating { bootstrap = bootstrap.serverChannelOption(.ipOption(freeBind), value: 1) }
+    let socket =
+      try await bootstrap
       .limitingConnections(to: balancer.connectionLimit)
       .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
       .serverChannelOption(.backlog, value: 1024)
@@ -73,12 +89,51 @@ package final class LoadBalancer: Sendable {
       .childChannelOption(.autoRead, value: false)
       .childChannelOption(.allowRemoteHalfClosure, value: true)
       .childChannelInitializer { client in
+        balancer.admit(client)
         balancer.carry(client, tried: [])
         return client.eventLoop.makeSucceededVoidFuture()
       }
       .bind(host: host, port: port)
       .flatMapErrorThrowing { throw BindError($0, host: host, port: port) }.get()
     return (balancer, socket)
+  }
+
+  package var hasReadyServer: Bool { state.withLock { servers.indices.contains(where: $0.pool.isHealthy) } }
+
+  /// `observer` hears of each client that connects or leaves from now on. It must not block.
+  package func observeClients(_ observer: @escaping @Sendable (SocketAddress, _ isOpen: Bool) -> Void) {
+    state.withLock { $0.observer = observer }
+  }
+
+  /// Resets all connections. The future succeeds when those of the clients are closed.
+  package func resetConnections() -> EventLoopFuture<Void> {
+    let (clients, upstreams) = state.withLock { state in
+      (Array(state.clients.values), state.connections.values.flatMap(\.values))
+    }
+    for channel in clients + upstreams.map(\.channel) { Self.reset(channel) }
+    return .andAllComplete(clients.map(\.closeFuture), on: group.any())
+  }
+
+  /// A plain close would go on sending what is queued, so that a server that returns could get a request which its
+  /// client has long given up. And a client could take the end of the stream for the end of a response.
+  private static func reset(_ channel: any Channel) {
+    channel.eventLoop.execute {
+      _ = (channel as? any SocketOptionProvider)?.setSoLinger(linger(l_onoff: 1, l_linger: 0))
+      channel.close(promise: nil)
+    }
+  }
+
+  private func admit(_ client: any Channel) {
+    let (key, address) = (ObjectIdentifier(client), client.remoteAddress)
+    let observer = state.withLock { state in
+      state.clients[key] = client
+      return state.observer
+    }
+    if let address { observer?(address, true) }
+    client.closeFuture.whenComplete { _ in
+      self.state.withLock { $0.clients[key] = nil }
+      if let address { observer?(address, false) }
+    }
   }
 
   private func carry(_ client: any Channel, tried: Set<Int>) {
@@ -101,6 +156,7 @@ package final class LoadBalancer: Sendable {
         switch result {
         case .success(let upstream): self.join(client, upstream, index)
         case .failure:
+          guard self.state.withLock({ $0.clients[ObjectIdentifier(client)] != nil }) else { return }
           self.state.withLock { $0.pool.refused(index, at: .now()) }
           self.carry(client, tried: tried.union([index]))
         }
@@ -110,13 +166,16 @@ package final class LoadBalancer: Sendable {
   /// If the server fails while the connection is being opened, its client gets another server at once.
   private func register(_ upstream: any Channel, _ index: Int) {
     let key = ObjectIdentifier(upstream)
-    state.withLock { $0.connections[index, default: [:]][key] = upstream }
+    state.withLock { $0.connections[index, default: [:]][key] = Upstream(channel: upstream) }
     upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.connections[index]?[key] = nil } }
   }
 
   /// On the loop of both.
   private func join(_ client: any Channel, _ upstream: any Channel, _ index: Int) {
-    state.withLock { $0.pool.connected(index) }
+    state.withLock { state in
+      state.pool.connected(index)
+      state.connections[index]?[ObjectIdentifier(upstream)]?.client = client
+    }
     upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.pool.closed(index) } }
     let slot = connectionLimit.slot(of: client)
     let timer = client.eventLoop.scheduleTask(in: handshakeTimeout) {
@@ -200,7 +259,10 @@ package final class LoadBalancer: Sendable {
       let closing = record(&state.pool) ? Array((state.connections[index] ?? [:]).values) : []
       return (wasHealthy, state.pool.isHealthy(index), closing)
     }
-    for channel in closing { channel.close(promise: nil) }
+    for upstream in closing {
+      if let client = upstream.client { Self.reset(client) }
+      Self.reset(upstream.channel)
+    }
     if wasHealthy != isHealthy { changed(servers[index], isHealthy) }
   }
 }

@@ -6,18 +6,40 @@ package struct InterfaceAddresses {
     /// The index of the loopback interface in every network namespace.
     package static let loopback: UInt32 = 1
 
+    /// The longest lifetime of a master's floating address, in seconds.
+    package static let floatingLifetime: UInt32 = 3
+
     /// 4 or 16 bytes in network order.
     package var bytes: [UInt8]
     package var prefix: Int
     package var interface: UInt32
     /// Tells which program added the address, or is 0. Linux keeps it since 5.18.
     package var owner: UInt8
+    /// The seconds until the kernel removes it, or nil if it stays. One that is added with a lifetime gets no
+    /// route for its prefix, and is deprecated, so that IPv6 does not choose it as a source (RFC 6724, section 5).
+    package var lifetime: UInt32?
+
+    /// Whether it is about to expire, as a floating address always is. It does not identify the machine.
+    package var isTransient: Bool { lifetime ?? .max <= Self.floatingLifetime }
 
     package init(bytes: [UInt8], prefix: Int, interface: UInt32, owner: UInt8 = 0) {
       self.bytes = bytes
       self.prefix = prefix
       self.interface = interface
       self.owner = owner
+    }
+
+    /// Parses an entry of a list, or a notification.
+    package init?(_ message: NetlinkMessage) {
+      let attributes = message.attributes(afterHeaderOf: InterfaceAddresses.headerSize)
+      guard let bytes = attributes[Attribute.local] ?? attributes[Attribute.address],
+        let interface = message.payload[...].hostInteger(at: 4, as: UInt32.self)
+      else { return nil }
+      self.init(
+        bytes: Array(bytes), prefix: Int(message.payload[1]), interface: interface,
+        owner: attributes[Attribute.owner]?.first ?? 0)
+      let valid = attributes[Attribute.lifetimes]?.hostInteger(at: 4, as: UInt32.self)
+      lifetime = valid == UInt32.max ? nil : valid
     }
   }
 
@@ -30,11 +52,14 @@ package struct InterfaceAddresses {
   private enum Attribute {
     static let address: UInt16 = 1
     static let local: UInt16 = 2
+    static let lifetimes: UInt16 = 6
+    static let flags: UInt16 = 8
     static let owner: UInt16 = 11
   }
 
   private static let headerSize = 8
   private static let withoutDuplicateDetection: UInt8 = 0x2
+  private static let withoutPrefixRoute: UInt32 = 0x200
   private static let hostScope: UInt8 = 254
 
   private let socket: NetlinkSocket
@@ -45,14 +70,7 @@ package struct InterfaceAddresses {
     var addresses: [Address] = []
     let header = [UInt8](repeating: 0, count: Self.headerSize)
     try socket.dump(NetlinkMessage(type: Request.list.rawValue, header: header)) { message in
-      let attributes = message.attributes(afterHeaderOf: Self.headerSize)
-      guard let bytes = attributes[Attribute.local] ?? attributes[Attribute.address],
-        let interface = message.payload[...].hostInteger(at: 4, as: UInt32.self)
-      else { return }
-      addresses.append(
-        Address(
-          bytes: Array(bytes), prefix: Int(message.payload[1]), interface: interface,
-          owner: attributes[Attribute.owner]?.first ?? 0))
+      if let address = Address(message) { addresses.append(address) }
     }
     return addresses
   }
@@ -62,6 +80,12 @@ package struct InterfaceAddresses {
     var request = Self.request(.add, address)
     request.flags = [.create, .replace]
     request.add(Attribute.owner, [address.owner])
+    if let lifetime = address.lifetime {
+      // A `struct ifa_cacheinfo`: the preferred and the valid lifetime, and two time stamps.
+      request.add(Attribute.lifetimes, [0, lifetime, 0, 0].flatMap(\.hostBytes))
+      request.add(
+        Attribute.flags, (Self.withoutPrefixRoute | UInt32(Self.withoutDuplicateDetection)).hostBytes)
+    }
     try socket.perform(request)
   }
 

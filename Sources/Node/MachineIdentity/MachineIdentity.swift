@@ -2,6 +2,7 @@ internal import Glibc
 package import Host
 package import KubeObject
 internal import NIOCore
+internal import Netlink
 
 /// The name and the address of this machine, on which all components of a node have to agree.
 package enum MachineIdentity {
@@ -33,8 +34,17 @@ package enum MachineIdentity {
     address(toward: "192.0.2.1") ?? address(toward: "2001:db8::1")
   }
 
-  /// The address from which this machine reaches a host. Connecting a UDP socket finds the route, and sends nothing.
+  /// The address from which this machine reaches a host. It is never a master's floating address.
   package static func address(toward host: String) -> IPAddress? {
+    guard let found = source(toward: host) else { return nil }
+    let present = (try? InterfaceAddresses().list()) ?? []
+    guard present.contains(where: { $0.bytes == found.bytes && $0.isTransient }) else { return found }
+    // IPv6 reaches an address of its own from that address, but the next one in the subnet from a lasting one.
+    return source(toward: IPAddress(found.family, found.number ^ 1).text)
+  }
+
+  /// Connecting a UDP socket finds the route, and sends nothing.
+  private static func source(toward host: String) -> IPAddress? {
     guard let remote = try? SocketAddress.makeAddressResolvingHost(host, port: 9) else { return nil }
     let descriptor = socket(remote.protocol.rawValue, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue), 0)
     guard descriptor >= 0 else { return nil }

@@ -1,4 +1,6 @@
+import AddressAnnouncement
 import KubeObject
+import RawPackets
 import Testing
 
 @testable import NodeNetwork
@@ -96,7 +98,7 @@ import Testing
   }
 
   @Test func `the checksum is that of RFC 1071's example`() {
-    #expect(Announcement.checksum(of: [0, 1, 0xf2, 3, 0xf4, 0xf5, 0xf6, 0xf7]) == ~0xddf2)
+    #expect(IPPacket.checksum(of: [0, 1, 0xf2, 3, 0xf4, 0xf5, 0xf6, 0xf7]) == ~0xddf2)
   }
 
   @Test(arguments: ["55", "4294967295"])

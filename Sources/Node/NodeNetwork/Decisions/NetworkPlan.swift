@@ -1,3 +1,4 @@
+internal import AddressAnnouncement
 internal import KubeObject
 
 /// The changes that make a host's network the desired one. It touches only routes and addresses with our marks.

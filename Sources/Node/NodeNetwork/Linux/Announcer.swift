@@ -1,4 +1,6 @@
+internal import AddressAnnouncement
 internal import KubeObject
+internal import RawPackets
 
 /// Announces the addresses that the host holds, and listens for other machines that announce them.
 struct Announcer: Sendable {

@@ -30,7 +30,9 @@ enum KernelNotices {
     )
     let (family, addressScope, routeProtocol) = (message.payload[0], message.payload[3], message.payload[5])
     switch message.type {
-    case newAddress, deletedAddress: return addressScope == 0
+    // A master renews its floating address every second.
+    case newAddress: return addressScope == 0 && InterfaceAddresses.Address(message)?.isTransient != true
+    case deletedAddress: return addressScope == 0
     // IPv4 routes go silently with their link. When that is up again, the kernel (2) adds the link's own route.
     case newRoute: return family == AF_INET && routeProtocol == 2
     case deletedRoute: return routeProtocol == HostNetwork.routeProtocol

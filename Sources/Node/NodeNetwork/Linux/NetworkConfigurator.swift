@@ -6,6 +6,7 @@ internal import KubeObject
 internal import NIOCore
 internal import Netlink
 internal import Programs
+internal import RawPackets
 
 /// Carries out the passes of a `NodeNetworkAgent` on this host.
 package actor NetworkConfigurator {
