@@ -481,7 +481,7 @@ let modules: [Target] = [
     "Dashboard", in: .tools,
     [
       "CDashboardPage", "COpenSSL", "ClusterControl", "Configuration", "EtcdClient", "HTTP", "Host",
-      "KubeClient", "KubeMonitor", "LoadGenerator", "PKI", "Reporting", "StoreMonitor",
+      "KubeClient", "KubeMonitor", "LoadGenerator", "MachineFailover", "PKI", "Reporting", "StoreMonitor",
       logging, nio, nioPosix,
     ]),
   library(
@@ -520,6 +520,13 @@ let modules: [Target] = [
     ]),
   library(
     "LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "Netlink", "PKI"]),
+  library(
+    "MachineFailover", in: .tools,
+    [
+      "APICredentials", "ClusterControl", "ComponentHost", "Configuration", "ControllerRuntime", "EtcdAPI",
+      "EtcdClient", "FailoverTest", "HTTP", "Host", "Images", "KubeClient", "KubeMonitor", "KubeObject",
+      "KubeSchema", "KubeTypes", "LocalNodes", "Reporting", "Timing", nio, nioPosix, protobuf,
+    ]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
@@ -550,8 +557,10 @@ let modules: [Target] = [
       "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
       "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
       "FloatingAddress", "KubeAccess", "KubeClient",
-      "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "NetworkControllers", "NodeControllers",
-      "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "TLS", "TimeZones", "Top",
+      "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "MachineFailover",
+      "NetworkControllers", "NodeControllers",
+      "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "StoreCommands", "TLS", "TimeZones",
+      "Top",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
@@ -811,6 +820,7 @@ let moduleTests: [Target] = [
   tests("LoadGenerator", in: .tools, ["EtcdClient", "HTTP2", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
+  tests("MachineFailover", in: .tools, ["Reporting"]),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
   tests("StoreMonitor", in: .tools, ["Monitoring"]),

@@ -134,6 +134,17 @@ class TestSmallCluster:
         press(page, "Stop load")
         expect(page.locator("#load")).to_have_text("Start load")
 
+    def test_a_machine_that_is_taken_away_gets_the_recovery_of_the_api_in_the_timeline(self, page):
+        press(page, "Take machine away: b")
+
+        outage = page.locator(".failover", has_text="Machine b away")
+        steps = ["Taken away", "API writes"]
+        expect(outage.locator("li")).to_have_text([re.compile(rf"^{step}\+[\d.]+ m?s$") for step in steps])
+        expect(page.get_by_text("paused", exact=True)).to_have_count(3)
+
+        press(page, "Bring machine back: b")
+        expect(page.get_by_text("paused", exact=True)).to_have_count(0)
+
     def test_a_pod_moves_off_a_killed_node_and_slides_unless_motion_is_reduced(self, chromium, up, page):
         dead = page.locator("[data-node]", has=page.locator(".pod")).first.get_attribute("data-node")
         with opened(chromium, up.dashboard, reduced_motion="reduce") as calm:

@@ -24,6 +24,7 @@ import Testing
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
+    "Tools/MachineFailover/Core",
   ]
 
   private static let forbidden = [

@@ -50,6 +50,7 @@ SUBJECTS = {
     "test_gateway.py": STORE,
     "test_guarded_writes.py": f"{SERVER} APIServer/Admission APIServer/KubeAccess",
     "test_helm.py": "APIServer/KubeDiscovery Kubernetes/KubePatch",
+    "test_failover_machine.py": f"{COMMANDS} {RUNTIME} Tools/MachineFailover Tools/Dashboard Network/*",
     "test_http_face.py": "APIServer/APIServer APIServer/Forwarding Network/*",
     "test_dns.py": "Kubernetes/* Node/ClusterDNS Node/NodeSupervisor",
     "test_joining.py": "APIServer/* Kubernetes/* Node/* Tools/JoinTokens",

@@ -8,6 +8,7 @@ package enum KubeCommand {
   package static let nodeMachine: any ParsableCommand.Type = NodeMachineCommand.self
   package static let status: any ParsableCommand.Type = StatusCommand.self
   package static let dashboard: any ParsableCommand.Type = DashboardCommand.self
+  package static let failover: any ParsableCommand.Type = FailoverCommand.self
   package static let top: any ParsableCommand.Type = TopCommand.self
   package static let apiServer: any ParsableCommand.Type = APIServerCommand.self
   package static let controllerManager: any ParsableCommand.Type = ControllerManagerCommand.self

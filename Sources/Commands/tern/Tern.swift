@@ -21,7 +21,7 @@ struct Tern: RootCommand {
     subcommands: [
       StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
       KubeCommand.dashboard, KubeCommand.top, KubeCommand.image,
-      KubeCommand.nodeMachine, StoreCommand.failover,
+      KubeCommand.nodeMachine, KubeCommand.failover,
       KubeCommand.apiServer, KubeCommand.scheduler, KubeCommand.controllerManager, NodeSubcommand.node,
       NodeSubcommand.kubelet,
       NodeSubcommand.proxy,

@@ -54,8 +54,9 @@ package struct DashboardServer: Sendable {
     var apiServers: [APIServerTarget] = []
     if let upDirectory, let store {
       let list = try upDirectory.processes()
+      let processes = ProcessControl(list, directory: upDirectory, logger: logger)
       controls = ClusterControls(
-        processes: ProcessControl(list, directory: upDirectory, logger: logger),
+        processes: processes, machines: MachineControl(list, processes: processes, kubeconfig: kubeconfig),
         load: LoadControl(store: store))
       for entry in list.entries where entry.kind == .apiserver {
         apiServers += entry.addresses.map {

@@ -1,4 +1,3 @@
-import ClusterControl
 package import Configuration
 import EtcdAPI
 package import EtcdClient
@@ -69,7 +68,7 @@ package struct FailoverRun: Sendable {
 
   private func run(_ target: inout some TargetCluster) async throws -> FailoverReport {
     let store = target.store
-    _ = try await waitForStableLeader(store)
+    _ = try await Leadership.stable(in: store)
     let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
     let pings = target.allowsFrequentPings
     let eventLoop = MultiThreadedEventLoopGroup.singleton.next()
@@ -87,7 +86,7 @@ package struct FailoverRun: Sendable {
         log(round.line(done.count))
       }
     }
-    _ = try await waitForStableLeader(store)
+    _ = try await Leadership.stable(in: store)
     let registers = try await eventLoop.flatSubmit { writers.value.stop() }.get()
     let (acknowledged, failed, outOfOrder) = try await eventLoop.submit {
       (writers.value.acknowledged, writers.value.failed, writers.value.outOfOrder)
@@ -102,7 +101,7 @@ package struct FailoverRun: Sendable {
     _ fault: Fault, _ target: inout some TargetCluster, _ writers: NIOLoopBound<RegisterWriters>,
     _ eventLoop: any EventLoop
   ) async throws -> FailoverReport.Round {
-    let leadership = try await waitForStableLeader(target.store)
+    let leadership = try await Leadership.stable(in: target.store)
     try await eventLoop.submit { writers.value.leaveLastFault() }.get()
     let deadline = NIODeadline.now() + Self.timeout
     while NIODeadline.now() < deadline {
@@ -111,7 +110,7 @@ package struct FailoverRun: Sendable {
     }
     // Not always at the same point of a heartbeat.
     try await Task.sleep(for: .milliseconds(Int.random(in: 300...600)))
-    let leader = leadership.names[leadership.leader] ?? ""
+    let leader = leadership.leaderName
     guard let process = target.process(of: leader) else {
       throw CommandFailure("cannot find the process of the leader, member \(leader), on this machine")
     }
@@ -169,31 +168,6 @@ package struct FailoverRun: Sendable {
       try await Task.sleep(for: .milliseconds(10))
     }
     try target.restart(member)
-  }
-
-  struct Leadership {
-    var leader: UInt64
-    var term: UInt64
-    var names: [UInt64: String]
-  }
-
-  /// Waits until every member responds and follows one leader.
-  private func waitForStableLeader(_ store: StoreAccess) async throws -> Leadership {
-    let end = NIODeadline.now() + Self.timeout
-    var problem = ""
-    while NIODeadline.now() < end {
-      let survey = await ClusterSurvey.take(store, timeout: .seconds(1))
-      let responses = survey.members.compactMap { try? $0.response.get() }
-      if responses.count == store.endpoints.count, let first = responses.first, first.leader != 0,
-        responses.allSatisfy({ $0.leader == first.leader && $0.raftTerm == first.raftTerm })
-      {
-        let names = Dictionary(survey.members.map { ($0.id, $0.name) }) { first, _ in first }
-        return Leadership(leader: first.leader, term: first.raftTerm, names: names)
-      }
-      problem = StatusReport(survey).text()
-      try await Task.sleep(for: .milliseconds(50))
-    }
-    throw CommandFailure("timed out waiting for all members to agree on a leader:\n\(problem)")
   }
 
   private func missing(_ registers: [Register], _ store: StoreAccess, _ prefix: String) async throws

@@ -9,6 +9,8 @@ const VERBS = { kill: "Kill", pause: "Pause", resume: "Resume", restart: "Restar
 export class Controls {
   constructor(control, perform) {
     this.processes = control?.processes ?? [];
+    this.machines = control?.machines ?? [];
+    this.outages = control?.outages ?? [];
     this.load = control?.load;
     this.perform = perform;
   }
@@ -29,6 +31,23 @@ export class Controls {
         onclick: () => this.perform(`processes/${encodeURIComponent(process.name)}/${action}`, description),
       });
     }));
+  }
+
+  /** One button for all processes of a master. */
+  machineButton(name) {
+    const machine = this.machines.find((each) => each.name === name);
+    if (!machine) return null;
+    const [action, text] = machine.state === "away"
+      ? ["bring-back", "Bring machine back"]
+      : ["take-away", "Take machine away"];
+    const description = text.replace("machine", `machine ${name}`);
+    return button(text, {
+      key: "machine",
+      "aria-label": `${text}: ${name}`,
+      title: machine.processes.join(", "),
+      isEnabled: machine.state !== "leaving",
+      onclick: () => this.perform(`machines/${encodeURIComponent(name)}/${action}`, description),
+    });
   }
 
   showLoad() {

@@ -18,13 +18,15 @@ const STEPS = {
   elected: "Elected",
   firstWrite: "First write",
 };
+const OUTAGE_STEPS = { takenAway: "Taken away", apiWrites: "API writes" };
 
 export function showStore(store, controls) {
   render("links", store.masters.length > 0 && diagram(store.masters));
   render("master-list", store.masters.map((master) => masterCard(master, controls)));
   render("store-notes", store.notes.map((note) => h("p", { class: "notice" }, note)));
   showCharts(store);
-  render("failover-list", store.failovers.map(timeline).reverse(), store.failovers.length === 0 &&
+  const entries = timelines(store.failovers, controls.outages);
+  render("failover-list", entries, entries.length === 0 &&
     placeholder(controls.load ? "None yet. Start the load and kill the leader to see one." : "None yet."));
   render("prefix-list", prefixTable(store.prefixes));
   render("watcher-count", store.watcherCount > 0 && `${integer(store.watcherCount)} in all`);
@@ -68,7 +70,8 @@ function masterCard(master, controls) {
       links.length > 0 && fact("Links", links, "links"),
     ]),
     problem(process, master.problem),
-    controls.buttons(process));
+    controls.buttons(process),
+    controls.machineButton(master.name));
 }
 
 /** The masters on a circle, with a line for each pair. The cards say the same in words. */
@@ -106,15 +109,32 @@ function linkState(one, other) {
   return reports.every((link) => link.isConnected) ? "up" : "down";
 }
 
+/** The changes of leader and the machines that were taken away, newest first. */
+function timelines(failovers, outages) {
+  const entries = [...failovers.map(failoverTimeline), ...outages.map(outageTimeline)];
+  return entries.reverse().sort((one, other) => other.end - one.end).map(({ element }) => element);
+}
+
+function failoverTimeline(failover) {
+  const { oldLeader = "?", newLeader = "no leader yet" } = failover;
+  const title = oldLeader === newLeader ? `${newLeader} again` : `${oldLeader} → ${newLeader}`;
+  const term = failover.term !== undefined && `term ${integer(failover.term)}`;
+  return timeline(title, STEPS, failover, term);
+}
+
+function outageTimeline(outage) {
+  return timeline(`Machine ${outage.machine} away`, OUTAGE_STEPS, outage);
+}
+
 /** Each step with its time since the first, and a bar from the step before. */
-function timeline(failover) {
-  const times = Object.keys(STEPS).map((step) => failover[step]).filter((time) => time !== undefined);
+function timeline(title, names, event, detail) {
+  const times = Object.keys(names).map((step) => event[step]).filter((time) => time !== undefined);
   const start = Math.min(...times);
-  const total = Math.max(...times) - start;
-  const fraction = (time) => (time - start) / Math.max(total, 1);
+  const end = Math.max(...times);
+  const fraction = (time) => (time - start) / Math.max(end - start, 1);
   let previous = start;
-  const steps = Object.entries(STEPS).map(([step, name]) => {
-    const time = failover[step];
+  const steps = Object.entries(names).map(([step, name]) => {
+    const time = event[step];
     if (time === undefined) {
       return h("li", { class: "muted" }, h("span", {}, name), h("span"), h("span", {}, "–"));
     }
@@ -122,14 +142,16 @@ function timeline(failover) {
     previous = time;
     return h("li", {}, h("span", {}, name), elapsed, h("span", {}, `+${duration(time - start)}`));
   });
-  const term = failover.term !== undefined && `term ${integer(failover.term)}`;
-  const { oldLeader = "?", newLeader = "no leader yet" } = failover;
-  return h("article", { class: "failover" },
+  const isComplete = event[Object.keys(names).at(-1)] !== undefined;
+  const element = h("article", { class: "failover" },
     h("div", { class: "heading" },
-      h("h3", {}, oldLeader === newLeader ? `${newLeader} again` : `${oldLeader} → ${newLeader}`),
-      h("span", { class: "muted" }, [term, times.length > 0 && clock(start)].filter(Boolean).join(" · ")),
-      failover.firstWrite !== undefined && h("strong", { class: "total" }, duration(total))),
-    h("ol", {}, steps));
+      h("h3", {}, title),
+      h("span", { class: "muted" }, [detail, times.length > 0 && clock(start)].filter(Boolean).join(" · ")),
+      isComplete && h("strong", { class: "total" }, duration(end - start))),
+    h("ol", {}, steps),
+    problem(null, event.problem));
+  // A failover's first write can come long after it, so its election stands for it.
+  return { element, end: event.elected ?? (times.length > 0 ? end : Date.now()) };
 }
 
 function table(columns, rows) {

@@ -39,7 +39,7 @@ package struct DashboardDirectory: Sendable {
     try SmallFile.replace(processesFile, with: JSONText.compact(processes), mode: 0o600)
   }
 
-  /// Why the dashboard ends a server's process.
+  /// Why the dashboard or `tern failover --machine` ends a server's process.
   package enum Stop: String, CaseIterable, Sendable {
     case kill, restart
   }

@@ -1,6 +1,6 @@
 package import Configuration
 
-/// What `tern up` tells its dashboard: the servers, and how to start each of them again.
+/// What `tern up` tells its dashboard and `tern failover --machine`: the servers, and how to start each of them again.
 package struct ProcessList: Codable, Equatable, Sendable {
   package enum Kind: String, Codable, Sendable {
     case master, apiserver, balancer, scheduler, node

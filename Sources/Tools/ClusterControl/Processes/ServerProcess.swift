@@ -105,6 +105,12 @@ package struct ServerProcess: Sendable {
     }
   }
 
+  /// Pauses several at the same moment.
+  package static func pauseAll(_ servers: inout [ServerProcess]) {
+    for server in servers { server.send(SIGSTOP) }
+    for index in servers.indices { servers[index].pause() }
+  }
+
   package mutating func resume() {
     guard case .paused(let process) = state, Glibc.kill(process, SIGCONT) == 0 else { return }
     state = .running(process)

@@ -6,6 +6,11 @@ enum ProcessAction: String, Encodable {
   case restart
 }
 
+enum MachineAction: String {
+  case takeAway = "take-away"
+  case bringBack = "bring-back"
+}
+
 enum LoadAction: String {
   case start, stop
 }
@@ -35,6 +40,28 @@ struct ControlView: Encodable {
     var lastNode: Int?
   }
 
+  /// A master's member, API server, scheduler and managers.
+  struct Machine: Encodable {
+    enum State: String, Encodable {
+      case present, leaving
+      /// None of its processes is running.
+      case away
+    }
+
+    var name: String
+    var processes: [String]
+    var state: State
+  }
+
+  /// A machine that was taken away. Times are in Unix milliseconds.
+  struct Outage: Encodable {
+    var machine: String
+    var takenAway: Int64
+    /// When every writer had written again.
+    var apiWrites: Int64?
+    var problem: String?
+  }
+
   struct Load: Encodable {
     var isRunning: Bool
     var rate: Int
@@ -47,5 +74,8 @@ struct ControlView: Encodable {
   }
 
   var processes: [Process]
+  var machines: [Machine]
+  /// The oldest comes first.
+  var outages: [Outage]
   var load: Load
 }

@@ -33,6 +33,27 @@ final class ProcessControl: Sendable {
     logger.notice("action", metadata: ["action": "\(action.rawValue)", "process": "\(name)"])
   }
 
+  /// Pauses those of the machine's processes that run. Like a power loss, that closes no connection.
+  func takeAway(_ machine: MasterMachine) {
+    var servers = machine.entries.map(\.process)
+    for index in servers.indices { _ = servers[index].observe() }
+    ServerProcess.pauseAll(&servers)
+    logger.notice("action", metadata: ["action": "take-away", "machine": "\(machine.name)"])
+  }
+
+  /// Resumes the machine's paused processes, and starts its stopped ones.
+  func bringBack(_ machine: MasterMachine) {
+    processes.withLock { processes in
+      for index in processes.indices where machine.entries.contains(processes[index].entry) {
+        processes[index].refresh()
+        let action: ProcessAction = processes[index].view.state == .stopped ? .restart : .resume
+        // One that is running refuses.
+        try? processes[index].perform(action, at: .now, directory: directory)
+      }
+    }
+    logger.notice("action", metadata: ["action": "bring-back", "machine": "\(machine.name)"])
+  }
+
   /// Carries out restarts until the task is cancelled or the cluster is gone.
   func run() async {
     while !Task.isCancelled, directory.isClusterUp {

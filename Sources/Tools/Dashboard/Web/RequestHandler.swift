@@ -20,7 +20,7 @@ final class RequestHandler: Sendable {
       switch route {
       case .file: files.take(now)
       case .state: state.take(now)
-      case .process, .load: actions.take(now)
+      case .process, .machine, .load: actions.take(now)
       }
     }
   }
@@ -57,6 +57,8 @@ final class RequestHandler: Sendable {
       return Self.json(cluster.state(query))
     case .process(let name, let action):
       try control().processes.perform(action, on: name)
+    case .machine(let name, let action):
+      try control().machines.perform(action, on: name)
     case .load(let action):
       try control().load.perform(action)
     }

@@ -6,6 +6,7 @@ enum Route: Equatable {
   case file(name: String)
   case state(NodeQuery)
   case process(name: String, ProcessAction)
+  case machine(name: String, MachineAction)
   case load(LoadAction)
 
   init(method: String, path: String, query: String?) throws(Refusal) {
@@ -18,6 +19,10 @@ enum Route: Equatable {
       let action = ProcessAction(rawValue: parts[3])
     {
       self = .process(name: QueryItems.decoded(parts[2].utf8, plusIsSpace: false), action)
+    } else if parts.count == 4, parts.starts(with: ["api", "machines"]),
+      let action = MachineAction(rawValue: parts[3])
+    {
+      self = .machine(name: QueryItems.decoded(parts[2].utf8, plusIsSpace: false), action)
     } else if parts.count == 3, parts.starts(with: ["api", "load"]),
       let action = LoadAction(rawValue: parts[2])
     {
@@ -31,7 +36,7 @@ enum Route: Equatable {
   private var method: String {
     switch self {
     case .file, .state: "GET"
-    case .process, .load: "POST"
+    case .process, .machine, .load: "POST"
     }
   }
 

@@ -54,16 +54,7 @@ final class RegisterWriters {
     self.eventLoop = eventLoop
     self.prefix = prefix
     clients = (0..<count).map { index in
-      var options = store.options
-      options.strategy = .roundRobin
-      options.firstEndpoint = index
-      options.seed = UInt64(index)
-      options.retries.maxTries = 1_000
-      if pings {
-        // A member that was stopped keeps its connections open.
-        options.limits.keepaliveInterval = .milliseconds(100)
-        options.limits.keepaliveTimeout = .milliseconds(150)
-      }
+      let options = store.options(ofWriter: index, pings: pings)
       return LoopClient(endpoints: store.endpoints, on: eventLoop, options: options)
     }
     registers = []

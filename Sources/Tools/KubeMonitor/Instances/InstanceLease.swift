@@ -34,7 +34,7 @@ package struct InstanceLease: Sendable {
   }
 
   /// Returns the name in Tern's `NAME_PID_UUID` or upstream's `NAME_UUID`. It may contain underscores itself.
-  static func instanceName(in identity: String) -> String {
+  package static func instanceName(in identity: String) -> String {
     var parts = identity.split(separator: "_", omittingEmptySubsequences: false)
     if parts.count > 1 { parts.removeLast() }
     if parts.count > 1, parts.last.flatMap({ UInt32($0) }) != nil { parts.removeLast() }

@@ -85,16 +85,17 @@ struct LocalDashboard {
     }
     // One that an earlier `tern up` started keeps its URL, unless its servers or --dashboard have changed.
     if (try? directory.processes()) != processes { directory.stopDashboard() }
-    guard isWanted else { return nil }
     do {
+      // `tern failover --machine` needs the list, also without a dashboard.
+      try Directories.create(directory.path)
+      try directory.write(processes)
+      guard isWanted else { return nil }
       if !process.adopt() {
-        try Directories.create(directory.path)
         directory.removeURL()
-        try directory.write(processes)
         try process.start([])
       }
     } catch {
-      return "the dashboard failed to start: \(error)"
+      return isWanted ? "the dashboard failed to start: \(error)" : "\(error)"
     }
     state = directory.url.map { .serving(url: $0) } ?? .starting(deadline: now + Self.startTimeout)
     return nil

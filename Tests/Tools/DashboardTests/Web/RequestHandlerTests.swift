@@ -28,7 +28,7 @@ import Testing
     #expect(send("GET", "/missing.js").status == 404)
   }
 
-  @Test(arguments: ["/api/processes/a/kill", "/api/load/start"])
+  @Test(arguments: ["/api/processes/a/kill", "/api/machines/a/take-away", "/api/load/start"])
   func `actions need the token, and exist only under tern up`(path: String) {
     #expect(send("POST", path, token: "wrong").status == 401)
     #expect(send("POST", path).status == 404)

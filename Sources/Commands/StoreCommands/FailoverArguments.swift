@@ -1,0 +1,110 @@
+package import ArgumentParser
+package import CommandSupport
+import FailoverTest
+import Glibc
+import Host
+
+/// The flags of `tern failover` that `tern-store` has too, and the test of the store.
+package struct FailoverArguments: ParsableArguments {
+  package static let abstract = "Kill the leader repeatedly while clients write, and measure write downtime."
+  package static let discussion = """
+    The cluster must be running on this machine (`tern up --detach`). Six clients that know all members \
+    write continuously. Each round kills (SIGKILL), freezes (SIGSTOP) or terminates (SIGTERM) the leader, \
+    waits for a new leader and the first successful write, and then restores the old leader. At the end \
+    every acknowledged write is verified.
+
+    After SIGKILL or SIGSTOP, the gap is the time until a write that began after the fault is \
+    acknowledged. Around SIGTERM, it is the longest interval without an acknowledgement. The report shows \
+    a timeline for each gap above 100 ms.
+
+    Exits with 1 if an acknowledged write was lost or reordered, or if writes did not resume in a round.
+    """
+
+  package enum Mode: String, CaseIterable, ExpressibleByArgument {
+    case kill, stop, term, partition, all
+
+    var faults: [Fault] {
+      switch self {
+      case .kill: [.kill]
+      case .stop: [.stop]
+      case .term: [.term]
+      case .partition: []
+      case .all: Fault.allCases
+      }
+    }
+  }
+
+  @OptionGroup package var cluster: ClusterOptions
+  @OptionGroup package var store: StoreOptions
+
+  @Option(help: ArgumentHelp("Number of rounds for each kind of fault.", valueName: "count"))
+  package var rounds = 5
+
+  @Option(
+    help: """
+      Fault to inject: kill (SIGKILL), stop (SIGSTOP), term (SIGTERM), or all three. `tern failover --machine` \
+      has partition in place of term.
+      """)
+  package var mode = Mode.all
+
+  @Flag(help: "Also test a three-member etcd cluster with default settings, for comparison.")
+  var peerEtcd = false
+
+  @Flag(help: "Test only the etcd cluster.")
+  var onlyEtcd = false
+
+  @Option(
+    help: ArgumentHelp(
+      "The etcd executable to compare with. Defaults to the one in PATH.", valueName: "file"),
+    completion: .file())
+  var etcd: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Save each member's log of the test to a file in this directory.", valueName: "directory"),
+    completion: .directory)
+  var saveLogs: String?
+
+  @Option(help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
+  package var output = OutputFormat.text
+
+  package init() {}
+
+  /// Whether a flag is given that only the store's test has.
+  package var hasStoreFlags: Bool { mode == .term || peerEtcd || onlyEtcd || etcd != nil || saveLogs != nil }
+
+  /// Prints a line of progress where it does not mix with JSON.
+  package var progress: @Sendable (String) -> Void {
+    let isText = output == .text
+    return { line in
+      if isText { StandardOutput.print(line) } else { StandardError.print(line) }
+    }
+  }
+
+  package func validate() throws {
+    guard rounds > 0 else { throw ValidationError("--rounds must be at least 1") }
+  }
+
+  package func validateForStore() throws {
+    guard mode != .partition else {
+      throw ValidationError("--mode partition requires `tern failover --machine`")
+    }
+  }
+
+  package func runForStore() async throws {
+    let run = FailoverRun(faults: mode.faults, rounds: rounds, logDirectory: saveLogs, log: progress)
+    Signals.watch(Signals.pipe([SIGTERM, SIGINT])) { _ in run.interrupt() }
+    var reports: [FailoverReport] = []
+    do {
+      if !onlyEtcd {
+        reports.append(
+          try await run.testTern(cluster.selection, store: store.access(toLocal: cluster.selection)))
+      }
+      if peerEtcd || onlyEtcd { reports.append(try await run.testEtcd(executable: etcd)) }
+    } catch {
+      throw error as? CommandFailure ?? CommandFailure("\(error)")
+    }
+    try output.print(reports, text: "\n" + FailoverText.render(reports))
+    if !onlyEtcd, reports.first?.hasPassed == false { throw ExitCode.failure }
+  }
+}

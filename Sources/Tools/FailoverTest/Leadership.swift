@@ -1,0 +1,33 @@
+import ClusterControl
+import EtcdAPI
+package import EtcdClient
+import Host
+import NIOCore
+
+/// The leader that all members follow.
+package struct Leadership {
+  var leader: UInt64
+  var term: UInt64
+  var names: [UInt64: String]
+
+  package var leaderName: String { names[leader] ?? "" }
+
+  /// Waits until every member responds and follows one leader.
+  package static func stable(in store: StoreAccess) async throws -> Leadership {
+    let end = NIODeadline.now() + FailoverRun.timeout
+    var problem = ""
+    while NIODeadline.now() < end {
+      let survey = await ClusterSurvey.take(store, timeout: .seconds(1))
+      let responses = survey.members.compactMap { try? $0.response.get() }
+      if responses.count == store.endpoints.count, let first = responses.first, first.leader != 0,
+        responses.allSatisfy({ $0.leader == first.leader && $0.raftTerm == first.raftTerm })
+      {
+        let names = Dictionary(survey.members.map { ($0.id, $0.name) }) { first, _ in first }
+        return Leadership(leader: first.leader, term: first.raftTerm, names: names)
+      }
+      problem = StatusReport(survey).text()
+      try await Task.sleep(for: .milliseconds(50))
+    }
+    throw CommandFailure("timed out waiting for all members to agree on a leader:\n\(problem)")
+  }
+}

@@ -1,0 +1,59 @@
+import Host
+import Synchronization
+
+/// The clients of one kind in one round, and what they have seen.
+final class Probe: Sendable {
+  private let state: Mutex<GapMeter>
+  private let tasks = Mutex<[Task<Void, Never>]>([])
+  private let cleanups = Mutex<[@Sendable () async -> Void]>([])
+
+  static var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+
+  init(clients: Int) { state = Mutex(GapMeter(clients: clients)) }
+
+  var meter: GapMeter { state.withLock { $0 } }
+
+  func update(_ change: (inout GapMeter) -> Void) { state.withLock { change(&$0) } }
+
+  /// `body` runs after the attempts have ended.
+  func onStop(_ body: @escaping @Sendable () async -> Void) { cleanups.withLock { $0.append(body) } }
+
+  /// Has a client make one attempt after the other, while `isDue` holds.
+  func keepTrying(
+    client: Int, pause: Duration = .milliseconds(10),
+    while isDue: @escaping @Sendable (GapMeter) -> Bool = { _ in true },
+    _ attempt: @escaping @Sendable () async throws -> Void
+  ) {
+    let task = Task { [self] in
+      while !Task.isCancelled {
+        if isDue(meter) {
+          let began = Self.now
+          do {
+            try await attempt()
+            update { $0.succeeded(client: client, began: began, at: Self.now) }
+          } catch {
+            if !Task.isCancelled { update { $0.failed(describe(error)) } }
+          }
+        }
+        try? await Task.sleep(for: pause)
+      }
+    }
+    tasks.withLock { $0.append(task) }
+  }
+
+  func stop() async {
+    let running = tasks.withLock { exchange(&$0, with: []) }
+    for task in running { task.cancel() }
+    for task in running { await task.value }
+    for cleanup in cleanups.withLock({ exchange(&$0, with: []) }) { await cleanup() }
+  }
+
+  /// Tells the probes when `fault` begins and when it is complete.
+  static func inject(into probes: [Probe], _ fault: () throws -> Void) rethrows {
+    let start = now
+    for probe in probes { probe.update { $0.faultBegan(at: start) } }
+    try fault()
+    let end = now
+    for probe in probes { probe.update { $0.faultCompleted(at: end) } }
+  }
+}
