@@ -89,9 +89,9 @@ def test_completions_units_example_and_licenses_are_included(prefix):
     for pattern in ("bash-completion/completions/tern", "zsh/*/_tern", "fish/*/tern.fish"):
         (completion,) = (prefix / "share").glob(pattern)
         assert "apiserver" in completion.read_text()
-    for unit in ("tern-master@", "tern-apiserver"):
+    for unit in ("tern-master@", "tern-apiserver", "tern-balancer"):
         text = (prefix / f"lib/systemd/system/{unit}.service").read_text()
-        assert re.search(r"^ExecStart=(/usr/bin/)?tern (master|apiserver) ", text, re.MULTILINE)
+        assert re.search(r"^ExecStart=(/usr/bin/)?tern (master|apiserver|balance) ", text, re.MULTILINE)
     for name in ("LICENSE", "README.md", "cluster.conf.example", "licenses/swift-runtime.txt"):
         assert (prefix / "share/doc/tern" / name).stat().st_size > 0
     assert (prefix / "share/doc/tern/licenses/swift-nio/NOTICE.txt").exists()
@@ -110,7 +110,7 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     # Debug builds use the system's allocator.
     assert ("libjemalloc2" in depends) == ("libjemalloc" in output("ldd", tern_binary()))
     conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
-    services = ("apiserver", "cloud-controller-manager", "controller-manager", "master", "node", "scheduler")
+    services = "apiserver balancer cloud-controller-manager controller-manager master node scheduler".split()
     assert sorted(conffiles) == sorted(
         ["/etc/tern/cluster.conf", *(f"/etc/tern/{name}.env" for name in services)]
     )
