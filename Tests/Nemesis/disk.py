@@ -147,7 +147,7 @@ class Disk:
             root, file = io_controller(), "io.max"
             limit = f"{self.device} wiops={writes_per_second}"
             enable_io_controller()
-        group = f"{root}/tern-nemesis-{os.getpid()}"
+        group = f"{root}/tern-nemesis-{pid}"
         os.makedirs(group, exist_ok=True)
         try:
             put(f"{group}/{file}", limit)

@@ -8,6 +8,7 @@ package enum MemberEvent: String, Sendable {
   case proposalsRetried = "proposals-retried"
   case dataQuarantined = "data-quarantined"
   case memberIDChanged = "member-id-changed"
+  case slowLeaderTransferred = "slow-leader-transferred"
 
   private static let key = "event"
 

@@ -234,6 +234,8 @@ package struct MemberStatus: Sendable {
   package var leaderChanges: UInt64
   package var proposalsPending: Int
   package var proposalsFailed: UInt64
+  /// The present election timeout in nanoseconds, or 0 before Raft has started.
+  package var electionTimeout: UInt64 = 0
 
   package init(
     raft: Status, commitIndex: LogIndex, appliedIndex: LogIndex, lastLogIndex: LogIndex, members: [Peer],

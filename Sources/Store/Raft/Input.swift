@@ -2,6 +2,10 @@
 package enum Input: Sendable {
   /// Time has passed. A tick is due no later than `Raft.nextDeadline`.
   case tick
+  /// The shell's timer fired so many nanoseconds after its time.
+  case timerLate(by: UInt64)
+  /// A round trip to the peer took so many nanoseconds.
+  case roundTrip(UInt64, to: MemberID)
   case message(Message, from: MemberID)
   /// The connection to a peer was closed or reset. If that peer is the leader, it is suspected at once.
   case connectionClosed(MemberID)

@@ -37,6 +37,9 @@ package struct Raft: Sendable {
   var installing: SnapshotDescriptor?
   /// Peers whose connection is known to be closed.
   var closed: Set<MemberID> = []
+  var timeout: ElectionTimeout
+  var silentLeader: SilentLeader?
+  private(set) var slowMembers: Set<MemberID> = []
   /// Responses that wait for a write to become durable, oldest first.
   var deferred: [Deferred] = []
   /// The last IDs of a read round and of a forwarded read. They start at random values and only increase, so
@@ -74,8 +77,9 @@ package struct Raft: Sendable {
     applied = restored.applied
     lastRound = random.next() >> 1
     lastContext = random.next() >> 1
-    let timeout = configuration.electionTimeout
-    let deadline = now.advanced(by: timeout + random.below(timeout))
+    let shortest = configuration.electionTimeout
+    timeout = ElectionTimeout(bounds: shortest...(configuration.maxElectionTimeout ?? shortest))
+    let deadline = now.advanced(by: shortest + random.below(shortest))
     state = .follower(Follower(contact: .none, deadline: deadline, agreed: committed))
     announcedCommit = restored.applied
     lastPersistAt = now
@@ -93,6 +97,9 @@ package struct Raft: Sendable {
     now = max(now, time)
     switch input {
     case .tick: tick()
+    case .timerLate(let lateness): timerWasLate(by: lateness)
+    case .roundTrip(let time, let peer):
+      timeout.recordRoundTrip(time, to: peer, voters: log.membership.voters)
     case .message(let message, let sender): receive(message, from: sender)
     case .connectionClosed(let peer): connectionClosed(to: peer)
     case .connectionOpened(let peer): connectionOpened(to: peer)
@@ -115,6 +122,11 @@ package struct Raft: Sendable {
   /// Replaces the election priorities, when members have been added. They affect only who campaigns first.
   package mutating func setPriorities(_ priorities: [MemberID: Int]) {
     configuration.priorities = priorities
+  }
+
+  /// Replaces the members that campaign last, whatever their priority.
+  package mutating func setSlowMembers(_ members: Set<MemberID>) {
+    slowMembers = members
   }
 
   private mutating func tick() {
@@ -157,7 +169,9 @@ package struct Raft: Sendable {
       announcedCommit = committed
       result.append(.committed(upTo: committed))
     }
-    summary = Summary(nextDeadline: nextDeadline, commitIndex: committed, lastIndex: log.lastIndex)
+    summary = Summary(
+      nextDeadline: nextDeadline, commitIndex: committed, lastIndex: log.lastIndex,
+      electionTimeout: electionTimeout)
     return result
   }
 
@@ -166,6 +180,8 @@ package struct Raft: Sendable {
     package var nextDeadline: MonotonicTime = .distantFuture
     package var commitIndex: LogIndex = 0
     package var lastIndex: LogIndex = 0
+    /// The present election timeout, in nanoseconds.
+    package var electionTimeout: UInt64 = 0
   }
 
   private mutating func nextPersist() -> Persist? {
@@ -202,6 +218,7 @@ package struct Raft: Sendable {
       precondition(hardState.votedFor == nil || hardState.votedFor == vote, "cannot vote twice in one term")
     } else {
       deferred.removeAll()
+      noteNewTerm()
     }
     hardState = HardState(term: term, votedFor: vote)
   }
@@ -278,9 +295,16 @@ package struct Raft: Sendable {
     if case .heard(_, let time, _)? = state.follower?.contact { time } else { nil }
   }
 
+  /// Returns the nanoseconds for which the oldest pending sync has lasted, or nil if there is none.
+  package func syncWait(at time: MonotonicTime) -> UInt64? { durability.syncWait(at: time) }
+
   /// The replication progress of each peer. It is empty unless this member leads.
   package var progress: [PeerProgress] {
     (state.leader?.peers ?? []).map(PeerProgress.init)
+  }
+
+  func priority(of member: MemberID) -> Int {
+    slowMembers.contains(member) ? -1 : configuration.priority(of: member)
   }
 
   var id: MemberID { configuration.id }

@@ -6,6 +6,8 @@ package struct RaftConfiguration: Sendable {
   /// How long a follower trusts a silent leader. It campaigns one to two timeouts after the leader's last
   /// message.
   package var electionTimeout: UInt64
+  /// If set, the timeout follows the measured delays from `electionTimeout` up to this. See `ElectionTimeout`.
+  package var maxElectionTimeout: UInt64?
   /// The interval between the campaigns of successive followers after the leader's connections have closed.
   package var suspicionStagger: UInt64
   /// A leader steps down if a log write, or a state machine that lacks disk space, has been stuck for this
@@ -39,6 +41,7 @@ package struct RaftConfiguration: Sendable {
     id: MemberID,
     heartbeatInterval: UInt64 = 30_000_000,
     electionTimeout: UInt64 = 150_000_000,
+    maxElectionTimeout: UInt64? = nil,
     suspicionStagger: UInt64 = 5_000_000,
     diskStallTimeout: UInt64 = 2_000_000_000,
     maxBatchDelay: UInt64 = 0,
@@ -61,6 +64,7 @@ package struct RaftConfiguration: Sendable {
     self.id = id
     self.heartbeatInterval = heartbeatInterval
     self.electionTimeout = electionTimeout
+    self.maxElectionTimeout = maxElectionTimeout
     self.suspicionStagger = suspicionStagger
     self.diskStallTimeout = diskStallTimeout
     self.maxBatchDelay = maxBatchDelay

@@ -65,6 +65,7 @@ extension Raft {
   /// Any message, even a stale one, shows that the peer is alive and its connection works.
   private mutating func heard(from sender: MemberID) {
     closed.remove(sender)
+    measureSilence(of: sender)
     guard let at = state.position(of: sender) else { return }
     state.leader?.peers[at].lastHeard = now
     if state.leader?.peers[at].isOpen == false { reopen(at) }

@@ -78,6 +78,16 @@ package struct SimulationOptions: Sendable, Hashable {
     !faults.contains(.upgrade) && seed % (faults.contains(.membership) ? 2 : 16) == 0
   }
 
+  /// Whether the timeouts are left unset, as in half of the runs that drew the default times.
+  package var isAdaptive: Bool { electionMilliseconds == 100 && SplitMix64.mixed(seed).isMultiple(of: 2) }
+
+  var timing: Timing {
+    if isAdaptive { return Timing() }
+    return Timing(
+      heartbeatInterval: .milliseconds(heartbeatMilliseconds),
+      electionTimeout: .milliseconds(electionMilliseconds))
+  }
+
   /// How many of the founding members first start after the others have had time to bootstrap the cluster.
   var lateFounders: Int { usesEtcdFlags && !faults.contains(.membership) ? (members - 1) / 2 : 0 }
 
@@ -115,6 +125,7 @@ package struct SimulationOptions: Sendable, Hashable {
     configuration.timing = Timing(
       heartbeatInterval: .milliseconds(heartbeat),
       electionTimeout: .milliseconds(max(election, 5 * heartbeat)))
+    if isAdaptive, random.chance(0.5) { configuration.timing = timing }
     return configuration
   }
 }

@@ -28,6 +28,17 @@ struct ReadClusterTests {
     #expect(cluster.logging == LogConfiguration())
   }
 
+  @Test(arguments: ["heartbeat-interval", "election-timeout"])
+  func `setting either time, even to its default, fixes both`(key: String) throws {
+    let text = ClusterConfiguration.exampleText.replacing("#\(key)", with: key)
+
+    let timing = try ClusterConfiguration.parse(text).timing
+
+    #expect(timing == Timing(heartbeatInterval: .milliseconds(20), electionTimeout: .milliseconds(100)))
+    #expect(timing.longestElectionTimeout == .milliseconds(100))
+    #expect(Timing().longestElectionTimeout == .seconds(1))
+  }
+
   @Test("The built-in example is the file in the repository")
   func exampleIsTheFile() throws {
     let file = Checkout.root.appending(path: "cluster.conf.example")

@@ -107,21 +107,29 @@ package struct ClusterConfiguration: Hashable, Sendable {
   }
 }
 
-/// Ticks of the consensus. The defaults find a silently dead leader in about 130 ms (median): followers wait
-/// for a random time between one and two election timeouts, the first of two of them for 1.3 on average.
-/// Five heartbeats fit in one timeout, so four in a row may be late before anyone suspects anything, and a
-/// round trip between data centres of one region (2 ms) is small against both. Stretch both where members are
-/// further apart: heartbeat ≥ 2 round trips, election timeout ≥ 10.
+/// Raft's heartbeat interval and election timeout.
 package struct Timing: Hashable, Sendable {
   package var heartbeatInterval: Duration
+  /// The shortest election timeout, which is the only one unless `isAdaptive`.
   package var electionTimeout: Duration
+  /// Whether the election timeout follows the measured delays, as it does if neither time is set.
+  package var isAdaptive: Bool
 
-  package init(
-    heartbeatInterval: Duration = .milliseconds(20), electionTimeout: Duration = .milliseconds(100)
-  ) {
+  /// The defaults. On a quiet network they replace a silent leader in about 130 ms: each follower waits between
+  /// one and two timeouts, and the first of two for about 1.3.
+  package init() {
+    self.init(heartbeatInterval: .milliseconds(20), electionTimeout: .milliseconds(100))
+    isAdaptive = true
+  }
+
+  /// Times that never change.
+  package init(heartbeatInterval: Duration, electionTimeout: Duration) {
     self.heartbeatInterval = heartbeatInterval
     self.electionTimeout = electionTimeout
+    isAdaptive = false
   }
+
+  package var longestElectionTimeout: Duration { isAdaptive ? electionTimeout * 10 : electionTimeout }
 }
 
 /// What a member does when it finds its own data damaged.

@@ -23,10 +23,10 @@ extension ClusterConfiguration {
 
     # The leader's heartbeat interval, and the election timeout: a follower that hears no heartbeat starts an election
     # after a random time between one and two timeouts. If the leader dies and its connections close, followers notice
-    # immediately. If a round trip between members takes longer than 5 ms, raise the heartbeat interval to two round
-    # trips and the timeout to ten. The timeout must be at least five heartbeat intervals.
-    heartbeat-interval = "20ms"
-    election-timeout = "100ms"
+    # immediately. With neither key set, the timeout follows the measured delays and stalls, from 100 ms to 1 s.
+    # Setting either key fixes both times. The timeout must be at least five heartbeat intervals.
+    #heartbeat-interval = "20ms"
+    #election-timeout = "100ms"
 
     # What a member does when its data is corrupt or partly missing.
     #   "automatic": it waits, logging which peers it needs, until a majority of the cluster confirms that it has the

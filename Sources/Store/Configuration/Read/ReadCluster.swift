@@ -50,9 +50,11 @@ struct ClusterReader {
     if let directory = root.directory("data-dir", &findings) { configuration.dataDirectory = directory }
     if let interval = root.duration("heartbeat-interval", &findings) {
       configuration.timing.heartbeatInterval = interval
+      configuration.timing.isAdaptive = false
     }
     if let timeout = root.duration("election-timeout", &findings) {
       configuration.timing.electionTimeout = timeout
+      configuration.timing.isAdaptive = false
     }
     if let repair: Repair = root.choice("repair", &findings) { configuration.repair = repair }
     if let interval = root.duration("check-interval", from: "1s", to: "720h", &findings) {

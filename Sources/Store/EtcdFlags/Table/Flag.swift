@@ -89,7 +89,7 @@ enum Flag: String, CaseIterable {
     case .forceNewCluster: (.boolean, "Become the only member of a new cluster, with all data")
     case .strictReconfigCheck: (.boolean, "Refuse changes of membership that lose the quorum (true)")
     case .heartbeatInterval: (.count, "In milliseconds (20)")
-    case .electionTimeout: (.count, "In milliseconds, at least five heartbeats (100)")
+    case .electionTimeout: (.count, "In milliseconds, at least five heartbeats (adaptive, 100 to 1000)")
     case .quotaBackendBytes: (.integer, "The size that raises NOSPACE; negative for none (2 GiB)")
     case .maxRequestBytes: (.count, "The largest request (1572864)")
     case .maxTxnOps: (.count, "The most operations in a transaction (128)")

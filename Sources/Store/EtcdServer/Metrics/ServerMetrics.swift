@@ -110,6 +110,9 @@ package final class ServerMetrics: Sendable {
     gauge("tern_raft_last_index", "Index of the log's last entry.") { $0.lastLogIndex }
     gauge("tern_raft_commit_index", "Index of the last committed entry.") { $0.commitIndex }
     gauge("tern_raft_applied_index", "Index of the last applied entry.") { $0.appliedIndex }
+    registry.register("tern_raft_election_timeout_seconds", "The present election timeout.", .gauge) {
+      "\(Double(member.status.electionTimeout / 1_000_000) / 1000)"
+    }
     registry.register("etcd_mvcc_put_total", "Puts applied at this member.", .counter) {
       "\(member.changeCounts.puts)"
     }

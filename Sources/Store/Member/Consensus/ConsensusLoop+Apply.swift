@@ -14,6 +14,8 @@ extension ConsensusLoop {
     let position = news.position
     appliedIndex = position.appliedIndex
     appliedAt = eventLoop.now
+    // The result may have waited in the inbox, so only the timer measures the applier. This makes the window count.
+    delays?.record(0, for: .apply)
     for change in news.leaseChanges { leases.clock.apply(change, at: now.millisecondsUp) }
     let isNewTerm = position.appliedTerm > appliedTerm
     if isNewTerm { appliedTerm = position.appliedTerm }

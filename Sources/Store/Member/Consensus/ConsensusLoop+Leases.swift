@@ -24,19 +24,16 @@ struct LeaseManager {
   var requestedTerm: Term = 0
   var asked: [RequestID: (query: PendingLeaseQuery, at: NIODeadline)] = [:]
   var waiting: [PendingLeaseQuery] = []
-  private let electionTimeout: UInt64
-
-  init(electionTimeout: Duration) {
-    self.electionTimeout = electionTimeout.nanoseconds / 1_000_000
-  }
 
   var nextDeadline: MonotonicTime? {
     clock.nextDeadline.map { MonotonicTime(nanoseconds: $0 &* 1_000_000) }
   }
 
-  mutating func promote(_ stored: [StoredLease], term: Term, status: Status, now: MonotonicTime) {
+  mutating func promote(
+    _ stored: [StoredLease], term: Term, status: Status, now: MonotonicTime, electionTimeout: UInt64
+  ) {
     guard status.role == .leader, status.term == term else { return }
-    clock.promote(at: now.millisecondsUp, leases: stored, extension: electionTimeout)
+    clock.promote(at: now.millisecondsUp, leases: stored, extension: electionTimeout / 1_000_000)
   }
 
   var isWaiting: Bool { !asked.isEmpty || !waiting.isEmpty }

@@ -213,7 +213,7 @@ extension ConsensusLoop {
   /// Advances the learners' rounds, and gathers the planner's inputs.
   private func observe(_ raft: borrowing Raft) -> MembershipPlanner {
     let (membership, progress, now) = (raft.membership, raft.progress, now)
-    let timeout = parts.configuration.timing.electionTimeout.nanoseconds
+    let timeout = electionTimeout
     let present = (peers.links.compactMap(\.peer) + [myself]).sorted()
     let learners = progress.filter {
       membership.learners.contains($0.id) && present.contains($0.id) && $0.mode == .replicate

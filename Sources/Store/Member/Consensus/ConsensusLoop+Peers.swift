@@ -3,7 +3,6 @@ internal import Failpoints
 internal import Keyspace
 internal import Logging
 internal import MemberTable
-internal import Metrics
 internal import NIOCore
 internal import Raft
 internal import Reconfiguration
@@ -108,6 +107,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       id: myself,
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
       electionTimeout: configuration.timing.electionTimeout.nanoseconds,
+      maxElectionTimeout: configuration.timing.longestElectionTimeout.nanoseconds,
       maxBatchDelay: 5_000_000,
       maxInflightMessages: limits.maxInflightMessages,
       maxInflightBytes: limits.maxInflightBytes,
@@ -237,13 +237,11 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       respondToLeaseQuery(lease, id: id, renews: renews, for: peer)
     case .leaseResponse(let id, let response): receivedLeaseResponse(id, response)
     case .announce(let announcement): received(announcement, from: peer)
-    case .report(let report): monitor?.received(report: report, from: peer)
+    case .report(let report): received(report: report, from: peer)
     case .ping(let time):
       if let link = link(to: peer), link.speaksVersion4 { link.send(.pong(time)) }
     case .pong(let time):
-      if time <= now.nanoseconds {
-        parts.traffic[peer].roundTrips.record(nanoseconds: now.nanoseconds - time)
-      }
+      if time <= now.nanoseconds { measured(roundTrip: now.nanoseconds - time, to: peer) }
     case .hello, .welcome, .welcomeVersion4, .snapshotOffer, .snapshotResume, .snapshotChunk, .snapshotDone,
       .snapshotAccepted:
       logger.warning("unexpected frame type from peer", metadata: ["peer": "\(name(of: peer))"])

@@ -106,7 +106,9 @@ final class ConsensusLoop: @unchecked Sendable {
   private var awaitsApply = false
   var transfers: [PendingTransfer] = []
   var waiters: [Waiter] = []
-  var leases: LeaseManager
+  var leases = LeaseManager()
+  /// Nil if the timeouts are fixed.
+  var delays: DelayComparison?
   var snapshots = SnapshotState()
   /// Nil except in tests: see `Platform.applyDelay`.
   var delayedEntries: DelayedEntries?
@@ -143,7 +145,7 @@ final class ConsensusLoop: @unchecked Sendable {
     appliedAt = eventLoop.now
     nextRequestID = parts.seed
     delayedEntries = parts.platform.applyDelay.map { DelayedEntries(delay: $0) }
-    leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
+    if parts.configuration.timing.isAdaptive { delays = DelayComparison(now: appliedAt.uptimeNanoseconds) }
     published = Mutex(
       MemberStatus(
         raft: status, commitIndex: parts.restored.commit, appliedIndex: parts.restored.applied,
@@ -192,7 +194,9 @@ final class ConsensusLoop: @unchecked Sendable {
     case .transfer(let transfer): start(transfer)
     case .proposeAtLevel2(let proposal): proposeAtLevel2(proposal)
     case .changeMembers(let request): start(request)
-    case .durable(let ticket): step(.persisted(ticket))
+    case .durable(let ticket):
+      measureSync()
+      step(.persisted(ticket))
     case .applied(let batch): applied(batch)
     case .applyBlocked(let isBlocked): step(.stateMachineBlocked(isBlocked))
     case .entriesLoaded(let peer, let from, let entries):
@@ -205,7 +209,7 @@ final class ConsensusLoop: @unchecked Sendable {
     case .snapshotInstalled(let descriptor):
       snapshotInstalled(descriptor)
     case .leasesRead(let stored, let term):
-      leases.promote(stored, term: term, status: status, now: now)
+      leases.promote(stored, term: term, status: status, now: now, electionTimeout: electionTimeout)
     case .diagnostics(let promise, let wallClock): promise.succeed(diagnostics(wallClock: wallClock()))
     }
   }
@@ -257,7 +261,7 @@ final class ConsensusLoop: @unchecked Sendable {
     delayedEntries = nil
     proposals.waiting = []
     reads = ReadRounds()
-    leases = LeaseManager(electionTimeout: parts.configuration.timing.electionTimeout)
+    leases = LeaseManager()
     transfers = []
     _ = parts.pending.takeAll()
   }
@@ -280,6 +284,11 @@ final class ConsensusLoop: @unchecked Sendable {
   // MARK: Turns
 
   var now: MonotonicTime { MonotonicTime(nanoseconds: eventLoop.now.uptimeNanoseconds) }
+
+  /// The present election timeout, in nanoseconds.
+  var electionTimeout: UInt64 {
+    max(core?.raft.summary.electionTimeout ?? 0, parts.configuration.timing.electionTimeout.nanoseconds)
+  }
 
   func step(_ input: Input) {
     core?.raft.step(input, at: now)
@@ -319,13 +328,16 @@ final class ConsensusLoop: @unchecked Sendable {
     guard due < timerDue else { return }
     timer?.cancel()
     timerDue = due
-    timer = eventLoop.scheduleTask(deadline: .uptimeNanoseconds(due)) { self.timerFired() }
+    let expected = max(due, now.nanoseconds)
+    timer = eventLoop.scheduleTask(deadline: .uptimeNanoseconds(due)) { self.timerFired(expected: expected) }
   }
 
-  private func timerFired() {
+  private func timerFired(expected: UInt64) {
+    let lateness = max(now.nanoseconds, expected) - expected
     timerDue = .max
     timer = nil
     takeInbox()
+    measureDelays(lateness: lateness)
     stepNotingSuspicion(.tick)
     proposeLeaseWork()
     endTurn()
@@ -359,6 +371,7 @@ final class ConsensusLoop: @unchecked Sendable {
       published.commitIndex = summary.commitIndex
       published.appliedIndex = appliedIndex
       published.lastLogIndex = summary.lastIndex
+      published.electionTimeout = summary.electionTimeout
       published.leaderChanges = leaderChanges
       published.proposalsPending = pendingCount
       published.proposalsFailed = proposals.failedCount

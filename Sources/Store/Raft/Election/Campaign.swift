@@ -37,26 +37,28 @@ extension Raft {
   }
 
   /// Returns when to campaign: at a random time between one and two election timeouts from now (§5.2). Each
-  /// voter of higher priority adds a quarter of a timeout, and a blocked state machine adds four timeouts.
+  /// voter of higher priority adds a quarter of a timeout. A slow member adds two timeouts, and one whose state
+  /// machine is blocked four.
   mutating func electionDeadline() -> MonotonicTime {
-    let timeout = configuration.electionTimeout
+    let timeout = electionTimeout
     var preferred = 0
     if !configuration.priorities.isEmpty {
-      let own = configuration.priority(of: id)
-      preferred = log.membership.voters.count { configuration.priority(of: $0) > own }
+      let own = priority(of: id)
+      preferred = log.membership.voters.count { priority(of: $0) > own }
     }
-    let blockedDelay = isBlocked ? 4 * timeout : 0
+    let handicap = isBlocked ? 4 * timeout : slowMembers.contains(id) ? 2 * timeout : 0
     return now.advanced(
-      by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + blockedDelay)
+      by: timeout + random.below(timeout) + UInt64(preferred) * (timeout / 4) + handicap)
   }
 
   /// Asks the voters whether this member would win an election. No term changes, so a leader is not
   /// disrupted.
   mutating func startPreVote() {
+    noteSilentLeader()
     guard canCampaign else { return becomeFollower(of: nil, until: electionDeadline()) }
     guard !isSoleVoter else { return startCampaign(isTransfer: false) }
     leaveRole()
-    let half = configuration.electionTimeout / 2
+    let half = electionTimeout / 2
     var candidate = PreCandidate(since: now, deadline: now.advanced(by: half + random.below(half)))
     candidate.votes.record(id, granted: true)
     state = .preCandidate(candidate)
@@ -68,7 +70,7 @@ extension Raft {
     guard canCampaign, !(isTransfer && isBlocked) else { return }
     leaveRole()
     change(term: hardState.term + 1, vote: id)
-    let timeout = configuration.electionTimeout
+    let timeout = electionTimeout
     state = .candidate(
       Candidate(
         since: now, deadline: now.advanced(by: timeout / 2 + random.below(timeout)), isTransfer: isTransfer)
@@ -140,6 +142,7 @@ extension Raft {
       "cannot become leader without its own vote")
     // A blocked member gets a full `diskStallTimeout` as leader before it transfers leadership again.
     if blockedSince != nil { blockedSince = now }
+    timeout.recordLeader()
     let next = log.lastIndex + 1
     let peers = log.membership.all.filter { $0 != id }.map {
       Peer(id: $0, mode: .probe(Peer.Probe(next: next)), lastHeard: now, isOpen: !closed.contains($0))
@@ -165,6 +168,7 @@ extension Raft {
 
   /// Resets the election timer. Any message from the current term's leader counts as a heartbeat.
   mutating func hear(leader: MemberID) {
+    timeout.recordLeader()
     let deadline = electionDeadline()
     if case .follower = state {
       // A term has one leader, so what the follower knows about that leader's log remains valid.

@@ -11,6 +11,7 @@
 extension Raft {
   mutating func connectionClosed(to peer: MemberID) {
     closed.insert(peer)
+    if silentLeader?.id == peer { silentLeader = nil }
     switch state {
     case .follower(let follower) where follower.leader == peer:
       suspect(peer, declined: follower.declined)
@@ -54,7 +55,7 @@ extension Raft {
     state.follower?.contact = .suspected(leader)
     state.follower?.deadline = now.advanced(by: delay)
     state.follower?.declined = nil
-    if let declined, now.since(declined.at) < configuration.electionTimeout / 2 {
+    if let declined, now.since(declined.at) < electionTimeout / 2 {
       handlePreVote(declined.request, term: declined.term, from: declined.candidate)
     }
     if case .follower(let follower) = state, now >= follower.deadline { startPreVote() }
@@ -71,7 +72,7 @@ extension Raft {
     func place(_ at: Int) -> Int { (at + turn) % voters.count }
     var before = 0
     for (at, other) in voters.enumerated() where other != member {
-      let difference = configuration.priority(of: other) - configuration.priority(of: member)
+      let difference = priority(of: other) - priority(of: member)
       if difference > 0 || (difference == 0 && place(at) < place(own)) { before += 1 }
     }
     return before

@@ -10,7 +10,7 @@ extension Raft {
     case .leader: true
     case .follower(let follower):
       if case .heard(_, let at, _) = follower.contact {
-        now.since(at) < configuration.electionTimeout
+        now.since(at) < electionTimeout
       } else {
         false
       }

@@ -88,7 +88,7 @@ extension Raft {
     state.follower?.reads = ForwardedReads(
       underWay: ForwardedReads.Batch(
         context: lastContext, requests: follower.reads.queued,
-        retryAt: now.advanced(by: configuration.electionTimeout / 2)))
+        retryAt: now.advanced(by: timeout.patience(at: now) / 2)))
     send(.readIndex(context: lastContext), to: leader)
   }
 

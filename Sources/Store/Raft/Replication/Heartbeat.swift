@@ -12,13 +12,13 @@ extension Raft {
     state.leader?.heartbeatDeadline = next
   }
 
-  /// Check-quorum (§6.2 of the thesis): whether a quorum has responded within the election timeout. A leader
-  /// that is cut off must step down, so that it does not keep its clients waiting.
+  /// Check-quorum (§6.2 of the thesis): whether a quorum has responded in time. A leader that is cut off
+  /// must step down, so that it does not keep its clients waiting.
   private func hearsQuorum(_ leader: Leader) -> Bool {
     log.membership.hasQuorum { member in
       if member == id { return true }
       guard let at = leader.position(of: member) else { return false }
-      return now.since(leader.peers[at].lastHeard) <= configuration.electionTimeout
+      return now.since(leader.peers[at].lastHeard) <= timeout.patience(at: now)
     }
   }
 

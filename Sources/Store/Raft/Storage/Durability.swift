@@ -41,8 +41,11 @@ struct Durability: Sendable {
   var isIdle: Bool { pending.isEmpty }
 
   func hasStalled(for duration: UInt64, at now: MonotonicTime) -> Bool {
-    guard let oldest = pending.first(where: \.needsSync) else { return false }
-    return now.since(oldest.since) >= duration
+    syncWait(at: now).map { $0 >= duration } ?? false
+  }
+
+  func syncWait(at now: MonotonicTime) -> UInt64? {
+    pending.first(where: \.needsSync).map { now.since($0.since) }
   }
 
   /// Excludes a pause of this member from the age of pending writes, since it could not have seen them

@@ -1,5 +1,6 @@
 // Leadership transfer (§3.10 of the thesis). The leader refuses new proposals, brings the target up to date,
-// and then tells it to campaign. It abandons the transfer after one election timeout.
+// and then tells it to campaign. It abandons the transfer after one election timeout, or a little longer
+// if that is adaptive.
 
 extension Raft {
   mutating func transferLeadership(to target: MemberID?) {
@@ -8,7 +9,8 @@ extension Raft {
       leader.position(of: heir) != nil
     else { return }
     if let transfer = leader.transfer, transfer.target == heir { return }
-    state.leader?.transfer = Transfer(target: heir, deadline: now.advanced(by: configuration.electionTimeout))
+    let deadline = now.advanced(by: timeout.patience(at: now))
+    state.leader?.transfer = Transfer(target: heir, deadline: deadline)
   }
 
   /// Returns the best successor: the connected voter with the highest match index, and then the highest
@@ -16,8 +18,8 @@ extension Raft {
   func bestHeir(of leader: Leader) -> MemberID? {
     let candidates = leader.peers.filter { $0.isOpen && log.membership.voters.contains($0.id) }
     return candidates.max { left, right in
-      let leftPriority = configuration.priority(of: left.id)
-      let rightPriority = configuration.priority(of: right.id)
+      let leftPriority = priority(of: left.id)
+      let rightPriority = priority(of: right.id)
       return (left.match, leftPriority, right.id) < (right.match, rightPriority, left.id)
     }?.id
   }

@@ -138,7 +138,7 @@ final class SimulatedMember {
   var isEndangered: Bool { !endangeredIDs.isEmpty }
   var services: Services? { server?.services }
 
-  var electionTimeout: Duration { settings.timing.electionTimeout }
+  var electionTimeout: Duration { settings.timing.longestElectionTimeout }
 
   var name: String { configuration.name }
   var isRunning: Bool { process.isRunning }

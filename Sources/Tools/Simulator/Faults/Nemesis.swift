@@ -106,6 +106,7 @@ final class Nemesis {
       after(3 * Self.second, &random) { [world] in world.network.slow(path, by: 0) }
     case .lossyNetwork, .narrowNetwork, .clockDrift, .mixedConfiguration: return false
     case .membership, .authentication, .upgrade: return false
+    case .diskStall where options.isAdaptive && random.chance(0.5): slowDisk(&random)
     case .diskStall: member(&random).disk.stallOnce(UInt64(1 + random.below(4000)) * 1_000_000)
     case .syncFailure, .bitRot, .misdirectedWrite, .loseData: return corrupt(fault, &random)
     case .diskFull: fillDisk(&random)
@@ -116,6 +117,14 @@ final class Nemesis {
     case .ambush: ambush.lay(&random)
     }
     return true
+  }
+
+  /// Makes every write of the leader's log slow for a while.
+  private func slowDisk(_ random: inout SplitMix64) {
+    let victim = world.leader ?? member(&random)
+    world.tell(victim.name, "has a slow disk")
+    victim.disk.slowness = UInt64(50 + random.below(400)) * 1_000_000
+    after(4 * Self.second, &random) { victim.disk.slowness = 0 }
   }
 
   /// The log's disk, the keyspace's, or one that has both.

@@ -23,6 +23,7 @@ package struct Coverage: Sendable {
     case diskFull = "a full disk held up the log"
     case applyBlocked = "a full disk held up applying"
     case blockedLeaderLeft = "a leader that could not apply handed over"
+    case slowLeaderLeft = "a slow leader transferred leadership"
     case diskSpaceRecovered = "checkpoints found room again"
     case proposalRetried = "a proposal outlived its leader"
     case callUnknown = "a client never learned what became of its call"

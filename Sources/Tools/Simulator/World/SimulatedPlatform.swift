@@ -138,6 +138,8 @@ final class MemberDisk {
   var isKeyspaceFull = false
   /// Counts the data directories that have been lost or quarantined.
   private(set) var generation = 0
+  /// Every write of the log takes so many nanoseconds longer.
+  var slowness: UInt64 = 0
   private var stall: UInt64 = 0
 
   init(directory: String) {
@@ -155,6 +157,7 @@ final class MemberDisk {
     log.space = .max
     log.failsNextSync = false
     isKeyspaceFull = false
+    slowness = 0
   }
 
   /// The next write takes so much longer.
@@ -169,6 +172,6 @@ final class MemberDisk {
 
   func takeStall() -> UInt64 {
     defer { stall = 0 }
-    return stall
+    return stall + slowness
   }
 }

@@ -103,9 +103,7 @@ final class World {
       name: "simulated",
       members: (0..<options.members).map(member(on:)),
       dataDirectory: folder,
-      timing: Timing(
-        heartbeatInterval: .milliseconds(options.heartbeatMilliseconds),
-        electionTimeout: .milliseconds(options.electionMilliseconds)),
+      timing: options.timing,
       limits: limits)
     // What rots while it is in use is hardly ever read by chance within so short a run.
     if options.faults.contains(.bitRot) { configuration.checkInterval = .seconds(5) }
@@ -159,6 +157,7 @@ final class World {
       nemesis.ambush.noticed(.snapshot, member)
     case .tornWriteDiscarded: coverage.reach(.restartTornTail)
     case .proposalsRetried: coverage.reach(.proposalRetried)
+    case .slowLeaderTransferred: coverage.reach(.slowLeaderLeft)
     case .dataQuarantined:
       coverage.reach(.dataQuarantined)
       member.explain("quarantined its data", by: Fault.corrupting)

@@ -42,6 +42,7 @@ struct Scenario {
   var cut: Set<[String]> = []
   var time: UInt64 = 1_000_000_000
   var seed: UInt64 = 1
+  var maxElectionTimeout: UInt64?
   var maxBatchDelay: UInt64 = 0
   var maxCachedBytes = 1 << 20
   var requests: [UInt64: String] = [:]
@@ -63,7 +64,7 @@ struct Scenario {
     return Raft(
       configuration: RaftConfiguration(
         id: id(name), heartbeatInterval: 20_000_000, electionTimeout: 100_000_000,
-        maxBatchDelay: maxBatchDelay,
+        maxElectionTimeout: maxElectionTimeout, maxBatchDelay: maxBatchDelay,
         maxInflightMessages: 4, maxUncommittedBytes: 64, maxEntryBytes: 32, maxCachedBytes: maxCachedBytes,
         seed: seed),
       restoring: restored, at: now)
