@@ -5,12 +5,13 @@ programs that need a real machine.
 """
 
 import contextlib
+import ctypes
 import os
 import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Self
 
@@ -67,6 +68,22 @@ def hierarchies() -> list[tuple[Path, str, Path]]:
     return found
 
 
+@contextlib.contextmanager
+def network_of(process: int) -> Iterator[None]:
+    """Moves this thread into the process's network namespace. What it starts meanwhile stays there."""
+
+    def enter(namespace: int) -> None:
+        if ctypes.CDLL(None, use_errno=True).setns(namespace, 0) != 0:
+            raise OSError(ctypes.get_errno(), "cannot enter the network namespace")
+
+    with open("/proc/thread-self/ns/net") as own, open(f"/proc/{process}/ns/net") as other:
+        enter(other.fileno())
+        try:
+            yield
+        finally:
+            enter(own.fileno())
+
+
 def remove_cgroup(cgroup: Path) -> None:
     """Processes that were killed take a moment to leave."""
 
@@ -83,6 +100,8 @@ class Hosts:
 
     def __init__(self, addresses: Mapping[str, str]) -> None:
         self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), addresses
+        # Process 1 of each host, by its ID on this machine.
+        self.processes: dict[str, int] = {}
         self.environment = {
             "PATH": f"/run/bin:{UNPACKED}/bin:/usr/sbin:/usr/bin:/sbin:/bin",
             "UNPACKED": str(UNPACKED),
@@ -103,7 +122,9 @@ class Hosts:
             self.switch = self.hold(stack, ["unshare", "--net", "sh", "-c", "echo ready; exec cat"])
             self.configure(
                 self.switch.pid,
-                "link add br0 type bridge",
+                "link set lo up",
+                # Otherwise the bridge has the lowest address of its ports, which changes when one is cut off.
+                "link add br0 address 02:00:00:00:00:01 type bridge",
                 "address add 10.0.0.1/24 dev br0",
                 "link set br0 up",
             )
@@ -131,6 +152,20 @@ class Hosts:
             assert process.returncode == 0, f"on {host}:\n{script}\n{outputs[-1]}"
         return "".join(outputs)
 
+    def path(self, host: str, path: str) -> Path:
+        """Where this machine sees a file of the host."""
+        return Path(f"/proc/{self.processes[host]}/root{path}")
+
+    @contextlib.contextmanager
+    def cut_off(self, host: str) -> Iterator[None]:
+        """The switch drops the host's packets. Its link stays up, so nobody is told."""
+        # With ARP on, the switch's own kernel would still respond on the port.
+        self.configure(self.switch.pid, f"link set {host} arp off nomaster")
+        try:
+            yield
+        finally:
+            self.configure(self.switch.pid, f"link set {host} arp on master br0")
+
     def hold(self, stack: contextlib.ExitStack, command: list[str]) -> subprocess.Popen[bytes]:
         """The process ends when its input does, so also if this one is killed."""
         process = subprocess.Popen(
@@ -154,6 +189,7 @@ class Hosts:
         init = ["unshare", *namespaces.split(), "sh", "-c", HOST_INIT, "sh", str(directory), name, mounts]
         outer = self.hold(stack, ["sh", "-c", f'{enter}\nexec "$@"', "sh", *init])
         process = int(Path(f"/proc/{outer.pid}/task/{outer.pid}/children").read_text())
+        self.processes[name] = process
         self.configure(
             self.switch.pid,
             f"link add {name} type veth peer eth0 netns {process}",
