@@ -80,7 +80,7 @@ fuzz:
 	scripts/fuzz $(ARGS)
 
 bench: build
-	scripts/setup test
+	scripts/setup bench
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
 	for part in floor scaling watchers lists maintenance capacity distance; do \
 	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \

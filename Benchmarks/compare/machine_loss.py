@@ -1,189 +1,208 @@
 #!/usr/bin/env python3
-"""How long the Kubernetes API is away when the store's leader and an API server fall silent together.
+"""How long the Kubernetes API is away when a master falls silent, beside kubeadm's control plane.
 
-Each round freezes the leader and the busiest API server with SIGSTOP, under `tern up` with default timeouts.
-TERN in the environment names the program's file.
+docs/benchmarks.md has the method. It fails if Tern loses a write, a node or a request to a Service,
+restarts a container, or breaks the API's guarantees. All but `up` need root. TERN and ETCD in the environment
+name the programs' files.
 """
 
 import argparse
 import contextlib
-import http.client
 import json
 import os
-import signal
-import socket
 import statistics
 import sys
-import threading
 import time
 from collections.abc import Iterator
 from typing import Any
 
-import workloads  # noqa: F401
+import machine_clusters
+from api_clients import CONFIG_MAPS, FAILURES, SELECTOR, Client, Server, Visitor, Watcher, Writer, call
+from machine_clusters import Cluster
 
 # isort: split
-# Importing `workloads` has put Tests/Integration on the path.
-import cluster  # type: ignore[import-not-found]
-import kube  # type: ignore[import-not-found]
+# Importing `machine_clusters` has put Tests/Integration on the path.
+import api_history  # type: ignore[import-not-found]
+import namespace_hosts  # type: ignore[import-not-found]
 import polling  # type: ignore[import-not-found]
-import up_cluster  # type: ignore[import-not-found]
 
-CLIENTS = 6
-REPLICAS = 3
-CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
-JSON = {"Content-Type": "application/json"}
-FAILURES = (OSError, http.client.HTTPException)
-TIMEOUT = 60
-
-
-class Client(threading.Thread):
-    """Repeats `step` on one kept HTTP/1.1 connection, which it opens again only when it breaks."""
-
-    def __init__(self, up: Any, port: int) -> None:
-        super().__init__(daemon=True)
-        context = kube.administrator(up.kubeconfig.parent)
-        self.connection = http.client.HTTPSConnection("127.0.0.1", port, context=context, timeout=TIMEOUT)
-        # For each write that the client has seen succeed: when it was sent, when that was, and its name.
-        self.seen: list[tuple[float, float, str]] = []
-        self.is_stopped = False
-
-    def run(self) -> None:
-        while not self.is_stopped:
-            try:
-                self.step()
-            except FAILURES:
-                self.connection.close()
-            time.sleep(0.01)
-
-    def step(self) -> None:
-        raise NotImplementedError
-
-    def gap(self, fault: float) -> float:
-        """The time until it saw a write that was sent after the fault."""
-        times = polling.eventually(lambda: [at for sent, at, _ in self.seen if sent > fault], TIMEOUT)
-        return float(times[0]) - fault
+SYSTEMS = {
+    "up": ("Tern, `tern up`", machine_clusters.local),
+    "tern": ("Tern, five hosts", machine_clusters.deployed),
+    "kubeadm": ("kubeadm, haproxy, keepalived", machine_clusters.upstream),
+}
+DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
+PODS = "/api/v1/namespaces/default/pods"
+SCHEDULING = "A new Deployment has a bound pod"
+# In seconds. A master is away at least so long, which is more than the Leases of its components last.
+OUTAGE = 4
+TIMEOUT = 180
+Gaps = dict[str, list[float]]
 
 
-class Writer(Client):
-    def step(self) -> None:
-        sent = time.monotonic()
-        name = f"{self.ident}-{sent:.6f}"
-        self.connection.request("POST", CONFIG_MAPS, json.dumps({"metadata": {"name": name}}), JSON)
-        response = self.connection.getresponse()
-        response.read()
-        if response.status == http.HTTPStatus.CREATED:
-            self.seen.append((sent, time.monotonic(), name))
+def request(server: Server, method: str, path: str, body: Any = None, accepting: int = 200) -> Any:
+    """Repeats it, on a new connection each time, until it succeeds or has the status `accepting`."""
+
+    def attempt() -> bytes | None:
+        with contextlib.closing(server.connection()) as connection:
+            connection.timeout = 5
+            status, content = call(connection, method, path, body)
+            return content if status < 300 or status == accepting else None
+
+    return json.loads(polling.eventually(attempt, TIMEOUT, f"{method} {path}", ignoring=FAILURES))
 
 
-class Watcher(Client):
-    version = ""
-
-    def step(self) -> None:
-        self.connection.request("GET", f"{CONFIG_MAPS}?watch=true&resourceVersion={self.version}")
-        for line in self.connection.getresponse():
-            metadata = json.loads(line)["object"]["metadata"]
-            self.version = metadata["resourceVersion"]
-            with contextlib.suppress(ValueError):
-                sent = float(metadata["name"].rpartition("-")[2])
-                self.seen.append((sent, time.monotonic(), metadata["name"]))
+def schedule(api: Server, name: str) -> float:
+    """When a new Deployment had a pod on a node, which takes two controllers and the scheduler."""
+    container = {"name": "app", "image": "localhost/tern-demo"}
+    pod = {
+        "containers": [container],
+        "tolerations": [{"operator": "Exists"}],
+        "terminationGracePeriodSeconds": 0,
+    }
+    labels = {"app": name}
+    spec = {"selector": {"matchLabels": labels}, "template": {"metadata": {"labels": labels}, "spec": pod}}
+    request(api, "POST", DEPLOYMENTS, {"metadata": {"name": name}, "spec": spec}, accepting=409)
+    bound = f"{PODS}?labelSelector=app%3D{name}&fieldSelector=spec.nodeName!%3D"
+    polling.eventually(lambda: request(api, "GET", bound)["items"], TIMEOUT, f"{name} has a bound pod")
+    return time.monotonic()
 
 
 @contextlib.contextmanager
-def running_cluster() -> Iterator[tuple[Any, int, list[int]]]:
-    """The cluster, and the ports of its balancer and of its API servers."""
-    port, *replicas = cluster.free_ports(1 + REPLICAS)
-    addresses = json.dumps([f"127.0.0.1:{replica}" for replica in replicas])
-    config = f"""
-        kubernetes = {{ address = "127.0.0.1:{port}", replicas = {addresses} }}
-        nodes = {{ count = 2, runtime = "simulated" }}
-        """
-    up = up_cluster.UpCluster(cluster.Cluster(size=3, config=config, failover=True))
-    try:
-        up.tern("up", "--detach")
-        yield up, port, replicas
-    finally:
-        up.run(up.masters.binary, "down")
-        up.masters.close()
+def running_clients(cluster: Cluster) -> Iterator[dict[str, list[Client]]]:
+    """The clients of each row of the table."""
+    rows: dict[str, list[Client]] = {}
 
+    def start(row: str, kind: type[Client], server: Server, count: int) -> None:
+        for client in (kind(server) for _ in range(count)):
+            rows.setdefault(row, []).append(client)
+            client.start()
 
-def process_of(up: Any, name: str) -> int:
-    member = next((member for member in up.masters.members if member.name == name), None)
-    return int(((member.data if member else up.data / name) / "tern.pid").read_text())
-
-
-def creations(up: Any, replica: int) -> float:
-    """How many ConfigMaps the API server on that port has created."""
-    lines = up.kubectl(f"--server=https://127.0.0.1:{replica}", "get", "--raw=/metrics").splitlines()
-    words = ("apiserver_request_total{", '"configmaps"', '"POST"')
-    return sum(float(line.split()[-1]) for line in lines if all(word in line for word in words))
-
-
-def busiest(up: Any, replicas: list[int]) -> str:
-    before = [creations(up, replica) for replica in replicas]
-    time.sleep(1)
-    shares = [creations(up, replica) - count for replica, count in zip(replicas, before, strict=True)]
-    return f"apiserver-{shares.index(max(shares)) + 1}"
-
-
-def pod_start(up: Any, name: str, fault: float) -> float:
-    """The time until a new Deployment has a running pod, which takes controllers, scheduler and kubelet."""
-    up.kubectl("create", "deployment", name, "--image=app")
-    up.kubectl("rollout", "status", f"deployment/{name}", f"--timeout={TIMEOUT}s")
-    return time.monotonic() - fault
-
-
-def measure(up: Any, port: int, replicas: list[int], rounds: int) -> dict[str, list[float]]:
-    writers: list[Client] = [Writer(up, port) for _ in range(CLIENTS)]
-    watchers: list[Client] = [Watcher(up, port) for _ in range(REPLICAS)]
-    for client in writers + watchers:
-        client.start()
-    rows: dict[str, list[float]] = {}
-    for number in range(rounds):
-        time.sleep(2)
-        # Clients stay where they are, so only new connections give the last victim its share again.
-        for client in writers + watchers:
-            with contextlib.suppress(OSError, AttributeError):
-                client.connection.sock.shutdown(socket.SHUT_RDWR)
-        replica = busiest(up, replicas)
-        leader = next(member for member in up.masters.members if member.is_leader())
-        victims = [process_of(up, leader.name), process_of(up, replica)]
+    with cluster.client_go() as proxy:
+        start("Writes, HTTP/1.1", Writer, cluster.api, 3)
+        start("Writes, client-go", Writer, proxy, 1)
+        start("Watches, HTTP/1.1", Watcher, cluster.api, 3)
+        start("Watches, client-go", Watcher, proxy, 1)
+        if cluster.pod:
+            service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
+            with namespace_hosts.network_of(cluster.pod):
+                start("Writes from a pod", Writer, service, 2)
+                start("Watches from a pod", Watcher, service, 2)
         try:
-            for victim in victims:
-                os.kill(victim, signal.SIGSTOP)
-            fault = time.monotonic()
-            gaps = {
-                "Writes": max(writer.gap(fault) for writer in writers),
-                "Watches": max(watcher.gap(fault) for watcher in watchers),
-                "A new Deployment is rolled out": pod_start(up, f"round-{number}", fault),
-            }
+            yield rows
         finally:
-            for victim in victims:
-                os.kill(victim, signal.SIGCONT)
-        print(f"round {number + 1}:", *(f"{gap:.3f} s" for gap in gaps.values()), file=sys.stderr)
-        for row, gap in gaps.items():
-            rows.setdefault(row, []).append(gap)
-    for client in writers + watchers:
-        client.is_stopped = True
-    acknowledged = {name for writer in writers for _, _, name in list(writer.seen)}
+            for client in (client for clients in rows.values() for client in clients):
+                client.is_stopped = True
+                client.reconnect()
+
+
+def slowest(clients: list[Client], fault: float) -> float:
+    polling.eventually(lambda: all(client.gap(fault) for client in clients), TIMEOUT, "clients resume")
+    return max(client.gap(fault) or 0 for client in clients)
+
+
+def settle(cluster: Cluster, clients: list[Client]) -> None:
+    for server in cluster.servers:
+        request(server, "GET", "/api/v1/namespaces/default")
+    # haproxy needs two checks, 2 s apart, to use a server again.
+    time.sleep(5)
+    # Clients stay where they are, so only new connections give the last victim its share again.
+    for client in clients:
+        client.reconnect()
+    slowest(clients, time.monotonic() + 0.5)
+
+
+def play_rounds(cluster: Cluster, rows: dict[str, list[Client]], rounds: int) -> Gaps:
+    gaps: Gaps = {}
+    schedule(cluster.api, "first")
+    for number in range(rounds):
+        settle(cluster, [client for clients in rows.values() for client in clients])
+        with cluster.lose_master(number):
+            fault = time.monotonic()
+            # Until then a new connection could wait out a lost SYN, which would hide the controllers' time.
+            polling.eventually(lambda at=fault: any(c.gap(at) for c in rows["Writes, HTTP/1.1"]), TIMEOUT)
+            bound = schedule(cluster.api, f"round-{number}") - fault
+            found = {row: slowest(clients, fault) for row, clients in rows.items()} | {SCHEDULING: bound}
+            time.sleep(max(0, fault + OUTAGE - time.monotonic()))
+        request(cluster.api, "DELETE", f"{DEPLOYMENTS}/round-{number}", accepting=404)
+        print(f"round {number + 1}:", *(f"{gap:.3f}" for gap in found.values()), file=sys.stderr)
+        for row, gap in found.items():
+            gaps.setdefault(row, []).append(gap)
+    return gaps
+
+
+def measure(cluster: Cluster, rounds: int) -> Gaps:
+    with running_clients(cluster) as rows:
+        gaps = play_rounds(cluster, rows, rounds)
+    acknowledged = {
+        name for clients in rows.values() for client in clients for _, _, name in list(client.seen)
+    }
     stored = {
-        item["metadata"]["name"] for item in json.loads(up.kubectl("get", "--raw", CONFIG_MAPS))["items"]
+        item["metadata"]["name"] for item in request(cluster.api, "GET", f"{CONFIG_MAPS}?{SELECTOR}")["items"]
     }
     if lost := acknowledged - stored:
         sys.exit(f"{len(lost)} acknowledged writes were lost, such as {min(lost)}")
-    print(f"None of {len(acknowledged):,} acknowledged writes was lost.\n")
-    return rows
+    print(f"None of {len(acknowledged):,} acknowledged writes was lost.", file=sys.stderr)
+    return gaps
+
+
+def workload_state(api: Server) -> list[Any]:
+    """What changes if a node becomes unready, or a container of the Service is restarted or replaced."""
+    nodes = request(api, "GET", "/api/v1/nodes")["items"]
+    pods = request(api, "GET", f"{PODS}?labelSelector=app%3Dweb")["items"]
+    conditions = [each for node in nodes for each in node["status"]["conditions"] if each["type"] == "Ready"]
+    return [
+        *((condition["status"], condition["lastTransitionTime"]) for condition in conditions),
+        *(status["containerID"] for pod in pods for status in pod["status"]["containerStatuses"]),
+    ]
+
+
+@contextlib.contextmanager
+def unharmed(cluster: Cluster) -> Iterator[None]:
+    """Exits unless the nodes, the pods, the Service and the API's guarantees outlast the block."""
+    before = workload_state(cluster.api)
+    visitor = cluster.service and Visitor(cluster.service)
+    if visitor:
+        visitor.start()
+    addresses = [(server.host, server.port) for server in (cluster.api, *cluster.servers)]
+    with api_history.ApiHistory(addresses, cluster.api.context) as history:
+        yield
+    if visitor:
+        visitor.is_stopped = True
+        if visitor.failures:
+            sys.exit(f"{visitor.failures} requests to the Service failed")
+        print(f"None of {len(visitor.seen):,} requests to the Service failed.", file=sys.stderr)
+    if (after := workload_state(cluster.api)) != before:
+        sys.exit(f"nodes or containers have changed from {before} to {after}")
+    history.check()
+    print("No node or container changed, and the checker found nothing.", file=sys.stderr)
+
+
+def print_table(columns: dict[str, Gaps]) -> None:
+    def cell(gaps: list[float] | None) -> str:
+        return f"{statistics.median(gaps):.2f}, {max(gaps):.2f}" if gaps else ""
+
+    print("| Median, maximum (s) |", " | ".join(columns), "|\n|---|" + "--:|" * len(columns))
+    for row in dict.fromkeys(row for gaps in sorted(columns.values(), key=len, reverse=True) for row in gaps):
+        print(f"| {row} |", " | ".join(cell(gaps.get(row)) for gaps in columns.values()), "|")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--rounds", type=int, default=20)
     parser.add_argument("--quick", action="store_const", const=3, dest="rounds", help="three rounds")
-    rounds = parser.parse_args().rounds
-    with running_cluster() as (up, port, replicas):
-        rows = measure(up, port, replicas, rounds)
-    print("| | Median (ms) | Maximum (ms) |\n|---|--:|--:|")
-    for row, gaps in rows.items():
-        print(f"| {row} | {statistics.median(gaps) * 1000:,.0f} | {max(gaps) * 1000:,.0f} |")
+    parser.add_argument("--only", nargs="+", choices=SYSTEMS, default=list(SYSTEMS))
+    arguments = parser.parse_args()
+    columns = {}
+    for system in arguments.only:
+        title, running = SYSTEMS[system]
+        if system != "up" and os.geteuid() != 0:
+            print(f"{title}: skipped, because namespaces need root", file=sys.stderr)
+            continue
+        print(title, file=sys.stderr)
+        with running() as cluster, contextlib.nullcontext() if system == "kubeadm" else unharmed(cluster):
+            columns[title] = measure(cluster, arguments.rounds)
+    print_table(columns)
 
 
 if __name__ == "__main__":

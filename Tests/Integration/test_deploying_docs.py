@@ -1,24 +1,17 @@
 """Runs the commands of docs/operating/deploying.md as they are written, on five hosts that are namespaces."""
 
+import os
 import re
+import subprocess
+import sys
 
 import pytest
 
-from cluster import ROOT
+from cluster import ROOT, tern_binary
+from deploying_guide import MASTERS, NODES, deploy
 from namespace_hosts import Hosts
 
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes]
-
-MASTERS = {f"master-{number}": f"10.0.0.1{number}" for number in (1, 2, 3)}
-NODES = {f"node-{number}": f"10.0.0.2{number}" for number in (1, 2)}
-PLACES = {"each master": list(MASTERS), "each node": list(NODES), "master-1": ["master-1"]}
-
-
-def blocks():
-    page = (ROOT / "docs/operating/deploying.md").read_text()
-    section = page.split("\n## Three masters and some nodes\n")[1].split("\n## ")[0]
-    for script in re.findall(r"```sh\n(.*?)```", section, re.DOTALL):
-        yield PLACES[script.split("\n")[0].removeprefix("# On ")], script
 
 
 def repeated(command):
@@ -27,7 +20,7 @@ def repeated(command):
 
 def test_bare_machines_become_a_cluster_that_outlives_a_master():
     with Hosts(MASTERS | NODES) as hosts:
-        outputs = [hosts.run(places, script) for places, script in blocks()]
+        outputs = deploy(hosts)
 
         # The load balancer, and then the Service's name from inside a pod.
         assert len(re.findall(r"^web-\w+-\w+$", outputs[-1], re.MULTILINE)) == 2, outputs[-1]
@@ -39,7 +32,8 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
             'tern token list --output json | grep -o \'"id" : ".*"\' | cut -d\'"\' -f4'
             " | xargs tern token delete",
         )
-        units = "tern-apiserver tern-scheduler tern-controller-manager tern-cloud-controller-manager"
+        units = "tern-apiserver tern-balancer tern-scheduler tern-controller-manager"
+        units += " tern-cloud-controller-manager"
         hosts.run(["master-1"], f"systemctl stop {units} tern-master@master-1")
         hosts.run(list(NODES), "systemctl restart tern-node")
         script = """
@@ -53,3 +47,13 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
         endpoints = "kubectl --kubeconfig /var/lib/tern/kubernetes/admin.conf get endpoints kubernetes"
         hosts.run(["master-2"], repeated(f"{endpoints} | grep -F ' 10.0.0.12:6443,10.0.0.13:6443 '"))
         assert output.endswith("restarts 0 0 0 0")
+
+
+def test_each_master_is_cut_off_in_turn_and_nothing_is_lost():
+    # It fails on a lost write, node or request, a restarted container, or a finding of the checker.
+    command = [sys.executable, ROOT / "Benchmarks/compare/machine_loss.py", "--only", "tern", "--rounds", "3"]
+
+    done = subprocess.run(command, env=os.environ | {"TERN": tern_binary()}, capture_output=True, text=True)
+
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert "| Watches from a pod |" in done.stdout

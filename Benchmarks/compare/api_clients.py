@@ -1,0 +1,119 @@
+"""Ordinary clients of the Kubernetes API and of a Service, which record when they were served."""
+
+import contextlib
+import dataclasses
+import http.client
+import json
+import socket
+import ssl
+import threading
+import time
+from typing import Any
+
+CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
+LABELS = {"app": "probe"}
+SELECTOR = "labelSelector=app%3Dprobe"
+FAILURES = (OSError, http.client.HTTPException)
+# In seconds. Where nobody resets a dead connection, this ends the client's wait.
+TIMEOUT = 30
+
+
+@dataclasses.dataclass(frozen=True)
+class Server:
+    host: str
+    port: int
+    # None for plain HTTP.
+    context: ssl.SSLContext | None = None
+
+    def connection(self) -> http.client.HTTPConnection:
+        if self.context is None:
+            return http.client.HTTPConnection(self.host, self.port, timeout=TIMEOUT)
+        return http.client.HTTPSConnection(self.host, self.port, context=self.context, timeout=TIMEOUT)
+
+
+def call(
+    connection: http.client.HTTPConnection, method: str, path: str, body: Any = None
+) -> tuple[int, bytes]:
+    connection.request(method, path, body and json.dumps(body), {"Content-Type": "application/json"})
+    response = connection.getresponse()
+    return response.status, response.read()
+
+
+class Client(threading.Thread):
+    """Repeats `step` on one kept HTTP/1.1 connection, which it opens again only when it breaks."""
+
+    pause = 0.02
+
+    def __init__(self, server: Server) -> None:
+        super().__init__(daemon=True)
+        self.connection = server.connection()
+        # For each write that the client has seen succeed: when it was sent, when that was, and its name.
+        self.seen: list[tuple[float, float, str]] = []
+        self.failures = 0
+        self.is_stopped = False
+
+    def run(self) -> None:
+        while not self.is_stopped:
+            try:
+                self.step()
+            except FAILURES:
+                self.failures += 1
+                self.connection.close()
+            time.sleep(self.pause)
+
+    def step(self) -> None:
+        raise NotImplementedError
+
+    def reconnect(self) -> None:
+        with contextlib.suppress(OSError, AttributeError):
+            self.connection.sock.shutdown(socket.SHUT_RDWR)
+
+    def gap(self, fault: float) -> float | None:
+        """The time until it saw a write that was sent after the fault, if it has."""
+        return next((at - fault for sent, at, _ in self.seen if sent > fault), None)
+
+
+class Writer(Client):
+    def step(self) -> None:
+        sent = time.monotonic()
+        name = f"{self.native_id}-{sent:.6f}"
+        status, _ = call(self.connection, "POST", CONFIG_MAPS, {"metadata": {"name": name, "labels": LABELS}})
+        if status == http.HTTPStatus.CREATED:
+            self.seen.append((sent, time.monotonic(), name))
+
+
+class Watcher(Client):
+    version = ""
+
+    def step(self) -> None:
+        self.connection.request("GET", f"{CONFIG_MAPS}?{SELECTOR}&watch=true&resourceVersion={self.version}")
+        response = self.connection.getresponse()
+        if response.status != http.HTTPStatus.OK:
+            raise http.client.HTTPException(response.reason)
+        for line in response:
+            if not line.endswith(b"\n"):
+                raise http.client.IncompleteRead(line)
+            event = json.loads(line)
+            if event["type"] == "ADDED":
+                metadata = event["object"]["metadata"]
+                self.version = metadata["resourceVersion"]
+                sent = float(metadata["name"].rpartition("-")[2])
+                self.seen.append((sent, time.monotonic(), metadata["name"]))
+            elif event["object"].get("code") == http.HTTPStatus.GONE:
+                self.version = ""
+        self.connection.close()
+
+
+class Visitor(Client):
+    """A client of a Service, with a new connection for each request."""
+
+    pause = 0.05
+
+    def step(self) -> None:
+        sent = time.monotonic()
+        self.connection.timeout = 1
+        status, _ = call(self.connection, "GET", "/")
+        self.connection.close()
+        if status != http.HTTPStatus.OK:
+            raise http.client.HTTPException(status)
+        self.seen.append((sent, time.monotonic(), ""))

@@ -1,0 +1,157 @@
+"""The clusters of machine_loss.py and stability.py, and how each loses a master."""
+
+import contextlib
+import dataclasses
+import json
+import os
+import re
+import signal
+import ssl
+import subprocess
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+import workloads  # noqa: F401
+
+# isort: split
+# Importing `workloads` has put Tests/Integration on the path.
+import cluster  # type: ignore[import-not-found]
+import deploying_guide as guide  # type: ignore[import-not-found]
+import kube  # type: ignore[import-not-found]
+import kubeadm_masters
+import namespace_hosts  # type: ignore[import-not-found]
+import up_cluster  # type: ignore[import-not-found]
+from api_clients import Server
+
+SERVICE_IP = "10.96.0.1"
+
+
+@dataclasses.dataclass
+class Cluster:
+    # The one address of the API, and the API servers behind it.
+    api: Server
+    servers: list[Server]
+    kubeconfig: Path
+    # Takes away the master of a round, given the round's number.
+    lose_master: Callable[[int], contextlib.AbstractContextManager[None]]
+    # Only where machines are namespaces.
+    hosts: Any = None
+    # Only with real nodes: a Service's load balancer, and a process in one of its pods.
+    service: Server | None = None
+    pod: int | None = None
+
+    def kubectl(self, *arguments: str) -> str:
+        return subprocess.check_output([kube.KUBECTL, "--kubeconfig", self.kubeconfig, *arguments], text=True)
+
+    @contextlib.contextmanager
+    def client_go(self) -> Iterator[Server]:
+        """A way to the API through the kept HTTP/2 connection of kubectl."""
+        command = [kube.KUBECTL, "--kubeconfig", self.kubeconfig, "proxy", "--port=0"]
+        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as proxy:
+            try:
+                assert proxy.stdout
+                yield Server("127.0.0.1", int(proxy.stdout.readline().rpartition(":")[2]))
+            finally:
+                proxy.kill()
+
+
+def metric(text: str, *words: str) -> float:
+    """The sum of the samples whose lines have all these words."""
+    lines = (line for line in text.splitlines() if not line.startswith("#"))
+    return sum(float(line.split()[-1]) for line in lines if all(word in line for word in words))
+
+
+@contextlib.contextmanager
+def local() -> Iterator[Cluster]:
+    """`tern up`. A round freezes the store's leader and the busiest API server."""
+    port, *replicas = cluster.free_ports(4)
+    addresses = json.dumps([f"127.0.0.1:{replica}" for replica in replicas])
+    config = f"""
+        kubernetes = {{ address = "127.0.0.1:{port}", replicas = {addresses} }}
+        nodes = {{ count = 2, runtime = "simulated" }}
+        """
+    up = up_cluster.UpCluster(cluster.Cluster(size=3, config=config, failover=True))
+
+    def creations(replica: int) -> float:
+        text = up.kubectl(f"--server=https://127.0.0.1:{replica}", "get", "--raw=/metrics")
+        return metric(text, "apiserver_request_total{", '"configmaps"', '"POST"')
+
+    @contextlib.contextmanager
+    def freeze(_: int) -> Iterator[None]:
+        before = [creations(replica) for replica in replicas]
+        time.sleep(1)
+        shares = [creations(replica) - count for replica, count in zip(replicas, before, strict=True)]
+        leader = next(member for member in up.masters.members if member.is_leader())
+        directories = leader.data, up.data / f"apiserver-{shares.index(max(shares)) + 1}"
+        with contextlib.ExitStack() as stack:
+            for victim in [int((directory / "tern.pid").read_text()) for directory in directories]:
+                stack.callback(os.kill, victim, signal.SIGCONT)
+                os.kill(victim, signal.SIGSTOP)
+            yield
+
+    try:
+        up.tern("up", "--detach")
+        context = kube.administrator(up.kubeconfig.parent)
+        api, *servers = (Server("127.0.0.1", each, context) for each in (port, *replicas))
+        yield Cluster(api, servers, up.kubeconfig, freeze)
+    finally:
+        up.run(up.masters.binary, "down")
+        up.masters.close()
+
+
+def on_hosts(hosts: Any, context: ssl.SSLContext, kubeconfig: str) -> Cluster:
+    """A round cuts off one master, each in turn."""
+    masters = list(guide.MASTERS)
+    copy = hosts.directory / "admin.conf"
+    copy.write_text(hosts.run(["master-1"], f"cat {kubeconfig}"))
+    servers = [Server(address, 6443, context) for address in guide.MASTERS.values()]
+    api = Server(guide.API_ADDRESS[0], guide.API_ADDRESS[1], context)
+    return Cluster(api, servers, copy, lambda number: hosts.cut_off(masters[number % len(masters)]), hosts)
+
+
+def processes_of(hosts: Any, host: str) -> list[int]:
+    """Those of its containers too."""
+    found = []
+    for cgroups in Path("/proc").glob("[0-9]*/cgroup"):
+        with contextlib.suppress(OSError):
+            if f"/tern-host-{os.getpid()}-{host}" in cgroups.read_text():
+                found.append(int(cgroups.parent.name))
+    return found
+
+
+def process_in_pod(hosts: Any, address: str) -> int:
+    for process in (process for node in guide.NODES for process in processes_of(hosts, node)):
+        with contextlib.suppress(OSError):
+            if re.search(
+                rf"{re.escape(address)}\s+/32 host LOCAL", Path(f"/proc/{process}/net/fib_trie").read_text()
+            ):
+                return process
+    raise LookupError(f"no pod has the address {address}")
+
+
+@contextlib.contextmanager
+def deployed() -> Iterator[Cluster]:
+    """The deployment guide's cluster. The caller runs on its link."""
+    with namespace_hosts.Hosts(guide.MASTERS | guide.NODES) as hosts:
+        guide.deploy(hosts)
+        context = kube.administrator(hosts.directory / "master-1/lib/tern/kubernetes")
+        tern = on_hosts(hosts, context, "~/.kube/config")
+        with namespace_hosts.network_of(hosts.switch.pid):
+            address = tern.kubectl("get", "service/web", "-o=jsonpath={.status.loadBalancer.ingress[0].ip}")
+            tern.service = Server(address, 80)
+            address = tern.kubectl("get", "pods", "-l=app=web", "-o=jsonpath={.items[0].status.podIP}")
+            tern.pod = process_in_pod(hosts, address)
+            yield tern
+
+
+@contextlib.contextmanager
+def upstream() -> Iterator[Cluster]:
+    """kubeadm's control plane behind haproxy and keepalived. The caller runs on its link."""
+    with namespace_hosts.Hosts(guide.MASTERS) as hosts:
+        context = kubeadm_masters.deploy(hosts, guide.API_ADDRESS)
+        peer = on_hosts(hosts, context, "/etc/kubernetes/super-admin.conf")
+        with namespace_hosts.network_of(hosts.switch.pid):
+            kubeadm_masters.add_node(peer.api)
+            yield peer
