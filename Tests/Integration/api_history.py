@@ -166,6 +166,7 @@ class ApiHistory:
                     lambda: self.errors or min(self.watched_revisions) >= end["rev"],
                     what=lambda: f"the watchers at {self.watched_revisions} reach {end['rev']}",
                 )
+                self.replay(end["rev"])
         finally:
             self.watchers_stop.set()
             for thread, api in self.watchers:
@@ -281,13 +282,18 @@ class ApiHistory:
 
     def run_watcher(self, api: Connections, number: int) -> None:
         recent = collections.deque([self.start_revision], maxlen=50)
+
+        def goes_on(revision: int) -> bool:
+            self.watched_revisions[number] = max(self.watched_revisions[number], revision)
+            return True
+
         while not self.watchers_stop.wait(0.02):
             # Going back makes a server deliver from its window of past events too.
             after = random.choice(recent) if random.random() < 0.5 else max(recent)
             watch: Json = {"t": "watch", "id": next(self.ids), "after": after, "events": []}
             connection = api.pick()
             try:
-                if self.follow(connection, watch, number) == 410:
+                if self.follow(connection, watch, goes_on) == 410:
                     recent.clear()
                     recent.append(self.listed_revision)
             except NETWORK_ERRORS:
@@ -297,8 +303,19 @@ class ApiHistory:
                 newest = max(recent)
                 recent.extend(e["object"]["rev"] for e in watch["events"] if e["object"]["rev"] > newest)
 
-    def follow(self, connection: http.client.HTTPSConnection, watch: Json, number: int) -> int:
-        """Adds events to the watch until it ends, and returns the code that it ended with."""
+    def replay(self, end: int) -> None:
+        """Watches each server from the start, which shows its whole window of past events in a short run."""
+        with contextlib.closing(self.connect()) as api:
+            for connection in api.all:
+                watch: Json = {"t": "watch", "id": next(self.ids), "after": self.start_revision, "events": []}
+                self.watches.append(watch)
+                with contextlib.suppress(*NETWORK_ERRORS):
+                    self.follow(connection, watch, lambda revision: revision < end)
+
+    def follow(
+        self, connection: http.client.HTTPSConnection, watch: Json, goes_on: Callable[[int], bool]
+    ) -> int:
+        """Adds events to the watch until it ends or `goes_on` is false of a revision. Returns its code."""
         query = f"resourceVersion={watch['after']}&timeoutSeconds={random.randint(1, LONGEST_WATCH)}"
         connection.request("GET", f"{self.path}?watch=true&allowWatchBookmarks=true&{query}")
         response = connection.getresponse()
@@ -311,6 +328,7 @@ class ApiHistory:
             elif is_own(event["object"]):
                 seen = version(event["object"])
                 watch["events"].append({"at": time.monotonic_ns(), "type": event["type"], "object": seen})
-                self.watched_revisions[number] = max(self.watched_revisions[number], seen["rev"])
+                if not goes_on(seen["rev"]):
+                    return code
         response.read()
         return code
