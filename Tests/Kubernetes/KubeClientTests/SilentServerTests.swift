@@ -1,4 +1,5 @@
 import FailureDetection
+import Foundation
 import HTTP
 import KubeObject
 import Logging
@@ -17,8 +18,8 @@ struct SilentServerTests {
   /// The first server takes requests and responds to none. Its clients wait an hour, unless pings tell them to leave.
   @Test(
     "given requests that wait, when pings fail, then a read moves on, and a write's outcome is unknown",
-    .timeLimit(.minutes(1)), arguments: [true, false])
-  func silence(completesHandshake: Bool) async throws {
+    .timeLimit(.minutes(1)), arguments: [(true, false), (false, false), (true, true)])
+  func silence(completesHandshake: Bool, renewsCertificates: Bool) async throws {
     let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
     let key = try PrivateKey.generateP256()
     let certificate = try CertificateTemplate(
@@ -28,7 +29,8 @@ struct SilentServerTests {
     ).selfSigned(with: key)
     let tls = try TLSServerContext(chain: [certificate], key: key)
     let arrivals = Mutex(0)
-    let hanging = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) { _ in
+    let hanging = try await WebServer.start(host: "127.0.0.1", port: 0, group: group, tls: tls) {
+      if $0.method == "HEAD" { return .full(status: 401, headers: [:], body: []) }
       arrivals.withLock { $0 += 1 }
       try? await Task.sleep(for: .seconds(3600))
       return .full(status: 500, headers: [:], body: [])
@@ -50,9 +52,11 @@ struct SilentServerTests {
     let servers = addresses.map { ServerAddress(host: "127.0.0.1", port: $0.port ?? 0) }
     var options = KubeClient.Options()
     (options.monitorsServers, options.pingAfter) = (true, .seconds(3600))
-    let trust = Array(certificate.pem.utf8)
+    let trust = "/tmp/tern-trust-\(UUID())"
+    try certificate.pem.write(toFile: trust, atomically: true, encoding: .utf8)
+    defer { unlink(trust) }
     let client = try KubeClient(
-      KubeConfig(server: servers[0], more: [servers[1]], trust: .caBundle(.bytes(trust))), group: group,
+      KubeConfig(server: servers[0], more: [servers[1]], trust: .caBundle(.file(trust))), group: group,
       options: options)
     let monitor = PeerMonitor.shared(servers.map { .init(host: $0.host, port: $0.port) })
     try await eventually { monitor.timeout(of: 0) != nil }
@@ -66,6 +70,11 @@ struct SilentServerTests {
       }
     }
     try await eventually { arrivals.withLock { $0 >= 2 } }
+    if renewsCertificates {
+      try (certificate.pem + "\n").write(toFile: trust, atomically: true, encoding: .utf8)
+      // A 401 makes the client read the files again.
+      _ = try? await client.raw("HEAD", "/")
+    }
 
     await first.stop()
 

@@ -23,6 +23,10 @@ final class Transport: Sendable {
   private struct State {
     var choice: ServerChoice
     var web: WebClient
+    /// The client from before the last renewal of the certificate. It may still have watches.
+    var retired: WebClient?
+    /// The servers whose pings have failed.
+    var failed: Set<Int> = []
     var material: TLSMaterial
     var materialCheckedAt: ContinuousClock.Instant
     var bucket: TokenBucket?
@@ -56,8 +60,10 @@ final class Transport: Sendable {
         choice: choice, web: try Self.web(config, material, group, pingAfter), material: material,
         materialCheckedAt: .now, bucket: bucket))
     monitor = monitorsServers ? Self.monitor(of: config) : nil
-    let observer = monitor?.addObserver { [weak self] in self?.handle($0) }
-    state.withLock { $0.observer = observer }
+    state.withLock { state in
+      state.observer = monitor?.addObserver { [weak self] in self?.handle($0) }
+      state.failed = monitor?.failed ?? []
+    }
   }
 
   deinit {
@@ -79,9 +85,12 @@ final class Transport: Sendable {
   }
 
   private func handle(_ change: PeerLiveness.Change) {
+    state.withLock { $0.failed = monitor?.failed ?? [] }
     guard case .failed(let index) = change else { return }
-    state.withLock { $0.web }.abandon(host: config.servers[index].host, port: config.servers[index].port)
+    for web in clients { web.abandon(host: config.servers[index].host, port: config.servers[index].port) }
   }
+
+  private var clients: [WebClient] { state.withLock { [$0.web, $0.retired].compactMap(\.self) } }
 
   private static func web(
     _ config: KubeConfig, _ material: TLSMaterial, _ group: any EventLoopGroup, _ pingAfter: Duration
@@ -94,7 +103,9 @@ final class Transport: Sendable {
     return WebClient(group: group, options: options)
   }
 
-  func close() { state.withLock { $0.web }.close() }
+  func close() {
+    for web in clients { web.close() }
+  }
 
   /// The answer's head, where the server did what it was asked; its body is read from it. Throws the Status
   /// that it gave instead, or one of `APIStatus.unreachable`'s kind.
@@ -115,12 +126,11 @@ final class Transport: Sendable {
     while true {
       if call.traffic == .requests { try await throttle() }
       let now = ContinuousClock.now
-      let failed = monitor?.failed ?? []
       let (index, web, awaitedFile) = state.withLock { state in
         if state.material.awaitedFile != nil || now - state.materialCheckedAt >= Self.materialPeriod {
           renewMaterial(&state, now)
         }
-        let index = state.choice.pick(now, except: attempts.tried, lastResorts: failed)
+        let index = state.choice.pick(now, except: attempts.tried, lastResorts: state.failed)
         return (index, state.web, state.material.awaitedFile)
       }
       if let awaitedFile { throw .notSent("waiting for the client certificate \(awaitedFile) to be issued") }
@@ -230,14 +240,16 @@ final class Transport: Sendable {
     }
   }
 
-  /// Certificates are renewed in place. Open watches keep their connection until they end.
+  /// Certificates are renewed in place. Open watches keep their connection until they end, and the
+  /// idle timeout then closes it.
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
     state.materialCheckedAt = now
     guard let material = try? TLSMaterial(config), material != state.material, material.awaitedFile == nil,
       let web = try? Self.web(config, material, group, pingAfter)
     else { return }
     state.material = material
-    state.web.closeWhenIdle()
+    state.retired?.closeWhenIdle()
+    state.retired = state.web
     state.web = web
   }
 }
