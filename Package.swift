@@ -396,8 +396,8 @@ let modules: [Target] = [
   library(
     "KubeProxy", in: .node,
     [
-      "Bytes", "ComponentHost", "ControllerRuntime", "HTTP", "Host", "HostNetworking", "KubeObject",
-      "KubeSchema", "KubeTypes",
+      "Bytes", "ComponentHost", "ConnectionReset", "ControllerRuntime", "HTTP", "Host", "HostNetworking",
+      "KubeObject", "KubeSchema", "KubeTypes",
       "LoadBalancer", "Metrics", "Netlink", "Programs", "Sockets", "Timing", logging, nio, nioPosix,
     ]),
   library(

@@ -20,12 +20,14 @@ from proxy_node import (
     NODE,
     NODE_V6,
     OUTSIDE,
+    PORT,
     REFUSED,
     SERVICES,
     SILENT,
     SLICES,
     ProxyNode,
     endpoint,
+    endpoint_slice,
     exchange,
     reaches_loopback,
 )
@@ -162,6 +164,35 @@ def test_terminating_endpoints_serve_when_none_is_ready_and_keep_their_connectio
         net.set_endpoints("drain")
         reaches(net, net.a, address, REFUSED)
         assert exchange(old)[0] == "b"
+
+
+@systems("nftables", "userspace")
+def test_idle_connections_to_a_failed_api_server_are_reset_and_those_to_a_draining_one_stay(net):
+    def publish(name, failed=""):
+        wanted = endpoint_slice("kubernetes", [name])
+        wanted["metadata"] |= {"name": "kubernetes", "annotations": {"tern.dev/failed-endpoints": failed}}
+        wanted["ports"] = [{"name": "https", "port": PORT}]
+        if net.api.send("POST", SLICES, wanted)["code"] == 409:
+            net.api.done("PATCH", f"{SLICES}/kubernetes", wanted)
+        reaches(net, net.a, "10.96.0.1", name, port=443)
+
+    def connect(client, name):
+        connection = stack.enter_context(client.connect("10.96.0.1", 443, timeout=30))
+        assert exchange(connection)[0] == name
+        return connection
+
+    with contextlib.ExitStack() as stack:
+        publish("host")
+        draining = connect(net.a, "host")
+        publish("b")
+        lost = [connect(client, "b") for client in (net.a, net.node, net.outside)]
+
+        publish("remote", failed=f"{ADDRESSES['IPv4']['b']}:{PORT}")
+
+        for connection in lost:
+            with contextlib.suppress(ConnectionResetError):
+                assert connection.recv(1) == b""
+        assert exchange(draining)[0] == "host"
 
 
 @everywhere

@@ -15,7 +15,7 @@ import Testing
     "APIServer/FloatingAddress/Core",
     "Kubernetes/KubeSchema", "Kubernetes/KubeObject", "Kubernetes/KubePatch", "Kubernetes/Regex",
     "Kubernetes/CEL", "Kubernetes/KubeCEL", "Kubernetes/CELCost", "Kubernetes/StringFormats",
-    "Kubernetes/Fencing", "APIServer/ValidationRules",
+    "Kubernetes/Fencing", "APIServer/ValidationRules", "APIServer/APIServer/Health/Core",
     "APIServer/ValidationCore", "APIServer/Strategies", "APIServer/WorkloadStrategies",
     "APIServer/Conversions", "APIServer/Printers", "APIServer/CustomResources",
     "Kubernetes/KubeTypes", "Kubernetes/KubeHelpers", "Kubernetes/Quotas", "Kubernetes/ControllerRuntime",

@@ -27,15 +27,17 @@ package final class TickleSocket: Sendable {
 
   deinit { close(descriptor) }
 
-  /// Sends both forms to each client of the socket's IP version, in batches, until the task is cancelled. Packets
+  /// Sends the forms to each client of the socket's IP version, in batches, until the task is cancelled. Packets
   /// may be lost, so call it a few times. Returns the number of connections for which the kernel took a packet.
   @discardableResult
-  package func tickle(_ connections: some Sequence<TCPConnection>) async -> Int {
+  package func tickle(
+    _ connections: some Sequence<TCPConnection>, forms: [TickleACK.Form] = TickleACK.Form.allCases
+  ) async -> Int {
     var sent = 0
     for (index, connection) in connections.filter({ $0.isIPv6 == isIPv6 }).enumerated() {
       if index > 0, index.isMultiple(of: Self.batchSize) { try? await Task.sleep(for: Self.pause) }
       if Task.isCancelled { break }
-      let results = TickleACK.Form.allCases.map {
+      let results = forms.map {
         send(TickleACK(connection, form: $0, numbers: .random(in: 0...UInt64.max)))
       }
       if results.contains(true) { sent += 1 }

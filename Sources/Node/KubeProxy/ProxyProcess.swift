@@ -133,6 +133,10 @@ package struct ProxyProcess: Sendable {
     }
     // A reload of the firewall can also load the kernel module anew, with its defaults.
     if update.layout != nil { conntrack.apply(logger: logger) }
+    if let lost = update.lostConnections {
+      let (count, endpoints) = (await forwarder.reset(lost), lost.endpoints.sorted().map(\.description))
+      logger.info("reset \(count) connections to failed API servers: \(endpoints.joined(separator: ", "))")
+    }
     let applied = Clocks.monotonicNanoseconds()
     forwarder.delete(update.staleFlows)
     let end = Clocks.monotonicNanoseconds()

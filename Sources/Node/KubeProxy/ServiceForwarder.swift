@@ -10,6 +10,9 @@ protocol ServiceForwarder: AnyObject {
   /// Forgets these flows, so that their next packets get another endpoint.
   func delete(_ flows: StaleFlows)
 
+  /// Makes the clients of these connections give them up. Returns how many there were.
+  func reset(_ lost: LostConnections) async -> Int
+
   /// Releases what the process holds. Rules in the kernel stay in force.
   func stop() async
 }

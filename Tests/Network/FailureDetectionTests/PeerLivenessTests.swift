@@ -200,4 +200,21 @@ struct PeerLivenessTests {
 
     #expect(network.servers[0].pings == pings)
   }
+
+  @Test(
+    "An urgent client that saves pings ignores the pace, and hurries while a server is unfit",
+    arguments: [(ServerCondition.fit, 50), (.unfit, 100)])
+  func savedPings(condition: ServerCondition, pings: Int) {
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.savesPings = true
+    var network = Network()
+    network.liveness = PeerLiveness(count: 3, settings: settings)
+    network.servers[1].response = Ping.Response(condition: condition, pace: .seconds(2))
+    network.run(for: 1000)
+    network.servers[0].pings = 0
+
+    network.run(for: 10_000)
+
+    #expect(network.servers[0].pings == pings)
+  }
 }

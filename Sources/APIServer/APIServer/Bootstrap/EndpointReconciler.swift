@@ -6,8 +6,8 @@ internal import PKI
 internal import Registry
 internal import TLS
 
-/// Publishes this API server in the endpoints of the Service `kubernetes`, removes dead ones from them, and renews
-/// its identity Lease.
+/// Publishes this API server in the endpoints of the Service `kubernetes`, removes failed ones from them, and
+/// renews its identity Lease.
 struct EndpointReconciler: Sendable {
   let components: ServerComponents
   let options: APIServerOptions
@@ -44,22 +44,26 @@ struct EndpointReconciler: Sendable {
       // Its rounds also restore endpoints that somebody has changed.
       group.addTask { await renewIdentity { trigger.yield() } }
       group.addTask { await watchServers { trigger.yield() } }
+      group.addTask {
+        for await failed in components.servers.failures.stream { await report(failed, by: server) }
+      }
       var holder = Task { await hold(key, server) }
-      var wasStored = false
+      var previous: ServerEntry?
       for await _ in changes {
-        var isStored = wasStored
+        var own = previous
         let isWritten = await succeeds("write the endpoints") { () async throws(APIStatus) in
-          let stored = try await storedServers()
-          isStored = stored.contains { $0.key == key }
-          try await write(stored)
+          let entries = try await storedServers()
+          own = entries.first { $0.server == server }
+          components.servers.include(entries.map(\.server).filter { $0 != server && $0.port != nil })
+          try await write(entries)
         }
-        // Servers that advertise one address and port share a key. It can go with another's lease, while this
-        // server's is still being renewed.
-        if wasStored, !isStored {
+        // The key can go while this server's lease is still being renewed: another has reported it as failed, or
+        // shares its address and port, and so its key.
+        if own != previous, own?.hasFailed ?? true {
           holder.cancel()
           holder = Task { await hold(key, server) }
         }
-        wasStored = isStored
+        previous = own
         if !isWritten {
           try? await Task.sleep(for: Self.retryPause)
           trigger.yield()
@@ -93,14 +97,44 @@ struct EndpointReconciler: Sendable {
     }
   }
 
-  /// Keeps this server's key in the store. Renewing its lease writes nothing.
-  private func hold(_ key: [UInt8], _ server: KubernetesEndpoints.Server) async {
-    guard let type = Schema.shared.type(of: Self.leaseKind),
-      let value = try? Protobuf.envelope(server.lease, kind: Self.leaseKind, type: type)
+  private static func encoded(_ entry: JSONValue) -> [UInt8] {
+    guard let type = Schema.shared.type(of: leaseKind),
+      let value = try? Protobuf.envelope(entry, kind: leaseKind, type: type)
     else { preconditionFailure("an Endpoints can be encoded") }
+    return value
+  }
+
+  /// Keeps this server's key in the store, and writes it only while the server is fit. Renewals write nothing.
+  private func hold(_ key: [UInt8], _ server: KubernetesEndpoints.Server) async {
+    let value = Self.encoded(server.lease)
     while !Task.isCancelled {
-      try? await components.store.hold(key, value: value, seconds: KubernetesEndpoints.leaseSeconds)
+      if components.fitness.verdict == .fit {
+        try? await components.store.hold(key, value: value, seconds: KubernetesEndpoints.leaseSeconds)
+      }
       try? await Task.sleep(for: Self.retryPause)
+    }
+  }
+
+  /// Each failure is reported once. If the server is alive and only out of this one's reach, it puts itself back and
+  /// stays. If the report is lost and the server is dead, its lease expires.
+  private func report(_ failed: KubernetesEndpoints.Server, by own: KubernetesEndpoints.Server) async {
+    // The second attempt is for a lease that expires between the read and the write.
+    for _ in 0..<2 {
+      guard let entries = try? await storedServers(), components.servers.hasFailed(failed),
+        let report = ServerEntry.report(failed, by: own, among: entries)
+      else { return }
+      let write = StoreWrite(
+        key: prefix + failed.key.utf8, value: Self.encoded(failed.failureReport),
+        modRevision: report.replacedRevision, ttl: KubernetesEndpoints.reportSeconds)
+      let condition = WriteCondition(key: prefix + own.key.utf8, modRevision: report.ownRevision)
+      switch try? await components.store.commit(write, if: condition) {
+      case .conflict(current: nil): continue
+      case .done:
+        return logger.notice(
+          "an API server is silent or unfit; pods now use the others",
+          metadata: ["endpoint": "\(failed.endpoint)"])
+      default: return
+      }
     }
   }
 
@@ -118,19 +152,21 @@ struct EndpointReconciler: Sendable {
     }
   }
 
-  private func storedServers() async throws(APIStatus) -> [StoredObject] {
+  private func storedServers() async throws(APIStatus) -> [ServerEntry] {
+    guard let codec = writer.handlers.current[Self.endpoints]?.registry.codec else { return [] }
+    let stored: [StoredObject]
     do {
-      return try await components.store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
+      stored = try await components.store.page(prefix: prefix, from: nil, limit: 0, revision: 0).objects
     } catch {
       throw error.status
     }
+    return stored.compactMap { object in
+      (try? codec.decode(object)).flatMap { ServerEntry($0, modRevision: object.modRevision) }
+    }
   }
 
-  private func write(_ stored: [StoredObject]) async throws(APIStatus) {
-    guard let codec = writer.handlers.current[Self.endpoints]?.registry.codec else { return }
-    guard let wanted = KubernetesEndpoints(leases: stored.compactMap { try? codec.decode($0) }) else {
-      return
-    }
+  private func write(_ entries: [ServerEntry]) async throws(APIStatus) {
+    guard let wanted = KubernetesEndpoints(entries) else { return }
     for name in wanted.sliceNames {
       try await writer.put(Self.slices, namespace: "default", name: name) {
         wanted.slice(named: name, existing: $0)

@@ -4,7 +4,7 @@ internal import KubeObject
 ///
 /// Each server keeps an object under `leasePrefix` on a lease of the store. Every server makes the same Endpoints
 /// and EndpointSlices of those objects, so it does not matter who writes. kube-apiserver uses the same place, and
-/// both may serve one cluster.
+/// both may serve one cluster. A server that finds another failed replaces that one's object by a report.
 struct KubernetesEndpoints: Sendable {
   struct Server: Hashable {
     var address: IPAddress
@@ -14,9 +14,16 @@ struct KubernetesEndpoints: Sendable {
     /// Follows `leasePrefix`. On the usual port it is kube-apiserver's key.
     var key: String { port == 6443 ? address.text : "\(address.text)_\(port ?? 0)" }
 
+    var endpoint: String { "\(address.isIPv6 ? "[\(address.text)]" : address.text):\(port ?? 0)" }
+
     /// What the server keeps under its key.
-    var lease: JSONValue {
-      var subset: JSONValue = ["addresses": [["ip": .string(address.text)]]]
+    var lease: JSONValue { entry(listedAs: "addresses") }
+    /// What another server puts there when this one has failed. Older servers and kube-apiserver skip it.
+    var failureReport: JSONValue { entry(listedAs: "notReadyAddresses") }
+
+    private func entry(listedAs field: String) -> JSONValue {
+      var subset: JSONValue = [:]
+      subset[field] = [["ip": .string(address.text)]]
       subset["ports"] = port.map { [KubernetesEndpoints.port($0)] }
       return ["apiVersion": "v1", "kind": "Endpoints", "metadata": [:], "subsets": [subset]]
     }
@@ -25,7 +32,11 @@ struct KubernetesEndpoints: Sendable {
   /// Below the registry's root.
   static let leasePrefix = "masterleases/"
   static let leaseSeconds: Int64 = 2
+  /// Long enough for a node to read the report if its own watch was on the failed server.
+  static let reportSeconds: Int64 = 60
   static let name = "kubernetes"
+  /// On the first slice: the servers whose connections the nodes' proxies are to reset.
+  private static let failedAnnotation = "tern.dev/failed-endpoints"
   /// Marks the slices that exist only because some servers have another port.
   private static let managedBy = (
     label: "endpointslice.kubernetes.io/managed-by", value: "apiserver.tern.dev"
@@ -33,15 +44,12 @@ struct KubernetesEndpoints: Sendable {
 
   /// By ascending port, each with its addresses in order. Never empty.
   private let groups: [(port: Int, addresses: [IPAddress])]
+  private let failed: [String]
 
   /// Returns nil without a server: then the store has lost the leases, not the cluster its servers.
-  init?(leases: [JSONValue]) {
-    let servers = leases.compactMap { lease -> Server? in
-      guard let subset = lease.array(at: "subsets").first,
-        let address = IPAddress(subset.array(at: "addresses").first?.string(at: "ip") ?? "")
-      else { return nil }
-      return Server(address: address, port: subset.array(at: "ports").first?["port"]?.int)
-    }
+  init?(_ entries: [ServerEntry]) {
+    let servers = entries.filter { !$0.hasFailed }.map(\.server)
+    failed = entries.filter(\.hasFailed).map(\.server.endpoint).sorted()
     guard let lowest = servers.compactMap(\.port).min() else { return nil }
     groups = Dictionary(grouping: servers) { $0.port ?? lowest }
       .map { (port: $0.key, addresses: Set($0.value.map(\.address)).sorted()) }
@@ -74,6 +82,11 @@ struct KubernetesEndpoints: Sendable {
     wanted["ports"] = [Self.port(port)]
     wanted.set("metadata", "labels", "kubernetes.io/service-name", to: .string(Self.name))
     if index > 0 { wanted.set("metadata", "labels", Self.managedBy.label, to: .string(Self.managedBy.value)) }
+    if index == 0, !failed.isEmpty {
+      wanted.set("metadata", "annotations", Self.failedAnnotation, to: .string(failed.joined(separator: ",")))
+    } else {
+      wanted.remove("metadata", "annotations", Self.failedAnnotation)
+    }
     return wanted == existing ? nil : wanted
   }
 

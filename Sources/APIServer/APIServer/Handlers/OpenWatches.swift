@@ -1,26 +1,28 @@
 internal import Synchronization
 internal import WatchCache
 
-/// The watches of a replica, which would otherwise hold up its end: closed in good order, their clients go on
-/// elsewhere.
+/// The watches of an API server. It ends them when it stops or steps aside, so that their clients move to another.
 final class OpenWatches: Sendable {
   private struct State {
     var watchers: [UInt64: any CacheWatcher] = [:]
     var next: UInt64 = 0
     var isClosed = false
+    var refusal: String?
+
+    var isOpen: Bool { !isClosed && refusal == nil }
   }
 
-  /// Invariant: after `close` none is kept.
+  /// Invariant: none is kept unless `isOpen`.
   private let state = Mutex(State())
 
   init() {}
 
-  /// The number to give to `remove`. One that comes after `close` ends at once.
+  /// The number to give to `remove`. One that comes after `close` or `refuse` ends at once.
   func add(_ watcher: any CacheWatcher) -> UInt64 {
     let (number, isClosed) = state.withLock { state in
       state.next += 1
-      if !state.isClosed { state.watchers[state.next] = watcher }
-      return (state.next, state.isClosed)
+      if state.isOpen { state.watchers[state.next] = watcher }
+      return (state.next, !state.isOpen)
     }
     if isClosed { watcher.cancel() }
     return number
@@ -28,10 +30,20 @@ final class OpenWatches: Sendable {
 
   func remove(_ number: UInt64) { state.withLock { $0.watchers[number] = nil } }
 
-  func close() {
+  /// Why new watches are refused, or nil.
+  var refusal: String? { state.withLock { $0.refusal } }
+
+  func close() { endAll { $0.isClosed = true } }
+
+  /// Ends all watches, until `resume`.
+  func refuse(because reason: String) { endAll { $0.refusal = reason } }
+
+  func resume() { state.withLock { $0.refusal = nil } }
+
+  private func endAll(_ change: (inout State) -> Void) {
     let open = state.withLock { state in
       defer { state.watchers = [:] }
-      state.isClosed = true
+      change(&state)
       return Array(state.watchers.values)
     }
     for watcher in open { watcher.cancel() }

@@ -99,9 +99,7 @@ extension ResourceHandler {
   func deleteOptions(_ call: APICall) async throws(APIStatus) -> DeleteOptions {
     let kind = GroupVersionKind(group: "", version: "v1", kind: "DeleteOptions")
     let body = try await call.body(as: kind, WriteOptions())
-    var options = try DeleteOptions(body: body?.object, query: call.query)
-    options.fence = call.fence
-    return options
+    return try DeleteOptions(body: body?.object, of: call)
   }
 
   /// Kinds whose last state is the answer to their deletion.

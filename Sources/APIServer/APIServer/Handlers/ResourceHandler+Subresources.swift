@@ -126,9 +126,8 @@ extension ResourceHandler {
     try eviction.place(in: call.info.namespace)
     creation.isDryRun = creation.isDryRun || !eviction.array(at: "deleteOptions", "dryRun").isEmpty
     try await registry.admit(&eviction, writeCall(call, creation, "eviction"))
-    var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], query: call.query)
+    var options = try DeleteOptions(body: eviction["deleteOptions"] ?? [:], of: call)
     options.isDryRun = options.isDryRun || creation.isDryRun
-    options.fence = call.fence
     try await registry.evict(scope(call.info), options, user: call.user, budgets: budgets)
     return try Self.respond(201, Self.success, format, warnings: body?.warnings ?? [])
   }

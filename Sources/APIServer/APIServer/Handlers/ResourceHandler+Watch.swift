@@ -19,6 +19,7 @@ extension ResourceHandler {
   func watch(
     _ call: APICall, on timers: any EventLoopGroup, _ open: OpenWatches, counting sent: Counter
   ) async throws(APIStatus) -> WebResponse {
+    if let reason = open.refusal { throw .serviceUnavailable(reason, retryAfter: 1) }
     let options = try ListOptions(call.query, isWatch: true)
     let format = try call.format(offer(.many, isWatch: true))
     var scope = scope(call.info)

@@ -5,8 +5,10 @@ internal import Registry
 
 extension DeleteOptions {
   /// Of a body that was read, or of nothing; the query stands in where there is no body. Throws 422.
-  init(body: JSONValue?, query: QueryItems) throws(APIStatus) {
+  init(body: JSONValue?, of call: APICall) throws(APIStatus) {
     self.init()
+    fence = call.fence
+    let query = call.query
     var propagation: String?
     var dryRun: [String]
     if let body {

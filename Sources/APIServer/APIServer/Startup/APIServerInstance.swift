@@ -67,9 +67,7 @@ package enum APIServerInstance {
     }
     let phase = Mutex(Phase.starting)
     let pings = await PingResponder.start(on: [server.address], logger: logger) {
-      [members = components.members] in
-      guard phase.withLock({ $0 == .serving }) else { return .inTransition }
-      return members.hasMajority ? .fit : .unfit
+      [fitness = components.fitness] in phase.withLock { $0 == .serving } ? fitness.condition : .inTransition
     }
     logger.info(
       "serving", metadata: ["address": "\(options.host):\(server.port)", "version": "\(ServerVersion.git)"])

@@ -17,7 +17,8 @@ final class ServerComponents: Sendable {
   let pipeline: RequestPipeline
   let forwarder: Forwarder
   let access: AccessComponents
-  let members: MemberMonitor
+  let fitness: FitnessMonitor
+  let servers: ServerMonitor
   let aggregation: AggregationComponents
   let extensions: [any ServerExtension]
 
@@ -36,10 +37,13 @@ final class ServerComponents: Sendable {
     aggregation = try AggregationComponents(context, credentials)
     let flowControl = try FlowControlComponents(context)
     let audit = try AuditComponents(context)
-    members = MemberMonitor(context)
+    let members = MemberMonitor(context)
+    fitness = FitnessMonitor(context, members: members)
+    servers = ServerMonitor(context, fitness: fitness, watches: watches)
+    let monitors: [any ServerExtension] = [members, fitness, servers]
     extensions =
-      [try EncryptionComponents(context), members, access, admission, aggregation, flowControl, audit]
-      + admission.parts
+      [try EncryptionComponents(context), access, admission, aggregation, flowControl, audit]
+      + monitors + admission.parts
 
     allocator = StoredServiceAllocator(
       context.objects, prefix: options.storePrefix,

@@ -18,6 +18,8 @@ final class AvailabilityMonitor: Sendable {
   private static let period = Duration.seconds(1)
 
   let reads: StoreLane
+  /// One for each member, which refuses their calls while it has no leader.
+  let probes: [StoreLane]
   private let members: [(endpoint: String, lane: StoreLane)]
   private let state = Mutex(State())
   /// Whether `state` has a cause. Every call to the store reads it.
@@ -38,11 +40,12 @@ final class AvailabilityMonitor: Sendable {
     options.strategy = .pinned
     options.firstEndpoint = 0
     options.retries.maxTries = 1
+    probes = endpoints.map { StoreLane(endpoints: [$0], options: options, on: eventLoop) }
     options.requiresLeader = false
     members = endpoints.map { ("\($0)", StoreLane(endpoints: [$0], options: options, on: eventLoop)) }
   }
 
-  var lanes: [StoreLane] { [reads] + members.map(\.lane) }
+  var lanes: [StoreLane] { [reads] + probes + members.map(\.lane) }
 
   /// The cause of the current outage, or nil if there is none.
   var outage: String? { hasOutage.load(ordering: .relaxed) ? state.withLock { $0.cause } : nil }

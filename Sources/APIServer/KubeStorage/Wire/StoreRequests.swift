@@ -7,17 +7,20 @@ internal import NIOCore
 enum StoreRequests {
   /// Reads one key, or with `end` all from `key` up to there; `revision` 0 is now, `limit` 0 none.
   static func range(
-    _ key: [UInt8], end: [UInt8] = [], limit: Int64 = 0, revision: Int64 = 0, countsOnly: Bool = false
+    _ key: [UInt8], end: [UInt8] = [], limit: Int64 = 0, revision: Int64 = 0, countsOnly: Bool = false,
+    isSerializable: Bool = false
   ) -> ByteBuffer {
     let counts: Int64 = countsOnly ? 1 : 0
+    let serializable: Int64 = isSerializable ? 1 : 0
     let size =
       WireSize.field(key) + WireSize.field(end) + WireSize.field(limit) + WireSize.field(revision)
-      + WireSize.field(counts)
+      + WireSize.field(serializable) + WireSize.field(counts)
     return WireWriter.buffer(size: size) { writer in
       writer.field(0x0A, key)
       writer.field(0x12, end)
       writer.field(0x18, limit)
       writer.field(0x20, revision)
+      writer.field(0x38, serializable)
       writer.field(0x48, counts)
     }
   }

@@ -13,6 +13,9 @@ package struct PeerLiveness: Sendable {
     /// Whether the client is one of a few that others depend on. It pings twice as often, and ignores the pace.
     package var isUrgent = false
 
+    /// Makes an urgent client ping only as often as the others do in a small cluster, unless a server is unfit.
+    package var savesPings = false
+
     package init(isUrgent: Bool = false) { self.isUrgent = isUrgent }
   }
 
@@ -86,7 +89,10 @@ package struct PeerLiveness: Sendable {
   }
 
   private var interval: Duration {
-    if settings.isUrgent { return PingPace.minimum / 2 }
+    if settings.isUrgent {
+      return settings.savesPings && peers.allSatisfy { $0.unfit == nil }
+        ? PingPace.minimum : PingPace.minimum / 2
+    }
     return peers.reduce(PingPace.minimum) { $1.detector.isSuspected ? $0 : max($0, $1.pace) }
   }
 

@@ -49,6 +49,7 @@ struct ServiceProxy: HostedComponent {
   private var table = RouteTable()
   private(set) var healthChecks: [ObjectKey: HealthCheck] = [:]
   private var staleFlows = StaleFlows()
+  private var failedServers = FailedServers()
   private var isDeletingFlows = false
   private var nextFlowSearch = Duration.zero
   private var layout = NetworkLayout()
@@ -109,6 +110,7 @@ struct ServiceProxy: HostedComponent {
     uptime = time.uptime
     lastUpdated = time.now
     if isDeletingFlows { staleFlows = StaleFlows() }
+    failedServers.updateEnded(hasSucceeded: true)
     if flowSearch > Self.slowFlowSearch { nextFlowSearch = uptime + flowSearch * 4 }
     pendingSince = nil
     phase = .idle
@@ -119,6 +121,7 @@ struct ServiceProxy: HostedComponent {
   mutating func updateFailed(at time: ComponentTime) {
     uptime = time.uptime
     needsReplacement = true
+    failedServers.updateEnded(hasSucceeded: false)
     backOff()
   }
 
@@ -205,7 +208,9 @@ struct ServiceProxy: HostedComponent {
   private mutating func replace(_ objects: [PackedObject], of watch: Watch) {
     switch watch {
     case .services: directory.replaceServices(objects.lazy.map { Service($0) })
-    case .slices: directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
+    case .slices:
+      directory.replaceSlices(objects.lazy.map { EndpointSlice($0) })
+      for object in objects { failedServers.note(EndpointSlice(object)) }
     case .node, .serviceCIDRs:
       if watch == .node { node.isEligible = false } else { serviceRanges = [:] }
       for object in objects { put(object, of: watch) }
@@ -220,6 +225,7 @@ struct ServiceProxy: HostedComponent {
     case .slices:
       changeCounts.slices += 1
       directory.put(EndpointSlice(object))
+      failedServers.note(EndpointSlice(object))
     case .node:
       let new = NodeInfo(Node(object))
       if new.zone != node.zone || new.addresses != node.addresses { directory.markAllChanged() }
@@ -261,11 +267,12 @@ struct ServiceProxy: HostedComponent {
     }
     isDeletingFlows = nextFlowSearch <= uptime
     let isDue = replaces || (isDeletingFlows && !staleFlows.isEmpty)
-    guard isDue || !directory.changed.isEmpty else { return [] }
+    guard isDue || !directory.changed.isEmpty || failedServers.isWaiting else { return [] }
 
     let portsChanged = exchange(&hasFoundCulprits, with: false) ? false : reconcileChangedServices()
     var update = ProxyUpdate(changes: table.takeChanges())
-    guard isDue || portsChanged || !update.changes.isEmpty else { return [] }
+    let lost = failedServers.isWaiting ? failedServers.take(routes: table.routes(of: FailedServers.key)) : nil
+    guard isDue || portsChanged || !update.changes.isEmpty || lost != nil else { return [] }
     for change in update.changes { staleFlows.note(change) }
     if replaces {
       (layout, needsReplacement) = (current, false)
@@ -276,6 +283,7 @@ struct ServiceProxy: HostedComponent {
       update.healthCheckPorts = Dictionary(healthChecks.map { ($1.port, $0) }, uniquingKeysWith: min)
     }
     if isDeletingFlows { update.staleFlows = staleFlows }
+    update.lostConnections = lost
     phase = .applying
     pendingSince = pendingSince ?? uptime
     return [update]

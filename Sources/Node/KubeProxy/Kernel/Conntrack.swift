@@ -17,11 +17,13 @@ struct Conntrack {
     static let addresses: UInt16 = 1
     static let transport: UInt16 = 2
     static let protocolNumber: UInt16 = 1
+    static let destinationPort: UInt16 = 3
   }
 
   private static let subsystem: UInt16 = 1
   private static let (getRequest, deleteRequest): (UInt16, UInt16) = (1, 2)
   private static let filterByProtocol: UInt32 = 1 << 3
+  private static let filterByDestinationPort: UInt32 = 1 << 5
   private static let hasSeenReply: UInt32 = 1 << 1
 
   let socket: NetlinkSocket
@@ -46,6 +48,32 @@ struct Conntrack {
         deletions.append(Self.deletion(of: flow, family))
       }
     }
+    try perform(deletions)
+    return deletions.count
+  }
+
+  /// Returns the deleted connections, as their clients see them.
+  func delete(_ lost: LostConnections) throws(NetlinkError) -> [(client: Destination, server: Destination)] {
+    var connections: [(client: Destination, server: Destination)] = []
+    var deletions: [NetlinkMessage] = []
+    for frontend in lost.frontends {
+      let server = Destination(address: frontend.address, port: frontend.port)
+      try socket.dump(Self.listRequest(toPortOf: server)) { message in
+        let flow = message.netfilterAttributes
+        guard Self.end(of: flow.nested(Attribute.original), .tcp, source: false) == server,
+          let client = Self.end(of: flow.nested(Attribute.original), .tcp, source: true),
+          let actual = Self.end(of: flow.nested(Attribute.reply), .tcp, source: true),
+          lost.endpoints.contains(actual)
+        else { return }
+        connections.append((client, server))
+        deletions.append(Self.deletion(of: flow, server.address.family))
+      }
+    }
+    try perform(deletions)
+    return connections
+  }
+
+  private func perform(_ deletions: [NetlinkMessage]) throws(NetlinkError) {
     for deletion in deletions {
       do {
         try socket.perform(deletion)
@@ -53,7 +81,6 @@ struct Conntrack {
         if !error.isNotFound { throw error }
       }
     }
-    return deletions.count
   }
 
   private static func request(_ type: UInt16, _ family: IPAddress.Family) -> NetlinkMessage {
@@ -73,6 +100,18 @@ struct Conntrack {
       message.add(Attribute.status, UInt32(0).hostBytes)
       message.add(Attribute.statusMask, hasSeenReply.bigEndian.hostBytes)
     }
+    return message
+  }
+
+  private static func listRequest(toPortOf server: Destination) -> NetlinkMessage {
+    var message = request(getRequest, server.address.family)
+    message.nest(Attribute.original) { tuple in
+      tuple.nest(Tuple.transport) { transport in
+        transport.add(Tuple.protocolNumber, [TransportProtocol.tcp.rawValue])
+        transport.add(Tuple.destinationPort, server.port.bigEndian.hostBytes)
+      }
+    }
+    message.nest(Attribute.filter) { $0.add(1, (filterByProtocol | filterByDestinationPort).hostBytes) }
     return message
   }
 

@@ -1,3 +1,5 @@
+internal import ConnectionReset
+internal import KubeObject
 internal import Logging
 internal import NIOCore
 internal import Netlink
@@ -7,6 +9,8 @@ internal import Synchronization
 /// Forwards with nftables. The program nft loads the table and adds chains, and everything else goes by netlink.
 final class NFTablesForwarder: ServiceForwarder {
   private static let nft = Program("nft")
+  /// A client responds to one tickle in 500 ms.
+  private static let ticklePause = Duration.milliseconds(600)
 
   private let table: KernelTable
   private let loop: any EventLoop
@@ -71,6 +75,38 @@ final class NFTablesForwarder: ServiceForwarder {
       logger.warning(
         "cannot delete stale conntrack entries, so some clients may get no response: \(error)")
     }
+  }
+
+  /// Without its conntrack entry, the next packet of a connection gets a live endpoint, which responds with a reset.
+  /// A tickle makes an idle client send one.
+  func reset(_ lost: LostConnections) -> Int {
+    do {
+      let connections = try Conntrack(socket: table.socket).delete(lost).compactMap(Self.connection)
+      metrics.deletedFlows.add(connections.count)
+      for isIPv6 in Set(connections.map(\.isIPv6)) {
+        let socket = try TickleSocket(isIPv6: isIPv6)
+        Task.detached { await NFTablesForwarder.tickle(connections, through: socket) }
+      }
+      return connections.count
+    } catch {
+      logger.warning("cannot reset connections, so clients wait for their own timeouts: \(error)")
+      return 0
+    }
+  }
+
+  private static func tickle(_ connections: [TCPConnection], through socket: TickleSocket) async {
+    for round in 0..<3 {
+      if round > 0 { try? await Task.sleep(for: ticklePause) }
+      // A plain ACK would get a conntrack entry, and the client's response would pass as its reply, without NAT.
+      await socket.tickle(connections, forms: [.synchronize])
+    }
+  }
+
+  private static func connection(client: Destination, server: Destination) -> TCPConnection? {
+    guard let client = TCPConnection.Endpoint(address: client.address.bytes, port: client.port),
+      let server = TCPConnection.Endpoint(address: server.address.bytes, port: server.port)
+    else { return nil }
+    return TCPConnection(client: client, server: server)
   }
 
   func stop() async { await monitor.take()?.stop() }

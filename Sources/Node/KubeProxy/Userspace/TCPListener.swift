@@ -49,6 +49,10 @@ struct TCPListener: Sendable {
       .channelOption(.maxMessagesPerRead, value: 1)
       .channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
+      .channelInitializer { server in
+        forwarder.register(server, from: frontend, to: endpoint)
+        return server.eventLoop.makeSucceededVoidFuture()
+      }
       .connect(to: endpoint.socketAddress)
       .whenComplete { result in
         guard case .success(let server) = result else {

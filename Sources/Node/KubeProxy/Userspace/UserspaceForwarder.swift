@@ -26,6 +26,8 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   /// How many routes each cluster IP has.
   private var clusterIPs: [IPAddress: Int] = [:]
   private var nodeAddresses: Set<IPAddress> = []
+  /// The TCP connections to endpoints, with those that are being opened.
+  private var upstreams: [ObjectIdentifier: (channel: any Channel, from: Frontend, to: Destination)] = [:]
   private var picker = EndpointPicker()
   private var turns: [Frontend: Int] = [:]
   private var refresh: RepeatedTask?
@@ -57,6 +59,18 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   /// A listener checks the endpoint of a flow at each datagram.
   func delete(_ flows: StaleFlows) {}
 
+  /// A connection that was still being opened goes to the next endpoint.
+  func reset(_ lost: LostConnections) async -> Int {
+    let closing = loop.submit {
+      let found = self.upstreams.values.filter {
+        lost.frontends.contains($0.from) && lost.endpoints.contains($0.to)
+      }
+      for upstream in found { upstream.channel.close(promise: nil) }
+      return found.count
+    }
+    return (try? await closing.get()) ?? 0
+  }
+
   func stop() async {
     try? await loop.submit {
       self.refresh.take()?.cancel()
@@ -67,6 +81,12 @@ final class UserspaceForwarder: ServiceForwarder, @unchecked Sendable {
   // MARK: Connections
 
   func route(of frontend: Frontend) -> Route? { routes[frontend] }
+
+  func register(_ channel: any Channel, from frontend: Frontend, to endpoint: Destination) {
+    let key = ObjectIdentifier(channel)
+    upstreams[key] = (channel, frontend, endpoint)
+    channel.closeFuture.whenComplete { _ in self.upstreams[key] = nil }
+  }
 
   /// Counts a new connection or flow. Returns the namespace to release it for, or nil if it must be refused.
   func acquireShare(of frontend: Frontend) -> String? {

@@ -8,7 +8,7 @@ import Testing
     let leases = try servers.map {
       KubernetesEndpoints.Server(address: try #require(IPAddress($0.address)), port: $0.port).lease
     }
-    return try #require(KubernetesEndpoints(leases: leases))
+    return try #require(KubernetesEndpoints(leases.compactMap { ServerEntry($0) }))
   }
 
   @Test func `servers are listed once and in order, and only a change is written`() throws {
@@ -21,7 +21,7 @@ import Testing
     #expect(slice["endpoints"]?.array?.count == 2 && slice["addressType"] == "IPv4")
     #expect(
       wanted.endpoints(existing: made) == nil && wanted.slice(named: "kubernetes", existing: slice) == nil)
-    #expect(KubernetesEndpoints(leases: []) == nil)
+    #expect(KubernetesEndpoints([]) == nil)
   }
 
   @Test func `a second port gets a slice of its own, which goes with either server`() throws {

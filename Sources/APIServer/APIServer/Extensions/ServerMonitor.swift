@@ -1,0 +1,93 @@
+internal import FailureDetection
+internal import KubeObject
+internal import Logging
+internal import Metrics
+internal import Synchronization
+
+/// Pings the API servers of the cluster, and tells which of the others have failed.
+///
+/// This server is among them. So it is its own witness when it finds another silent, and it fails by the same rule
+/// as in the eyes of its clients: when it has been unfit for a second while another is healthy. It then *steps aside*:
+/// it is not ready, and serves no watches. Servers that are all unfit go on, so that clients see the cause.
+final class ServerMonitor: ServerExtension {
+  typealias Server = KubernetesEndpoints.Server
+
+  private struct Group {
+    /// This server follows them in `monitor`.
+    var others: [Server]
+    var monitor: PeerMonitor
+  }
+
+  private let context: ServerContext
+  private let fitness: FitnessMonitor
+  private let watches: OpenWatches
+  private let group = Mutex<Group?>(nil)
+  private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+  /// Yields another server once each time that it fails. For one consumer.
+  let failures = AsyncStream<Server>.makeStream(bufferingPolicy: .bufferingNewest(16))
+
+  init(_ context: ServerContext, fitness: FitnessMonitor, watches: OpenWatches) {
+    self.context = context
+    self.fitness = fitness
+    self.watches = watches
+    context.health.add(HealthChecks.Check("fitness", .readiness) { watches.refusal })
+  }
+
+  /// Starts to ping the servers if one of them is new. One that has left is pinged until then, because its lease
+  /// may have expired before it is found to have failed.
+  func include(_ others: [Server]) {
+    let known = group.withLock { $0?.others ?? [] }
+    guard !others.allSatisfy(known.contains) else { return }
+    let host = context.options.host
+    let own = PeerMonitor.Peer(
+      host: ["0.0.0.0", "::"].contains(host) ? "127.0.0.1" : host, port: context.options.port)
+    // Servers with this one's address are on its machine, which may not have that address itself.
+    let advertised = IPAddress(context.options.advertisedAddress)
+    let peers = others.map {
+      PeerMonitor.Peer(host: $0.address == advertised ? own.host : $0.address.text, port: $0.port ?? own.port)
+    }
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.savesPings = true
+    let monitor = PeerMonitor(peers + [own], settings: settings)
+    monitor.addObserver { [failures = failures.continuation, changes = changes.continuation] change in
+      if case .failed(let index) = change, index < others.count { failures.yield(others[index]) }
+      changes.yield()
+    }
+    group.withLock { $0 = Group(others: others, monitor: monitor) }
+    changes.continuation.yield()
+  }
+
+  func hasFailed(_ server: Server) -> Bool {
+    guard let group = group.withLock({ $0 }), let index = group.others.firstIndex(of: server) else {
+      return false
+    }
+    return group.monitor.failed.contains(index)
+  }
+
+  func run() async {
+    for await _ in changes.stream {
+      let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
+      // A firewall that drops this server's pings of itself must not make it step aside.
+      let stepsAside = hasFailed && fitness.verdict != .fit
+      guard stepsAside != (watches.refusal != nil) else { continue }
+      if stepsAside {
+        context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
+        watches.refuse(because: "this API server is not in sync with the store; use another")
+      } else {
+        context.logger.notice("this server serves watches again")
+        watches.resume()
+      }
+    }
+  }
+
+  func writeMetrics(into text: inout MetricText) {
+    let name = "tern_apiserver_failure_timeout_seconds"
+    text.family(name, .gauge, "Silence after which another API server is taken out of the endpoints.")
+    guard let group = group.withLock({ $0 }) else { return }
+    let failed = group.monitor.failed
+    for (index, server) in group.others.enumerated() where !failed.contains(index) {
+      guard let timeout = group.monitor.timeout(of: index) else { continue }
+      text.sample(name, "endpoint=\"\(server.endpoint)\"", timeout / .seconds(1))
+    }
+  }
+}
