@@ -55,7 +55,8 @@ package struct DelayComparison: Sendable {
   private static let ratio: UInt64 = 4
   private static let windows = (sustained: 4, kept: 12)
   private static let reportLifetime: UInt64 = 3_000_000_000
-  private static let retryInterval: UInt64 = 2_000_000_000
+  /// A transfer that fails holds up writes, so the wait for the next doubles while this member stays slow.
+  private static let firstRetryInterval: UInt64 = 2_000_000_000
   private static let holdTime: UInt64 = 60_000_000_000
 
   private var windowEnd: UInt64
@@ -65,6 +66,7 @@ package struct DelayComparison: Sendable {
   private var reports: [UInt64: (report: DelayReport, at: UInt64)] = [:]
   private var held = (delay: UInt64(0), until: UInt64(0))
   private var nextTransferAt: UInt64 = 0
+  private var retryInterval = DelayComparison.firstRetryInterval
   private var slow: Set<UInt64> = []
 
   package init(now: UInt64) { windowEnd = now + Self.window }
@@ -110,11 +112,15 @@ package struct DelayComparison: Sendable {
     }
 
     var plan = Plan(report: report, slow: slow)
-    guard isLeader, slow.contains(myself) else { return plan }
+    guard isLeader, slow.contains(myself) else {
+      retryInterval = Self.firstRetryInterval
+      return plan
+    }
     held = (delay, now + Self.holdTime)
     let fastest = view.successors.compactMap { peer in all[peer].map { ($0.longest, peer) } }.min { $0 < $1 }
     if let (longest, target) = fastest, Self.isSlow(delay, beside: longest), now >= nextTransferAt {
-      nextTransferAt = now + Self.retryInterval
+      nextTransferAt = now + retryInterval
+      retryInterval = min(retryInterval * 2, Self.holdTime)
       plan.transfer = Transfer(target: target, cause: cause, delay: delay)
     }
     return plan

@@ -99,7 +99,7 @@ package struct Raft: Sendable {
     case .tick: tick()
     case .timerLate(let lateness): timerWasLate(by: lateness)
     case .roundTrip(let time, let peer):
-      timeout.recordRoundTrip(time, to: peer, voters: log.membership.voters)
+      timeout.recordRoundTrip(time, to: peer, voters: log.membership.voters, at: now)
     case .message(let message, let sender): receive(message, from: sender)
     case .connectionClosed(let peer): connectionClosed(to: peer)
     case .connectionOpened(let peer): connectionOpened(to: peer)

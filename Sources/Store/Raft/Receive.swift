@@ -2,6 +2,7 @@ extension Raft {
   /// Compares the message's term with the current one (§5.1), and passes the message to its handler.
   mutating func receive(_ message: Message, from sender: MemberID) {
     guard sender != id, message.term < .max else { return }
+    measureSilence(of: sender, endedBy: message.content)
     heard(from: sender)
     switch message.content {
     case .preVote(let request):
@@ -65,7 +66,6 @@ extension Raft {
   /// Any message, even a stale one, shows that the peer is alive and its connection works.
   private mutating func heard(from sender: MemberID) {
     closed.remove(sender)
-    measureSilence(of: sender)
     guard let at = state.position(of: sender) else { return }
     state.leader?.peers[at].lastHeard = now
     if state.leader?.peers[at].isOpen == false { reopen(at) }

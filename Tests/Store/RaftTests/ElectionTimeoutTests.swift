@@ -46,6 +46,20 @@ private let millisecond: UInt64 = 1_000_000
   }
 
   @Test(arguments: [true, false])
+  mutating func `learns nothing from outages that outlast a raised timeout`(isElectionFirst: Bool) {
+    timeout.recordLateness(70 * millisecond, at: time(0))
+
+    for now in stride(from: 2.0, to: 28, by: 2).map(time) {
+      let outage = timeout.value(at: now) + 300 * millisecond
+      if isElectionFirst { timeout.recordTimedOutLeader(at: now) }
+      timeout.recordLateness(outage, at: now)
+      if !isElectionFirst { timeout.recordTimedOutLeader(at: now) }
+    }
+
+    #expect([29, 60].map(milliseconds) == [350, 100])
+  }
+
+  @Test(arguments: [true, false])
   mutating func `remembers the stall behind a needless election for long`(isElectionFirst: Bool) {
     if isElectionFirst { timeout.recordTimedOutLeader(at: time(0)) }
     timeout.recordSilence(200 * millisecond, at: time(0.1))
@@ -56,14 +70,23 @@ private let millisecond: UInt64 = 1_000_000
 
   @Test mutating func `follows the distance of voters and not their stalls`() {
     let (near, far) = (MemberID(1), MemberID(2))
-    for (time, peer) in [(1, near), (400, near), (60, far), (300, far)] as [(UInt64, MemberID)] {
-      timeout.recordRoundTrip(time * millisecond, to: peer, voters: [near, far])
+    for (trip, peer) in [(1, near), (400, near), (60, far), (300, far)] as [(UInt64, MemberID)] {
+      timeout.recordRoundTrip(trip * millisecond, to: peer, voters: [near, far], at: time(0))
     }
     #expect(milliseconds(at: 0) == 300)
 
-    timeout.recordRoundTrip(millisecond, to: near, voters: [near])
+    timeout.recordRoundTrip(millisecond, to: near, voters: [near], at: time(0))
 
     #expect(milliseconds(at: 0) == 100)
+  }
+
+  @Test mutating func `forgets the distance of a voter that no longer responds`() {
+    let (near, far) = (MemberID(1), MemberID(2))
+    timeout.recordRoundTrip(200 * millisecond, to: far, voters: [near, far], at: time(0))
+
+    timeout.recordRoundTrip(millisecond, to: near, voters: [near, far], at: time(6))
+
+    #expect(milliseconds(at: 6) == 100)
   }
 
   @Test mutating func `doubles with each failed election until there is a leader`() {

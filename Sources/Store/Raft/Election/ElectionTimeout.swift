@@ -10,7 +10,8 @@
 ///
 /// For example, with bounds of 100 ms and 1 s, a timer that is 60 ms late makes it 300 ms. It is 150 ms half a
 /// minute later, and 100 ms after a minute. A leader that is away for two seconds changes nothing: that is an outage,
-/// and must not slow the detection of the next one.
+/// and must not slow the detection of the next one. Around an election, 300 ms are an outage whatever the timeout.
+/// Otherwise a longer timeout would make the next outage longer, which would be learned in turn.
 ///
 /// Invariant: the value is within `bounds`. Only speed depends on it.
 package struct ElectionTimeout: Sendable {
@@ -33,10 +34,12 @@ package struct ElectionTimeout: Sendable {
   private let bounds: ClosedRange<UInt64>
   private var recent = Peak(halfLife: 30 * ElectionTimeout.second)
   private var lasting = Peak(halfLife: 600 * ElectionTimeout.second)
-  /// The longest delay of about the last second.
+  /// The longest delay of about the last second that was no outage.
   private var latest = (delay: UInt64(0), at: MonotonicTime(nanoseconds: 0))
+  /// What `recent` was before a delay that counts as an outage if an election follows.
+  private var beforeOutage: (recent: Peak, at: MonotonicTime)?
   private var electionAt: MonotonicTime?
-  private var roundTrips: [MemberID: [UInt64]] = [:]
+  private var roundTrips: [MemberID: (times: [UInt64], at: MonotonicTime)] = [:]
   private var distance: UInt64 = 0
   private var termsWithoutLeader = 0
 
@@ -65,6 +68,7 @@ package struct ElectionTimeout: Sendable {
   /// Records that a leader was replaced because it seemed silent.
   package mutating func recordTimedOutLeader(at now: MonotonicTime) {
     electionAt = now
+    if let before = beforeOutage.take(), now.since(before.at) < Self.second { recent = before.recent }
     if now.since(latest.at) < Self.second { lasting.raise(to: latest.delay * 2, at: now) }
   }
 
@@ -72,19 +76,27 @@ package struct ElectionTimeout: Sendable {
 
   package mutating func recordLeader() { termsWithoutLeader = 0 }
 
-  package mutating func recordRoundTrip(_ time: UInt64, to peer: MemberID, voters: [MemberID]) {
+  package mutating func recordRoundTrip(
+    _ time: UInt64, to peer: MemberID, voters: [MemberID], at now: MonotonicTime
+  ) {
     guard time < bounds.upperBound / 2 else { return }
-    roundTrips[peer] = Array(roundTrips[peer, default: []].suffix(Self.roundTripCount - 1)) + [time]
-    roundTrips = roundTrips.filter { voters.contains($0.key) }
-    distance = roundTrips.values.compactMap { $0.min() }.max() ?? 0
+    roundTrips[peer] = (Array((roundTrips[peer]?.times ?? []).suffix(Self.roundTripCount - 1)) + [time], now)
+    roundTrips = roundTrips.filter { voters.contains($0.key) && now.since($0.value.at) < 5 * Self.second }
+    distance = roundTrips.values.compactMap { $0.times.min() }.max() ?? 0
   }
 
   private mutating func record(_ delay: UInt64, factor: UInt64, at now: MonotonicTime) {
     // Most delays are too short to matter. The longest that is no outage is 300 ms with a timeout of 100 ms.
     guard delay > bounds.lowerBound / factor, delay < (value(at: now) + bounds.lowerBound) * 3 / 2
     else { return }
+    let followsElection = electionAt.map { now.since($0) < Self.second } ?? false
+    if delay >= bounds.lowerBound * 3 {
+      guard !followsElection else { return }
+      if beforeOutage.map({ now.since($0.at) >= Self.second }) ?? true { beforeOutage = (recent, now) }
+    } else {
+      if delay >= latest.delay || now.since(latest.at) >= Self.second { latest = (delay, now) }
+      if followsElection { lasting.raise(to: delay * 2, at: now) }
+    }
     recent.raise(to: min(delay * factor, bounds.upperBound), at: now)
-    if delay >= latest.delay || now.since(latest.at) >= Self.second { latest = (delay, now) }
-    if let electionAt, now.since(electionAt) < Self.second { lasting.raise(to: delay * 2, at: now) }
   }
 }

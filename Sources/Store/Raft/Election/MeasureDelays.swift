@@ -19,7 +19,14 @@ extension Raft {
   }
 
   /// Called for each message, before it is handled.
-  mutating func measureSilence(of sender: MemberID) {
+  mutating func measureSilence(of sender: MemberID, endedBy content: Message.Content) {
+    // A member that campaigns has stepped down, so it was not late, and an election is needed.
+    switch content {
+    case .preVote, .vote:
+      if silentLeader?.id == sender { silentLeader = nil }
+      return
+    default: break
+    }
     if case .heard(sender, let at, _)? = state.follower?.contact {
       timeout.recordSilence(now.since(at), at: now)
     } else if let silent = silentLeader, silent.id == sender {
