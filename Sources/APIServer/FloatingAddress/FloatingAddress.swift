@@ -31,6 +31,8 @@ package enum FloatingAddress {
   )
     async throws
   {
+    // The balancer has its port, so it is the only one on this machine.
+    try link.removeLeftover()
     // It has a thread of its own, so that a holder that is busy with clients is not taken for dead.
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
     let completion = loop.makePromise(of: Void.self)

@@ -137,6 +137,20 @@ import Testing
     #expect(link.events.contains(.holding(.provisional)))
   }
 
+  @Test(arguments: seeds) func `a store that refuses writes does not leave the address vacant`(seed: UInt64) {
+    var link = SimulatedLink(seed: seed)
+    let first = link.holders[0]
+
+    link.isOutOfSpace = true
+    link.machines[first].isCutOff = true
+    link.run(for: .seconds(15))
+    #expect(link.holders.count == 1 && link.holders != [first])
+
+    link.isOutOfSpace = false
+    link.run(for: .seconds(6))
+    #expect(link.holders.map { SimulatedLink.addresses[$0] } == [link.record.holder])
+  }
+
   @Test func `a response that was overtaken is ignored, but a restored store is believed`() {
     let (own, other) = (SimulatedLink.addresses[0], SimulatedLink.addresses[1])
     var election = SimulatedLink(seed: 0).machines[0].election

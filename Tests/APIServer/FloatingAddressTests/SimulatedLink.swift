@@ -30,6 +30,7 @@ struct SimulatedLink {
 
   var machines: [Machine]
   var hasQuorum = true
+  var isOutOfSpace = false
   /// Of datagrams and ARP, in percent.
   var loss: UInt64 = 0
   /// Pairs of machines that cannot reach each other.
@@ -90,6 +91,7 @@ struct SimulatedLink {
         if revision != nil || now - askedAt < .seconds(2) { pending.append((index, delivery)) }
         return
       }
+      if isOutOfSpace, revision != nil { return }
       if revision == record.revision {
         (record, swappedAt) = (
           AddressRecord(revision: record.revision + 1, holder: Self.addresses[index]), now

@@ -220,7 +220,9 @@ struct AddressElection: Sendable {
   // MARK: The link
 
   private mutating func watchLink(at now: Duration) {
-    guard doubtsStore(at: now) || tenure?.isProvisional == true else { return link = nil }
+    // A store that is out of space serves reads and refuses the swap.
+    let cannotSwap = vacancy.map { now - $0.since >= .milliseconds(2500) } ?? false
+    guard doubtsStore(at: now) || cannotSwap || tenure?.isProvisional == true else { return link = nil }
     if link == nil {
       link = LinkWatch()
       provisionalDelay = Self.provisionalDelay(random.next())

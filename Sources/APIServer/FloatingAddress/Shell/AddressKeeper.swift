@@ -18,6 +18,9 @@ final class AddressKeeper: ChannelInboundHandler {
   /// the clients on its own machine reach the new holder only then.
   private static let ticklePauses = [0, 50, 100, 200, 300, 850, 1500, 2500]
 
+  /// Only the holder sends more, with its clients.
+  private static let maxStatusSize = 1024
+
   private let link: FloatingLink
   private let port: Int
   private let balancer: LoadBalancer
@@ -69,7 +72,9 @@ final class AddressKeeper: ChannelInboundHandler {
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
     guard let secret, let sender = TCPConnection.Endpoint(envelope.remoteAddress),
-      let peer = IPAddress(bytes: sender.address),
+      let peer = IPAddress(bytes: sender.address), link.subnet.contains(peer),
+      // The HMAC is computed on the thread that responds to pings, so strangers get little of it.
+      envelope.data.readableBytes <= Self.maxStatusSize || peer == election.record?.holder,
       let message = BalancerMessage(decoding: envelope.data, from: peer, secret: secret)
     else { return }
     switch message {

@@ -28,7 +28,7 @@ extension AddressElection.Claim {
   fileprivate var text: String {
     switch self {
     case .recorded: "the store names this machine"
-    case .provisional: "the store is out of reach, and no other machine has the address"
+    case .provisional: "the store is out of reach or refuses writes, and no other machine has the address"
     case .replacing(let holder?, .silent): "\(holder.text) is silent"
     case .replacing(let holder?, .unfit): "\(holder.text) lacks the store or a ready API server"
     case .replacing(let holder?, .leaving): "\(holder.text) is stopping"

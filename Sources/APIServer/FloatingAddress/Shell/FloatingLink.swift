@@ -13,12 +13,15 @@ package struct FloatingLink: Sendable {
   let own: IPAddress
   let name: String
   let tickles: TickleSocket
-  private let subnet: CIDR
+  let subnet: CIDR
   private let entry: InterfaceAddresses.Address
   private let announcement: Announcement
   private let socket: AnnouncementSocket
 
-  /// Finds the interface, checks the capabilities, and removes the address if a killed balancer has left it.
+  private static let advice =
+    "--floating needs CAP_NET_ADMIN and CAP_NET_RAW, which tern-balancer.service grants"
+
+  /// Finds the interface and opens the sockets. It changes nothing, since another balancer may run on this machine.
   package init(_ address: IPAddress, interface: String?) throws(CommandFailure) {
     let links: [NetworkLink]
     let present: [InterfaceAddresses.Address]
@@ -39,17 +42,20 @@ package struct FloatingLink: Sendable {
     entry = .init(bytes: address.bytes, prefix: address.isIPv6 ? 128 : neighbor.prefix, interface: link.index)
     announcement = Announcement(
       address: address, linkIndex: Int32(link.index), hardwareAddress: hardwareAddress)
-    let advice = "--floating needs CAP_NET_ADMIN and CAP_NET_RAW, which tern-balancer.service grants"
     do {
       socket = try AnnouncementSocket(for: announcement, hearsResponses: true)
       tickles = try TickleSocket(isIPv6: address.isIPv6)
     } catch {
       throw error.isDenied
-        ? CommandFailure("\(error); \(advice)", status: .configuration) : CommandFailure("\(error)")
+        ? CommandFailure("\(error); \(Self.advice)", status: .configuration) : CommandFailure("\(error)")
     }
+  }
+
+  /// Removes the address if a killed balancer has left it, which also checks the capability to do so.
+  func removeLeftover() throws(CommandFailure) {
     do { try release() } catch {
       throw CommandFailure(
-        "cannot change the addresses of \(name): \(error); \(advice)", status: .configuration)
+        "cannot change the addresses of \(name): \(error); \(Self.advice)", status: .configuration)
     }
   }
 
