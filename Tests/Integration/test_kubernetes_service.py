@@ -169,7 +169,13 @@ def test_a_server_whose_caches_lag_steps_aside(servers):
         eventually(is_aside, 90, servers.second.log_tail, interval=0.5, ignoring=(OSError,))
         eventually(lambda: servers.endpoints() == {NODE})
         assert "a watch cache lags" in servers.second.log.read_text()
+
+        # It is better than no server at all.
+        servers.first.signal(signal.SIGSTOP)
+        eventually(lambda: servers.endpoints() == {GATEWAY})
+        servers.watch(servers.second).close()
     finally:
+        servers.first.signal(signal.SIGCONT)
         restart({})
 
 

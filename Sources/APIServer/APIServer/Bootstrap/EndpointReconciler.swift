@@ -54,7 +54,7 @@ struct EndpointReconciler: Sendable {
         let isWritten = await succeeds("write the endpoints") { () async throws(APIStatus) in
           let entries = try await storedServers()
           own = entries.first { $0.server == server }
-          components.servers.include(entries.map(\.server).filter { $0 != server && $0.port != nil })
+          components.servers.include(entries.filter { $0.server != server })
           try await write(entries)
         }
         // The key can go while this server's lease is still being renewed: another has reported it as failed, or
@@ -104,11 +104,11 @@ struct EndpointReconciler: Sendable {
     return value
   }
 
-  /// Keeps this server's key in the store, and writes it only while the server is fit. Renewals write nothing.
+  /// Keeps this server's key in the store, and writes it only while the server may join. Renewals write nothing.
   private func hold(_ key: [UInt8], _ server: KubernetesEndpoints.Server) async {
     let value = Self.encoded(server.lease)
     while !Task.isCancelled {
-      if components.fitness.verdict == .fit {
+      if components.servers.mayJoin {
         try? await components.store.hold(key, value: value, seconds: KubernetesEndpoints.leaseSeconds)
       }
       try? await Task.sleep(for: Self.retryPause)

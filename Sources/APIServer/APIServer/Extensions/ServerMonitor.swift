@@ -22,6 +22,8 @@ final class ServerMonitor: ServerExtension {
   private let fitness: FitnessMonitor
   private let watches: OpenWatches
   private let group = Mutex<Group?>(nil)
+  /// Whether the store names no other server as an endpoint.
+  private let isAlone = Atomic(false)
   private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
   /// Yields another server once each time that it fails. For one consumer.
   let failures = AsyncStream<Server>.makeStream(bufferingPolicy: .bufferingNewest(16))
@@ -33,9 +35,11 @@ final class ServerMonitor: ServerExtension {
     context.health.add(HealthChecks.Check("fitness", .readiness) { watches.refusal })
   }
 
-  /// Starts to ping the servers if one of them is new. One that has left is pinged until then, because its lease
-  /// may have expired before it is found to have failed.
-  func include(_ others: [Server]) {
+  /// Takes the other servers' entries, and starts to ping them if one is new. One that has left is pinged until then,
+  /// because its lease may have expired before it is found to have failed.
+  func include(_ entries: [ServerEntry]) {
+    isAlone.store(entries.allSatisfy(\.hasFailed), ordering: .relaxed)
+    let others = entries.map(\.server).filter { $0.port != nil }
     let known = group.withLock { $0?.others ?? [] }
     guard !others.allSatisfy(known.contains) else { return }
     let host = context.options.host
@@ -64,20 +68,32 @@ final class ServerMonitor: ServerExtension {
     return group.monitor.failed.contains(index)
   }
 
+  /// Whether this server may put itself into the endpoints. An unfit server is better than none.
+  var mayJoin: Bool {
+    isAlone.load(ordering: .relaxed) || (fitness.verdict == .fit && watches.refusal == nil)
+  }
+
   func run() async {
     for await _ in changes.stream {
-      let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
-      // A firewall that drops this server's pings of itself must not make it step aside.
-      let stepsAside = hasFailed && fitness.verdict != .fit
-      guard stepsAside != (watches.refusal != nil) else { continue }
-      if stepsAside {
-        context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
-        watches.refuse(because: "this API server is not in sync with the store; use another")
-      } else {
-        context.logger.notice("this server serves watches again")
-        watches.resume()
-      }
+      // While it counts as failed, its fitness and the others' entries change without an event.
+      while updateRefusal(), !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
     }
+  }
+
+  /// Returns whether this server counts as failed.
+  private func updateRefusal() -> Bool {
+    let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
+    let isAside = watches.refusal != nil
+    // A firewall that drops this server's pings of itself must not make it step aside.
+    let stepsAside = hasFailed && !isAlone.load(ordering: .relaxed) && fitness.verdict != .fit
+    if stepsAside, !isAside {
+      context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
+      watches.refuse(because: "this API server is not in sync with the store; use another")
+    } else if isAside, !hasFailed || isAlone.load(ordering: .relaxed) {
+      context.logger.notice("this server serves watches again")
+      watches.resume()
+    }
+    return hasFailed
   }
 
   func writeMetrics(into text: inout MetricText) {
