@@ -15,7 +15,8 @@ func wait(upTo timeout: Duration, until condition: () -> Bool) async -> Bool {
 func retry<Value>(
   _ action: String, upTo timeout: Duration = .seconds(60), _ attempt: () async throws -> Value
 ) async throws -> Value {
-  let deadline = ContinuousClock.now + timeout
+  let start = ContinuousClock.now
+  let deadline = start + timeout
   while true {
     do {
       return try await attempt()
@@ -24,7 +25,8 @@ func retry<Value>(
         throw CommandFailure("cannot \(action): \(describe(error))")
       }
     }
-    try await Task.sleep(for: .milliseconds(100))
+    // The dashboard waits for as long as a machine is away, which may be an hour.
+    try await Task.sleep(for: min(.milliseconds(100) + (.now - start) / 10, .seconds(5)))
   }
 }
 
