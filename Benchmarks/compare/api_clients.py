@@ -42,7 +42,7 @@ def call(
 class Client(threading.Thread):
     """Repeats `step` on one kept HTTP/1.1 connection, which it opens again only when it breaks."""
 
-    pause = 0.02
+    pause = 0.04
 
     def __init__(self, server: Server) -> None:
         super().__init__(daemon=True)

@@ -79,15 +79,15 @@ def running_clients(cluster: Cluster) -> Iterator[dict[str, list[Client]]]:
             client.start()
 
     with cluster.client_go() as proxy:
-        start("Writes, HTTP/1.1", Writer, cluster.api, 3)
+        start("Writes, HTTP/1.1", Writer, cluster.api, 6)
         start("Writes, client-go", Writer, proxy, 1)
-        start("Watches, HTTP/1.1", Watcher, cluster.api, 3)
+        start("Watches, HTTP/1.1", Watcher, cluster.api, 6)
         start("Watches, client-go", Watcher, proxy, 1)
         if cluster.pod:
             service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
             with namespace_hosts.network_of(cluster.pod):
-                start("Writes from a pod", Writer, service, 2)
-                start("Watches from a pod", Watcher, service, 2)
+                start("Writes from a pod", Writer, service, 3)
+                start("Watches from a pod", Watcher, service, 3)
         try:
             yield rows
         finally:
