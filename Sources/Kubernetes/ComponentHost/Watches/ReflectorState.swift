@@ -25,6 +25,8 @@ struct ReflectorState: Sendable {
   private(set) var version: String?
   private var hasListed = false
   private var isConnected = true
+  /// Whether the step that has just failed began or became connected, so that its failure is the first in a row.
+  private var wasConnected = false
   /// Barriers that were requested and are not answered, and how many of them the current step will answer.
   private var barriers = 0
   private var coveredBarriers = 0
@@ -45,7 +47,8 @@ struct ReflectorState: Sendable {
 
   /// The time to wait before `nextStep`.
   mutating func pause(after failure: APIStatus?, at now: Duration) -> Duration {
-    if now - stepStartedAt > .seconds(1), isConnected { failures = 0 }
+    let hasWorked = exchange(&wasConnected, with: false) || isConnected
+    if now - stepStartedAt > .seconds(1), hasWorked { failures = 0 }
     guard let failure else {
       guard barriers > 0, !serverCatchesUp, let last = barrierListAt else { return .zero }
       return max(last + Self.relistInterval - now, .zero)
@@ -102,8 +105,8 @@ struct ReflectorState: Sendable {
 
   /// Returns the update that reports the failure, if it is the first in a row or the resource is not served.
   mutating func failed(_ failure: APIStatus) -> [WatchUpdate] {
-    defer { isConnected = false }
-    return isConnected || failure.isNotFound ? [.disconnected(failure)] : []
+    wasConnected = exchange(&isConnected, with: false)
+    return wasConnected || failure.isNotFound ? [.disconnected(failure)] : []
   }
 
   /// A watch that the server ends at once must not be reopened in a tight loop.

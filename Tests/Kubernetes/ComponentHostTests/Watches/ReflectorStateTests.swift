@@ -43,6 +43,17 @@ import Testing
     #expect(pauses[19] >= .milliseconds(500))
   }
 
+  @Test func `a watch that has worked since the last outage is reopened at once`() {
+    var state = watching()
+
+    for now in (1...10).map({ Duration.seconds($0 * 5) }) {
+      _ = state.failed(outage)
+      #expect(state.pause(after: outage, at: now) == .zero)
+      _ = state.nextStep(at: now)
+      _ = state.watchOpened(catchesUp: false)
+    }
+  }
+
   @Test func `an expired version is followed by a list`() {
     var state = watching()
 
