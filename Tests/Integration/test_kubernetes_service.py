@@ -61,12 +61,12 @@ class Servers:
         self.net.node.run("nft", "-f", "-", input=f"table inet {name} {{ {chain}\n}}\n")
 
     @contextlib.contextmanager
-    def dropping(self, packets):
-        self.filter("fault", "filter", "-300", f"{packets} drop")
+    def dropping(self, packets, table="fault"):
+        self.filter(table, "filter", "-300", f"{packets} drop")
         try:
             yield
         finally:
-            self.net.node.run("nft", "delete", "table", "inet", "fault")
+            self.net.node.run("nft", "delete", "table", "inet", table)
 
     def request(self, server, path):
         """A pod's request to a server, or through the Service. Returns the response."""
@@ -174,6 +174,9 @@ def test_a_server_whose_caches_lag_steps_aside(servers):
         servers.first.signal(signal.SIGSTOP)
         eventually(lambda: servers.endpoints() == {GATEWAY})
         servers.watch(servers.second).close()
+
+        servers.first.signal(signal.SIGCONT)
+        eventually(lambda: is_aside() and servers.endpoints() == {NODE}, interval=0.5)
     finally:
         servers.first.signal(signal.SIGCONT)
         restart({})
@@ -194,6 +197,11 @@ def test_servers_that_cannot_ping_each_other_both_stay(servers):
         eventually(lambda: reports() > before)
         eventually(lambda: servers.endpoints() == {NODE, GATEWAY})
         servers.watch(servers.second).close()
+
+        # It also returns after it has really been unfit.
+        with servers.dropping(f"ip daddr {STORE_ALIAS} meta l4proto tcp", "outage"):
+            eventually(lambda: servers.request(servers.second, "/readyz/fitness").status == 500)
+        eventually(lambda: servers.request(servers.second, "/readyz/fitness").status == 200)
 
     servers.settle()
 

@@ -47,6 +47,7 @@ struct EndpointReconciler: Sendable {
       group.addTask {
         for await failed in components.servers.failures.stream { await report(failed, by: server) }
       }
+      group.addTask { for await _ in components.servers.withdrawals.stream { trigger.yield() } }
       var holder = Task { await hold(key, server) }
       var previous: ServerEntry?
       for await _ in changes {
@@ -58,8 +59,10 @@ struct EndpointReconciler: Sendable {
           try await write(entries)
         }
         // The key can go while this server's lease is still being renewed: another has reported it as failed, or
-        // shares its address and port, and so its key.
-        if own != previous, own?.hasFailed ?? true {
+        // shares its address and port, and so its key. A server that has stepped aside lets its lease expire, since
+        // the others report it only once.
+        let isEndpoint = own?.hasFailed == false
+        if isEndpoint ? components.watches.refusal != nil : own != previous {
           holder.cancel()
           holder = Task { await hold(key, server) }
         }

@@ -18,6 +18,9 @@ final class ServerMonitor: ServerExtension {
     var monitor: PeerMonitor
   }
 
+  /// A server that has stepped aside returns when it has been fit for this long.
+  private static let recoveryTime = Duration.milliseconds(500)
+
   private let context: ServerContext
   private let fitness: FitnessMonitor
   private let watches: OpenWatches
@@ -27,6 +30,8 @@ final class ServerMonitor: ServerExtension {
   private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
   /// Yields another server once each time that it fails. For one consumer.
   let failures = AsyncStream<Server>.makeStream(bufferingPolicy: .bufferingNewest(16))
+  /// Yields each time that this server steps aside. For one consumer.
+  let withdrawals = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
 
   init(_ context: ServerContext, fitness: FitnessMonitor, watches: OpenWatches) {
     self.context = context
@@ -74,26 +79,31 @@ final class ServerMonitor: ServerExtension {
   }
 
   func run() async {
+    var unfitAt: ContinuousClock.Instant?
     for await _ in changes.stream {
       // While it counts as failed, its fitness and the others' entries change without an event.
-      while updateRefusal(), !Task.isCancelled { try? await Task.sleep(for: .milliseconds(100)) }
+      while !Task.isCancelled {
+        let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
+        if fitness.verdict != .fit { unfitAt = .now }
+        // A firewall that drops this server's pings of itself must not make it step aside.
+        let isUnfit = unfitAt.map { .now - $0 < Self.recoveryTime } ?? false
+        setAside(hasFailed && isUnfit && !isAlone.load(ordering: .relaxed))
+        guard hasFailed else { break }
+        try? await Task.sleep(for: .milliseconds(100))
+      }
     }
   }
 
-  /// Returns whether this server counts as failed.
-  private func updateRefusal() -> Bool {
-    let hasFailed = group.withLock { $0 }.map { $0.monitor.failed.contains($0.others.count) } ?? false
-    let isAside = watches.refusal != nil
-    // A firewall that drops this server's pings of itself must not make it step aside.
-    let stepsAside = hasFailed && !isAlone.load(ordering: .relaxed) && fitness.verdict != .fit
-    if stepsAside, !isAside {
+  private func setAside(_ isAside: Bool) {
+    guard isAside != (watches.refusal != nil) else { return }
+    if isAside {
       context.logger.warning("this server is unfit and another is healthy, so it ends its watches")
       watches.refuse(because: "this API server is not in sync with the store; use another")
-    } else if isAside, !hasFailed || isAlone.load(ordering: .relaxed) {
+      withdrawals.continuation.yield()
+    } else {
       context.logger.notice("this server serves watches again")
       watches.resume()
     }
-    return hasFailed
   }
 
   func writeMetrics(into text: inout MetricText) {
