@@ -34,8 +34,8 @@ class Cluster:
     api: Server
     servers: list[Server]
     kubeconfig: Path
-    # Takes away the master of a round, given the round's number.
-    lose_master: Callable[[int], contextlib.AbstractContextManager[None]]
+    # Takes away the master of a round, given the round's number, and yields an API server that survives.
+    lose_master: Callable[[int], contextlib.AbstractContextManager[Server]]
     # Only where machines are namespaces.
     hosts: Any = None
     # Only with real nodes: a Service's load balancer, and a process in one of its pods.
@@ -45,16 +45,24 @@ class Cluster:
     def kubectl(self, *arguments: str) -> str:
         return subprocess.check_output([kube.KUBECTL, "--kubeconfig", self.kubeconfig, *arguments], text=True)
 
-    @contextlib.contextmanager
-    def client_go(self) -> Iterator[Server]:
-        """A way to the API through the kept HTTP/2 connection of kubectl."""
-        command = [kube.KUBECTL, "--kubeconfig", self.kubeconfig, "proxy", "--port=0"]
-        with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True) as proxy:
-            try:
-                assert proxy.stdout
-                yield Server("127.0.0.1", int(proxy.stdout.readline().rpartition(":")[2]))
-            finally:
-                proxy.kill()
+
+class KubectlProxy:
+    """A way to the API through the kept HTTP/2 connection of client-go."""
+
+    def __init__(self, kubeconfig: Path) -> None:
+        self.kubeconfig = kubeconfig
+        self.server = Server("127.0.0.1", 0)
+        self.start()
+
+    def start(self) -> None:
+        command = [kube.KUBECTL, "--kubeconfig", self.kubeconfig, "proxy", f"--port={self.server.port}"]
+        self.process = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+        assert self.process.stdout
+        self.server = Server("127.0.0.1", int(self.process.stdout.readline().rpartition(":")[2]))
+
+    def stop(self) -> None:
+        self.process.kill()
+        self.process.communicate()
 
 
 def metric(text: str, *words: str) -> float:
@@ -65,7 +73,7 @@ def metric(text: str, *words: str) -> float:
 
 @contextlib.contextmanager
 def local() -> Iterator[Cluster]:
-    """`tern up`. A round freezes the store's leader and the busiest API server."""
+    """`tern up`. A round freezes the store's leader, the busiest API server and the active components."""
     port, *replicas = cluster.free_ports(4)
     addresses = json.dumps([f"127.0.0.1:{replica}" for replica in replicas])
     config = f"""
@@ -78,18 +86,24 @@ def local() -> Iterator[Cluster]:
         text = up.kubectl(f"--server=https://127.0.0.1:{replica}", "get", "--raw=/metrics")
         return metric(text, "apiserver_request_total{", '"configmaps"', '"POST"')
 
+    def active(component: str) -> str:
+        holder = up.kubectl("-n=kube-system", "get", "lease", component, "-o=jsonpath={.spec.holderIdentity}")
+        return str(holder.partition("_")[0])
+
     @contextlib.contextmanager
-    def freeze(_: int) -> Iterator[None]:
+    def freeze(_: int) -> Iterator[Server]:
         before = [creations(replica) for replica in replicas]
         time.sleep(1)
         shares = [creations(replica) - count for replica, count in zip(replicas, before, strict=True)]
         leader = next(member for member in up.masters.members if member.is_leader())
-        directories = leader.data, up.data / f"apiserver-{shares.index(max(shares)) + 1}"
+        busiest = shares.index(max(shares))
+        names = f"apiserver-{busiest + 1}", active("kube-scheduler"), active("kube-controller-manager")
+        directories = leader.data, *(up.data / name for name in names)
         with contextlib.ExitStack() as stack:
             for victim in [int((directory / "tern.pid").read_text()) for directory in directories]:
                 stack.callback(os.kill, victim, signal.SIGCONT)
                 os.kill(victim, signal.SIGSTOP)
-            yield
+            yield servers[busiest - 1]
 
     try:
         up.tern("up", "--detach")
@@ -108,7 +122,13 @@ def on_hosts(hosts: Any, context: ssl.SSLContext, kubeconfig: str) -> Cluster:
     copy.write_text(hosts.run(["master-1"], f"cat {kubeconfig}"))
     servers = [Server(address, 6443, context) for address in guide.MASTERS.values()]
     api = Server(guide.API_ADDRESS[0], guide.API_ADDRESS[1], context)
-    return Cluster(api, servers, copy, lambda number: hosts.cut_off(masters[number % len(masters)]), hosts)
+
+    @contextlib.contextmanager
+    def cut_off(number: int) -> Iterator[Server]:
+        with hosts.cut_off(masters[number % len(masters)]):
+            yield servers[(number + 1) % len(masters)]
+
+    return Cluster(api, servers, copy, cut_off, hosts)
 
 
 def processes_of(hosts: Any, host: str) -> list[int]:

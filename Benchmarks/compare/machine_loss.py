@@ -18,7 +18,7 @@ from typing import Any
 
 import machine_clusters
 from api_clients import CONFIG_MAPS, FAILURES, SELECTOR, Client, Server, Visitor, Watcher, Writer, call
-from machine_clusters import Cluster
+from machine_clusters import Cluster, KubectlProxy
 
 # isort: split
 # Importing `machine_clusters` has put Tests/Integration on the path.
@@ -34,8 +34,8 @@ SYSTEMS = {
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
 PODS = "/api/v1/namespaces/default/pods"
 SCHEDULING = "A new Deployment has a bound pod"
-# In seconds. A master is away at least so long, which is more than the Leases of its components last.
-OUTAGE = 4
+# In seconds. Each outage outlasts the components' Leases, and each master's first outlasts the nodes' too.
+OUTAGE, LONG_OUTAGE = 3, 15
 TIMEOUT = 180
 Gaps = dict[str, list[float]]
 
@@ -68,32 +68,41 @@ def schedule(api: Server, name: str) -> float:
     return time.monotonic()
 
 
-@contextlib.contextmanager
-def running_clients(cluster: Cluster) -> Iterator[dict[str, list[Client]]]:
+class Clients:
     """The clients of each row of the table."""
-    rows: dict[str, list[Client]] = {}
 
-    def start(row: str, kind: type[Client], server: Server, count: int) -> None:
-        for client in (kind(server) for _ in range(count)):
-            rows.setdefault(row, []).append(client)
+    def __init__(self, cluster: Cluster) -> None:
+        self.rows: dict[str, list[Client]] = {}
+        self.proxies = [KubectlProxy(cluster.kubeconfig) for _ in cluster.servers]
+        for kind, title in (Writer, "Writes"), (Watcher, "Watches"):
+            self.start(f"{title}, HTTP/1.1", kind, [cluster.api] * 6)
+            self.start(f"{title}, client-go", kind, [proxy.server for proxy in self.proxies])
+            if cluster.pod:
+                with namespace_hosts.network_of(cluster.pod):
+                    service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
+                    self.start(f"{title} from a pod", kind, [service] * 3)
+        self.all = [client for clients in self.rows.values() for client in clients]
+
+    def start(self, row: str, kind: type[Client], servers: list[Server]) -> None:
+        self.rows[row] = [kind(server) for server in servers]
+        for client in self.rows[row]:
             client.start()
 
-    with cluster.client_go() as proxy:
-        start("Writes, HTTP/1.1", Writer, cluster.api, 6)
-        start("Writes, client-go", Writer, proxy, 1)
-        start("Watches, HTTP/1.1", Watcher, cluster.api, 6)
-        start("Watches, client-go", Watcher, proxy, 1)
-        if cluster.pod:
-            service = Server(machine_clusters.SERVICE_IP, 443, cluster.api.context)
-            with namespace_hosts.network_of(cluster.pod):
-                start("Writes from a pod", Writer, service, 3)
-                start("Watches from a pod", Watcher, service, 3)
-        try:
-            yield rows
-        finally:
-            for client in (client for clients in rows.values() for client in clients):
-                client.is_stopped = True
-                client.reconnect()
+    def reconnect(self) -> None:
+        """Clients stay where they are, so only new connections give the last victim its share again."""
+        for proxy in self.proxies:
+            proxy.stop()
+            proxy.start()
+        for client in self.all:
+            client.reconnect()
+        slowest(self.all, time.monotonic() + 0.5)
+
+    def close(self) -> None:
+        for client in self.all:
+            client.is_stopped = True
+            client.reconnect()
+        for proxy in self.proxies:
+            proxy.stop()
 
 
 def slowest(clients: list[Client], fault: float) -> float:
@@ -101,30 +110,22 @@ def slowest(clients: list[Client], fault: float) -> float:
     return max(client.gap(fault) or 0 for client in clients)
 
 
-def settle(cluster: Cluster, clients: list[Client]) -> None:
-    for server in cluster.servers:
-        request(server, "GET", "/api/v1/namespaces/default")
-    # haproxy needs two checks, 2 s apart, to use a server again.
-    time.sleep(5)
-    # Clients stay where they are, so only new connections give the last victim its share again.
-    for client in clients:
-        client.reconnect()
-    slowest(clients, time.monotonic() + 0.5)
-
-
-def play_rounds(cluster: Cluster, rows: dict[str, list[Client]], rounds: int) -> Gaps:
+def play_rounds(cluster: Cluster, clients: Clients, rounds: int) -> Gaps:
     gaps: Gaps = {}
     schedule(cluster.api, "first")
     for number in range(rounds):
-        settle(cluster, [client for clients in rows.values() for client in clients])
-        with cluster.lose_master(number):
+        for server in cluster.servers:
+            request(server, "GET", "/api/v1/namespaces/default")
+        # haproxy needs two checks, 2 s apart, to use a server again.
+        time.sleep(5)
+        clients.reconnect()
+        with cluster.lose_master(number) as survivor:
             fault = time.monotonic()
-            # Until then a new connection could wait out a lost SYN, which would hide the controllers' time.
-            polling.eventually(lambda at=fault: any(c.gap(at) for c in rows["Writes, HTTP/1.1"]), TIMEOUT)
-            bound = schedule(cluster.api, f"round-{number}") - fault
-            found = {row: slowest(clients, fault) for row, clients in rows.items()} | {SCHEDULING: bound}
-            time.sleep(max(0, fault + OUTAGE - time.monotonic()))
-        request(cluster.api, "DELETE", f"{DEPLOYMENTS}/round-{number}", accepting=404)
+            bound = schedule(survivor, f"round-{number}") - fault
+            found = {row: slowest(each, fault) for row, each in clients.rows.items()} | {SCHEDULING: bound}
+            outage = LONG_OUTAGE if number < len(cluster.servers) else OUTAGE
+            time.sleep(max(0, fault + outage - time.monotonic()))
+        request(survivor, "DELETE", f"{DEPLOYMENTS}/round-{number}", accepting=404)
         print(f"round {number + 1}:", *(f"{gap:.3f}" for gap in found.values()), file=sys.stderr)
         for row, gap in found.items():
             gaps.setdefault(row, []).append(gap)
@@ -132,11 +133,9 @@ def play_rounds(cluster: Cluster, rows: dict[str, list[Client]], rounds: int) ->
 
 
 def measure(cluster: Cluster, rounds: int) -> Gaps:
-    with running_clients(cluster) as rows:
-        gaps = play_rounds(cluster, rows, rounds)
-    acknowledged = {
-        name for clients in rows.values() for client in clients for _, _, name in list(client.seen)
-    }
+    with contextlib.closing(Clients(cluster)) as clients:
+        gaps = play_rounds(cluster, clients, rounds)
+    acknowledged = {name for client in clients.all for _, _, name in list(client.seen)}
     stored = {
         item["metadata"]["name"] for item in request(cluster.api, "GET", f"{CONFIG_MAPS}?{SELECTOR}")["items"]
     }
@@ -175,7 +174,7 @@ def unharmed(cluster: Cluster) -> Iterator[None]:
     if (after := workload_state(cluster.api)) != before:
         sys.exit(f"nodes or containers have changed from {before} to {after}")
     history.check()
-    print("No node or container changed, and the checker found nothing.", file=sys.stderr)
+    print(f"None of {len(after)} nodes and containers changed. The checker found nothing.", file=sys.stderr)
 
 
 def print_table(columns: dict[str, Gaps]) -> None:
