@@ -83,6 +83,7 @@ let cModules: [Target] = [
   cLibrary("CChecksum", in: .base),
   cLibrary("CCrash", in: .base),
   cLibrary("CCrypt", in: .base, links: [.linkedLibrary("crypt")]),
+  cLibrary("CFileUser", in: .base),
   cLibrary("CLinux", in: .base),
   cLibrary("CScheduling", in: .base),
   // `tern --version` names the commit. As a define of one C file, a new commit recompiles nothing else.
@@ -527,6 +528,13 @@ let modules: [Target] = [
       "EtcdClient", "FailoverTest", "HTTP", "Host", "Images", "KubeClient", "KubeMonitor", "KubeObject",
       "KubeSchema", "KubeTypes", "LocalNodes", "Reporting", "Timing", nio, nioPosix, protobuf,
     ]),
+  library(
+    "MachineState", in: .tools,
+    [
+      "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject",
+      "TLS",
+      logging, nioPosix, protobuf,
+    ]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
     "Simulator", in: .tools,
@@ -564,6 +572,12 @@ let modules: [Target] = [
       "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
+    "MachineCommands", in: .commands,
+    [
+      "CommandSupport", "ComponentSupport", "Host", "KubeClient", "KubeObject", "MachineState", "Reporting",
+      arguments, logging,
+    ]),
+  library(
     "NodeCommands", in: .commands,
     [
       "BootstrapTokens", "ClusterDNS", "CommandSupport", "ComponentConfig", "ComponentHost",
@@ -587,7 +601,8 @@ let modules: [Target] = [
   executable(
     "tern",
     [
-      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "NodeCommands", "SimulateCommands",
+      "CAllocator", "CBuildInfo", "CommandSupport", "KubeCommands", "MachineCommands", "NodeCommands",
+      "SimulateCommands",
       "StoreCommands",
       arguments,
     ]),

@@ -2,6 +2,7 @@ import ArgumentParser
 import CBuildInfo
 import CommandSupport
 import KubeCommands
+import MachineCommands
 import NodeCommands
 import SimulateCommands
 import StoreCommands
@@ -18,7 +19,7 @@ struct Tern: RootCommand {
       \(exitCodesHelp)
       """,
     version: TernVersion.text(commit: String(cString: tern_build_commit())),
-    subcommands: [
+    subcommands: MachineCommands.all + [
       StoreCommand.master, StoreCommand.etcd, KubeCommand.up, KubeCommand.down, KubeCommand.status,
       KubeCommand.dashboard, KubeCommand.top, KubeCommand.image,
       KubeCommand.nodeMachine, KubeCommand.failover,

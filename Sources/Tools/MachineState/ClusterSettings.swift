@@ -1,0 +1,115 @@
+internal import ComponentConfig
+package import Host
+package import KubeClient
+package import KubeObject
+
+/// What all masters of a cluster share, apart from keys. The store has it as JSON, and each master a copy.
+package struct ClusterSettings: Sendable, Equatable {
+  package struct Master: Sendable, Hashable {
+    package var name: String
+    package var address: IPAddress
+
+    package init(name: String, address: IPAddress) {
+      self.name = name
+      self.address = address
+    }
+
+    package var apiServer: ServerAddress {
+      ServerAddress(host: address.text, port: MachineLayout.apiServerPort)
+    }
+  }
+
+  package enum PodsOnMasters: String, Sendable, CaseIterable {
+    /// Until a machine has joined as a node.
+    case auto
+    case always
+    case never
+  }
+
+  /// The `cluster` of the store's configuration.
+  package var name: String
+  /// In the order in which they have joined. Never empty.
+  package var masters: [Master]
+  /// The address that moves among the masters.
+  package var floatingAddress: IPAddress?
+  /// A load balancer that someone else runs in front of the API servers.
+  package var externalEndpoint: ServerAddress?
+  package var podNetwork = CIDR("10.244.0.0/16")!
+  package var serviceNetwork = CIDR("10.96.0.0/12")!
+  /// The value of `--load-balancer-pool`.
+  package var loadBalancerPool: String?
+  package var podsOnMasters = PodsOnMasters.auto
+  /// Of all certificates but the CAs'.
+  package var certificateLifetime = Duration.seconds(365 * 86400)
+  /// The fields of a later release, which an update by this one must keep.
+  private var unknownFields: JSONValue = [:]
+
+  package init(name: String, masters: [Master]) {
+    self.name = name
+    self.masters = masters
+  }
+
+  /// The one address of the API, if the cluster has one.
+  package var endpoint: ServerAddress? {
+    externalEndpoint ?? floatingAddress.map { ServerAddress(host: $0.text, port: MachineLayout.floatingPort) }
+  }
+
+  /// What a client that takes several servers is given.
+  package var apiServers: [ServerAddress] { [endpoint].compactMap(\.self) + masters.map(\.apiServer) }
+
+  /// Reads the master's copy.
+  package static func load(_ layout: MachineLayout) throws(CommandFailure) -> ClusterSettings {
+    do {
+      return try parse(SmallFile.read(layout.settingsFile, limit: 1 << 20))
+    } catch let error as FileError {
+      throw CommandFailure("\(error)", status: .unreadable)
+    } catch {
+      throw CommandFailure("\(layout.settingsFile): \(error)", status: .configuration)
+    }
+  }
+
+  package static func parse(_ bytes: [UInt8]) throws -> ClusterSettings {
+    let root = try ConfigurationField(file: bytes)
+    var settings = ClusterSettings(
+      name: try root["name"].required(root["name"].string()),
+      masters: try root["masters"].elements().map {
+        Master(
+          name: try $0["name"].machineName(), address: try $0["address"].required($0["address"].ipAddress()))
+      })
+    guard !settings.masters.isEmpty else { throw root["masters"].failure("is required") }
+    settings.floatingAddress = try root["floatingAddress"].ipAddress()
+    settings.externalEndpoint = try root["externalEndpoint"].parsed("a URL") { ServerAddress(url: $0) }
+    settings.podNetwork = try root["podNetwork"].required(root["podNetwork"].cidr())
+    settings.serviceNetwork = try root["serviceNetwork"].required(root["serviceNetwork"].cidr())
+    settings.loadBalancerPool = try root["loadBalancerPool"].string()
+    settings.podsOnMasters =
+      try root["podsOnMasters"].parsed("auto, always or never", PodsOnMasters.init) ?? .auto
+    settings.certificateLifetime = try root["certificateLifetime"].duration() ?? settings.certificateLifetime
+    let known = settings.fields
+    for (key, field) in try root.members() where !known.contains(where: { $0.key == key }) {
+      settings.unknownFields[key] = field.value
+    }
+    return settings
+  }
+
+  package func encoded() -> [UInt8] {
+    var root = unknownFields
+    for (key, value) in fields { root[key] = value }
+    return root.pretty()
+  }
+
+  private var fields: [(key: String, value: JSONValue?)] {
+    let masters = masters.map {
+      ["name": .string($0.name), "address": .string($0.address.text)] as JSONValue
+    }
+    return [
+      ("name", .string(name)), ("masters", .array(masters)),
+      ("floatingAddress", floatingAddress.map { .string($0.text) }),
+      ("externalEndpoint", externalEndpoint.map { .string($0.description) }),
+      ("podNetwork", .string(podNetwork.text)), ("serviceNetwork", .string(serviceNetwork.text)),
+      ("loadBalancerPool", loadBalancerPool.map(JSONValue.string)),
+      ("podsOnMasters", .string(podsOnMasters.rawValue)),
+      ("certificateLifetime", .string("\(certificateLifetime.components.seconds)s")),
+    ]
+  }
+}

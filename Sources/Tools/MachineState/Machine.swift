@@ -1,0 +1,85 @@
+package import EtcdClient
+package import Host
+package import KubeClient
+internal import KubeObject
+package import Logging
+internal import NIOPosix
+internal import TLS
+
+/// This machine as a part of a cluster, and the clients with which it reaches the rest.
+package struct Machine: Sendable {
+  package let layout: MachineLayout
+  package let configuration: MachineConfiguration
+  package let logger: Logger
+
+  package init(layout: MachineLayout, configuration: MachineConfiguration, logger: Logger) {
+    self.layout = layout
+    self.configuration = configuration
+    self.logger = logger
+  }
+
+  /// Throws unless the machine belongs to a cluster and, with `kind`, is of that kind.
+  package static func load(
+    _ kind: MachineConfiguration.Kind? = nil, layout: MachineLayout = MachineLayout(), logger: Logger
+  ) throws(CommandFailure) -> Machine {
+    guard let configuration = try MachineConfiguration.load(layout) else {
+      throw CommandFailure(
+        "this machine belongs to no cluster: \(layout.configurationFile) is missing. Run `tern init` or "
+          + "`tern join`.", status: .configuration)
+    }
+    if let kind, configuration.kind != kind {
+      throw CommandFailure("this machine is a \(configuration.kind). Run the command on a \(kind).")
+    }
+    return Machine(layout: layout, configuration: configuration, logger: logger)
+  }
+
+  package var isMaster: Bool { configuration.kind == .master }
+
+  /// The members on these masters, with this master's client certificate.
+  package func store(on masters: [ClusterSettings.Master]) throws -> StoreAccess {
+    let directory = layout.storeCertificates
+    let files = TLSFiles(
+      certificate: directory + "/client.crt", key: directory + "/client.key", ca: directory + "/ca.crt")
+    return StoreAccess(
+      endpoints: masters.map {
+        Endpoint(host: $0.address.text, port: MachineLayout.storeClientPort, usesTLS: true)
+      }, tls: try ClientTLS(.init(files: files), logger: logger))
+  }
+
+  /// Only on a master. The client knows these masters, or else those of the master's copy of the settings.
+  package func withStore<Value>(
+    on masters: [ClusterSettings.Master]? = nil, _ body: (EtcdClient) async throws -> Value
+  ) async throws -> Value {
+    let access = try store(on: masters ?? ClusterSettings.load(layout).masters)
+    let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
+    do {
+      let value = try await body(client)
+      await client.shutdown()
+      return value
+    } catch {
+      await client.shutdown()
+      throw error
+    }
+  }
+
+  /// An administrator's on a master, with all API servers. On a node, the node's own.
+  package func kubeconfig() throws -> KubeConfig {
+    guard isMaster else { return try KubeConfig.load(path: layout.nodeKubeconfig) }
+    var config = try KubeConfig.load(path: layout.adminKubeconfig)
+    let masters = try ClusterSettings.load(layout).masters
+    let (own, others) = (
+      masters.filter { $0.name == configuration.name }, masters.filter { $0.name != configuration.name }
+    )
+    config.servers = (own + others).map(\.apiServer)
+    config.usesEnvironmentProxy = false
+    return config
+  }
+
+  /// Each call reads `kubeconfig()` again, and so has the current certificate.
+  package func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
+    var client = try KubeClient(kubeconfig(), group: MultiThreadedEventLoopGroup.singleton)
+    defer { client.close() }
+    client.timeout = .seconds(10)
+    return try await body(client)
+  }
+}

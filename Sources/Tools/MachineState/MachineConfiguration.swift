@@ -1,0 +1,73 @@
+internal import ComponentConfig
+package import Host
+package import KubeObject
+
+/// The settings of one machine, in `MachineLayout.configurationFile`. What all machines share is in `ClusterSettings`.
+package struct MachineConfiguration: Sendable, Equatable {
+  package enum Kind: String, Sendable, CaseIterable {
+    case master, node
+  }
+
+  /// A process that the machine's service supervises. The raw value is its subcommand.
+  package enum Role: String, Sendable, CaseIterable {
+    case master, apiserver, balance, scheduler
+    case controllerManager = "controller-manager"
+    case cloudControllerManager = "cloud-controller-manager"
+    case node
+  }
+
+  package var kind: Kind
+  /// The name of its Node and, on a master, of its member.
+  package var name: String
+  /// The address at which the other machines reach it.
+  package var address: IPAddress
+  /// The socket of the container runtime. Nil means containerd's.
+  package var runtimeEndpoint: String?
+  /// They follow the generated arguments of each role, and so override them.
+  package var arguments: [Role: [String]] = [:]
+
+  package init(kind: Kind, name: String, address: IPAddress) {
+    self.kind = kind
+    self.name = name
+    self.address = address
+  }
+
+  /// Returns nil if the machine has no such file.
+  package static func load(_ layout: MachineLayout) throws(CommandFailure) -> MachineConfiguration? {
+    do {
+      return try SmallFile.readIfPresent(layout.configurationFile, limit: 1 << 20).map(parse)
+    } catch let error as FileError {
+      throw CommandFailure("\(error). Use sudo.", status: .unreadable)
+    } catch {
+      throw CommandFailure("\(layout.configurationFile): \(error)", status: .configuration)
+    }
+  }
+
+  package static func parse(_ bytes: [UInt8]) throws -> MachineConfiguration {
+    let file = try ConfigurationField(file: bytes)
+    try file.allow(["kind", "name", "address", "runtimeEndpoint", "arguments"])
+    let kind = try file["kind"].choice(Kind.allCases.map(\.rawValue)).flatMap(Kind.init)
+    var machine = MachineConfiguration(
+      kind: try file["kind"].required(kind), name: try file["name"].machineName(),
+      address: try file["address"].required(file["address"].ipAddress()))
+    machine.runtimeEndpoint = try file["runtimeEndpoint"].string()
+    let roles = machine.kind == .master ? Role.allCases : [.node]
+    try file["arguments"].allow(roles.map(\.rawValue))
+    for role in roles where file["arguments"][role.rawValue].isPresent {
+      machine.arguments[role] = try file["arguments"][role.rawValue].strings()
+    }
+    return machine
+  }
+
+  package func encoded() throws -> [UInt8] {
+    var file: JSONValue = [
+      "kind": .string(kind.rawValue), "name": .string(name), "address": .string(address.text),
+    ]
+    file["runtimeEndpoint"] = runtimeEndpoint.map(JSONValue.string)
+    for role in Role.allCases {
+      guard let words = arguments[role], !words.isEmpty else { continue }
+      file.set("arguments", role.rawValue, to: .array(words.map(JSONValue.string)))
+    }
+    return try YAML.write(file)
+  }
+}

@@ -1,0 +1,43 @@
+/// Where a machine that `tern init` or `tern join` has set up keeps its files, and on which ports it serves.
+///
+/// The paths are those of the separate units, so a machine that ran them is adopted without moving a file.
+package struct MachineLayout: Sendable, Equatable {
+  package static let storeClientPort = 2379
+  package static let storePeerPort = 2380
+  package static let storeMetricsPort = 2381
+  package static let apiServerPort = 6443
+  package static let floatingPort = 8443
+  package static let unit = "tern.service"
+
+  /// Stands before every path. It is empty except in tests.
+  package let root: String
+
+  package init(root: String = "") { self.root = root }
+
+  /// A `MachineConfiguration`. `init` and `join` write it, and the machine's owner may edit it.
+  package var configurationFile: String { root + "/etc/tern/machine.yaml" }
+  /// Process IDs and locks. It is gone after a reboot.
+  package var runDirectory: String { root + "/run/tern-machine" }
+  /// The credentials of the machine's node. Masters are nodes too.
+  package var nodeDirectory: String { root + "/var/lib/tern-node" }
+  package var nodeKubeconfig: String { nodeDirectory + "/node.conf" }
+
+  // MARK: - Only on masters. `ServiceUser` owns all of these.
+
+  package var stateDirectory: String { root + "/var/lib/tern" }
+  /// The last `ClusterSettings` that the store has served, with which the master starts before there is a quorum.
+  package var settingsFile: String { stateDirectory + "/cluster.json" }
+  /// The member's `cluster.conf`, generated from the settings.
+  package var storeConfigurationFile: String { stateDirectory + "/cluster.conf" }
+  /// The store's certificates, with the file names of `tern certs`.
+  package var storeCertificates: String { stateDirectory + "/certs" }
+  /// The API server's `--cert-dir`.
+  package var credentials: String { stateDirectory + "/kubernetes" }
+  package var adminKubeconfig: String { credentials + "/admin.conf" }
+  package var encryptionFile: String { stateDirectory + "/encryption.yaml" }
+  /// The balancer's list of API servers, generated from the settings.
+  package var apiServersFile: String { stateDirectory + "/api-servers" }
+  package var snapshotDirectory: String { stateDirectory + "/snapshots" }
+
+  package func dataDirectory(ofMember name: String) -> String { stateDirectory + "/" + name }
+}

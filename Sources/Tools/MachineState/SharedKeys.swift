@@ -1,0 +1,55 @@
+internal import Bytes
+internal import Host
+package import KubeObject
+
+/// The secret files that all masters of a cluster have in common. With them a master issues its own certificates.
+///
+/// Invariant: `files` has only the paths of `required` and `optional`, so keys from another machine or from a backup
+/// can be written without looking at their names.
+package struct SharedKeys: Sendable, Equatable {
+  /// Relative to `MachineLayout.stateDirectory`.
+  package static let required = [
+    "certs/ca.crt", "certs/ca.key", "kubernetes/ca.crt", "kubernetes/ca.key", "kubernetes/sa.key",
+  ]
+  package static let optional = [
+    "certs/ca.crl", "kubernetes/front-proxy-ca.crt", "kubernetes/front-proxy-ca.key", "encryption.yaml",
+    "cluster.key",
+  ]
+
+  package private(set) var files: [String: [UInt8]] = [:]
+
+  package init(reading layout: MachineLayout) throws {
+    for path in Self.required { files[path] = try SmallFile.read(layout.stateDirectory + "/" + path) }
+    for path in Self.optional {
+      files[path] = try SmallFile.readIfPresent(layout.stateDirectory + "/" + path)
+    }
+  }
+
+  /// Paths that this release does not know are left out.
+  package init(json: JSONValue) throws {
+    for path in Self.required + Self.optional {
+      files[path] = json[path]?.string.flatMap { Base64.decode($0.utf8) }
+      guard files[path] != nil || (json[path] == nil && !Self.required.contains(path)) else {
+        throw CommandFailure("\(path) is missing from the cluster's keys, or is not in base64")
+      }
+    }
+  }
+
+  package var json: JSONValue {
+    var json: JSONValue = [:]
+    for (path, bytes) in files.sorted(by: { $0.key < $1.key }) { json[path] = .string(Base64.encode(bytes)) }
+    return json
+  }
+
+  /// Replaces the files that differ. Call it within `ServiceUser.accessingFiles`.
+  package func write(to layout: MachineLayout) throws {
+    for directory in [layout.storeCertificates, layout.credentials] {
+      try DurableFile.createDirectory(directory)
+    }
+    for (path, bytes) in files.sorted(by: { $0.key < $1.key }) {
+      let file = layout.stateDirectory + "/" + path
+      guard try SmallFile.readIfPresent(file) != bytes else { continue }
+      try SmallFile.replace(file, with: bytes, mode: 0o600)
+    }
+  }
+}
