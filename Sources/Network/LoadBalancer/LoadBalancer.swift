@@ -44,6 +44,8 @@ package final class LoadBalancer: Sendable {
     var pool: ServerPool
     /// To each server, including those that are still being opened.
     var connections: [Int: [ObjectIdentifier: Upstream]] = [:]
+    /// How often each server's connections have been closed.
+    var evictions: [Int: Int] = [:]
     var clients: [ObjectIdentifier: any Channel] = [:]
     var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
   }
@@ -137,9 +139,10 @@ package final class LoadBalancer: Sendable {
   }
 
   private func carry(_ client: any Channel, tried: Set<Int>) {
-    guard let index = state.withLock({ $0.pool.choose(at: .now(), tried: tried) }) else {
-      return client.close(promise: nil)
+    let choice = state.withLock { state in
+      state.pool.choose(at: .now(), tried: tried).map { ($0, state.evictions[$0, default: 0]) }
     }
+    guard let (index, evictions) = choice else { return client.close(promise: nil) }
     let server = servers[index]
     ClientBootstrap(group: client.eventLoop)
       .connectTimeout(Self.connectTimeout)
@@ -148,8 +151,7 @@ package final class LoadBalancer: Sendable {
       .channelOption(.autoRead, value: false)
       .channelOption(.allowRemoteHalfClosure, value: true)
       .channelInitializer { upstream in
-        self.register(upstream, index)
-        return upstream.eventLoop.makeSucceededVoidFuture()
+        upstream.eventLoop.makeCompletedFuture { try self.register(upstream, index, chosenAt: evictions) }
       }
       .connect(host: server.host, port: server.port)
       .whenComplete { result in
@@ -163,10 +165,14 @@ package final class LoadBalancer: Sendable {
       }
   }
 
-  /// If the server fails while the connection is being opened, its client gets another server at once.
-  private func register(_ upstream: any Channel, _ index: Int) {
+  /// If the server fails while the connection is being opened, its client gets another server at once. It may have
+  /// failed already, while its name was resolved; then this throws.
+  private func register(_ upstream: any Channel, _ index: Int, chosenAt evictions: Int) throws {
     let key = ObjectIdentifier(upstream)
-    state.withLock { $0.connections[index, default: [:]][key] = Upstream(channel: upstream) }
+    try state.withLock { state in
+      guard state.evictions[index, default: 0] == evictions else { throw ChannelError.ioOnClosedChannel }
+      state.connections[index, default: [:]][key] = Upstream(channel: upstream)
+    }
     upstream.closeFuture.whenComplete { _ in self.state.withLock { $0.connections[index]?[key] = nil } }
   }
 
@@ -256,7 +262,9 @@ package final class LoadBalancer: Sendable {
   ) {
     let (wasHealthy, isHealthy, closing) = state.withLock { state in
       let wasHealthy = state.pool.isHealthy(index)
-      let closing = record(&state.pool) ? Array((state.connections[index] ?? [:]).values) : []
+      let evicts = record(&state.pool)
+      if evicts { state.evictions[index, default: 0] += 1 }
+      let closing = evicts ? Array((state.connections[index] ?? [:]).values) : []
       return (wasHealthy, state.pool.isHealthy(index), closing)
     }
     for upstream in closing {
