@@ -1,0 +1,66 @@
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import Logging
+package import MachineState
+internal import Timing
+
+/// A machine's part in `tern upgrade`: it keeps the `MachineReport` on its Node, and restarts when that asks for it.
+/// At rest it only holds one watch.
+package struct UpgradeAgent {
+  private static let backoff = Backoff(initial: .milliseconds(200), maximum: .seconds(5))
+
+  private let machine: Machine
+  private let version: String
+  private let start = String(UInt64.random(in: 0...UInt64.max), radix: 16)
+  private var program = InstalledProgram()
+  private var failures = 0
+
+  /// Runs until the task is cancelled or it has called `restart`. `version` is what `tern --version` prints.
+  package static func run(_ machine: Machine, version: String, restart: @escaping @Sendable () -> Void) async
+  {
+    var agent = UpgradeAgent(machine: machine, version: version)
+    while !Task.isCancelled {
+      do {
+        if try await machine.withAPI({ try await agent.watch($0) }) {
+          machine.logger.notice("restarting, as `tern upgrade` has asked")
+          return restart()
+        }
+      } catch {
+        // Some failures are part of each start, while the API server or the node's certificate is not there yet.
+        machine.logger.log(
+          level: agent.failures == 15 ? .warning : .debug,
+          "cannot report this machine's version on its Node, and will try again: \(error)")
+      }
+      agent.failures += 1
+      try? await Task.sleep(for: backoff.delay(afterFailures: agent.failures))
+    }
+  }
+
+  private init(machine: Machine, version: String) { (self.machine, self.version) = (machine, version) }
+
+  /// Returns true if the machine is to restart, and false when the server has ended the watch.
+  private mutating func watch(_ client: KubeClient) async throws -> Bool {
+    let name = machine.configuration.name
+    let path = RequestText.path(.nodes, namespace: "", name: name)
+    let events = try await client.stream(
+      RequestText.path(.nodes, namespace: ""),
+      query: ListOptions(fieldSelector: "metadata.name=" + name).query + [("watch", "true")],
+      accept: "application/json")
+    // An event may be old by now, and its request withdrawn, so it only prompts a read.
+    while try await events.next() != nil {
+      let installed = await program.version()
+      let report = MachineReport(node: try await client.raw("GET", path).json())
+      switch report.reaction(running: version, installed: installed, start: start) {
+      case .restart: return true
+      case .patch(let patch):
+        _ = try await client.raw("PATCH", path, body: patch.encoded(), contentType: PatchType.merge.rawValue)
+      case nil: break
+      }
+      failures = 0
+      // This bounds the rate if two machines have one name, and overwrite each other's reports.
+      try await Task.sleep(for: Self.backoff.initial)
+    }
+    return false
+  }
+}
