@@ -6,7 +6,7 @@ systemctl starts the real units of packaging/systemd with their user, capabiliti
 command line. It applies neither their sandbox nor their restart policy.
 """
 
-import contextlib
+import fcntl
 import os
 import re
 import shutil
@@ -28,6 +28,16 @@ PACKAGES = {
     "iptables": "iptables",
     "nftables": "nft",
 }
+# Debian's, but for the OOM score, which root may not lower where the tests run in a container.
+CONTAINERD_CONFIGURATION = """version = 2
+[plugins."io.containerd.grpc.v1.cri"]
+  restrict_oom_score_adj = true
+[plugins."io.containerd.grpc.v1.cri".cni]
+  bin_dir = "/usr/lib/cni"
+  conf_dir = "/etc/cni/net.d"
+[plugins."io.containerd.internal.v1.opt"]
+  path = "/var/lib/containerd/opt"
+"""
 
 
 def sshd() -> None:
@@ -73,8 +83,12 @@ def sudo(*words: str) -> None:
     os.execvp(command[0], command)
 
 
-def apt(verb: str, *packages: str) -> None:
+def apt(verb: str, *words: str) -> None:
+    """The .deb recommends containerd, which starts when it is installed."""
     assert verb == "install"
+    packages = [word for word in words if not word.startswith("-")]
+    if "--no-install-recommends" not in words and any(name.endswith(".deb") for name in packages):
+        packages.append("containerd")
     for package in packages:
         if package.endswith(".deb"):
             shutil.copytree(PACKAGING / "etc", "/etc/tern", dirs_exist_ok=True)
@@ -83,8 +97,11 @@ def apt(verb: str, *packages: str) -> None:
             subprocess.run(script, shell=True, check=True, capture_output=True)
         else:
             assert shutil.which(PACKAGES[package]), f"install {package} on this machine"
-    if "containerd" in packages:
+    if "containerd" in packages and not os.path.exists("/run/containerd.installed"):
         os.makedirs("/etc/containerd", exist_ok=True)
+        Path("/etc/containerd/config.toml").write_text(CONTAINERD_CONFIGURATION)
+        Path("/run/containerd.installed").touch()
+        systemctl("enable", "--now", "containerd")
 
 
 def command_of(unit: str) -> list[str]:
@@ -92,7 +109,8 @@ def command_of(unit: str) -> list[str]:
     text = (PACKAGING / f"systemd/{template}{'@' if instance else ''}.service").read_text()
     text = text.replace("\\\n", " ").replace("@TERN@", "tern").replace("%i", instance)
     settings = dict(re.findall(r"^(\w+)=(.*)$", text, re.MULTILINE))
-    assignments = Path(settings["EnvironmentFile"].removeprefix("-")).read_text().replace("\\\n", "")
+    file = settings.get("EnvironmentFile", os.devnull).removeprefix("-")
+    assignments = Path(file).read_text().replace("\\\n", "")
     variables = dict(re.findall(r'^(\w+)="(.*?)"', assignments, re.MULTILINE | re.DOTALL))
     line = re.sub(r"\$(\w+)", lambda match: variables[match[1]], settings["ExecStart"])
     capabilities = settings.get("AmbientCapabilities", "").lower().replace("cap_", "+").replace(" ", ",")
@@ -100,27 +118,75 @@ def command_of(unit: str) -> list[str]:
     return [*as_user(settings.get("User", "root")), *grants, *line.split()]
 
 
-def systemctl(verb: str, *words: str) -> None:
-    """`stop` kills, as a crash would."""
-    assert verb in ("restart", "stop") or (verb, words[0]) == ("enable", "--now")
-    for unit in (word for word in words if word != "--now"):
-        pid_file = Path(f"/run/{unit}.pid")
-        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
-            process = int(pid_file.read_text())
-            while True:
-                os.kill(process, signal.SIGKILL)
-                time.sleep(0.05)
-        if verb == "stop":
-            continue
-        command = ["containerd"] if unit == "containerd" else command_of(unit)
-        with open(f"/var/log/{unit}.log", "a") as log:
+class Unit:
+    """A service, of which only the main process is known."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name.removesuffix(".service")
+        self.pid_file = Path(f"/run/{self.name}.pid")
+        self.link = Path(f"/etc/systemd/system/multi-user.target.wants/{self.name}.service")
+
+    def send(self, number: int) -> bool:
+        """Returns whether the process exists."""
+        try:
+            os.kill(int(self.pid_file.read_text()), number)
+        except (FileNotFoundError, ProcessLookupError, ValueError):
+            return False
+        return True
+
+    def stop(self, number: int = signal.SIGTERM) -> None:
+        self.send(number)
+        deadline = time.monotonic() + 180
+        while self.send(0 if time.monotonic() < deadline else signal.SIGKILL):
+            time.sleep(0.05)
+        self.pid_file.unlink(missing_ok=True)
+
+    def start(self) -> None:
+        if self.send(0):
+            return
+        command = ["containerd"] if self.name == "containerd" else command_of(self.name)
+        with open(f"/var/log/{self.name}.log", "a") as log:
             started = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=log, cwd="/", start_new_session=True
             )
-        pid_file.write_text(str(started.pid))
+        self.pid_file.write_text(str(started.pid))
         # containerd's unit is of the type notify.
-        while unit == "containerd" and subprocess.run(["ctr", "version"], capture_output=True).returncode:
+        while (
+            self.name == "containerd" and subprocess.run(["ctr", "version"], capture_output=True).returncode
+        ):
             assert started.poll() is None, "containerd has exited"
+
+    def enable(self) -> None:
+        self.link.parent.mkdir(parents=True, exist_ok=True)
+        if not self.link.is_symlink():
+            self.link.symlink_to(f"/usr/lib/systemd/system/{self.name}.service")
+
+
+def systemctl(*words: str) -> None:
+    """`kill --signal=KILL` is a crash, and returns when the process is gone."""
+    flags = {word for word in words if word.startswith("-")}
+    verb, *names = (word for word in words if word not in flags)
+    units = [Unit(name) for name in names]
+    if verb in ("is-active", "is-enabled"):
+        states = [unit.send(0) if verb == "is-active" else unit.link.is_symlink() for unit in units]
+        yes, no = ("active", "inactive") if verb == "is-active" else ("enabled", "disabled")
+        if "--quiet" not in flags:
+            print(*(yes if state else no for state in states), sep="\n")
+        sys.exit(0 if any(states) else 3 if verb == "is-active" else 1)
+    known = ("start", "stop", "restart", "enable", "disable", "daemon-reload", "reset-failed")
+    assert verb in known or (verb, flags) == ("kill", {"--signal=KILL"}), words
+    with open("/run/systemctl.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        action = {"enable": "start", "disable": "stop"}.get(verb) if "--now" in flags else verb
+        for unit in units:
+            if verb == "enable":
+                unit.enable()
+            if verb == "disable":
+                unit.link.unlink(missing_ok=True)
+            if action in ("stop", "restart", "kill"):
+                unit.stop(signal.SIGKILL if action == "kill" else signal.SIGTERM)
+            if action in ("start", "restart"):
+                unit.start()
 
 
 if __name__ == "__main__":

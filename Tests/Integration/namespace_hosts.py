@@ -99,9 +99,10 @@ class Hosts:
     """`addresses` has each host's address in 10.0.0.0/24. The bridge has the first address."""
 
     def __init__(self, addresses: Mapping[str, str]) -> None:
-        self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), addresses
+        self.directory, self.addresses = Path(tempfile.mkdtemp(prefix="tern-hosts-")), dict(addresses)
         # Process 1 of each host, by its ID on this machine.
         self.processes: dict[str, int] = {}
+        self.lifetimes: dict[str, contextlib.ExitStack] = {}
         self.environment = {
             "PATH": f"/run/bin:{UNPACKED}/bin:/usr/sbin:/usr/bin:/sbin:/bin",
             "UNPACKED": str(UNPACKED),
@@ -152,6 +153,18 @@ class Hosts:
             assert process.returncode == 0, f"on {host}:\n{script}\n{outputs[-1]}"
         return "".join(outputs)
 
+    def add(self, name: str, address: str) -> None:
+        """A new machine, which may have the name and the address of one that was destroyed."""
+        self.addresses[name] = address
+        self.create(name, self.stack)
+
+    def destroy(self, name: str) -> None:
+        """The machine vanishes without a word to the others. Only its logs stay."""
+        self.configure(self.switch.pid, f"link delete {name}")
+        self.lifetimes.pop(name).close()
+        (self.directory / name).rename(self.directory / f"{name}-destroyed-{self.processes.pop(name)}")
+        del self.addresses[name]
+
     def path(self, host: str, path: str) -> Path:
         """Where this machine sees a file of the host."""
         return Path(f"/proc/{self.processes[host]}/root{path}")
@@ -179,7 +192,8 @@ class Hosts:
         command = ["nsenter", f"--target={process}", "--net", "ip", "-batch", "-"]
         subprocess.run(command, input="\n".join(lines), text=True, check=True, env=self.environment)
 
-    def create(self, name: str, stack: contextlib.ExitStack) -> None:
+    def create(self, name: str, all_hosts: contextlib.ExitStack) -> None:
+        stack = self.lifetimes[name] = all_hosts.enter_context(contextlib.ExitStack())
         directory = self.directory / name
         directory.mkdir()
         enter, mounts = self.create_cgroups(name, stack)

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/operating/deploying.md as they are written, on five hosts that are namespaces."""
+"""Runs the commands of docs/operating/separate-units.md as written, on five hosts that are namespaces."""
 
 import os
 import re
@@ -34,7 +34,7 @@ def test_bare_machines_become_a_cluster_that_outlives_a_master():
         )
         units = "tern-apiserver tern-balancer tern-scheduler tern-controller-manager"
         units += " tern-cloud-controller-manager"
-        hosts.run(["master-1"], f"systemctl stop {units} tern-master@master-1")
+        hosts.run(["master-1"], f"systemctl kill --signal=KILL {units} tern-master@master-1")
         hosts.run(list(NODES), "systemctl restart tern-node")
         script = """
             export KUBECONFIG=/var/lib/tern/kubernetes/admin.conf

@@ -50,7 +50,8 @@ class Balancers:
         listen = f"[{self.address}]" if ":" in self.address else self.address
         flags = f"--floating --listen {listen}:8443 --servers 10.0.0.1:6443 --etcd-servers {STORE}"
         script = f"echo 'TERN_BALANCER_FLAGS=\"{flags}\"' >/etc/tern/balancer.env"
-        self.hosts.run(list(MASTERS), f"{script}\nsystemctl restart tern-balancer")
+        self.hosts.run(list(MASTERS), f"{script}\nsystemctl kill --signal=KILL tern-balancer")
+        self.hosts.run(list(MASTERS), "systemctl start tern-balancer")
 
     def ip(self, host, *words):
         command = ["nsenter", f"--target={self.hosts.processes[host]}", "--net", "ip", *words]
@@ -125,7 +126,7 @@ def hosts():
         for name, ip in MASTERS.items()
     )
     script = f"""
-        apt install tern.deb
+        apt install --no-install-recommends tern.deb
         printf '%s\\n' 'cluster = "test"' 'data-dir = "/var/lib/tern"' 'members = [{members}]' \\
           >/etc/tern/cluster.conf
         systemctl enable --now tern-master@$(hostname)

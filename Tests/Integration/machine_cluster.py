@@ -1,0 +1,114 @@
+"""A cluster on the hosts of namespace_hosts.py, built by `tern init` and `tern join`.
+
+    with MachineCluster(masters=3, nodes=1, init_flags="--certificate-lifetime 10m") as cluster:
+        cluster.kubectl("get nodes")
+        cluster.hosts.run(["master-2"], "tern doctor")
+        cluster.destroy("master-3")
+        cluster.add_master("master-4")
+
+`master-N` has the address 10.0.0.1N, and `node-N` 10.0.0.2N. The API is at `API_ADDRESS`, unless `floating`
+is false. Every machine is a ready node when the block begins. With `masters=0` there is no machine yet.
+A host's /var/log/tern.log has the log of its tern.service. Tests need the marker `real_nodes`.
+"""
+
+import contextlib
+import json
+from collections.abc import Sequence
+from typing import Any, Self
+
+from namespace_hosts import Hosts
+
+API_ADDRESS = ("10.0.0.10", 8443)
+ADMIN_KUBECONFIG = "/var/lib/tern/kubernetes/admin.conf"
+INSTALL = "sudo apt install ./tern_*.deb"
+
+
+def address_of(name: str) -> str:
+    kind, number = name.split("-")
+    return f"10.0.0.{(10 if kind == 'master' else 20) + int(number)}"
+
+
+class MachineCluster:
+    def __init__(self, masters: int = 1, nodes: int = 0, init_flags: str = "", floating: bool = True) -> None:
+        self.masters = [f"master-{number + 1}" for number in range(masters)]
+        self.nodes = [f"node-{number + 1}" for number in range(nodes)]
+        self.init_flags = f"--address {API_ADDRESS[0]} {init_flags}" if floating else init_flags
+        self.hosts = Hosts({name: address_of(name) for name in self.masters + self.nodes})
+        # What `tern init --output json` has printed.
+        self.report: dict[str, Any] = {}
+
+    def __enter__(self) -> Self:
+        with contextlib.ExitStack() as stack:
+            stack.enter_context(self.hosts)
+            self.hosts.run(self.masters + self.nodes, INSTALL)
+            if self.masters:
+                self.build()
+            self.stack = stack.pop_all()
+        return self
+
+    def __exit__(self, *details: Any) -> None:
+        self.stack.__exit__(*details)
+
+    def build(self) -> None:
+        script = f"sudo tern init {self.init_flags} --output json >init.json"
+        self.hosts.run(self.masters[:1], script, timeout=900)
+        self.report = json.loads(self.hosts.run(self.masters[:1], "cat init.json"))
+        self.hosts.run(self.masters[1:3], self.report["joinMaster"]["command"], timeout=900)
+        for name in self.masters[3:]:
+            self.hosts.run([name], self.join_command(master=True), timeout=900)
+        self.hosts.run(self.nodes, self.report["joinNode"]["command"], timeout=900)
+
+    def add_host(self, name: str, address: str | None = None) -> None:
+        """A machine that has the package, and belongs to no cluster."""
+        self.hosts.add(name, address or address_of(name))
+        self.hosts.run([name], INSTALL)
+
+    def join_command(self, master: bool = False, flags: str = "") -> str:
+        """With a new token. `flags` are for `tern token create`."""
+        flags += f" --kubeconfig {ADMIN_KUBECONFIG} --output json{' --master' if master else ''}"
+        invitation = json.loads(self.hosts.run(self.masters[:1], f"tern token create {flags}"))
+        return str(invitation["joinCommand"])
+
+    def add_master(self, name: str, address: str | None = None, flags: str = "") -> str:
+        """Creates the machine unless it exists. Returns the output of `tern join`."""
+        return self.join(name, address, f"{self.join_command(master=True)} {flags}", self.masters)
+
+    def add_node(self, name: str, address: str | None = None, flags: str = "") -> str:
+        return self.join(name, address, f"{self.join_command()} {flags}", self.nodes)
+
+    def join(self, name: str, address: str | None, command: str, group: list[str]) -> str:
+        if name not in self.hosts.addresses:
+            self.add_host(name, address)
+        output = self.hosts.run([name], command, timeout=900)
+        if name not in group:
+            group.append(name)
+        return output
+
+    def destroy(self, name: str) -> None:
+        """The machine is lost for good, and the cluster is not told."""
+        self.hosts.destroy(name)
+        for group in (self.masters, self.nodes):
+            if name in group:
+                group.remove(name)
+
+    def kubectl(self, arguments: str, stdin: str | None = None, on: str | None = None) -> str:
+        """Runs on the first master. A shell reads `arguments`. It has to succeed."""
+        document = "" if stdin is None else f" <<'END_OF_INPUT'\n{stdin}\nEND_OF_INPUT"
+        script = f"kubectl --kubeconfig {ADMIN_KUBECONFIG} {arguments}{document}"
+        return self.hosts.run([on or self.masters[0]], script)
+
+    def refusal(self, host: str, script: str) -> str:
+        """Runs a script that has to fail, and returns its output."""
+        process = self.hosts.start(host, script)
+        output = process.communicate(timeout=300)[0]
+        assert process.returncode != 0, f"on {host}, this has succeeded:\n{script}\n{output}"
+        return output
+
+    def ready_nodes(self) -> Sequence[str]:
+        """Their names, in order."""
+        return sorted(
+            node["metadata"]["name"]
+            for node in json.loads(self.kubectl("get nodes --output json"))["items"]
+            for condition in node["status"].get("conditions", [])
+            if (condition["type"], condition["status"]) == ("Ready", "True")
+        )
