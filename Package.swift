@@ -486,6 +486,13 @@ let modules: [Target] = [
       logging, nio, nioPosix,
     ]),
   library(
+    "Doctor", in: .tools,
+    [
+      "AddressAnnouncement", "ClusterControl", "EtcdAPI", "EtcdClient", "HTTP", "Host", "KubeClient",
+      "KubeObject", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor", "Programs", "Reporting",
+      "TLS", "Timing", logging, nio, nioPosix,
+    ]),
+  library(
     "FailoverTest", in: .tools,
     [
       "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP2", "Host", "Reporting", nio, nioPosix,
@@ -823,6 +830,7 @@ let moduleTests: [Target] = [
   tests("Console", in: .tools),
   tests("ControllerSet", in: .tools),
   tests("Dashboard", in: .tools, ["HTTP", "KubeMonitor"]),
+  tests("Doctor", in: .tools, ["KubeClient", "KubeObject", "MachineState"]),
   tests("FailoverTest", in: .tools),
   tests("Images", in: .tools, ["KubeObject", "PKI"]),
   tests("InMemoryCluster", in: .tools, ["ControllerRuntime", "KubeClient", "KubeObject", "KubeTypes"]),

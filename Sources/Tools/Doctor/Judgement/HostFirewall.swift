@@ -1,0 +1,67 @@
+internal import KubeObject
+internal import MachineState
+
+/// Ports of this machine that one address or network has to reach.
+struct PortOpening: Sendable, Equatable {
+  /// Nil means everybody.
+  var source: String?
+  var transport: String
+  var ports: [Int]
+
+  /// The store's ports are opened for each other master, and never for a network.
+  static func all(for machine: MachineConfiguration, on link: CIDR, settings: ClusterSettings?)
+    -> [PortOpening]
+  {
+    func opening(_ source: String?, _ transport: String, _ ports: Int...) -> PortOpening {
+      PortOpening(source: source, transport: transport, ports: ports)
+    }
+    // A node is not told the cluster's settings.
+    let pods = (settings ?? ClusterSettings(name: "", masters: [])).podNetwork.text
+    var openings = [link.text, pods].flatMap {
+      [opening($0, "tcp", NodePort.dns, NodePort.kubelet), opening($0, "udp", NodePort.dns)]
+    }
+    guard machine.kind == .master else { return openings }
+    let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
+    let floating = MachineLayout.floatingPort
+    openings += [opening(nil, "tcp", api, floating), opening(link.text, "udp", api, floating)]
+    for master in settings?.masters ?? [] where master.name != machine.name {
+      let address = master.address.text
+      openings += [
+        opening(address, "tcp", client, MachineLayout.storePeerPort), opening(address, "udp", client),
+      ]
+    }
+    return openings
+  }
+}
+
+/// The ports on which every node listens.
+enum NodePort {
+  static let dns = 1053
+  static let kubelet = 10250
+  static let proxyHealth = 10256
+}
+
+/// A program that closes the machine's ports. Tern leaves opening them to the machine's owner.
+enum HostFirewall: String, Sendable, CaseIterable {
+  case ufw, firewalld
+
+  func commands(for openings: [PortOpening]) -> [String] {
+    switch self {
+    case .ufw:
+      return openings.map {
+        let ports = $0.ports.map(String.init).joined(separator: ",")
+        return "ufw allow proto \($0.transport) from \($0.source ?? "any") to any port \(ports) comment tern"
+      }
+    case .firewalld:
+      return openings.map { opening in
+        let source = opening.source.map {
+          "family=\($0.contains(":") ? "ipv6" : "ipv4") source address=\($0) "
+        }
+        let rules = opening.ports.map {
+          " --add-rich-rule='rule \(source ?? "")port port=\($0) protocol=\(opening.transport) accept'"
+        }
+        return "firewall-cmd --permanent" + rules.joined()
+      } + ["firewall-cmd --reload"]
+    }
+  }
+}

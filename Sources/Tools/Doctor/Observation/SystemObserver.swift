@@ -1,0 +1,97 @@
+internal import Glibc
+internal import Host
+internal import MachineState
+internal import NodeSupervisor
+
+enum SystemObserver {
+  private static let syncTimeout = Duration.seconds(1)
+
+  static func observe(_ configuration: MachineConfiguration, layout: MachineLayout) async -> SystemFacts {
+    var plan = NodePlan()
+    plan.runtimeEndpoint = configuration.runtimeEndpoint
+    let isMaster = configuration.kind == .master
+    let store = existingAncestor(of: layout.stateDirectory)
+    let pods = existingAncestor(of: layout.root + "/var/lib/kubelet")
+    async let unmet = Blocking.run(within: .seconds(10)) { [plan] in NodeRequirements.problems(running: plan)
+    }
+    async let disks = Blocking.run(within: .seconds(2)) {
+      [isMaster ? disk(at: store, holdsStore: true) : nil, disk(at: pods, holdsStore: false)].compactMap(
+        \.self)
+    }
+    var facts = SystemFacts()
+    if isMaster {
+      facts.syncTime = await Blocking.run(within: syncTimeout) { medianSyncTime(in: store) } ?? syncTimeout
+    }
+    facts.hasSwap = text("/proc/swaps").split(separator: "\n").count > 1
+    let unified = text("/sys/fs/cgroup/cgroup.controllers").split(whereSeparator: \.isWhitespace)
+    facts.cgroupControllers = Set(
+      unified.map(String.init) + ["cpu", "memory", "pids"].filter { exists("/sys/fs/cgroup/\($0)/tasks") })
+    facts.missingModules = missingModules()
+    facts.unmetRequirements = await unmet ?? ["the container runtime accepts no connection: restart it"]
+    facts.disks = await disks ?? []
+    return facts
+  }
+
+  private static func missingModules() -> [String] {
+    let isLoaded = [
+      "overlay": text("/proc/filesystems").contains("\toverlay"),
+      "br_netfilter": exists("/proc/sys/net/bridge"),
+    ]
+    let absent = SystemFacts.modules.keys.sorted().filter { isLoaded[$0] != true }
+    guard !absent.isEmpty else { return [] }
+    let release = text("/proc/sys/kernel/osrelease").prefix { $0 != "\n" }
+    let installed = text("/lib/modules/\(release)/modules.order").split(separator: "\n")
+    return absent.filter { name in !installed.contains { $0.hasSuffix("/\(name).ko") } }
+  }
+
+  private static func disk(at directory: String, holdsStore: Bool) -> SystemFacts.Disk? {
+    var status = statvfs()
+    guard statvfs(directory, &status) == 0, status.f_blocks > 0 else { return nil }
+    return SystemFacts.Disk(
+      directory: directory, holdsStore: holdsStore,
+      freeBytes: Int64(clamping: status.f_bavail &* status.f_frsize),
+      totalBytes: Int64(clamping: status.f_blocks &* status.f_frsize))
+  }
+
+  /// Overwrites one block, as the write-ahead log does in its preallocated segments. The file has no name, so
+  /// nothing stays behind, and no link in the directory is followed.
+  private static func medianSyncTime(in directory: String) -> Duration? {
+    let temporaryFile = 0o20_000_000 | O_DIRECTORY
+    let file = open(directory, temporaryFile | O_WRONLY | O_CLOEXEC, 0o600)
+    guard file >= 0 else { return nil }
+    defer { close(file) }
+    let block = [UInt8](repeating: 1, count: 4096)
+    let deadline = ContinuousClock.now + .milliseconds(300)
+    var times: [Duration] = []
+    repeat {
+      let start = ContinuousClock.now
+      guard pwrite(file, block, block.count, 0) == block.count, fdatasync(file) == 0 else { return nil }
+      times.append(.now - start)
+    } while times.count < 21 && ContinuousClock.now < deadline
+    return times.sorted()[(times.count - 1) / 2]
+  }
+
+  private static func existingAncestor(of path: String) -> String {
+    var names = path.split(separator: "/")
+    while !names.isEmpty, !exists("/" + names.joined(separator: "/")) { names.removeLast() }
+    return "/" + names.joined(separator: "/")
+  }
+
+  static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
+
+  /// Empty if the file cannot be read.
+  static func text(_ path: String) -> String {
+    String(decoding: (try? SmallFile.read(path)) ?? [], as: UTF8.self)
+  }
+
+  static func entries(of path: String) -> [String] {
+    guard let directory = opendir(path) else { return [] }
+    defer { closedir(directory) }
+    var names: [String] = []
+    while let entry = readdir(directory) {
+      names.append(
+        withUnsafeBytes(of: &entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) })
+    }
+    return names.filter { !$0.hasPrefix(".") }
+  }
+}
