@@ -392,7 +392,7 @@ let modules: [Target] = [
     "ContainerRuntime", in: .node,
     [
       "CLinux", "CRI", "HTTP", "HTTP2", "Host", "KubeHelpers", "KubeObject", "KubeTypes", "Kubelet",
-      "PKI", "PodEnvironment", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
+      "PKI", "PodEnvironment", "Programs", "TLS", "Timing", deque, logging, nio, nioPosix, protobuf,
     ]),
   library(
     "KubeProxy", in: .node,
@@ -433,8 +433,8 @@ let modules: [Target] = [
   library(
     "NodeSupervisor", in: .node,
     [
-      "BootstrapTokens", "CLinux", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
-      "MachineIdentity", "NodeCredentials", "PKI", "Programs", "Timing", logging, nio, nioPosix,
+      "BootstrapTokens", "CLinux", "CRI", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeSchema",
+      "KubeTypes", "MachineIdentity", "NodeCredentials", "PKI", "Programs", "Timing", logging, nio, nioPosix,
     ]),
   library(
     "PodEnvironment", in: .node,

@@ -78,7 +78,9 @@ struct RealNodeOptions: ParsableArguments {
   @Option(help: ArgumentHelp("`external` to wait for a cloud controller manager.", valueName: "name"))
   var cloudProvider: String?
 
-  @Option(help: ArgumentHelp("Socket of the container runtime. Defaults to containerd's.", valueName: "url"))
+  @Option(
+    help: ArgumentHelp(
+      "Socket of the container runtime. Defaults to containerd's, or without it CRI-O's.", valueName: "url"))
   var containerRuntimeEndpoint: String?
 
   @Option(
@@ -160,10 +162,13 @@ struct RealNodeOptions: ParsableArguments {
           + "or give --kubeconfig or --simulated.")
     }
     if plan.kubeconfig.isEmpty {
-      try checkMachine(for: plan, isFatal: !state.hasJoined, logger)
+      let runtime = try await checkMachine(for: plan, isFatal: !state.hasJoined, logger)
       try await joining?.join.run(token: joining?.token, plan: plan, timeout: joinTimeout.duration)
       try state.complete(&plan)
-      if plan.components.contains(.kubelet) { await loadImages(logger) }
+      if let runtime {
+        NodePreparation.adapt(&plan, to: runtime, logger: logger)
+        await loadImages(into: runtime, logger)
+      }
       if joinOnly { return }
     } else {
       try prepareKubeconfig(of: plan)
@@ -196,22 +201,27 @@ struct RealNodeOptions: ParsableArguments {
   }
 
   /// A node that has joined starts anyway: its runtime may be about to, and the other components do not need it.
-  private func checkMachine(for plan: NodePlan, isFatal: Bool, _ logger: Logger) throws(CommandFailure) {
-    let problems = NodeRequirements.problems(running: plan)
+  private func checkMachine(for plan: NodePlan, isFatal: Bool, _ logger: Logger) async throws(CommandFailure)
+    -> InstalledRuntime?
+  {
+    let (problems, runtime) = await NodeRequirements.examine(for: plan)
     guard problems.isEmpty || !isFatal else {
       throw CommandFailure(
         "this machine cannot be a node yet:\n" + problems.map { "- " + $0 }.joined(separator: "\n"))
     }
     for problem in problems { logger.warning("\(problem)") }
+    return runtime
   }
 
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
-  private func loadImages(_ logger: Logger) async {
+  private func loadImages(into runtime: InstalledRuntime, _ logger: Logger) async {
+    guard runtime.name == "containerd" else { return }
+    let store = ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
     do {
-      try await ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
-        .installBuiltInImages()
+      try await store.installBuiltInImages()
+      if let name = runtime.sandboxImage { try await store.provideSandboxImage(named: name) }
     } catch {
-      logger.warning("cannot load the sandbox image \(BuiltInImages.pause): \(error)")
+      logger.warning("cannot load the sandbox image \(runtime.sandboxImage ?? BuiltInImages.pause): \(error)")
     }
   }
 

@@ -25,6 +25,17 @@ package struct ImageStore: Sendable {
     if !isCurrent { try await run(["import", "-"], input: images.archive) }
   }
 
+  /// Gives the built-in sandbox image the name that containerd is configured with, unless an image has that name.
+  /// A name with a digest stands for other bytes, and one without a registry is not stored as it is written.
+  package func provideSandboxImage(named name: String) async throws {
+    let parts = name.split(separator: "/")
+    guard parts.count > 1, parts[0] == "localhost" || parts[0].contains(where: ".:".contains),
+      parts[parts.count - 1].contains(":"), !name.contains("@"),
+      try await !run(["list", "--quiet"]).split(separator: "\n").contains(name[...])
+    else { return }
+    try await run(["tag", BuiltInImages.pause, name])
+  }
+
   /// Imports an OCI or Docker archive, and returns the names of its images.
   @discardableResult
   package func importArchive(at path: String) async throws -> [String] {

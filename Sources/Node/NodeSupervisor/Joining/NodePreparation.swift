@@ -11,6 +11,10 @@ package enum NodePreparation {
   private static let resolvedFile = "/run/systemd/resolve/resolv.conf"
 
   package static func prepare(_ plan: inout NodePlan, logger: Logger) async {
+    let endpoint = InstalledRuntime.defaultEndpoint
+    if plan.runtimeEndpoint == nil, !plan.hasKubeletFile, endpoint != InstalledRuntime.containerdEndpoint {
+      plan.runtimeEndpoint = endpoint
+    }
     if hasOnlyLoopbackServers((try? SmallFile.readText("/etc/resolv.conf")) ?? ""),
       access(resolvedFile, R_OK) == 0
     {
@@ -24,6 +28,37 @@ package enum NodePreparation {
         "without the kernel module br_netfilter and its settings, pods reach no Service on their own node: \(error)"
       )
     }
+  }
+
+  /// Makes the network agent write where the runtime reads, and lets the runtime find the CNI plugins.
+  package static func adapt(_ plan: inout NodePlan, to runtime: InstalledRuntime, logger: Logger) {
+    if runtime.lowersOOMScores, lacksResourceCapability((try? SmallFile.readText("/proc/self/status")) ?? "")
+    {
+      logger.warning(
+        """
+        root lacks CAP_SYS_RESOURCE here, without which containerd starts no pod: set restrict_oom_score_adj = true \
+        for its CRI plugin in /etc/containerd/config.toml, and restart it
+        """)
+    }
+    guard plan.components.contains(.nodeNetwork) else { return }
+    plan.networkDirectory = runtime.networkDirectory
+    for link in CNIPlugins.links(searched: runtime.pluginDirectories) {
+      try? Directories.create(runtime.pluginDirectories[0])
+      if symlink(link.target, link.path) == 0 {
+        logger.info("linked \(link.path), where \(runtime.name) looks, to \(link.target)")
+      } else {
+        let cause = String(cString: strerror(errno))
+        logger.warning(
+          "\(runtime.name) needs a link from \(link.path) to \(link.target), which failed: \(cause)")
+      }
+    }
+  }
+
+  /// `status` is that of a process in /proc. Only a machine that is itself a container withholds the capability.
+  static func lacksResourceCapability(_ status: String) -> Bool {
+    let line = status.split(separator: "\n").first { $0.hasPrefix("CapBnd:") }
+    let mask = line?.split(whereSeparator: \.isWhitespace).last.flatMap { UInt64($0, radix: 16) }
+    return mask.map { $0 & 1 << 24 == 0 } ?? false
   }
 
   /// A pod has a loopback interface of its own, so it cannot reach such servers.

@@ -4,30 +4,39 @@ internal import Programs
 
 /// What a machine needs to be a node.
 package enum NodeRequirements {
-  package static let defaultRuntimeEndpoint = "unix:///run/containerd/containerd.sock"
+  package static var defaultRuntimeEndpoint: String { InstalledRuntime.defaultEndpoint }
 
-  private static let pluginDirectories = ["/opt/cni/bin", "/usr/lib/cni", "/usr/libexec/cni"]
-  private static let plugins = ["bridge", "host-local", "loopback", "portmap"]
+  /// Returns what keeps these components from working here, each with its remedy, and the runtime if it responds.
+  package static func examine(for plan: NodePlan) async -> (problems: [String], runtime: InstalledRuntime?) {
+    let endpoint = plan.runtimeEndpoint ?? defaultRuntimeEndpoint
+    guard plan.components.contains(.kubelet), connectionFailure(InstalledRuntime.path(of: endpoint)) == nil
+    else { return (problems(running: plan), nil) }
+    do {
+      let runtime = try await InstalledRuntime(endpoint: endpoint)
+      return (problems(running: plan, on: runtime), runtime)
+    } catch {
+      return (problems(running: plan) + ["\(error)"], nil)
+    }
+  }
 
-  /// Returns what keeps these components from working here, each with its remedy.
-  package static func problems(running plan: NodePlan) -> [String] {
+  /// The problems that show without a call to the runtime.
+  package static func problems(running plan: NodePlan, on runtime: InstalledRuntime? = nil) -> [String] {
     var problems: [String] = []
     let components = Set(plan.components)
     if geteuid() != 0, !components.isSubset(of: [.dns]) { problems.append("a node needs root: use sudo") }
     let endpoint = plan.runtimeEndpoint ?? defaultRuntimeEndpoint
-    if components.contains(.kubelet),
-      let cause = connectionFailure(String(endpoint.trimmingPrefix("unix://")))
-    {
+    if components.contains(.kubelet), let cause = connectionFailure(InstalledRuntime.path(of: endpoint)) {
       problems.append(
         "no container runtime listens at \(endpoint) (\(cause)): install and start containerd, or give "
           + "--container-runtime-endpoint")
     }
     guard components.contains(.nodeNetwork) else { return problems }
-    if !pluginDirectories.contains(where: { path in plugins.allSatisfy { access("\(path)/\($0)", X_OK) == 0 }
-    }) {
+    let missing = CNIPlugins.missing(searched: runtime?.pluginDirectories ?? [])
+    if !missing.isEmpty {
       problems.append(
-        "the CNI plugins \(plugins.joined(separator: ", ")) are in none of "
-          + "\(pluginDirectories.joined(separator: ", ")): install the package containernetworking-plugins")
+        "the CNI plugins \(missing.joined(separator: ", ")) are in none of "
+          + "\(CNIPlugins.directories.joined(separator: ", ")): install the package containernetworking-plugins"
+      )
     }
     for (program, package) in [("ip", "iproute2"), ("nft", "nftables")] where Program(program).path == nil {
       problems.append("\(program) is missing: install the package \(package)")

@@ -25,6 +25,8 @@ package struct NodePlan: Sendable {
   package var runtimeEndpoint: String?
   /// The resolv.conf for pods, unless the kubelet has a configuration file, which a flag would override.
   var podResolvConf: String?
+  /// Where the runtime looks for CNI networks.
+  var networkDirectory: String?
   package var logLevel = "info"
   package var logFormat = "text"
   /// They come last, so they override the others.
@@ -40,19 +42,21 @@ package struct NodePlan: Sendable {
     ]
     switch component {
     case .kubelet: flags += kubeletFlags
-    case .proxy, .nodeNetwork: flags += [("cluster-cidr", clusterCIDR)]
+    case .proxy: flags += [("cluster-cidr", clusterCIDR)]
+    case .nodeNetwork: flags += [("cluster-cidr", clusterCIDR), ("cni-conf-dir", networkDirectory)]
     case .dns: flags += [("cluster-cidr", clusterCIDR), ("cluster-domain", clusterDomain)]
     }
     return [component.rawValue] + flags.compactMap { name, value in value.map { "--\(name)=\($0)" } }
       + extraArguments[component, default: []]
   }
 
+  var hasKubeletFile: Bool {
+    extraArguments[.kubelet, default: []].contains { $0 == "--config" || $0.hasPrefix("--config=") }
+  }
+
   private var kubeletFlags: [(name: String, value: String?)] {
     let labels = (components.contains(.dns) ? [Self.dnsLabel] : []) + labels
     let rotates = rotatesCertificates ? "true" : nil
-    let hasFile = extraArguments[.kubelet, default: []].contains {
-      $0 == "--config" || $0.hasPrefix("--config=")
-    }
     return [
       ("node-ip", nodeIP), ("node-labels", labels.isEmpty ? nil : labels.joined(separator: ",")),
       ("cluster-dns", clusterDNS),
@@ -61,7 +65,7 @@ package struct NodePlan: Sendable {
       ("client-ca-file", clientCAFile), ("rotate-certificates", rotates),
       ("rotate-server-certificates", rotates),
       ("cloud-provider", cloudProvider), ("container-runtime-endpoint", runtimeEndpoint),
-      ("resolv-conf", hasFile ? nil : podResolvConf),
+      ("resolv-conf", hasKubeletFile ? nil : podResolvConf),
     ]
   }
 }
