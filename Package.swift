@@ -222,7 +222,8 @@ let modules: [Target] = [
       "CustomResources", "Encryption", "EtcdClient", "ExternalAccess", "FailureDetection", "Fencing",
       "FlowControl", "Forwarding", "HTTP",
       "Host", "KubeAccess", "KubeDiscovery", "KubeObject", "KubePatch", "KubeSchema", "KubeStorage",
-      "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics", "ServiceAllocation",
+      "MasterJoin", "Metrics", "PKI", "PodSecurity", "Printers", "Registry", "ResourceMetrics",
+      "ServiceAllocation",
       "Strategies", "TLS", "Timing", "ValidationCore", "WatchCache", "WebhookClient", logging, nio, nioPosix,
     ]),
   library(
@@ -302,6 +303,8 @@ let modules: [Target] = [
   library(
     "KubeStorage", in: .apiServer,
     ["Bytes", "EtcdAPI", "EtcdClient", "HTTP2", "PlantedBugs", "Timing", nio, protobuf]),
+  library(
+    "MasterJoin", in: .apiServer, ["BootstrapTokens", "Bytes", "Host", "KubeClient", "KubeObject", "PKI"]),
   library(
     "PodSecurity", in: .apiServer,
     [
@@ -509,7 +512,10 @@ let modules: [Target] = [
     ]),
   library(
     "JoinTokens", in: .tools,
-    ["BootstrapTokens", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "PKI"]),
+    [
+      "BootstrapTokens", "Host", "KubeAccess", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "MasterJoin", "NodeSupervisor", "PKI",
+    ]),
   library(
     "KubeMonitor", in: .tools,
     [
@@ -539,7 +545,7 @@ let modules: [Target] = [
     "MachineState", in: .tools,
     [
       "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject",
-      "TLS",
+      "MasterJoin", "TLS",
       logging, nioPosix, protobuf,
     ]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
@@ -573,8 +579,9 @@ let modules: [Target] = [
       "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
       "FloatingAddress", "KubeAccess", "KubeClient",
       "KubeObject", "LoadBalancer", "LocalCluster", "LocalNodes", "MachineFailover",
-      "NetworkControllers", "NodeControllers",
-      "PKI", "PolicyControllers", "Scheduler", "StorageControllers", "StoreCommands", "TLS", "TimeZones",
+      "MachineState", "NetworkControllers", "NodeControllers",
+      "PKI", "PolicyControllers", "Reporting", "Scheduler", "StorageControllers", "StoreCommands", "TLS",
+      "TimeZones",
       "Top",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
@@ -726,6 +733,7 @@ let moduleTests: [Target] = [
     "KubeDiscovery", in: .apiServer,
     ["Catalog", "CustomResources", "KubeObject", "KubeSchema", "TestSupport"]),
   tests("KubeStorage", in: .apiServer, ["EtcdAPI", "EtcdClient", "TestSupport", nio, nioPosix]),
+  tests("MasterJoin", in: .apiServer, ["BootstrapTokens", "KubeObject"]),
   tests(
     "PodSecurity", in: .apiServer,
     ["Admission", "Catalog", "ComponentConfig", "KubeAccess", "KubeObject", "KubeSchema"]),

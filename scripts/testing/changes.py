@@ -62,6 +62,7 @@ SUBJECTS = {
     "test_lists_and_watches.py": "APIServer/APIServer APIServer/WatchCache APIServer/KubeStorage",
     "test_lost_data.py": "Store/Member",
     "test_maintenance.py": STORE,
+    "test_master_tokens.py": "APIServer/MasterJoin APIServer/APIServer APIServer/Audit Tools/JoinTokens",
     "test_membership.py": f"{STORE} Tools/ClusterControl Commands/StoreCommands",
     "test_monitoring.py": STORE,
     "test_node_network.py": "Node/NodeNetwork Node/ClusterDNS Controllers/CloudController Network/Netlink",

@@ -2,42 +2,78 @@ import ArgumentParser
 import BootstrapTokens
 import CommandSupport
 import ComponentSupport
+import Glibc
 import Host
 import JoinTokens
 import KubeClient
 import KubeObject
+import Logging
+import MachineState
 import NIOPosix
+import Reporting
 
 struct TokenCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "token",
-    abstract: "Create, list and delete the tokens with which machines join as nodes.",
+    abstract: "Create, list and delete the tokens with which machines join as nodes or masters.",
     discussion: """
       The API servers need --enable-bootstrap-token-auth, and the kubeconfig the rights of an administrator. \
-      Whoever has a token can get the credentials of any node, so keep it secret and short-lived.
+      On a master that `tern init` or `tern join` has set up, `sudo tern token` needs no flags. Whoever has a node's \
+      token can get the credentials of any node, and whoever has a master's token the cluster's private keys, so \
+      keep them secret and short-lived.
       """,
     subcommands: [Create.self, List.self, Delete.self])
 
   struct Options: ParsableArguments {
     @Option(
       help: ArgumentHelp(
-        "Kubeconfig of an administrator. Defaults to KUBECONFIG or ~/.kube/config.", valueName: "file"),
+        """
+        Kubeconfig of an administrator. Defaults to KUBECONFIG, then for root on a master to its admin.conf, then \
+        to ~/.kube/config.
+        """, valueName: "file"),
       completion: .file())
     var kubeconfig: String?
 
     @Option(help: ArgumentHelp("Output format.", valueName: "format"))
     var output = OutputFormat.text
 
+    /// Whether `tern init` or `tern join` has set up this machine.
+    var isOnMachine: Bool { access(MachineLayout().configurationFile, F_OK) == 0 }
+
+    /// Returns this machine if it is a master whose own credentials are to be used.
+    func master() throws -> Machine? {
+      guard isOnMachine, geteuid() == 0, kubeconfig == nil,
+        KubeConfig.processEnvironment("KUBECONFIG")?.isEmpty != false
+      else { return nil }
+      let machine = try Machine.load(logger: Logger(label: "token"))
+      return machine.isMaster ? machine : nil
+    }
+
     func withTokens<Result>(_ body: (JoinTokens) async throws -> Result) async throws(CommandFailure)
       -> Result
     {
+      try await withClient { try await body(JoinTokens(client: $0, config: $1)) }
+    }
+
+    func withClient<Result>(_ body: (KubeClient, KubeConfig) async throws -> Result)
+      async throws(CommandFailure) -> Result
+    {
       do {
-        let config = try KubeConfig.load(path: kubeconfig)
+        let config = try master()?.kubeconfig() ?? loadKubeconfig()
         let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
         defer { client.close() }
-        return try await body(JoinTokens(client: client, config: config))
+        return try await body(client, config)
       } catch {
         throw CommandFailure((error as? APIStatus)?.message ?? "\(error)")
+      }
+    }
+
+    private func loadKubeconfig() throws -> KubeConfig {
+      do {
+        return try KubeConfig.load(path: kubeconfig)
+      } catch {
+        guard isOnMachine, kubeconfig == nil else { throw error }
+        throw CommandFailure("\(error). Or run the command with sudo on a master.")
       }
     }
   }
@@ -49,12 +85,26 @@ struct TokenCommand: AsyncParsableCommand {
         Also publishes the CA in kube-public/cluster-info, and creates the role bindings with which nodes get and \
         renew their certificates and read Services and other Nodes.
 
+        The command is `tern join` for a master's token, and on a machine that `tern init` or `tern join` has set \
+        up. Otherwise it is `tern node --join`.
+
         \(DurationArgument.help)
         """)
 
+    @Flag(
+      help: "Create a token with which one machine joins as a master, and gets the cluster's private keys.")
+    var master = false
+
     @Option(
-      help: ArgumentHelp("Time after which the token is deleted, or 0 for never.", valueName: "duration"))
-    var ttl: DurationArgument = 86_400
+      help: ArgumentHelp(
+        "With --master, how many masters can join with the command. Defaults to 1.", valueName: "n"))
+    var count: Int?
+
+    @Option(
+      help: ArgumentHelp(
+        "Time after which the token expires. Defaults to 24h, and with --master to 2h. For a node's token, 0 means never.",
+        valueName: "duration"))
+    var ttl: DurationArgument?
 
     @Option(help: ArgumentHelp("What the token is for.", valueName: "text"))
     var description = ""
@@ -71,20 +121,62 @@ struct TokenCommand: AsyncParsableCommand {
 
     @OptionGroup var options: Options
 
+    func validate() throws {
+      guard master else {
+        if count != nil {
+          throw ValidationError("--count needs --master. Any number of nodes can share one token.")
+        }
+        return
+      }
+      guard (1...MasterTokens.maxCount).contains(count ?? 1) else {
+        throw ValidationError("--count: expected 1 to \(MasterTokens.maxCount)")
+      }
+      guard ttl?.duration != .zero else { throw ValidationError("--ttl: a master's token must expire") }
+      guard clusterCidr == nil else { throw ValidationError("--cluster-cidr is only for a node's token") }
+    }
+
     func run() async throws {
-      let servers = try servers.map { try JoinFlags.servers($0, flag: "--servers") }
+      let given = try servers.map { try JoinFlags.servers($0, flag: "--servers") }
       try JoinFlags.check(ranges: clusterCidr)
-      let expiration = ttl.duration > .zero ? Timestamp.now().adding(seconds: Int64(ttl.wholeSeconds)) : nil
-      let invitation = try await options.withTokens { tokens in
+      let settings = try options.master().map { try ClusterSettings.load($0.layout) }
+      let servers = given ?? settings?.apiServers
+      let ttl = ttl ?? (master ? 7200 : 86_400)
+      let expiration = Timestamp.now().adding(seconds: Int64(ttl.wholeSeconds))
+      let invitation =
+        if master {
+          try await inviteMasters(servers, until: expiration)
+        } else {
+          try await inviteNodes(
+            servers, until: ttl.duration > .zero ? expiration : nil,
+            pods: clusterCidr ?? settings?.podNetwork.text)
+        }
+      try options.output.print(
+        invitation, text: options.isOnMachine ? invitation.joinCommand : invitation.command)
+    }
+
+    private func inviteNodes(_ servers: [ServerAddress]?, until expiration: Timestamp?, pods: String?)
+      async throws -> JoinTokens.Invitation
+    {
+      try await options.withTokens { tokens in
         let invitation = try await tokens.create(
-          expiration: expiration, description: description, servers: servers, clusterCIDR: clusterCidr)
+          expiration: expiration, description: description, servers: servers, clusterCIDR: pods)
         if (try? await tokens.isAccepted(invitation.token)) == false {
           StandardError.print(
             "warning: the API server does not accept the token. Start it with --enable-bootstrap-token-auth.")
         }
         return invitation
       }
-      try options.output.print(invitation, text: invitation.command)
+    }
+
+    private func inviteMasters(_ servers: [ServerAddress]?, until expiration: Timestamp) async throws
+      -> JoinTokens.Invitation
+    {
+      try await options.withClient { client, config in
+        let tokens = MasterTokens(client: client, config: config)
+        try await tokens.checkAreAccepted()
+        return try await tokens.invite(
+          count: count ?? 1, expiration: expiration, description: description, servers: servers)
+      }
     }
   }
 
@@ -95,20 +187,20 @@ struct TokenCommand: AsyncParsableCommand {
 
     func run() async throws {
       let tokens = try await options.withTokens { try await $0.list() }
-      func line(_ id: String, _ expires: String, _ description: String) -> String {
-        let padding = String(repeating: " ", count: max(22 - expires.count, 2))
-        return id + "  " + expires + padding + description.escapingControlCharacters
+      var table = Table(["ID", "EXPIRES", "KIND", "STATE", "DESCRIPTION"].map { ($0, .left) })
+      for token in tokens {
+        let state = token.usedBy.map { "used by " + $0 } ?? (token.expired ? "expired" : "valid")
+        table.add(
+          [token.id, token.expires ?? "never", token.kind.rawValue, state, token.description]
+            .map(\.escapingControlCharacters))
       }
-      let lines = tokens.map { line($0.id, $0.expires ?? "never", $0.description) }
-      try options.output.print(
-        ["tokens": tokens], text: ([line("ID    ", "EXPIRES", "DESCRIPTION")] + lines).joined(separator: "\n")
-      )
+      try options.output.print(["tokens": tokens], text: table.text())
     }
   }
 
   struct Delete: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Delete tokens. Nodes that have joined with them are not affected.")
+      abstract: "Delete tokens. Machines that have joined with them are not affected.")
 
     @Argument(
       help: ArgumentHelp("A token, or its ID: the six characters before the dot.", valueName: "token"))
@@ -126,6 +218,4 @@ struct TokenCommand: AsyncParsableCommand {
       try options.output.print(["deleted": ids], text: "deleted " + ids.joined(separator: ", "))
     }
   }
-
-  /// Never empty. The URLs are printed in a shell command, so they must be plain.
 }

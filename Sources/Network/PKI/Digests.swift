@@ -49,3 +49,8 @@ package enum Hex {
     return String(decoding: text, as: UTF8.self)
   }
 }
+
+/// Compares two digests in a time that does not tell where they differ.
+package func isEqualInConstantTime(_ left: [UInt8], _ right: [UInt8]) -> Bool {
+  left.count == right.count && zip(left, right).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
+}

@@ -4,24 +4,51 @@ package import KubeClient
 package import KubeObject
 internal import KubeSchema
 internal import KubeTypes
+internal import MasterJoin
 internal import PKI
 
 /// Creates, lists and deletes the tokens with which machines join a cluster.
 package struct JoinTokens: Sendable {
   /// What a machine needs to join.
   package struct Invitation: Encodable, Sendable {
+    /// The value of `--token`, which has all of `tokens`.
     package let token: String
+    package let tokens: [String]
     package let caHash: String
     package let servers: [String]
     /// In RFC 3339. Nil if the token never expires.
     package let expires: String?
+    /// `tern node --join`, or for a master the same as `joinCommand`.
     package let command: String
+    /// `sudo tern join`.
+    package let joinCommand: String
+
+    init(
+      _ tokens: [String], _ cluster: JoinCommand, _ expiration: Timestamp?, command: String,
+      joinCommand: String
+    ) {
+      token = tokens.joined(separator: ",")
+      self.tokens = tokens
+      caHash = cluster.pins.joined(separator: ",")
+      servers = cluster.servers.map(\.description)
+      expires = expiration?.text
+      self.command = command
+      self.joinCommand = joinCommand
+    }
   }
 
   /// A token without its secret.
   package struct Listing: Encodable, Sendable {
+    package enum Kind: String, Encodable, Sendable {
+      case node, master
+    }
+
     package let id: String
+    package let kind: Kind
     package let expires: String?
+    package let expired: Bool
+    /// The name of the master that has used it.
+    package let usedBy: String?
     package let groups: [String]
     package let description: String
   }
@@ -39,6 +66,20 @@ package struct JoinTokens: Sendable {
   package func create(
     expiration: Timestamp?, description: String, servers: [ServerAddress]?, clusterCIDR: String?
   ) async throws -> Invitation {
+    let command = try await prepare(servers: servers, clusterCIDR: clusterCIDR)
+    var secret = BootstrapTokenSecret(token: .random())
+    secret.expiration = expiration
+    secret.description = description
+    secret.extraGroups = [TernPolicy.joiningGroup]
+    while try await !create(secret.secret, .secrets) { secret.token = .random() }
+    let token = secret.token.text
+    return Invitation(
+      [token], command, expiration, command: command.nodeProcess(token: token),
+      joinCommand: command.node(token: token))
+  }
+
+  /// Creates what a joining machine of either kind needs besides its token.
+  func prepare(servers: [ServerAddress]?, clusterCIDR: String?) async throws -> JoinCommand {
     guard case .caBundle(let material) = config.trust else {
       throw KubeConfigError(
         "the kubeconfig names no certificate authority, which the nodes would have to trust")
@@ -50,20 +91,7 @@ package struct JoinTokens: Sendable {
         object, GroupVersionResource(group: resource.group, version: "v1", resource: resource.resource))
     }
     try await publish(authorities, servers: found, clusterCIDR: clusterCIDR)
-    var secret = BootstrapTokenSecret(token: .random())
-    secret.expiration = expiration
-    secret.description = description
-    secret.extraGroups = [TernPolicy.joiningGroup]
-    while try await !create(secret.secret, .secrets) { secret.token = .random() }
-
-    let urls = found.map(\.description)
-    let pins = authorities.map(ClusterInfo.pin).joined(separator: ",")
-    // A shell would take the brackets of an IPv6 address for a pattern.
-    let list = urls.joined(separator: ",")
-    let word = list.contains("[") ? "'\(list)'" : list
-    return Invitation(
-      token: secret.token.text, caHash: pins, servers: urls, expires: expiration?.text,
-      command: "tern node --join \(word) --token \(secret.token.text) --ca-hash \(pins)")
+    return JoinCommand(servers: found, pins: authorities.map(ClusterInfo.pin))
   }
 
   /// Returns whether the API server accepts the token. Its cache may need a moment to learn of a new one.
@@ -80,20 +108,45 @@ package struct JoinTokens: Sendable {
     return false
   }
 
+  /// The nodes' tokens, and then the masters'.
   package func list() async throws(APIStatus) -> [Listing] {
-    let response = try await client.raw(
-      "GET", RequestText.path(.secrets, namespace: BootstrapToken.namespace),
-      query: ListOptions(fieldSelector: "type=" + BootstrapToken.secretType).query)
-    return try response.json().array(at: "items").compactMap(BootstrapTokenSecret.init(secret:)).map {
+    let now = Timestamp.now()
+    let nodes = try await secrets(ofType: BootstrapToken.secretType).compactMap(
+      BootstrapTokenSecret.init(secret:))
+    let masters = try await secrets(ofType: MasterTokenSecret.secretType).compactMap(
+      MasterTokenSecret.init(secret:))
+    return nodes.map {
       Listing(
-        id: $0.token.id, expires: $0.expiration?.text, groups: $0.extraGroups, description: $0.description)
+        id: $0.token.id, kind: .node, expires: $0.expiration?.text, expired: $0.isExpired(at: now),
+        usedBy: nil,
+        groups: $0.extraGroups, description: $0.description)
     }
+      + masters.map {
+        Listing(
+          id: $0.id, kind: .master, expires: $0.expiration.text, expired: $0.isExpired(at: now),
+          usedBy: $0.usedBy.isEmpty ? nil : $0.usedBy, groups: [], description: $0.description)
+      }
   }
 
+  /// Deletes the token of either kind. Throws 404 if there is none.
   package func delete(id: String) async throws(APIStatus) {
-    let name = BootstrapToken.secretName(id: id)
-    _ = try await client.raw(
-      "DELETE", RequestText.path(.secrets, namespace: BootstrapToken.namespace, name: name))
+    for name in [BootstrapToken.secretName(id: id), MasterTokenSecret.secretName(id: id)] {
+      do throws(APIStatus) {
+        _ = try await client.raw(
+          "DELETE", RequestText.path(.secrets, namespace: BootstrapToken.namespace, name: name))
+        return
+      } catch  where error.isNotFound {
+        continue
+      }
+    }
+    throw APIStatus(code: 404, reason: "NotFound", message: "token \(id) not found; see `tern token list`")
+  }
+
+  private func secrets(ofType type: String) async throws(APIStatus) -> [JSONValue] {
+    let response = try await client.raw(
+      "GET", RequestText.path(.secrets, namespace: BootstrapToken.namespace),
+      query: ListOptions(fieldSelector: "type=" + type).query)
+    return try response.json().array(at: "items")
   }
 
   /// The kubeconfig's servers, which may be a load balancer, and then those that are running.
@@ -131,7 +184,7 @@ package struct JoinTokens: Sendable {
 
   /// Returns false if the object exists already.
   @discardableResult
-  private func create(_ object: JSONValue, _ resource: GroupVersionResource) async throws(APIStatus) -> Bool {
+  func create(_ object: JSONValue, _ resource: GroupVersionResource) async throws(APIStatus) -> Bool {
     do {
       _ = try await client.raw(
         "POST", RequestText.path(resource, namespace: object.namespace), body: object.encoded())

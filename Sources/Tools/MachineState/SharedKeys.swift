@@ -1,6 +1,7 @@
 internal import Bytes
 internal import Host
 package import KubeObject
+internal import MasterJoin
 
 /// The secret files that all masters of a cluster have in common. With them a master issues its own certificates.
 ///
@@ -8,13 +9,8 @@ package import KubeObject
 /// can be written without looking at their names.
 package struct SharedKeys: Sendable, Equatable {
   /// Relative to `MachineLayout.stateDirectory`.
-  package static let required = [
-    "certs/ca.crt", "certs/ca.key", "kubernetes/ca.crt", "kubernetes/ca.key", "kubernetes/sa.key",
-  ]
-  package static let optional = [
-    "certs/ca.crl", "kubernetes/front-proxy-ca.crt", "kubernetes/front-proxy-ca.key", "encryption.yaml",
-    "cluster.key",
-  ]
+  package static let required = SharedFiles.requiredKeys
+  package static let optional = SharedFiles.optionalKeys
 
   package private(set) var files: [String: [UInt8]] = [:]
 

@@ -55,7 +55,7 @@ import Testing
   }
 }
 
-@Suite struct ClusterJoinTests {
+@Suite struct ClusterDiscoveryTests {
   @Test func `only a pinned CA of cluster-info is trusted`() throws {
     let (pinned, other) = (
       try CertificateAuthority.make(commonName: "ca", notBefore: 0, notAfter: 1).certificate,
@@ -70,9 +70,10 @@ import Testing
     }
     let pins = [ClusterInfo.pin(of: pinned)]
 
-    #expect(try ClusterJoin.pinnedCA(in: info(other.pem + pinned.pem), pins: pins) == Array(pinned.pem.utf8))
-    #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: info(other.pem), pins: pins) }
-    #expect(throws: (any Error).self) { try ClusterJoin.pinnedCA(in: .null, pins: pins) }
+    #expect(
+      try ClusterDiscovery.pinnedCA(in: info(other.pem + pinned.pem), pins: pins) == Array(pinned.pem.utf8))
+    #expect(throws: (any Error).self) { try ClusterDiscovery.pinnedCA(in: info(other.pem), pins: pins) }
+    #expect(throws: (any Error).self) { try ClusterDiscovery.pinnedCA(in: .null, pins: pins) }
   }
 }
 

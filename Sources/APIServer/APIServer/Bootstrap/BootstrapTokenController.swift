@@ -4,19 +4,26 @@ internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import Logging
+internal import MasterJoin
 internal import Registry
 
-/// Signs cluster-info with each bootstrap token, and deletes the tokens that have expired.
+/// Signs cluster-info with each bootstrap token, and deletes the nodes' and masters' tokens that have expired.
 ///
 /// Every API server does so. They compute the same signatures, so only the first one writes.
 struct BootstrapTokenController: Sendable {
   private static let secrets = GroupResource(group: "", resource: "secrets")
   private static let configMaps = GroupVersionResource(group: "", version: "v1", resource: "configmaps")
+  private static let prefixes = [BootstrapToken.secretName(id: ""), MasterTokenSecret.secretName(id: "")]
 
+  private let acceptsBootstrapTokens: Bool
+  /// For how many seconds a node's token stays after it has expired. Only the join route has a use for it then.
+  private let retention: Int64
   private let writer: SystemWriter
   private let logger: Logger
 
-  init(writer: SystemWriter, logger: Logger) {
+  init(_ options: APIServerOptions, writer: SystemWriter, logger: Logger) {
+    acceptsBootstrapTokens = options.acceptsBootstrapTokens
+    retention = options.masterJoinDirectory == nil ? 0 : MasterTokenSecret.retentionSeconds
     self.writer = writer
     self.logger = logger
   }
@@ -30,7 +37,7 @@ struct BootstrapTokenController: Sendable {
     await withDiscardingTaskGroup { group in
       group.addTask {
         await CacheInformer(handler: secrets, namespace: BootstrapToken.namespace).run { _, name, _ in
-          if name.hasPrefix(BootstrapToken.secretName(id: "")) { trigger.yield() }
+          if Self.prefixes.contains(where: name.hasPrefix) { trigger.yield() }
         } hasSynced: {
         }
       }
@@ -57,23 +64,36 @@ struct BootstrapTokenController: Sendable {
   private func reconcile(_ secrets: ResourceHandler) async -> Int64? {
     do throws(APIStatus) {
       // A server with a stale list would undo what another has signed.
-      let stored = try await CachedObjectReader(writer.handlers)
-        .objects(
-          Self.secrets, namespace: BootstrapToken.namespace, isNewest: true,
-          namePrefix: BootstrapToken.secretName(id: ""))
-      let now = SystemClock.now()
-      var valid: [BootstrapTokenSecret] = []
-      for secret in stored {
-        guard let token = BootstrapTokenSecret(secret: secret) else { continue }
-        if token.isExpired(at: now) { try await delete(secret, secrets) } else { valid.append(token) }
+      var stored: [JSONValue] = []
+      for prefix in Self.prefixes {
+        stored += try await CachedObjectReader(writer.handlers)
+          .objects(Self.secrets, namespace: BootstrapToken.namespace, isNewest: true, namePrefix: prefix)
       }
-      let signing = valid.filter(\.signs).map(\.token)
-      try await writer.put(Self.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name) {
-        existing in
-        existing.flatMap { ClusterInfo.signing($0, with: signing) }
+      let now = SystemClock.now()
+      var signing: [BootstrapToken] = []
+      var deadlines: [Timestamp] = []
+      for secret in stored {
+        var deletion = MasterTokenSecret(secret: secret)?.expiration
+          .adding(seconds: MasterTokenSecret.retentionSeconds)
+        if acceptsBootstrapTokens, let token = BootstrapTokenSecret(secret: secret) {
+          if token.signs, !token.isExpired(at: now) { signing.append(token.token) }
+          deadlines += token.expiration.map { [$0] } ?? []
+          deletion = token.expiration?.adding(seconds: retention)
+        }
+        guard let deletion else { continue }
+        if deletion.seconds <= now.seconds {
+          try await delete(secret, secrets)
+        } else {
+          deadlines.append(deletion)
+        }
+      }
+      if acceptsBootstrapTokens {
+        try await writer.put(Self.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name) {
+          [signing] existing in existing.flatMap { ClusterInfo.signing($0, with: signing) }
+        }
       }
       // Timers follow the monotonic clock, so the wall clock is read again at least once an hour.
-      return valid.compactMap(\.expiration).min().map { min($0.seconds - now.seconds, 3600) }
+      return deadlines.map { min($0.seconds - now.seconds, 3600) }.filter { $0 > 0 }.min()
     } catch {
       logger.debug("failed to reconcile the bootstrap tokens", metadata: ["error": "\(error.message)"])
       return 1
@@ -88,7 +108,7 @@ struct BootstrapTokenController: Sendable {
     let scope = ObjectScope(handler.served, namespace: secret.namespace, name: secret.name)
     do throws(APIStatus) {
       _ = try await handler.registry.delete(scope, options, user: .server)
-      logger.info("deleted the expired bootstrap token in \(secret.name)")
+      logger.info("deleted the expired token in \(secret.name)")
     } catch {
       guard error.code == 404 else { throw error }
     }

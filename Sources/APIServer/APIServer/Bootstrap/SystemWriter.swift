@@ -46,14 +46,19 @@ struct SystemWriter: Sendable {
       }
       guard existing != nil else { return try await create(resource, new) }
       do throws(APIStatus) {
-        var new = new
-        try BodyCheck.complete(&new, served: handler.served)
-        _ = try await handler.registry.update(new, call)
-        return
+        return try await update(resource, new)
       } catch  where error.reason == "Conflict" {
         continue
       }
     }
+  }
+
+  /// Throws 409 unless the stored object has the resource version that `object` names.
+  func update(_ resource: GroupVersionResource, _ object: JSONValue) async throws(APIStatus) {
+    let (handler, call) = try target(resource, object)
+    var object = object
+    try BodyCheck.complete(&object, served: handler.served)
+    _ = try await handler.registry.update(object, call)
   }
 
   func delete(_ resource: GroupVersionResource, namespace: String = "", name: String) async throws(APIStatus)

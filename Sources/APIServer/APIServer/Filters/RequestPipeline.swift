@@ -6,6 +6,7 @@ internal import KubeAccess
 internal import KubeObject
 internal import KubeSchema
 internal import KubeStorage
+internal import MasterJoin
 internal import NIOCore
 internal import PKI
 internal import Registry
@@ -34,6 +35,7 @@ final class RequestPipeline: Sendable {
   private let authorizer: any Authorizer
   private let router: Router
   private let barrier: SyncBarrier
+  private let masterJoin: MasterJoinHandler?
   private let metrics: RequestMetrics
   /// The cause of the store's outage, if it has one.
   private let storeOutage: @Sendable () -> String?
@@ -49,6 +51,7 @@ final class RequestPipeline: Sendable {
     authorizer = access.authorizer
     self.router = router
     barrier = SyncBarrier(context: context, authenticator: access.authenticator)
+    masterJoin = MasterJoinHandler(context)
     metrics = context.metrics
     storeOutage = { [store = context.store] in store.outage }
   }
@@ -76,7 +79,11 @@ final class RequestPipeline: Sendable {
     for warning in Responses.bounded(notes.warnings) { response = Responses.warned(response, warning) }
     response = Self.addingHeaders(of: progress, to: consume response)
     if let trail = progress.trail {
-      if progress.isAuthenticated {
+      if info.isJoin, case .full(200, let headers, _) = response {
+        // The cluster's keys stay out of the audit log at every level.
+        _ = await trail.finish(
+          .full(status: 200, headers: headers, body: []), isLongRunning: false, isSent: true)
+      } else if progress.isAuthenticated {
         response = await trail.finish(
           response, isLongRunning: info.isLongRunning, isSent: request.method != "HEAD")
       } else {
@@ -209,6 +216,8 @@ final class RequestPipeline: Sendable {
   private func route(_ call: APICall, _ attributes: RequestAttributes) async throws(APIStatus) -> WebResponse
   {
     let info = call.info
+    // No authorizer is asked: a joining machine is anonymous, and no permission can replace its token.
+    if info.isJoin, let masterJoin { return try await masterJoin.respond(call.request) }
     try await authorize(attributes, notes: call.isAudited ? RequestNotes.current : nil)
     // Anonymous clients count too, where the operator has granted them resources.
     if info.isResource { call.request.trustConnection() }
@@ -279,6 +288,8 @@ extension RequestInfo {
   var isProbe: Bool {
     !isResource && ["/healthz", "/livez", "/readyz"].contains { path.hasPrefix($0) }
   }
+
+  var isJoin: Bool { !isResource && path == JoinRequest.path }
 
   var isReadOnly: Bool { verb == "get" || verb == "list" || verb == "watch" || verb == "head" }
 }

@@ -36,6 +36,8 @@ package struct APIServerOptions: Sendable {
   package var tokenFile = ""
   /// Also signs cluster-info with them, and deletes those that have expired.
   package var acceptsBootstrapTokens = false
+  /// The state directory whose settings and keys a new master gets for its token. Nil: no master can join.
+  package var masterJoinDirectory: String?
   /// Whether nodes may read what their proxy, DNS server and network agent need.
   package var authorizesNodeComponents = false
 

@@ -59,8 +59,8 @@ struct PostStartHooks: Sendable {
         guard !Task.isCancelled else { return }
         await withTaskGroup { group in
           group.addTask { await restoreSystemObjects() }
-          if options.acceptsBootstrapTokens {
-            group.addTask { await BootstrapTokenController(writer: writer, logger: logger).run() }
+          if options.acceptsBootstrapTokens || options.masterJoinDirectory != nil {
+            group.addTask { await BootstrapTokenController(options, writer: writer, logger: logger).run() }
           }
           await companion()
         }

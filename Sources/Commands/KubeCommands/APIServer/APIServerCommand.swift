@@ -125,6 +125,14 @@ struct APIServerCommand: AsyncParsableCommand {
       valueName: "true|false"))
   var enableBootstrapTokenAuth: BooleanArgument?
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      State directory of this master. A machine with a token of `tern token create --master` gets the \
+      cluster's settings and private keys from it. Without this flag no master can join.
+      """, valueName: "dir"), completion: .directory)
+  var masterJoinDir: String?
+
   @Flag(
     help: """
       Let every node read all Nodes, Services and EndpointSlices, as its proxy and DNS server must. \
@@ -333,6 +341,8 @@ struct APIServerCommand: AsyncParsableCommand {
   private func addNodeOptions(to options: inout APIServerOptions) throws {
     try enableBootstrapTokenAuth?.validate("--enable-bootstrap-token-auth")
     options.acceptsBootstrapTokens = enableBootstrapTokenAuth?.isTrue ?? false
+    guard masterJoinDir != "" else { throw ValidationError("--master-join-dir: expected a directory") }
+    options.masterJoinDirectory = masterJoinDir
     options.authorizesNodeComponents = authorizeNodeComponents
     options.servesResourceMetrics = enableResourceMetrics
     let types = kubeletPreferredAddressTypes.split(separator: ",", omittingEmptySubsequences: false)

@@ -6,10 +6,7 @@ internal import KubeSchema
 internal import KubeTypes
 package import Logging
 internal import MachineIdentity
-internal import NIOCore
-internal import NIOPosix
 internal import NodeCredentials
-internal import PKI
 internal import Timing
 
 /// Joins a machine to a cluster: finds the CA by its pin, and exchanges the token for a client certificate.
@@ -64,28 +61,18 @@ package struct ClusterJoin: Sendable {
   }
 
   private func join(_ token: BootstrapToken, _ plan: NodePlan) async throws {
-    let threads = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-    defer { threads.shutdownGracefully { _ in } }
-    func connect<Result>(_ config: KubeConfig, _ body: (KubeClient) async throws -> Result) async throws
-      -> Result
-    {
-      var client = try KubeClient(config, group: threads)
-      defer { client.close() }
-      client.timeout = .seconds(10)
-      return try await body(client)
-    }
     var plan = plan
     let name = try MachineIdentity.nodeName(override: plan.nodeName)
-    var config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: .anyone)
-    let ca = try Self.pinnedCA(in: await connect(config, clusterInfo), pins: pins)
-    config.trust = .caBundle(.bytes(ca))
-    let info = try await connect(config) { try await $0.get(ConfigMap.self, Self.infoKey) }
+    let ca = try await ClusterDiscovery.pinnedCA(servers: servers, pins: pins, logger: logger)
+    var config = KubeConfig(
+      server: servers[0], more: Array(servers.dropFirst()), trust: .caBundle(.bytes(ca)))
+    let info = try await ClusterDiscovery.connect(config) { try await $0.get(ConfigMap.self, Self.infoKey) }
     config.token = .text(token.text)
-    let pair = try await connect(config) {
+    let pair = try await ClusterDiscovery.connect(config) {
       try await CertificateOrder.client(nodeName: name).place(with: $0, logger: logger)
     }
     (config.token, config.identity) = (nil, pair.identity)
-    let dns = try await connect(config) { client in
+    let dns = try await ClusterDiscovery.connect(config) { client in
       // A node whose certificate has expired takes its own place again.
       if !state.hasJoined { try await Self.checkIsFree(name, client) }
       return try await Self.dnsAddress(client)
@@ -102,39 +89,6 @@ package struct ClusterJoin: Sendable {
   }
 
   private static let infoKey = ObjectKey(namespace: ClusterInfo.namespace, name: ClusterInfo.name)
-
-  /// Waits for a server to answer. The response comes from an unverified server, so its size is limited.
-  private func clusterInfo(_ client: KubeClient) async throws -> JSONValue {
-    let path = RequestText.path(ConfigMap.resource, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
-    while true {
-      do throws(APIStatus) {
-        let response = try await client.stream(path, query: [], accept: "application/json")
-        var body: [UInt8] = []
-        while body.count <= 2 << 20, let bytes = try await response.next() { body += bytes }
-        return (try? JSONValue.parse(body)) ?? .null
-      } catch {
-        guard error.code >= 500 else {
-          throw CommandFailure(
-            "cannot read kube-public/cluster-info: \(error.message). `tern token create` publishes it, and the "
-              + "API servers must allow anonymous requests.")
-        }
-        logger.warning("cannot read cluster-info: \(error.message)")
-      }
-      try await Task.sleep(for: .seconds(2))
-    }
-  }
-
-  /// Returns in PEM those CAs of cluster-info that have one of the pins.
-  static func pinnedCA(in info: JSONValue, pins: [String]) throws(CommandFailure) -> [UInt8] {
-    let offered = ClusterInfo.certificates(in: info)
-    let pinned = offered.filter { pins.contains(ClusterInfo.pin(of: $0)) }
-    guard !pinned.isEmpty else {
-      throw CommandFailure(
-        "the server's CA does not match --ca-hash, so the token was not sent. Check the address, and copy the "
-          + "whole command from `tern token create`.")
-    }
-    return Array(pinned.map(\.pem).joined().utf8)
-  }
 
   private static func checkIsFree(_ name: String, _ client: KubeClient) async throws {
     let node = try await client.get(Node.self, ObjectKey(namespace: "", name: name))
