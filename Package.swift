@@ -542,6 +542,14 @@ let modules: [Target] = [
       "KubeSchema", "KubeTypes", "LocalNodes", "Reporting", "Timing", nio, nioPosix, protobuf,
     ]),
   library(
+    "MachineCertificates", in: .tools,
+    [
+      "APICredentials", "BootstrapTokens", "Bytes", "CCiphers", "ClusterCertificates", "EtcdAPI",
+      "EtcdClient",
+      "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineState", "NodeCredentials",
+      "NodeSupervisor", "PKI", "Reporting", logging, nioPosix, protobuf,
+    ]),
+  library(
     "MachineState", in: .tools,
     [
       "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject",
@@ -851,6 +859,9 @@ let moduleTests: [Target] = [
   tests("LoadGenerator", in: .tools, ["EtcdClient", "HTTP2", nio]),
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
+  tests(
+    "MachineCertificates", in: .tools,
+    ["ClusterCertificates", "Host", "KubeClient", "KubeObject", "MachineState", "PKI", logging]),
   tests("MachineFailover", in: .tools, ["Reporting"]),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),

@@ -1,31 +1,45 @@
 internal import Glibc
 internal import Host
 internal import KubeObject
-internal import PKI
+package import PKI
 
 /// The directory of `--cert-dir`: a CA, the serving certificate, a client certificate for kubelets, the key
 /// that signs service account tokens, an administrator with a kubeconfig, and the front proxy's CA and client
 /// certificate. The file names are kubeadm's.
 ///
 /// Invariants: a key or a CA certificate is never replaced. Another certificate is replaced only if it was
-/// made here, which means that this CA issued it for the common name that Tern uses. Files are written
-/// atomically, and only their owner can read keys.
+/// made here, which means that this CA issued it for the common name that Tern uses. With a `lifetime`, every
+/// CA of the bundle counts as this one. Files are written atomically, and only their owner can read keys.
 package struct ClusterCredentials: Sendable {
   package let directory: String
+  /// If nil, certificates last a year and are renewed in their last 60 days.
+  package let lifetime: CertificateLifetime?
+  /// Whether certificates are renewed that are not due.
+  package var renewsAll = false
+
+  /// The stems of the components' files, and their users.
+  package static let components = [
+    (name: "scheduler", user: "system:kube-scheduler"),
+    (name: "controller-manager", user: "system:kube-controller-manager"),
+    (name: "cloud-controller-manager", user: "system:cloud-controller-manager"),
+  ]
 
   /// Ten years and one year, as in kubeadm.
   private static let caLifetime: Int64 = 3650 * 86400
-  private static let lifetime: Int64 = 365 * 86400
-  /// New certificates start this many seconds in the past, for machines whose clocks are behind.
-  private static let clockSkew: Int64 = 300
+  private static let defaultLifetime: Int64 = 365 * 86400
   /// The common name with which API servers present themselves to aggregated servers.
   package static let frontProxyName = "front-proxy-client"
   private static let frontProxyCA = "front-proxy-ca"
 
-  package init(directory: String) { self.directory = directory }
+  package init(directory: String, lifetime: CertificateLifetime? = nil) {
+    self.directory = directory
+    self.lifetime = lifetime
+  }
 
   package var caFile: String { path("ca.crt") }
   package var caKeyFile: String { path("ca.key") }
+  /// After a rotation, the new CA as certified by the old one. It follows the serving certificate.
+  package var crossCertificateFile: String { path("ca-cross.crt") }
   package var serverFile: String { path("apiserver.crt") }
   package var serverKeyFile: String { path("apiserver.key") }
   package var kubeletClientFile: String { path("apiserver-kubelet-client.crt") }
@@ -93,10 +107,30 @@ package struct ClusterCredentials: Sendable {
     guard let ca = try readCA(now: now) else { throw CredentialsError("\(caFile) is missing") }
     let warnings =
       try update(readLeaves(hosts: hosts, now: now), ca, creates: false, now: now)
-      + updateKubeconfig(server: nil)
+      + updateKubeconfig(server: nil) + renewComponents(ca, now: now)
     let frontProxy = try readFrontProxy(now: now)
     guard let frontProxyCA = frontProxy.ca else { return warnings }
     return try warnings + update([frontProxy.client], frontProxyCA, creates: false, now: now)
+  }
+
+  /// The CA that issues certificates, or nil if its key is kept elsewhere.
+  package func issuer(now: Int64) throws -> CertificateAuthority? {
+    guard let ca = try readCA(now: now), let key = ca.key else { return nil }
+    return CertificateAuthority(certificate: ca.certificate, key: key)
+  }
+
+  private func renewComponents(_ ca: CA, now: Int64) -> [String] {
+    Self.components.flatMap { name, user in
+      do {
+        let subject = DistinguishedName(commonName: user)
+        let leaf = try readLeaf(path(name + ".crt"), path(name + ".key"), subject, now: now)
+        return try update([leaf], ca, creates: false, now: now)
+          + updateKubeconfig(
+            path(name + ".conf"), user: user, certificateFile: leaf.file, keyFile: leaf.keyFile, server: nil)
+      } catch {
+        return ["cannot renew \(path(name + ".conf")): \(error)"]
+      }
+    }
   }
 
   // MARK: - The front proxy
@@ -132,6 +166,8 @@ package struct ClusterCredentials: Sendable {
     var key: PrivateKey?
     /// The name of its files, without their extensions.
     var name: String
+    /// All CAs in its file.
+    var bundle: [Certificate] = []
   }
 
   private func readCA(_ name: String = "ca", now: Int64) throws -> CA? {
@@ -147,7 +183,7 @@ package struct ClusterCredentials: Sendable {
       throw CredentialsError(
         "the CA certificate \(problem). Renew it, or move the directory away to start with a new CA.")
     }
-    return CA(certificate: certificate, key: key, name: name)
+    return CA(certificate: certificate, key: key, name: name, bundle: bundle)
   }
 
   private func createCA(_ name: String, commonName: String, for leaves: [Leaf], now: Int64) throws -> CA {
@@ -158,7 +194,8 @@ package struct ClusterCredentials: Sendable {
           + "away to start with a new CA.")
     }
     let made = try CertificateAuthority.make(
-      commonName: commonName, notBefore: now - Self.clockSkew, notAfter: now + Self.caLifetime,
+      commonName: commonName, notBefore: now - CertificateLifetime.backdating,
+      notAfter: now + Self.caLifetime,
       key: try readKey(caKeyFile) ?? createKey(caKeyFile))
     try write(made.certificate.pem, to: caFile, mode: 0o644)
     return CA(certificate: made.certificate, key: made.key, name: name)
@@ -199,8 +236,10 @@ package struct ClusterCredentials: Sendable {
         "\(keyFile) is not the key of \(file). Restore the matching file, or remove both to get a new pair.")
     }
     let template = CertificateTemplate(
-      subject: subject, alternativeNames: Self.names(of: hosts), notBefore: now - Self.clockSkew,
-      notAfter: now + Self.lifetime, forServer: file == serverFile, forClient: file != serverFile)
+      subject: subject, alternativeNames: Self.names(of: hosts),
+      notBefore: now - CertificateLifetime.backdating,
+      notAfter: now + (lifetime?.seconds ?? Self.defaultLifetime), forServer: file == serverFile,
+      forClient: file != serverFile)
     return Leaf(file: file, keyFile: keyFile, template: template, chain: chain, key: key)
   }
 
@@ -209,13 +248,13 @@ package struct ClusterCredentials: Sendable {
     var warnings = [ca.certificate.validityProblem(in: caFile, now: now)].compactMap { $0 }
     for leaf in leaves {
       let isComplete = !leaf.chain.isEmpty && leaf.key != nil
-      guard isComplete || creates, let problem = Self.problem(of: leaf, now: now) else { continue }
+      guard isComplete || creates, let problem = problem(of: leaf, ca, now: now) else { continue }
       guard let caKey = ca.key else {
         warnings.append("\(problem), and it cannot be issued without \(caKeyFile)")
         continue
       }
       if let present = leaf.chain.first,
-        !present.isIssued(by: ca.certificate)
+        !(present.isIssued(by: ca.certificate) || isOfPreviousCA(present, ca))
           || present.subject.commonName != leaf.template.subject.commonName
       {
         warnings.append("\(problem); it was not made here, so replace it yourself, or remove it and restart")
@@ -231,11 +270,20 @@ package struct ClusterCredentials: Sendable {
     return warnings
   }
 
+  private func isOfPreviousCA(_ certificate: Certificate, _ ca: CA) -> Bool {
+    lifetime != nil && ca.key != nil && !certificate.isIssued(by: ca.certificate)
+      && ca.bundle.contains(where: certificate.isIssued(by:))
+  }
+
   /// Why the certificate has to be issued, or nil if it need not be.
-  private static func problem(of leaf: Leaf, now: Int64) -> String? {
+  private func problem(of leaf: Leaf, _ ca: CA, now: Int64) -> String? {
     guard let present = leaf.chain.first else { return "\(leaf.file) is missing" }
     guard leaf.key != nil else { return "the key of \(leaf.file) is missing" }
-    if let problem = present.validityProblem(in: leaf.file, now: now) { return problem }
+    let problem = present.validityProblem(in: leaf.file, now: now)
+    if renewsAll || lifetime?.isDue(present, now: now) ?? (problem != nil) {
+      return problem ?? "\(leaf.file) is due for renewal"
+    }
+    if isOfPreviousCA(present, ca) { return "\(leaf.file) was issued by the previous CA" }
     let wanted = leaf.template.alternativeNames
     let missing =
       wanted.dns.filter { !present.matches(host: $0) && !present.alternativeNames.dns.contains($0) }
@@ -255,8 +303,17 @@ package struct ClusterCredentials: Sendable {
       template.forClient = template.forClient || present.allowsClient == true
     }
     let key = try leaf.key ?? createKey(leaf.keyFile)
-    let chain = [try ca.issue(template, for: key.publicKey)] + leaf.chain.dropFirst()
+    let keepsCA = leaf.chain.first?.isIssued(by: ca.certificate) ?? false
+    let rest = keepsCA ? Array(leaf.chain.dropFirst()) : try crossCertificates(after: leaf, of: ca)
+    let chain = [try ca.issue(template, for: key.publicKey)] + rest
     try write(chain.map(\.pem).joined(), to: leaf.file, mode: 0o644)
+  }
+
+  /// Most programs read the CA bundle only when they start. With this certificate, one that knows only the old
+  /// CA still verifies the server (RFC 4210, 4.4, "new with old").
+  private func crossCertificates(after leaf: Leaf, of ca: CertificateAuthority) throws -> [Certificate] {
+    guard leaf.file == serverFile else { return [] }
+    return try readCertificates(crossCertificateFile)?.filter { $0.matches(key: ca.key) } ?? []
   }
 
   private static func names(of hosts: [String]) -> AlternativeNames {

@@ -13,7 +13,8 @@ struct CredentialsCommand: ParsableCommand {
     discussion: """
       Creates what is missing in the directory, and renews the certificates that expire within 60 days. Besides \
       the files of `tern apiserver --cert-dir`, it writes a kubeconfig with the least privileges for the \
-      scheduler, the controller manager and the cloud controller manager. They read it when they start.
+      scheduler, the controller manager and the cloud controller manager. An API server with this directory \
+      renews those too, and the components reload them.
       """)
 
   @Option(help: ArgumentHelp("Directory of the credentials.", valueName: "directory"), completion: .directory)
@@ -25,12 +26,6 @@ struct CredentialsCommand: ParsableCommand {
   @Option(help: ArgumentHelp("Output format.", valueName: "format"))
   var output = OutputFormat.text
 
-  private static let users = [
-    (name: "scheduler", user: "system:kube-scheduler"),
-    (name: "controller-manager", user: "system:kube-controller-manager"),
-    (name: "cloud-controller-manager", user: "system:cloud-controller-manager"),
-  ]
-
   func run() throws {
     let servers = try JoinFlags.servers(server, flag: "--server")
     guard servers.count == 1 else { throw ValidationError("--server takes one URL") }
@@ -41,7 +36,7 @@ struct CredentialsCommand: ParsableCommand {
     var kubeconfigs = [credentials.kubeconfigFile]
     do {
       var warnings = try credentials.ensure(server: url, hosts: [servers[0].host], now: now)
-      for (name, user) in Self.users {
+      for (name, user) in ClusterCredentials.components {
         let made = try credentials.ensureClient(name, user: user, server: url, now: now)
         kubeconfigs.append(made.kubeconfigFile)
         warnings += made.warnings

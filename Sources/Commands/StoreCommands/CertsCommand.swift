@@ -42,7 +42,7 @@ struct CertsCommand: ParsableCommand {
   var renew = false
 
   @Option(help: "How long new certificates are valid.")
-  var days = CertificateIssuer.Options().validDays
+  var days = Int(CertificateIssuer.Options().lifetime / 86400)
 
   @Option(
     help: ArgumentHelp(
@@ -86,7 +86,7 @@ struct CertsCommand: ParsableCommand {
     options.extraHosts = san
     options.users = user
     options.renewsAll = renew
-    options.validDays = days
+    options.lifetime = Int64(days) * 86400
     options.revoking = revoke
     options.createsRevocationList = newCrl
     options.rotation = rotateCa

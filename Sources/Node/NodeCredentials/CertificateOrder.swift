@@ -22,7 +22,7 @@ package struct CertificateOrder: Sendable {
       subject: subject(of: nodeName), names: AlternativeNames())
   }
 
-  static func serving(nodeName: String, names: AlternativeNames) -> Self {
+  package static func serving(nodeName: String, names: AlternativeNames) -> Self {
     Self(
       signerName: "kubernetes.io/kubelet-serving", usages: ["digital signature", "server auth"],
       subject: subject(of: nodeName), names: names)
@@ -39,11 +39,24 @@ package struct CertificateOrder: Sendable {
       && names.dns.allSatisfy(present.dns.contains) && names.addresses.allSatisfy(present.addresses.contains)
   }
 
-  /// Returns when the certificate is to be replaced, in seconds since 1970: after 70% to 90% of its validity.
+  /// Returns when the certificate is to be replaced, in seconds since 1970: after 70% to 90% of its life.
   /// The random serial number picks the point, so nodes spread out and a restart does not move it.
-  static func rotationTime(of certificate: Certificate) -> Int64 {
-    let share = 0.7 + 0.2 * Double(certificate.serial.last ?? 0) / 255
-    return certificate.notBefore + Int64(Double(certificate.notAfter - certificate.notBefore) * share)
+  package static func rotationTime(of certificate: Certificate) -> Int64 {
+    let validity = certificate.notAfter - certificate.notBefore
+    // Signers backdate by five minutes. If those counted, a short certificate would be due when it is issued.
+    let life = validity >= 360 ? validity - 300 : validity
+    let rest = Int64(Double(life) * (0.3 - 0.2 * Double(certificate.serial.last ?? 0) / 255))
+    // A tenth of a short life is too little to get the next certificate.
+    return certificate.notAfter - max(rest, min(40, life / 3))
+  }
+
+  /// Makes the certificate for a new key without a request, on a machine that has the CA's key.
+  package func issue(by ca: CertificateAuthority, notBefore: Int64, notAfter: Int64) throws -> KeyPair {
+    let key = try PrivateKey.generateP256()
+    let template = CertificateTemplate(
+      subject: subject, alternativeNames: names, notBefore: notBefore, notAfter: notAfter,
+      forServer: !names.isEmpty, forClient: names.isEmpty)
+    return try KeyPair(chain: [ca.issue(template, for: key.publicKey)], key: key)
   }
 
   /// Requests the certificate for a new key, and waits until it is issued.

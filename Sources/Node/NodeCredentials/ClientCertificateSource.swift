@@ -60,6 +60,7 @@ extension KubeConfig {
       identity: Identity(certificate: .file(file), key: .file(file)))
     config.serverName = serverName
     config.proxyURL = proxyURL
+    config.origin = origin
     return config
   }
 }

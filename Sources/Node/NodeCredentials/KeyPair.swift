@@ -21,7 +21,7 @@ package struct KeyPair: Sendable {
 
   package var identity: KubeConfig.Identity { .init(certificate: .bytes(pem), key: .bytes(pem)) }
 
-  init(chain: [Certificate], key: PrivateKey) throws {
+  package init(chain: [Certificate], key: PrivateKey) throws {
     guard chain.first?.matches(key: key) == true else {
       throw NodeCredentialsError("the key does not belong to the certificate")
     }

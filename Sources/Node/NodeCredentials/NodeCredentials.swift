@@ -39,8 +39,11 @@ package struct NodeCredentials: Sendable {
     }
   }
 
+  /// In the certificate directory, the serving certificate that the cluster has issued, with its key.
+  package static let servingFileName = "kubelet-server-current.pem"
+
   /// Files and the wall clock, which may jump, are looked at this often.
-  private static let checkPeriod: Int64 = 60
+  private static let checkPeriod: Int64 = 10
 
   private let settings: Settings
   private let source: ClientCertificateSource
@@ -55,10 +58,7 @@ package struct NodeCredentials: Sendable {
     self.logger = logger
     source = try ClientCertificateSource(settings)
     let pair = try settings.servingPair(now: Timestamp.now().seconds)
-    let clientCAs = try settings.clientCAFile.map { path in
-      let pem = try SmallFile.read(path)
-      do { return try Certificate.all(pem: pem) } catch { throw NodeCredentialsError("\(path): \(error)") }
-    }
+    let clientCAs = try settings.clientCAFile.map(Self.readCAs)
     initialServingPair = pair
     tls = try TLSServerContext(
       chain: pair.chain, key: pair.key, clientCAs: clientCAs,
@@ -75,6 +75,24 @@ package struct NodeCredentials: Sendable {
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await keepClientCertificate() }
       tasks.addTask { await keepServingCertificate() }
+      tasks.addTask { await followClientCAs() }
+    }
+  }
+
+  private static func readCAs(_ path: String) throws -> [Certificate] {
+    let pem = try SmallFile.read(path)
+    do { return try Certificate.all(pem: pem) } catch { throw NodeCredentialsError("\(path): \(error)") }
+  }
+
+  /// The handshake names these CAs, and Go's clients send no certificate of another.
+  private func followClientCAs() async {
+    guard let path = settings.clientCAFile else { return }
+    var named: [[UInt8]] = []
+    await repeating("reload the client CAs") {
+      let cas = try Self.readCAs(path)
+      if cas.map(\.der) != named { try tls.reload(clientCAs: cas) }
+      named = cas.map(\.der)
+      return Self.checkPeriod
     }
   }
 

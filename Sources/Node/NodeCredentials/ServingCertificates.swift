@@ -4,7 +4,7 @@ internal import KubeObject
 internal import PKI
 
 extension NodeCredentials.Settings {
-  var requestedFile: String { certificateDirectory + "/kubelet-server-current.pem" }
+  var requestedFile: String { certificateDirectory + "/" + NodeCredentials.servingFileName }
   private var selfSignedFile: String { certificateDirectory + "/kubelet-self-signed.pem" }
 
   var servingOrder: CertificateOrder {

@@ -1,6 +1,6 @@
 package import Configuration
 import Host
-import PKI
+package import PKI
 
 /// Brings a directory up to date with the certificates that a cluster needs. Without options it only adds what is
 /// missing, and renews what lacks a host or is about to expire.
@@ -20,7 +20,12 @@ package struct CertificateIssuer {
     package var extraHosts: [String] = []
     package var users: [String] = []
     package var renewsAll = false
-    package var validDays = 365
+    /// Of new certificates, in seconds.
+    package var lifetime: Int64 = 365 * 86400
+    /// Whether a certificate is to be renewed at a time, in seconds since 1970.
+    package var isDue: @Sendable (Certificate, _ now: Int64) -> Bool = { certificate, now in
+      now + min(30 * 86400, (certificate.notAfter - certificate.notBefore) / 3) >= certificate.notAfter
+    }
     /// The paths of certificates to revoke.
     package var revoking: [String] = []
     package var rotation: RotationStep?
@@ -50,6 +55,20 @@ package struct CertificateIssuer {
     var run = CertificateIssuer(
       directory: directory, options: options, now: now,
       ca: try DirectoryCA(in: directory, cluster: configuration.name, now: now))
+    return CertificateReport(directory: path, certificates: try run.update(leaves))
+  }
+
+  /// For a member that issues its own certificates. Those of other members, and of users who are not in `options`,
+  /// are left alone. `cluster` is a part of a new CA's name.
+  package static func update(
+    _ path: String, ofMember name: String, host: String, cluster: String, options: Options, now: Int64
+  ) throws -> CertificateReport {
+    let directory = try CertificateDirectory(path)
+    let own = LeafCertificate.pair(ofMember: name, served: [host], peered: [host], options)
+    let leaves = try LeafCertificate.all(members: own, options, presentUsers: [])
+    var run = CertificateIssuer(
+      directory: directory, options: options, now: now,
+      ca: try DirectoryCA(in: directory, cluster: cluster, now: now))
     return CertificateReport(directory: path, certificates: try run.update(leaves))
   }
 
@@ -116,7 +135,7 @@ package struct CertificateIssuer {
       if isRevoked, !leaf.isRequested { return nil }
       guard isRevoked || isOurs(present) else { return CertificateReport.Entry(leaf.file, present, .foreign) }
       let isCurrent = try ca.issuer().map { present.isIssued(by: $0.certificate) } ?? true
-      if !isRevoked, isCurrent, !options.renewsAll, leaf.isSatisfied(by: present, now: now),
+      if !isRevoked, isCurrent, !options.renewsAll, leaf.isCovered(by: present), !options.isDue(present, now),
         key.map(present.matches(key:)) ?? true
       {
         return CertificateReport.Entry(leaf.file, present, .kept)
@@ -126,7 +145,7 @@ package struct CertificateIssuer {
     let issuer = try ca.requireIssuer(for: "issue \(leaf.file)")
     // A renewal keeps the key, wherever it is, so that one file changes and no reader sees a mismatched pair.
     let kept = try key?.publicKey ?? present.flatMap { revoked.contains($0) ? nil : try $0.publicKey() }
-    let end = min(now + Int64(options.validDays) * 86400, issuer.certificate.notAfter)
+    let end = min(now + options.lifetime, issuer.certificate.notAfter)
     let certificate = try issuer.issue(
       leaf.template(replacing: present, from: now, until: end),
       for: kept ?? directory.createKey(leaf.keyFile).publicKey)

@@ -26,19 +26,32 @@ struct LeafCertificate {
   static func all(
     of configuration: ClusterConfiguration, _ options: CertificateIssuer.Options, presentUsers: [String]
   ) throws -> [LeafCertificate] {
-    var leaves = configuration.members.flatMap { member in
+    let members = configuration.members.flatMap { member in
       let served = member.clientURLs + member.listenClientURLs + member.listenMetricsURLs
       let peered = member.peerURLs + member.listenPeerURLs
-      return [
-        LeafCertificate(
-          stem: member.name, commonName: member.name, role: .server, hosts: hosts(served, options)),
-        // A machine may dial from any of its addresses.
-        LeafCertificate(
-          stem: member.name + "-peer", commonName: member.name + "-peer", role: .peer,
-          hosts: hosts(peered + served, options)),
-      ]
+      // A machine may dial from any of its addresses.
+      return pair(
+        ofMember: member.name, served: served.map(\.address.host),
+        peered: (peered + served).map(\.address.host),
+        options)
     }
-    leaves.append(LeafCertificate(stem: "client", commonName: "root", role: .client))
+    return try all(members: members, options, presentUsers: presentUsers)
+  }
+
+  static func pair(
+    ofMember name: String, served: [String], peered: [String], _ options: CertificateIssuer.Options
+  ) -> [LeafCertificate] {
+    [
+      LeafCertificate(stem: name, commonName: name, role: .server, hosts: hosts(served, options)),
+      LeafCertificate(
+        stem: name + "-peer", commonName: name + "-peer", role: .peer, hosts: hosts(peered, options)),
+    ]
+  }
+
+  static func all(members: [LeafCertificate], _ options: CertificateIssuer.Options, presentUsers: [String])
+    throws -> [LeafCertificate]
+  {
+    var leaves = members + [LeafCertificate(stem: "client", commonName: "root", role: .client)]
     for user in Set(options.users + presentUsers).sorted() {
       guard !user.isEmpty, !user.contains("/"), !user.utf8.contains(where: { $0 < 0x20 }) else {
         throw CommandFailure("the user name \(user.debugDescription) cannot be a file name", status: .usage)
@@ -57,18 +70,16 @@ struct LeafCertificate {
     return leaves
   }
 
-  private static func hosts(_ urls: [MemberURL], _ options: CertificateIssuer.Options) -> [String] {
-    let named = urls.map { String($0.address.host.prefix { $0 != "%" }) }
+  private static func hosts(_ given: [String], _ options: CertificateIssuer.Options) -> [String] {
+    let named = given.map { String($0.prefix { $0 != "%" }) }
     return named.filter { $0 != "0.0.0.0" && $0 != "::" } + ["localhost", "127.0.0.1", "::1"]
       + options.extraHosts
   }
 
-  /// Whether `present` covers all hosts and is not close to its end.
-  func isSatisfied(by present: Certificate, now: Int64) -> Bool {
+  /// Whether `present` names all hosts.
+  func isCovered(by present: Certificate) -> Bool {
     let names = present.alternativeNames
-    let margin = min(30 * 86400, (present.notAfter - present.notBefore) / 3)
     return names.union(AlternativeNames(hosts: hosts)) == AlternativeNames().union(names)
-      && now + margin < present.notAfter
   }
 
   /// A renewal keeps the names that were added earlier.

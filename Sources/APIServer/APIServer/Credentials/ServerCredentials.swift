@@ -89,7 +89,17 @@ struct ServerCredentials: Sendable {
       (options.access.requestHeader.clientCAFile, newest(requestHeaderCA.value.certificates)),
       (options.aggregation.proxyClientCertificateFile, proxyClient.value?.chain.first),
     ]
-    return certificates.compactMap { file, certificate in certificate?.validityProblem(in: file, now: now) }
+    // A short certificate is always near its end. It is worth a warning once its renewal is well overdue.
+    func isOnSchedule(_ certificate: Certificate?) -> Bool {
+      guard options.certificateDirectory?.lifetime != nil, let certificate, !certificate.isCA else {
+        return false
+      }
+      return now < (CertificateLifetime.renewalTime(of: certificate) + certificate.notAfter) / 2
+    }
+    let problems = certificates.filter { !isOnSchedule($1) }.compactMap {
+      $1?.validityProblem(in: $0, now: now)
+    }
+    return problems
       + tokens.value.warnings.prefix(20).map { "\(options.tokenFile): \($0)" } + frontProxyWarnings(options)
   }
 

@@ -68,6 +68,13 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Option(
     help: ArgumentHelp(
+      "Validity of the certificates in --cert-dir, which are then renewed after two thirds of it.",
+      discussion: "Without it they last a year, and are renewed in their last 60 days.", valueName: "duration"
+    ))
+  var certificateLifetime: DurationArgument?
+
+  @Option(
+    help: ArgumentHelp(
       """
       Address of a load balancer in front of the API servers, for the certificate and kubeconfig in \
       --cert-dir.
@@ -371,6 +378,9 @@ struct APIServerCommand: AsyncParsableCommand {
 
   /// The flags for single files override --cert-dir.
   private func selectCredentials(_ options: inout APIServerOptions, _ logger: Logger) throws {
+    guard certDir != nil || certificateLifetime == nil else {
+      throw ValidationError("--certificate-lifetime needs --cert-dir")
+    }
     if let certDir { try useCertificateDirectory(certDir, &options, logger) }
     func put(_ value: String?, _ place: inout String) { if let value { place = value } }
     put(tlsCertFile, &options.certificateFile)
@@ -402,10 +412,14 @@ struct APIServerCommand: AsyncParsableCommand {
       throw ValidationError(
         "--control-plane-endpoint: expected host:port, such as cluster.example:6443")
     }
+    let lifetime = certificateLifetime.flatMap { CertificateLifetime($0.duration) }
+    guard lifetime != nil || certificateLifetime == nil else {
+      throw ValidationError("--certificate-lifetime must be \(CertificateLifetime.rangeText)")
+    }
     try Directories.create(directory)
     do {
       let warnings = try options.use(
-        ClusterCredentials(directory: directory), server: url,
+        ClusterCredentials(directory: directory, lifetime: lifetime), server: url,
         hosts: [advertiseAddress] + (balancer.map { [$0] } ?? []))
       // A running server logs them itself. Here they explain why it is about to fail.
       if (try? SmallFile.read(tlsCertFile ?? options.certificateFile)) == nil {

@@ -8,6 +8,12 @@ enum FileReading {
 
   static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
+  /// Also true of a path at which nothing exists, so that reading it fails.
+  static func isRegular(_ path: String) -> Bool {
+    var status = stat()
+    return stat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+  }
+
   static func environment(_ name: String) -> String? {
     guard let value = getenv(name) else { return nil }
     return String(cString: value)

@@ -71,6 +71,8 @@ package struct KubeConfig: Sendable {
   package var impersonation: Impersonation?
   /// Of the context; where none is named, "default".
   package var namespace = "default"
+  /// The files that it was loaded from. A client follows the certificates in them.
+  package var origin: Origin?
 
   package init(
     server: ServerAddress, more: [ServerAddress] = [], trust: Trust = .system, identity: Identity? = nil,

@@ -27,7 +27,10 @@ extension KubeConfig {
     }
     var files = KubeConfigFiles()
     for path in paths { try files.add(path) }
-    return try files.config(context: context)
+    var config = try files.config(context: context)
+    config.origin = Origin(
+      paths: paths, context: context ?? files.currentContext, trust: config.trust, identity: config.identity)
+    return config
   }
 
   /// Returns the credentials of each user in a file, which need not have a context or a cluster. The user of
@@ -77,7 +80,7 @@ struct KubeConfigFiles {
   }
 
   private var entries: [ExactText: Entry] = [:]
-  private var currentContext = ""
+  private(set) var currentContext = ""
 
   mutating func add(_ path: String) throws(KubeConfigError) {
     let bytes = try FileReading.bytes(path)

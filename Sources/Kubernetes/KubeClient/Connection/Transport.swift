@@ -54,7 +54,7 @@ final class Transport: Sendable {
     self.group = group
     self.pingAfter = pingAfter
     token = config.token.map(TokenSource.init)
-    let material = try TLSMaterial(config)
+    let material = try TLSMaterial((try? config.withCurrentCertificates()) ?? config)
     state = Mutex(
       State(
         choice: choice, web: try Self.web(config, material, group, pingAfter), material: material,
@@ -244,7 +244,8 @@ final class Transport: Sendable {
   /// idle timeout then closes it.
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
     state.materialCheckedAt = now
-    guard let material = try? TLSMaterial(config), material != state.material, material.awaitedFile == nil,
+    guard let material = try? TLSMaterial(config.withCurrentCertificates()), material != state.material,
+      material.awaitedFile == nil,
       let web = try? Self.web(config, material, group, pingAfter)
     else { return }
     state.material = material

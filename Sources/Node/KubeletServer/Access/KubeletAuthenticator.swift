@@ -11,7 +11,7 @@ final class KubeletAuthenticator: Sendable {
   private static let maxTokenBytes = 16 << 10
   private static let maxChainLength = 8
   private static let maxRefusalLifetime = Duration.seconds(10)
-  private static let caLifetime = TimeAmount.minutes(1)
+  private static let caLifetime = TimeAmount.seconds(10)
   private static let unauthorized = RequestFailure(401, "Unauthorized")
 
   private let settings: KubeletServer.Settings

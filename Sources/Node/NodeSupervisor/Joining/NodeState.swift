@@ -1,7 +1,7 @@
 internal import BootstrapTokens
 internal import Glibc
 package import Host
-internal import KubeClient
+package import KubeClient
 internal import KubeObject
 internal import MachineIdentity
 internal import NodeCredentials
@@ -14,9 +14,10 @@ package struct NodeState: Sendable {
 
   package init(directory: String) { self.directory = directory }
 
-  var kubeconfigFile: String { directory + "/node.conf" }
-  var caFile: String { directory + "/ca.crt" }
-  var certificateFile: String { directory + "/" + ClientCertificateSource.fileName }
+  package var kubeconfigFile: String { directory + "/node.conf" }
+  package var caFile: String { directory + "/ca.crt" }
+  package var certificateFile: String { directory + "/" + ClientCertificateSource.fileName }
+  package var servingFile: String { directory + "/" + NodeCredentials.servingFileName }
   /// It is written last, so it marks a complete join.
   var settingsFile: String { directory + "/node.json" }
 
@@ -66,6 +67,15 @@ package struct NodeState: Sendable {
     return servers.lazy.compactMap { MachineIdentity.address(toward: $0.host) }.first { !$0.isLoopback }
   }
 
+  /// Completes the directory of a node whose CA bundle and certificate were put there without a token. What was
+  /// stored earlier fills the gaps of the plan. Throws if the machine has joined under another name.
+  package func store(_ plan: NodePlan, servers: [ServerAddress]) throws {
+    var plan = plan
+    if hasJoined { try restoreSettings(to: &plan) }
+    try storeKubeconfig(servers: servers)
+    try storeSettings(of: plan)
+  }
+
   func storeSettings(of plan: NodePlan) throws {
     var settings: JSONValue = [:]
     let entries = [
@@ -73,7 +83,7 @@ package struct NodeState: Sendable {
       ("clusterDomain", plan.clusterDomain), ("clusterCIDR", plan.clusterCIDR),
     ]
     for (key, value) in entries { settings[key] = value.map(JSONValue.string) }
-    try SmallFile.replace(settingsFile, with: settings.pretty())
+    try Self.update(settingsFile, to: settings.pretty(), mode: 0o644)
   }
 
   func storeKubeconfig(servers: [ServerAddress]) throws {
@@ -81,6 +91,10 @@ package struct NodeState: Sendable {
     let config = KubeConfig(
       server: servers[0], more: Array(servers.dropFirst()), trust: .caBundle(.file(absolute.caFile))
     ).authenticating(with: absolute.certificateFile)
-    try SmallFile.replace(kubeconfigFile, with: config.fileContents(user: "node"), mode: 0o600)
+    try Self.update(kubeconfigFile, to: config.fileContents(user: "node"), mode: 0o600)
+  }
+
+  private static func update(_ file: String, to bytes: [UInt8], mode: UInt32) throws {
+    if (try? SmallFile.read(file)) != bytes { try SmallFile.replace(file, with: bytes, mode: mode) }
   }
 }
