@@ -97,6 +97,13 @@ def test_completions_units_example_and_licenses_are_included(prefix):
     assert (prefix / "share/doc/tern/licenses/swift-nio/NOTICE.txt").exists()
 
 
+def test_re2_is_bundled_with_its_license_and_finds_what_it_loads_beside_itself(prefix):
+    (library,) = (prefix / "lib/tern").glob("libre2.so*")
+    assert f"=> {prefix}/bin/../lib/tern/{library.name}" in output("ldd", prefix / "bin/tern")
+    assert output("patchelf", "--print-rpath", library) == "$ORIGIN\n"
+    assert list((prefix / "share/doc/tern/licenses").glob("libre2*.txt"))
+
+
 def test_tarball_bundles_lmdb(tarball_prefix):
     assert f"=> {tarball_prefix}/bin/../lib/tern/liblmdb.so" in output("ldd", tarball_prefix / "bin/tern")
 
@@ -105,8 +112,9 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     version = output(tern_binary(), "--version").split()[0]
     assert output("dpkg-deb", "--field", deb, "Version").strip() == version.replace("-", "~")
     depends = output("dpkg-deb", "--field", deb, "Depends")
-    for package in ("libc6", "liblmdb0", "libre2", "libsodium", "libssl", "libyaml", "zlib1g"):
+    for package in ("libc6", "liblmdb0", "libsodium", "libssl", "libyaml", "zlib1g"):
         assert package in depends
+    assert "libre2" not in depends and "libabsl" not in depends
     # Debug builds use the system's allocator.
     assert ("libjemalloc2" in depends) == ("libjemalloc" in output("ldd", tern_binary()))
     conffiles = output("dpkg-deb", "--info", deb, "conffiles").split()
@@ -117,11 +125,20 @@ def test_deb_declares_its_version_dependencies_and_configuration_files(deb, deb_
     assert '\ndata-dir = "/var/lib/tern"\n' in (deb_prefix.parent / "etc/tern/cluster.conf").read_text()
 
 
-def test_the_deb_brings_no_container_runtime_and_touches_only_its_own_units(deb, deb_prefix):
-    # apt installs what a package recommends, and containerd would start.
-    assert output("dpkg-deb", "--field", deb, "Recommends").strip() == ""
+def test_the_deb_recommends_what_a_node_needs(deb):
+    recommends = output("dpkg-deb", "--field", deb, "Recommends").strip().split(", ")
+    assert {"containerd | containerd.io | cri-o", "containernetworking-plugins", "nftables"} <= set(
+        recommends
+    )
+    # A machine that runs only the store or the API server can do without.
+    assert "containerd" not in output("dpkg-deb", "--field", deb, "Depends")
+
+
+def test_the_deb_touches_only_its_own_units(deb, deb_prefix):
     for script in ("prerm", "postrm"):
         text = output("dpkg-deb", "--info", deb, script)
         assert "tern-*" not in text
         for unit in (deb_prefix / "lib/systemd/system").glob("*.service"):
-            assert unit.stem.removeprefix("tern-") in text, (script, unit)
+            # postrm removes the links of the units that can be enabled.
+            if script == "prerm" or "[Install]" in unit.read_text():
+                assert unit.stem.removeprefix("tern-") in text, (script, unit)
