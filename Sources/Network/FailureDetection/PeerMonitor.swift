@@ -19,7 +19,7 @@ package final class PeerMonitor: Sendable {
   private struct State {
     var liveness: PeerLiveness
     var addresses: [SocketAddress?]
-    var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<any Channel>] = [:]
+    var sockets: [NIOBSDSocket.ProtocolFamily: EventLoopFuture<DatagramSender>] = [:]
     var timer: Scheduled<Void>?
     var observers: [Int: @Sendable (PeerLiveness.Change) -> Void] = [:]
     var lastObserver = 0
@@ -46,7 +46,9 @@ package final class PeerMonitor: Sendable {
   }
 
   deinit {
-    for socket in state.withLock({ $0.sockets.values }) { socket.whenSuccess { $0.close(promise: nil) } }
+    for socket in state.withLock({ $0.sockets.values }) {
+      socket.whenSuccess { $0.channel.close(promise: nil) }
+    }
   }
 
   /// The one monitor of this process for these servers, with the default settings.
@@ -108,10 +110,10 @@ package final class PeerMonitor: Sendable {
   private func ping(_ index: Int) {
     guard let address = state.withLock({ $0.addresses[index] }) else { return }
     let datagram = Ping(token: firstToken &+ UInt64(index)).encoded
-    socket(for: address.protocol)?.whenSuccess { $0.sendDatagram(datagram, to: address) }
+    socket(for: address.protocol)?.whenSuccess { $0.send(datagram, to: address) }
   }
 
-  private func socket(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<any Channel>? {
+  private func socket(for family: NIOBSDSocket.ProtocolFamily) -> EventLoopFuture<DatagramSender>? {
     if let socket = state.withLock({ $0.sockets[family] }) { return socket }
     guard let any = try? SocketAddress(ipAddress: family == .inet6 ? "::" : "0.0.0.0", port: 0) else {
       return nil
@@ -119,7 +121,7 @@ package final class PeerMonitor: Sendable {
     // The sender is not checked, because a server with several addresses may respond from another.
     let socket = PingSocket.bind(to: any) { [weak self] ping, _, _ in self?.receive(ping) }
     state.withLock { $0.sockets[family] = socket }
-    socket.flatMap(\.closeFuture).whenComplete { [weak self] _ in
+    socket.flatMap(\.channel.closeFuture).whenComplete { [weak self] _ in
       self?.state.withLock { $0.sockets[family] = nil }
     }
     return socket

@@ -19,10 +19,10 @@ package struct PingResponder: Sendable {
         guard ping.response == nil else { return }
         pace.value.recordPing(at: PingSocket.uptime)
         let response = Ping.Response(condition: condition(), pace: pace.value.pace)
-        socket.sendDatagram(Ping(token: ping.token, response: response).encoded, to: sender)
+        socket.send(Ping(token: ping.token, response: response).encoded, to: sender)
       }
       do {
-        sockets.append(try await binding.get())
+        sockets.append(try await binding.get().channel)
       } catch {
         logger.warning(
           "cannot listen for pings, so clients will need seconds to notice a loss of this machine",

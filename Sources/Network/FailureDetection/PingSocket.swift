@@ -1,6 +1,7 @@
 import CScheduling
 import NIOCore
 import NIOPosix
+import Sockets
 
 /// The UDP sockets of pings. They have a thread of their own, so that a process that is busy is not taken for dead.
 enum PingSocket {
@@ -15,27 +16,32 @@ enum PingSocket {
 
   /// `receive` runs on `loop`, with each ping, its sender and the socket.
   static func bind(
-    to address: SocketAddress, receive: @escaping @Sendable (Ping, SocketAddress, any Channel) -> Void
-  ) -> EventLoopFuture<any Channel> {
+    to address: SocketAddress, receive: @escaping @Sendable (Ping, SocketAddress, DatagramSender) -> Void
+  ) -> EventLoopFuture<DatagramSender> {
     DatagramBootstrap(group: loop)
       .channelInitializer { channel in
         channel.eventLoop.makeCompletedFuture {
-          try channel.pipeline.syncOperations.addHandler(PingHandler(receive: receive))
+          try channel.pipeline.syncOperations.addHandler(
+            PingHandler(DatagramSender(channel), receive: receive))
         }
       }
-      .bind(to: address)
+      .bind(to: address).map(DatagramSender.init)
   }
 }
 
 private final class PingHandler: ChannelInboundHandler {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
-  private let receive: (Ping, SocketAddress, any Channel) -> Void
+  private let socket: DatagramSender
+  private let receive: (Ping, SocketAddress, DatagramSender) -> Void
 
-  init(receive: @escaping (Ping, SocketAddress, any Channel) -> Void) { self.receive = receive }
+  init(_ socket: DatagramSender, receive: @escaping (Ping, SocketAddress, DatagramSender) -> Void) {
+    self.socket = socket
+    self.receive = receive
+  }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     let envelope = unwrapInboundIn(data)
-    if let ping = Ping(decoding: envelope.data) { receive(ping, envelope.remoteAddress, context.channel) }
+    if let ping = Ping(decoding: envelope.data) { receive(ping, envelope.remoteAddress, socket) }
   }
 }

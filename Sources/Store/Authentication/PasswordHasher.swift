@@ -1,5 +1,6 @@
 package import Auth
 internal import CCrypt
+internal import PKI
 
 /// Hashes and verifies passwords. Both are slow on purpose, so neither may run on an event loop or in apply.
 package protocol PasswordHasher: Sendable {
@@ -65,9 +66,4 @@ package struct Bcrypt: PasswordHasher {
     var buffer = [CChar](repeating: 0, count: hashLength + 1)
     return fill(&buffer) ? buffer.dropLast().map { UInt8(truncatingIfNeeded: $0) } : nil
   }
-}
-
-/// Compares two digests in a time that does not tell where they differ.
-func isEqualInConstantTime(_ left: [UInt8], _ right: [UInt8]) -> Bool {
-  left.count == right.count && zip(left, right).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
 }

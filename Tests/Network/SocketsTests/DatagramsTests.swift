@@ -23,7 +23,7 @@ import Testing
     ]
 
     try await server.eventLoop.submit {
-      for address in addresses { server.sendDatagram(ByteBuffer(bytes: [1, 2]), to: address) }
+      for address in addresses { DatagramSender(server).send(ByteBuffer(bytes: [1, 2]), to: address) }
     }.get()
 
     let received = try await client.executeThenClose { inbound, _ in try await inbound.first { _ in true } }

@@ -41,8 +41,7 @@ enum BalancerMessage: Equatable, Sendable {
     var rest = datagram
     guard rest.readableBytes > Self.tagSize,
       var body = rest.readSlice(length: rest.readableBytes - Self.tagSize),
-      // The time of the comparison does not depend on where the tags differ.
-      zip(rest.readableBytesView, Self.tag(of: body, sender, secret)).reduce(0, { $0 | ($1.0 ^ $1.1) }) == 0,
+      isEqualInConstantTime(Array(rest.readableBytesView), Self.tag(of: body, sender, secret)),
       let (version, kind, revision) = body.readMultipleIntegers(as: (UInt8, UInt8, Int64).self),
       version == Self.version, kind <= 2
     else { return nil }

@@ -28,7 +28,7 @@ final class AddressKeeper: ChannelInboundHandler {
   private let loop: any EventLoop
   private let logger: Logger
   private var election: AddressElection
-  private var socket: (any Channel)?
+  private var socket: DatagramSender?
   private var timer: (deadline: Duration, task: Scheduled<Void>)?
   private var secret: [UInt8]?
   private var ownClients = ClientTable()
@@ -61,7 +61,7 @@ final class AddressKeeper: ChannelInboundHandler {
   private static var uptime: Duration { .nanoseconds(NIODeadline.now().uptimeNanoseconds) }
 
   func channelActive(context: ChannelHandlerContext) {
-    socket = context.channel
+    socket = DatagramSender(context.channel)
     tick()
   }
 
@@ -158,7 +158,7 @@ final class AddressKeeper: ChannelInboundHandler {
     guard let secret,
       let target = try? SocketAddress(packedIPAddress: ByteBuffer(bytes: peer.bytes), port: port)
     else { return }
-    socket?.sendDatagram(message.encoded(from: link.own, secret: secret), to: target)
+    socket?.send(message.encoded(from: link.own, secret: secret), to: target)
   }
 
   private func storeCompletion() -> RecordStore.Completion {
@@ -216,7 +216,7 @@ final class AddressKeeper: ChannelInboundHandler {
     guard let completion = completion.take() else { return }
     timer?.task.cancel()
     store.shutdown()
-    socket?.close(promise: nil)
+    socket?.channel.close(promise: nil)
     (releasing ?? loop.makeSucceededVoidFuture()).whenComplete { _ in completion.completeWith(result) }
   }
 }

@@ -6,6 +6,7 @@ internal import KubeObject
 package import Logging
 internal import NIOCore
 internal import NIOPosix
+internal import Sockets
 
 /// The sockets of a `NameServer`, on its own thread.
 ///
@@ -197,7 +198,7 @@ package final class DNSServer: @unchecked Sendable {
       .channelOption(.maxMessagesPerRead, value: 256)
       .channelOption(.socketOption(.so_rcvbuf), value: 1 << 20)
       .channelOption(.socketOption(Self.reusePort), value: options.runDirectory == nil ? 0 : 1)
-      .channelInitializer { $0.pipeline.addHandler(UDPHandler(self)) }
+      .channelInitializer { $0.pipeline.addHandler(UDPHandler(self, socket: DatagramSender($0))) }
       .bind(to: address).get()
   }
 

@@ -7,16 +7,20 @@ final class UDPHandler: ChannelInboundHandler, Sendable {
   typealias InboundIn = AddressedEnvelope<ByteBuffer>
 
   private let server: DNSServer
+  private let socket: DatagramSender
 
-  init(_ server: DNSServer) { self.server = server }
+  init(_ server: DNSServer, socket: DatagramSender) {
+    self.server = server
+    self.socket = socket
+  }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-    let (envelope, channel) = (unwrapInboundIn(data), context.channel)
+    let (envelope, socket) = (unwrapInboundIn(data), socket)
     let sender = envelope.remoteAddress
     guard let client = IPAddress(of: sender) else { return }
     server.answer(Array(envelope.data.readableBytesView), from: client, over: .udp) { response in
       // A client asks again, so nothing queues up behind a full socket.
-      if let response { channel.sendDatagram(ByteBuffer(bytes: response), to: sender) }
+      if let response { socket.send(ByteBuffer(bytes: response), to: sender) }
     }
   }
 

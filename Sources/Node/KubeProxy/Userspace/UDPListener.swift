@@ -98,7 +98,7 @@ final class UDPListener: ChannelInboundHandler, @unchecked Sendable {
 
   /// Drops the datagram if the socket is backed up.
   private static func send(_ data: ByteBuffer, to address: SocketAddress?, on socket: any Channel) {
-    if let address { socket.sendDatagram(data, to: address) }
+    if let address { DatagramSender(socket).send(data, to: address) }
   }
 
   private static func bootstrap(
