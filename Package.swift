@@ -95,6 +95,7 @@ let cModules: [Target] = [
   cLibrary("CCiphers", in: .apiServer, links: [.linkedLibrary("crypto"), .linkedLibrary("sodium")]),
   cLibrary("CDashboardPage", in: .tools, exclude: ["page"]),
   cLibrary("CZlib", in: .network, links: [.linkedLibrary("z")]),
+  .systemLibrary(name: "CSodium", path: "Sources/Tools/CSodium", providers: [.apt(["libsodium-dev"])]),
   .systemLibrary(name: "CLibYAML", path: "Sources/Base/CLibYAML", providers: [.apt(["libyaml-dev"])]),
   .systemLibrary(
     name: "CLMDB", path: "Sources/Store/CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
@@ -491,9 +492,9 @@ let modules: [Target] = [
   library(
     "Doctor", in: .tools,
     [
-      "AddressAnnouncement", "ClusterControl", "EtcdAPI", "EtcdClient", "HTTP", "Host", "KubeClient",
-      "KubeObject", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor", "Programs", "Reporting",
-      "TLS", "Timing", logging, nio, nioPosix,
+      "AddressAnnouncement", "ClusterControl", "Configuration", "EtcdAPI", "EtcdClient", "HTTP", "Host",
+      "KubeClient", "KubeObject", "MachineBackup", "MachineCertificates", "MachineService", "MachineState",
+      "MachineUpgrade", "Netlink", "NodeSupervisor", "Programs", "Reporting", "TLS", "Timing", nio, nioPosix,
     ]),
   library(
     "FailoverTest", in: .tools,
@@ -529,17 +530,30 @@ let modules: [Target] = [
     "LocalCluster", in: .tools,
     [
       "APICredentials", "ClusterCertificates", "ClusterControl", "Configuration", "Console", "EtcdClient",
-      "HTTP", "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "PKI", "TLS", "Timing", nio,
-      nioPosix,
+      "HTTP", "Host", "KubeClient", "KubeMonitor", "KubeObject", "LocalNodes", "MachineState",
+      "NodeSupervisor", "PKI", "TLS", "Timing", nio, nioPosix,
     ]),
   library(
     "LocalNodes", in: .tools, ["CLinux", "Configuration", "Host", "Images", "KubeObject", "Netlink", "PKI"]),
+  library(
+    "MachineBackup", in: .tools,
+    [
+      "Backup", "Bytes", "CSodium", "Configuration", "EtcdAPI", "EtcdClient", "Host", "KubeClient",
+      "KubeObject", "MachineState", "Reporting", "SnapshotFile",
+    ]),
   library(
     "MachineFailover", in: .tools,
     [
       "APICredentials", "ClusterControl", "ComponentHost", "Configuration", "ControllerRuntime", "EtcdAPI",
       "EtcdClient", "FailoverTest", "HTTP", "Host", "Images", "KubeClient", "KubeMonitor", "KubeObject",
       "KubeSchema", "KubeTypes", "LocalNodes", "Reporting", "Timing", nio, nioPosix, protobuf,
+    ]),
+  library(
+    "MachineService", in: .tools,
+    [
+      "BootstrapTokens", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "MachineCertificates", "MachineState", "MachineUpgrade", "NodeSupervisor", "PKI", "Programs", "Timing",
+      logging, nioPosix,
     ]),
   library(
     "MachineCertificates", in: .tools,
@@ -550,11 +564,25 @@ let modules: [Target] = [
       "NodeSupervisor", "PKI", "Reporting", logging, nioPosix, protobuf,
     ]),
   library(
+    "MachineSetup", in: .tools,
+    [
+      "BootstrapTokens", "Bytes", "CloudController", "Configuration", "Doctor", "EtcdAPI", "EtcdClient", "Host",
+      "JoinTokens", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineBackup",
+      "MachineCertificates", "MachineIdentity", "MachineService", "MachineState", "MemberTable", "Monitoring",
+      "NodeSupervisor", "PKI", "Programs", logging, nio, protobuf,
+    ]),
+  library(
     "MachineState", in: .tools,
     [
       "Bytes", "CFileUser", "ComponentConfig", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject",
       "MasterJoin", "TLS",
       logging, nioPosix, protobuf,
+    ]),
+  library(
+    "MachineUpgrade", in: .tools,
+    [
+      "Backup", "ClusterControl", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema",
+      "KubeTypes", "MachineState", "Programs", "Reporting", "Timing", logging, nio, protobuf,
     ]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
@@ -591,12 +619,18 @@ let modules: [Target] = [
       "PKI", "PolicyControllers", "Reporting", "Scheduler", "StorageControllers", "StoreCommands", "TLS",
       "TimeZones",
       "Top",
+      "NodeSupervisor",
       "WorkloadControllers", arguments, logging, nio, nioPosix,
     ]),
   library(
     "MachineCommands", in: .commands,
     [
-      "CommandSupport", "ComponentSupport", "Host", "KubeClient", "KubeObject", "MachineState", "Reporting",
+      "BootstrapTokens", "MachineSetup", "NodeSupervisor",
+      "Configuration", "MachineBackup",
+      "CommandSupport", "ComponentSupport", "Host", "KubeClient", "KubeObject", "MachineService",
+      "MachineState", "Reporting",
+      "Doctor", "MachineIdentity",
+      "CBuildInfo", "CloudController",
       arguments, logging,
     ]),
   library(
@@ -860,9 +894,16 @@ let moduleTests: [Target] = [
   tests("LocalCluster", in: .tools, ["ClusterControl", "Configuration", "KubeObject", "LocalNodes"]),
   tests("LocalNodes", in: .tools, ["Configuration", "Host", "KubeObject"]),
   tests(
+    "MachineBackup", in: .tools,
+    ["Bytes", "Host", "KubeObject", "MachineState", "SnapshotFile", "TestSupport"]),
+  tests(
     "MachineCertificates", in: .tools,
     ["ClusterCertificates", "Host", "KubeClient", "KubeObject", "MachineState", "PKI", logging]),
   tests("MachineFailover", in: .tools, ["Reporting"]),
+  tests(
+    "MachineService", in: .tools,
+    ["Configuration", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", logging]),
+  tests("MachineSetup", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
   tests("StoreMonitor", in: .tools, ["Monitoring"]),
@@ -891,7 +932,7 @@ let fuzz: Target = {
   let dependencies: [Target.Dependency] = [
     "Bytes", "Checkers", "ClusterDNS", "Configuration", "EtcdAPI", "EtcdServer", "HTTP", "HTTP2", "Keyspace",
     "Auth", "Authentication", "EtcdFlags", "EtcdGateway", "EtcdSnapshot", "MemberTable", "Monitoring",
-    "CEL", "CELCost", "KubeCEL", "KubeObject", "KubeletServer", "Regex", "SPDY",
+    "CEL", "CELCost", "KubeCEL", "KubeObject", "KubeletServer", "MachineBackup", "Regex", "SPDY",
     "KubePatch", "KubeSchema", "LMDB", "Member", "PKI", "Raft", "WriteAheadLog", logging, nio, nioEmbedded,
     nioPosix, protobuf,
   ]

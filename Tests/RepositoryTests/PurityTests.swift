@@ -24,7 +24,9 @@ import Testing
     "Node/ContainerRuntime/Configuration", "Node/PodEnvironment/Volumes", "Node/PodEnvironment/Containers",
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
-    "Tools/MachineFailover/Core",
+    "Tools/MachineService/Core",
+    "Tools/MachineFailover/Core", "Tools/MachineSetup/Core", "Tools/Doctor/Judgement", "Tools/MachineUpgrade/Core",
+    "Tools/MachineBackup/Format",
   ]
 
   private static let forbidden = [

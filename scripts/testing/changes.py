@@ -61,6 +61,7 @@ SUBJECTS = {
     "test_linearizability.py": "",
     "test_lists_and_watches.py": "APIServer/APIServer APIServer/WatchCache APIServer/KubeStorage",
     "test_lost_data.py": "Store/Member",
+    "test_machine_setup.py": "Tools/MachineSetup Tools/MachineService Tools/MachineState Tools/JoinTokens",
     "test_maintenance.py": STORE,
     "test_master_tokens.py": "APIServer/MasterJoin APIServer/APIServer APIServer/Audit Tools/JoinTokens",
     "test_membership.py": f"{STORE} Tools/ClusterControl Commands/StoreCommands",

@@ -54,6 +54,11 @@ package struct ClusterSettings: Sendable, Equatable {
     externalEndpoint ?? floatingAddress.map { ServerAddress(host: $0.text, port: MachineLayout.floatingPort) }
   }
 
+  /// The address of the DNS Service: the tenth of `serviceNetwork`, as with kubeadm.
+  package var clusterDNS: IPAddress {
+    IPAddress(serviceNetwork.address.family, serviceNetwork.network.number | (10 & serviceNetwork.hostMask))
+  }
+
   /// What a client that takes several servers is given.
   package var apiServers: [ServerAddress] { [endpoint].compactMap(\.self) + masters.map(\.apiServer) }
 

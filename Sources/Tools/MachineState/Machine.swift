@@ -76,8 +76,12 @@ package struct Machine: Sendable {
   }
 
   /// Each call reads `kubeconfig()` again, and so has the current certificate.
-  package func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
-    var client = try KubeClient(kubeconfig(), group: MultiThreadedEventLoopGroup.singleton)
+  package func withAPI<Value>(
+    on masters: [ClusterSettings.Master]? = nil, _ body: (KubeClient) async throws -> Value
+  ) async throws -> Value {
+    var config = try kubeconfig()
+    if let masters { config.servers = masters.map(\.apiServer) }
+    var client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
     defer { client.close() }
     client.timeout = .seconds(10)
     return try await body(client)

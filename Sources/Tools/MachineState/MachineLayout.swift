@@ -16,11 +16,15 @@ package struct MachineLayout: Sendable, Equatable {
 
   /// A `MachineConfiguration`. `init` and `join` write it, and the machine's owner may edit it.
   package var configurationFile: String { root + "/etc/tern/machine.yaml" }
+  /// Further keys and sections for a master's `cluster.conf`. Only the machine's owner writes it.
+  package var storeAdditionsFile: String { root + "/etc/tern/store.conf" }
   /// Process IDs and locks. It is gone after a reboot.
   package var runDirectory: String { root + "/run/tern-machine" }
   /// The credentials of the machine's node. Masters are nodes too.
   package var nodeDirectory: String { root + "/var/lib/tern-node" }
   package var nodeKubeconfig: String { nodeDirectory + "/node.conf" }
+  /// Exists only while `init` or `join` is unfinished.
+  package var setupFile: String { nodeDirectory + "/setup.json" }
 
   // MARK: - Only on masters. `ServiceUser` owns all of these.
 

@@ -9,6 +9,11 @@ package struct ServiceUser: Sendable {
   package let user: UInt32
   package let group: UInt32
 
+  package init(user: UInt32, group: UInt32) {
+    self.user = user
+    self.group = group
+  }
+
   /// Whoever runs this process.
   package static var current: ServiceUser { ServiceUser(user: geteuid(), group: getegid()) }
 

@@ -6,7 +6,7 @@ internal import SwiftProtobuf
 
 /// The `ClusterSettings` in the store.
 package struct SettingsStore: Sendable {
-  private static let key = Data("/tern/cluster/settings".utf8)
+  package static let key = "/tern/cluster/settings"
 
   private let client: EtcdClient
 
@@ -14,7 +14,7 @@ package struct SettingsStore: Sendable {
 
   /// Returns nil if the store has none. The read is linearizable.
   package func read() async throws -> ClusterSettings? {
-    try await client.get(Self.key).map { try ClusterSettings.parse(Array($0.value)) }
+    try await client.get(Data(Self.key.utf8)).map { try ClusterSettings.parse(Array($0.value)) }
   }
 
   /// Stores and returns what `change` makes of the present settings. `change` runs again if another master has
@@ -23,21 +23,21 @@ package struct SettingsStore: Sendable {
   package func update(_ change: (ClusterSettings?) throws -> ClusterSettings) async throws -> ClusterSettings
   {
     for _ in 0..<10 {
-      let stored = try await client.get(Self.key)
+      let stored = try await client.get(Data(Self.key.utf8))
       let present = try stored.map { try ClusterSettings.parse(Array($0.value)) }
       let wanted = try change(present)
       guard wanted != present else { return wanted }
       var request = Etcdserverpb_TxnRequest()
       request.compare = [
         .with {
-          $0.key = Self.key
+          $0.key = Data(Self.key.utf8)
           $0.target = .mod
           $0.modRevision = stored?.modRevision ?? 0
         }
       ]
       request.success = [
         .with {
-          $0.requestPut.key = Self.key
+          $0.requestPut.key = Data(Self.key.utf8)
           $0.requestPut.value = Data(wanted.encoded())
         }
       ]

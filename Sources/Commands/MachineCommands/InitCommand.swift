@@ -1,0 +1,99 @@
+import ArgumentParser
+import CommandSupport
+import ComponentSupport
+import KubeClient
+import KubeObject
+import MachineSetup
+import MachineState
+
+extension ClusterSettings.PodsOnMasters: ExpressibleByArgument {}
+
+struct InitCommand: AsyncParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "init",
+    abstract: "Start a new cluster with this machine as its first master, and print the join commands.",
+    discussion: """
+      Run it as root. It checks the machine, creates the keys, writes /etc/tern/machine.yaml, enables \
+      tern.service, and waits until the machine is a ready node. It writes ~/.kube/config unless that exists. It \
+      never overwrites a cluster. After an interruption, run it again with the same flags.
+
+      \(DurationArgument.help)
+      """)
+
+  @Option(
+    help: ArgumentHelp(
+      "An unused address on the masters' link. It moves among them, and serves the API on port 8443.",
+      valueName: "address"), transform: SetupOptions.address)
+  var address: IPAddress?
+
+  @Option(
+    help: ArgumentHelp(
+      "Instead of --address, a load balancer of yours in front of the masters' port 6443.",
+      valueName: "host:port"))
+  var endpoint: String?
+
+  @Option(
+    help: ArgumentHelp("Range of pod IPs. Defaults to 10.244.0.0/16.", valueName: "cidr"),
+    transform: Self.range)
+  var podNetwork: CIDR?
+
+  @Option(
+    help: ArgumentHelp("Range of Service IPs. Defaults to 10.96.0.0/12.", valueName: "cidr"),
+    transform: Self.range)
+  var serviceNetwork: CIDR?
+
+  @Option(
+    help: ArgumentHelp(
+      "Comma-separated addresses on the nodes' link for Services of type LoadBalancer, each a CIDR, FIRST-LAST "
+        + "or one address.", valueName: "ranges"))
+  var loadBalancerPool: String?
+
+  @Option(
+    defaultAsFlag: ClusterSettings.PodsOnMasters.always,
+    help: ArgumentHelp(
+      "Whether masters run workloads. Without this flag it is auto: until a node has joined.",
+      valueName: "when"))
+  var podsOnMasters: ClusterSettings.PodsOnMasters? = nil
+
+  @Option(
+    help: ArgumentHelp(
+      "Lifetime of all certificates but the CAs'. They renew themselves. Defaults to a year.",
+      valueName: "duration"))
+  var certificateLifetime: DurationArgument?
+
+  @Option(
+    help: ArgumentHelp("Rebuild the cluster of this file of `tern backup`.", valueName: "file"),
+    completion: .file())
+  var restore: String?
+
+  @Option(
+    help: ArgumentHelp("File with the passphrase of the backup.", valueName: "file"), completion: .file())
+  var passphraseFile: String?
+
+  @OptionGroup var options: SetupOptions
+
+  private static func range(_ text: String) throws -> CIDR {
+    guard let range = CIDR(text) else { throw ValidationError("expected a range such as 10.244.0.0/16") }
+    return range
+  }
+
+  func validate() throws {
+    if passphraseFile != nil, restore == nil { throw ValidationError("--passphrase-file needs --restore") }
+  }
+
+  func run() async throws {
+    var choice = SettingsChoice()
+    if let endpoint {
+      let servers = try JoinFlags.servers(endpoint, flag: "--endpoint")
+      guard servers.count == 1, servers[0].prefix.isEmpty else {
+        throw ValidationError("--endpoint: expected one HOST:PORT, not '\(endpoint)'")
+      }
+      choice.externalEndpoint = servers[0]
+    }
+    (choice.floatingAddress, choice.loadBalancerPool) = (address, loadBalancerPool)
+    (choice.podNetwork, choice.serviceNetwork) = (podNetwork, serviceNetwork)
+    (choice.podsOnMasters, choice.certificateLifetime) = (podsOnMasters, certificateLifetime?.duration)
+    try await options.run(
+      restore.map { .restore(choice, file: $0, passphraseFile: passphraseFile) } ?? .create(choice))
+  }
+}

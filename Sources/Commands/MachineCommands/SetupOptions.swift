@@ -1,0 +1,47 @@
+import ArgumentParser
+import CommandSupport
+import Configuration
+import Host
+import KubeObject
+import Logging
+import MachineSetup
+import MachineState
+
+/// The flags that `tern init` and `tern join` share.
+struct SetupOptions: ParsableArguments {
+  @Option(
+    help: ArgumentHelp("Name of this machine in the cluster. Defaults to the host name.", valueName: "name"))
+  var name: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Address at which the other machines reach this one. Defaults to the one that leads to the API's address, "
+        + "or else to that of the default route.", valueName: "address"), transform: Self.address)
+  var nodeIP: IPAddress?
+
+  @Option(
+    help: ArgumentHelp(
+      "Socket of the container runtime. Defaults to containerd's or CRI-O's.", valueName: "url"))
+  var containerRuntimeEndpoint: String?
+
+  @Flag(help: "Check the machine and list the steps, and change nothing.")
+  var dryRun = false
+
+  @Option(help: ArgumentHelp("Output format.", valueName: "format"))
+  var output = OutputFormat.text
+
+  static func address(_ text: String) throws -> IPAddress {
+    guard let address = IPAddress(text), address.isGlobalUnicast else {
+      throw ValidationError("expected an IP address that other machines can reach")
+    }
+    return address
+  }
+
+  func run(_ goal: MachineSetup.Goal) async throws {
+    var setup = MachineSetup(
+      logger: Logger(label: "tern.setup", name: "setup", LogConfiguration(level: .warning, format: .text)))
+    (setup.name, setup.address) = (name, nodeIP)
+    (setup.runtimeEndpoint, setup.isDryRun) = (containerRuntimeEndpoint, dryRun)
+    try await setup.run(goal) { try output.print($0, text: $0.text) }
+  }
+}

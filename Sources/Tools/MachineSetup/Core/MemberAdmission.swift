@@ -1,0 +1,106 @@
+internal import KubeObject
+internal import MachineState
+
+/// Decides the next step by which a master becomes a voter of the store.
+///
+/// A step depends only on what is observed. So a join continues after an interruption, and several machines can
+/// join at once: each completes what another has left undone. A voter that is up is never removed.
+struct MemberAdmission: Sendable {
+  enum Step: Sendable, Equatable {
+    case addLearner
+    /// The learner at this machine's address has never started, so this machine can be it.
+    case take(UInt64)
+    /// This machine's member has been removed meanwhile, and its data can never join again.
+    case discardData
+    case promote(MembershipView.Member)
+    case remove(MembershipView.Member, cause: String)
+    case enter(ClusterSettings.Master)
+    /// Takes a master that is no longer a member out of the settings, and deletes its Node.
+    case forget(String)
+    case wait(String)
+    case refuse(String)
+    case done
+  }
+
+  /// Long enough for a restart of the service.
+  static let timeUntilDead = Duration.seconds(15)
+  /// A learner is down from its addition until its machine has started it.
+  static let timeUntilAbandoned = Duration.seconds(30)
+  static let timeToCatchUp = Duration.seconds(300)
+
+  var own: ClusterSettings.Master
+  var memberID: UInt64?
+  /// The value of `--replace`.
+  var replaced: String?
+
+  func nextStep(in view: MembershipView) -> Step {
+    if let step = settingsStep(view) { return step }
+    if let memberID {
+      guard let member = view.members.first(where: { $0.has(memberID) }) else { return .discardData }
+      if member.isLearner { return .promote(member) }
+      return view.masters.contains { $0.name == own.name } ? .done : .enter(own)
+    }
+    if let added = view.members.first(where: { $0.name.isEmpty && $0.address == own.address }) {
+      return .take(added.id)
+    }
+    let predecessors = view.members.filter {
+      $0.name == own.name || $0.name == replaced || $0.address == own.address
+    }
+    if let live = predecessors.first(where: \.isUp) {
+      return .refuse(
+        "the master \(live.label) is running, so this machine cannot take its place. Stop it for good, or join "
+          + "with a --name and --node-ip of this machine's own, and without --replace.")
+    }
+    if let dead = predecessors.first { return removal(of: dead, "this machine takes its place") }
+    // A master that has lost its disk is a learner too, but the leader looks after that one.
+    let joining = view.members.first { member in
+      member.isLearner && !view.masters.contains { $0.name == member.name }
+    }
+    if let joining { return step(forOther: joining) }
+    return additionStep(view)
+  }
+
+  /// The settings follow the voters.
+  private func settingsStep(_ view: MembershipView) -> Step? {
+    for voter in view.voters
+    where !voter.name.isEmpty && !view.masters.contains(where: { $0.name == voter.name }) {
+      if let address = voter.address { return .enter(.init(name: voter.name, address: address)) }
+    }
+    let removed = view.masters.first { master in !view.members.contains { $0.name == master.name } }
+    return removed.map { .forget($0.name) }
+  }
+
+  /// The store takes one learner at a time.
+  private func step(forOther learner: MembershipView.Member) -> Step {
+    if let downFor = learner.downFor {
+      return downFor < Self.timeUntilAbandoned
+        ? .wait("\(learner.label), which is joining too") : .remove(learner, cause: "its join was abandoned")
+    }
+    return learner.knownFor < Self.timeToCatchUp
+      ? .promote(learner) : .remove(learner, cause: "it has begun to join, and does not catch up")
+  }
+
+  /// The store adds a member only if the voters that are up are a quorum even after the addition.
+  private func additionStep(_ view: MembershipView) -> Step {
+    let down = view.voters.filter { !$0.isUp }
+    guard let first = down.first, view.voters.count - down.count <= (view.voters.count + 1) / 2 else {
+      return .addLearner
+    }
+    guard down.count > 1 else { return removal(of: first, "no master can be added while it is a member") }
+    let names = down.map(\.label).joined(separator: ", ")
+    guard down.allSatisfy(isDead) else { return .wait("the masters that are down: \(names)") }
+    return .refuse(
+      "no master can be added while these are down: \(names). Start one, or name one that is gone for good with "
+        + "--replace NAME.")
+  }
+
+  private func isDead(_ member: MembershipView.Member) -> Bool {
+    (member.downFor ?? .zero) >= Self.timeUntilDead
+  }
+
+  private func removal(of member: MembershipView.Member, _ cause: String) -> Step {
+    isDead(member)
+      ? .remove(member, cause: "it is down, and \(cause)")
+      : .wait("\(member.label), which is down. It is removed unless it returns within 15 s")
+  }
+}

@@ -1,0 +1,143 @@
+internal import Glibc
+internal import Host
+package import KubeClient
+package import KubeObject
+package import Logging
+internal import MachineBackup
+internal import MachineCertificates
+internal import MachineIdentity
+package import MachineState
+internal import PKI
+
+/// `tern init` and `tern join`: observes the machine, plans the missing steps, and carries them out.
+package struct MachineSetup: Sendable {
+  /// What the command of `tern token create` carries.
+  package struct Invitation: Sendable {
+    /// Never empty.
+    var servers: [ServerAddress]
+    var pins: [String]
+    var tokens: [String]
+
+    package init(servers: [ServerAddress], pins: [String], tokens: [String]) {
+      self.servers = servers
+      self.pins = pins
+      self.tokens = tokens
+    }
+  }
+
+  package enum Goal: Sendable {
+    case create(SettingsChoice)
+    case restore(SettingsChoice, file: String, passphraseFile: String?)
+    case joinMaster(Invitation, replacing: String?)
+    case joinNode(Invitation)
+  }
+
+  /// These three default to what the machine's configuration has, if it has one.
+  package var name: String?
+  package var address: IPAddress?
+  package var runtimeEndpoint: String?
+  package var isDryRun = false
+  private let layout: MachineLayout
+  private let logger: Logger
+
+  package init(layout: MachineLayout = MachineLayout(), logger: Logger) {
+    self.layout = layout
+    self.logger = logger
+  }
+
+  /// Calls `show` before the setup counts as finished, so that an interruption cannot lose the join commands.
+  package func run(_ goal: Goal, show: (SetupReport) throws -> Void) async throws {
+    guard geteuid() == 0 else { throw CommandFailure("this command needs root. Use sudo.", status: .usage) }
+    let lock = isDryRun ? nil : try lock()
+    defer { withExtendedLifetime(lock) {} }
+    let found = try MachineObservation(reading: layout)
+    let (plan, backup) = try plan(goal, found)
+    let steps = try plan.steps(from: found)
+    let resumed = found.record.flatMap { $0.operation == plan.operation ? $0 : nil }
+    var record = resumed ?? SetupRecord(operation: plan.operation, claim: SecureRandom.bytes(32))
+    record.backupTime = plan.backupTime
+    if found.traces.isEmpty { record.memberID = nil }
+    var runner = try SetupRunner(
+      Machine(layout: layout, configuration: plan.configuration, logger: logger), goal: goal, record: record,
+      settings: plan.settings ?? (found.traces.isEmpty ? nil : found.settings), backup: backup,
+      report: SetupReport(
+        name: plan.configuration.name, address: plan.configuration.address.text,
+        kind: plan.configuration.kind.rawValue, isDryRun: isDryRun, steps: steps.compactMap(\.progress)))
+    for step in steps where !isDryRun || step == .checkMachine {
+      if let progress = step.progress { StandardError.print(progress) }
+      try await runner.carryOut(step)
+    }
+    try show(runner.report)
+    guard !isDryRun else { return }
+    try DurableFile.remove(layout.setupFile)
+    try DurableFile.syncDirectory(of: layout.setupFile)
+  }
+
+  private func lock() throws -> DirectoryLock {
+    do { return try DirectoryLock(layout.runDirectory + "-setup") } catch  where error.status == .busy {
+      throw CommandFailure("another `tern init` or `tern join` is running on this machine", status: .busy)
+    }
+  }
+
+  private func plan(_ goal: Goal, _ found: MachineObservation) throws -> (SetupPlan, ClusterBackup?) {
+    switch goal {
+    case .joinMaster(let invitation, _), .joinNode(let invitation):
+      let isMaster = if case .joinMaster = goal { true } else { false }
+      let configuration = try configuration(
+        isMaster ? .master : .node, found, toward: invitation.servers.map(\.host))
+      let operation: SetupRecord.Operation = isMaster ? .joinMaster : .joinNode
+      return (SetupPlan(operation: operation, configuration: configuration, pins: invitation.pins), nil)
+    case .create(let choice):
+      // Members' IDs follow from the name, so no two clusters may share it.
+      let name = "tern-" + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
+      let begun = found.record?.operation == .create ? found.settings : nil
+      return (
+        try founding(.create, choice, on: begun ?? ClusterSettings(name: name, masters: []), found), nil
+      )
+    case .restore(let choice, let file, let passphraseFile):
+      let backup = try ClusterBackup(file: file, passphrase: passphraseFile.map(Passphrase.read))
+      var plan = try founding(.restore, choice, on: backup.settings, found)
+      guard plan.settings?.podNetwork == backup.settings.podNetwork,
+        plan.settings?.serviceNetwork == backup.settings.serviceNetwork
+      else {
+        throw CommandFailure(
+          "a restored cluster keeps its networks. Leave --pod-network and --service-network out.",
+          status: .usage)
+      }
+      if found.configuration == nil { plan.configuration.arguments = backup.arguments }
+      plan.backupTime = backup.time.text
+      return (plan, backup)
+    }
+  }
+
+  private func founding(
+    _ operation: SetupRecord.Operation, _ choice: SettingsChoice, on base: ClusterSettings,
+    _ found: MachineObservation
+  ) throws -> SetupPlan {
+    let floating = choice.floatingAddress ?? base.floatingAddress
+    let configuration = try configuration(.master, found, toward: floating.map { [$0.text] } ?? [])
+    let settings = try choice.applied(
+      to: base, master: ClusterSettings.Master(name: configuration.name, address: configuration.address))
+    try MachineCertificates.check(lifetime: settings.certificateLifetime)
+    return SetupPlan(operation: operation, configuration: configuration, settings: settings)
+  }
+
+  private func configuration(
+    _ kind: MachineConfiguration.Kind, _ found: MachineObservation, toward hosts: [String]
+  ) throws -> MachineConfiguration {
+    let stored = found.configuration.flatMap { $0.kind == kind ? $0 : nil }
+    let name = name ?? stored?.name ?? MachineIdentity.hostName.lowercased()
+    if let problem = MachineName.problem(of: name) {
+      throw CommandFailure("the machine's name \(problem). Choose one with --name.", status: .usage)
+    }
+    let routed = hosts.lazy.compactMap(MachineIdentity.address(toward:)).first { !$0.isLoopback }
+    guard let address = address ?? stored?.address ?? routed ?? MachineIdentity.defaultAddress else {
+      throw CommandFailure(
+        "this machine has no default route. Give its address with --node-ip.", status: .usage)
+    }
+    var configuration = stored ?? MachineConfiguration(kind: kind, name: name, address: address)
+    (configuration.name, configuration.address) = (name, address)
+    configuration.runtimeEndpoint = runtimeEndpoint ?? stored?.runtimeEndpoint
+    return configuration
+  }
+}

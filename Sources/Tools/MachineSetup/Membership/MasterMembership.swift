@@ -1,0 +1,78 @@
+internal import EtcdAPI
+internal import EtcdClient
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+package import MachineState
+internal import SwiftProtobuf
+
+/// Takes masters out of a cluster.
+package enum MasterMembership {
+  /// Removes the master's member, its Node and its entry in the settings. `machine` is any master, also the one
+  /// that leaves. Throws if the others would have no quorum. It may be run again after an interruption.
+  package static func remove(_ name: String, from machine: Machine) async throws {
+    var observer = try MembershipObserver(machine)
+    let view: MembershipView
+    do { view = try await observer.observe() } catch {
+      throw CommandFailure(
+        "cannot remove \(name), because the store has no quorum or is out of reach: \(error)")
+    }
+    let others = observer.reachable.filter { $0.name != name }
+    if let objection = view.objection(toRemoving: name) ?? (others.isEmpty ? "no other master is up" : nil) {
+      throw CommandFailure("cannot remove \(name): \(objection).")
+    }
+    try await Patience.retrying("the removal of \(name)", for: .seconds(30)) {
+      try await machine.withStore(on: others) { store in
+        let members = try await store.memberList().members
+        for member in members where member.name == name { try await removeMember(member.id, store) }
+      }
+    }
+    try await Patience.retrying("the removal of \(name)", for: .seconds(30)) {
+      try await forget(name, through: others, from: machine)
+    }
+  }
+
+  static func removeMember(_ id: UInt64, _ store: EtcdClient) async throws {
+    let _: Etcdserverpb_MemberRemoveResponse = try await store.unary(
+      RPC.Cluster.memberRemove, Etcdserverpb_MemberRemoveRequest.with { $0.id = id }, kind: .write)
+  }
+
+  /// The entry in the settings goes last, since it shows that something is left to do.
+  static func forget(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
+    async throws
+  {
+    await deleteNode(name, through: masters, from: machine)
+    try await changeMasters(through: masters, from: machine) { $0.filter { $0.name != name } }
+  }
+
+  static func changeMasters(
+    through masters: [ClusterSettings.Master], from machine: Machine,
+    _ change: ([ClusterSettings.Master]) -> [ClusterSettings.Master]
+  ) async throws {
+    _ = try await machine.withStore(on: masters) { store in
+      try await SettingsStore(store).update { present in
+        var settings = try present ?? ClusterSettings.load(machine.layout)
+        settings.masters = change(settings.masters)
+        guard !settings.masters.isEmpty else { throw CommandFailure("the cluster would have no master") }
+        return settings
+      }
+    }
+  }
+
+  /// Only warns of a failure: a webhook that is down must not keep a master from being replaced.
+  static func deleteNode(_ name: String, through masters: [ClusterSettings.Master], from machine: Machine)
+    async
+  {
+    do {
+      let path = RequestText.path(.nodes, namespace: "", name: name)
+      try await Patience.retrying("an API server", for: .seconds(20)) {
+        do {
+          _ = try await machine.withAPI(on: masters) { try await $0.raw("DELETE", path) }
+        } catch let status as APIStatus where status.isNotFound {}
+      }
+    } catch {
+      StandardError.print("warning: the Node \(name) is left, so run `kubectl delete node \(name)`: \(error)")
+    }
+  }
+}

@@ -1,0 +1,146 @@
+internal import Configuration
+internal import EtcdAPI
+internal import EtcdClient
+internal import FoundationEssentials
+internal import Host
+internal import KubeObject
+internal import MachineService
+internal import MachineState
+internal import SwiftProtobuf
+
+/// Carries out the steps of `MemberAdmission` until this master is a voter and in the settings.
+struct StoreJoin {
+  private let machine: Machine
+  private let user: ServiceUser
+  private var record: SetupRecord
+  private var observer: MembershipObserver
+  private var admission: MemberAdmission
+  private var hasStarted = false
+  private var said: Set<String> = []
+
+  init(_ machine: Machine, user: ServiceUser, record: SetupRecord, replacing replaced: String?) throws {
+    self.machine = machine
+    self.user = user
+    self.record = record
+    observer = try MembershipObserver(machine)
+    admission = MemberAdmission(own: machine.asMaster, memberID: record.memberID, replaced: replaced)
+  }
+
+  /// Returns the membership with this master.
+  mutating func run() async throws -> MembershipView {
+    let start = ContinuousClock.now
+    var lastObservation = start
+    while true {
+      var cause: String?
+      do {
+        // After its promotion, the store may have no quorum without this member.
+        if admission.memberID != nil, !hasStarted { try await startMember() }
+        let view = try await observer.observe()
+        let step = admission.nextStep(in: view)
+        lastObservation = .now
+        if let name = admission.replaced, !view.members.contains(where: { $0.name == name }) {
+          say("The store has no member \(name) now")
+        }
+        if step == .done { return view }
+        if case .refuse(let reason) = step { throw Refusal(reason: reason) }
+        cause = try await carryOut(step)
+      } catch let refusal as Refusal {
+        throw CommandFailure(refusal.reason)
+      } catch {
+        cause = "\(error)"
+      }
+      guard let cause else { continue }
+      let now = ContinuousClock.now
+      guard now - start < MemberAdmission.timeToCatchUp * 2, now - lastObservation < .seconds(60) else {
+        throw CommandFailure(
+          "cannot join the store: \(cause). The masters need a quorum, and must reach each other on the ports 2379 "
+            + "and 2380. See `journalctl -u tern`, and then run this command again.")
+      }
+      if now - start > .seconds(45) { say("Still trying: \(cause)") }
+      try await Task.sleep(for: .milliseconds(300))
+    }
+  }
+
+  private struct Refusal: Error {
+    var reason: String
+  }
+
+  /// Returns what it waits for, or nil after a change.
+  private mutating func carryOut(_ step: MemberAdmission.Step) async throws -> String? {
+    let masters = observer.reachable
+    switch step {
+    case .addLearner:
+      let peer = Address(host: admission.own.address.text, port: MachineLayout.storePeerPort)
+      let request = Etcdserverpb_MemberAddRequest.with {
+        ($0.peerUrls, $0.isLearner) = ([MemberURL(peer, usesTLS: true).description], true)
+      }
+      let _: Etcdserverpb_MemberAddResponse = try await call(RPC.Cluster.memberAdd, request)
+      say("Added \(admission.own.name) as a learner")
+    case .take(let id): try note(memberID: id)
+    case .discardData:
+      say("This machine's member has been removed meanwhile, so it starts afresh")
+      try await MachineUnit.disable()
+      let directory = machine.layout.dataDirectory(ofMember: admission.own.name)
+      try user.accessingFiles {
+        if FileManager.default.fileExists(atPath: directory) {
+          try FileManager.default.removeItem(atPath: directory)
+        }
+      }
+      hasStarted = false
+      try note(memberID: nil)
+    case .promote(let member):
+      let _: Etcdserverpb_MemberPromoteResponse = try await call(
+        RPC.Cluster.memberPromote, Etcdserverpb_MemberPromoteRequest.with { $0.id = member.id })
+      say("Promoted \(member.label), which has caught up")
+    case .remove(let member, let cause):
+      try await machine.withStore(on: masters) { try await MasterMembership.removeMember(member.id, $0) }
+      say("Removed \(member.label): \(cause)")
+    case .enter(let master):
+      try await MasterMembership.changeMasters(through: masters, from: machine) {
+        $0.contains { $0.name == master.name } ? $0 : $0 + [master]
+      }
+    case .forget(let name): try await MasterMembership.forget(name, through: masters, from: machine)
+    case .wait(let what):
+      say("Waiting for \(what)")
+      return "waiting for \(what)"
+    case .refuse, .done: preconditionFailure("they end the loop")
+    }
+    return nil
+  }
+
+  private mutating func startMember() async throws {
+    if await !MachineUnit.isActive() {
+      try MasterFiles.write(observer.settings.including(admission.own), for: machine, as: user)
+    }
+    say("Starting \(MachineLayout.unit)")
+    try await MachineUnit.enable()
+    hasStarted = true
+  }
+
+  private func call<Response: Message>(_ rpc: RPC, _ request: some Message) async throws -> Response {
+    try await machine.withStore(on: observer.reachable) { try await $0.unary(rpc, request, kind: .write) }
+  }
+
+  private mutating func note(memberID: UInt64?) throws {
+    record.memberID = memberID
+    try record.write(to: machine.layout)
+    admission.memberID = memberID
+  }
+
+  private mutating func say(_ line: String) {
+    if said.insert(line).inserted { StandardError.print("  " + line) }
+  }
+}
+
+extension Machine {
+  var asMaster: ClusterSettings.Master { .init(name: configuration.name, address: configuration.address) }
+}
+
+extension ClusterSettings {
+  /// The settings from which a joining master makes its files. It is last, and so never the founding member.
+  func including(_ master: Master) -> ClusterSettings {
+    var settings = self
+    settings.masters = masters.filter { $0.name != master.name && $0.address != master.address } + [master]
+    return settings
+  }
+}

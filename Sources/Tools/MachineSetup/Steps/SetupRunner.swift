@@ -1,0 +1,211 @@
+internal import BootstrapTokens
+internal import Doctor
+internal import Glibc
+internal import Host
+internal import JoinTokens
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import MachineBackup
+internal import MachineCertificates
+internal import MachineService
+internal import MachineState
+internal import NodeSupervisor
+internal import Programs
+
+/// Carries out the steps of a `SetupPlan`.
+struct SetupRunner {
+  private static let nodeTokenSeconds: Int64 = 24 * 3600
+  /// A master's token gives away all keys of the cluster.
+  private static let masterTokenSeconds: Int64 = 2 * 3600
+
+  private let machine: Machine
+  private let user: ServiceUser
+  private let record: SetupRecord
+  private let backup: ClusterBackup?
+  /// Empty except for a join.
+  private var invitation = MachineSetup.Invitation(servers: [], pins: [], tokens: [])
+  private var replaced: String?
+  /// Nil on a node, and on a joining master until it has received them.
+  private var settings: ClusterSettings?
+  /// Those that have come from elsewhere in this run.
+  private var keys: SharedKeys?
+  private(set) var report: SetupReport
+
+  private var layout: MachineLayout { machine.layout }
+
+  init(
+    _ machine: Machine, goal: MachineSetup.Goal, record: SetupRecord, settings: ClusterSettings?,
+    backup: ClusterBackup?, report: SetupReport
+  ) throws {
+    self.machine = machine
+    self.record = record
+    self.settings = settings
+    self.backup = backup
+    self.report = report
+    keys = backup?.keys
+    user = machine.isMaster ? try ServiceUser.find() : .current
+    switch goal {
+    case .create, .restore: break
+    case .joinMaster(let given, let name): (invitation, replaced) = (given, name)
+    case .joinNode(let given): invitation = given
+    }
+  }
+
+  mutating func carryOut(_ step: SetupStep) async throws {
+    switch step {
+    case .checkMachine: try await checkMachine()
+    case .record: try record.write(to: layout)
+    case .requestKeys:
+      let response = try await MasterAdmission.request(
+        servers: invitation.servers, pins: invitation.pins, tokens: invitation.tokens,
+        name: machine.configuration.name, claim: record.claim)
+      (settings, keys) = (try .parse(response.settings.encoded()), try SharedKeys(json: response.keys))
+    case .requestCertificate: try await requestCertificate()
+    case .writeConfiguration: try writeConfiguration()
+    case .issueCertificates:
+      for warning in try MachineCertificates.ensure(machine, settings: knownSettings(), as: user) {
+        StandardError.print("warning: \(warning)")
+      }
+    case .restoreStore: try await restoreStore()
+    case .startService: try await MachineUnit.enable()
+    case .restartService:
+      try await Program("systemctl").run(["restart", MachineLayout.unit], timeout: .seconds(180))
+      try await MachineUnit.enable()
+    case .storeSettings:
+      let wanted = try knownSettings()
+      settings = try await Patience.retrying("the store") { [machine] in
+        try await machine.withStore { try await SettingsStore($0).update { $0 ?? wanted } }
+      }
+    case .joinStore:
+      var join = try StoreJoin(machine, user: user, record: record, replacing: replaced)
+      let view = try await join.run()
+      describe(masters: view.masters)
+      let down = view.voters.filter { !$0.isUp }.map(\.label)
+      if !down.isEmpty { report.notes.append("These masters are down: \(down.joined(separator: ", ")).") }
+    case .confirmMembership: try await confirmMembership()
+    case .awaitAPI:
+      try await Patience.retrying("the API server") { [machine] in
+        _ = try await machine.withAPI(on: [machine.asMaster]) { try await $0.raw("GET", "/readyz") }
+      }
+    case .deleteOldMasters:
+      // This machine's kubelet has taken over the Node of its name, and new masters may have joined already.
+      let present = try knownSettings().masters
+      for old in backup?.settings.masters ?? [] where !present.contains(where: { $0.name == old.name }) {
+        await MasterMembership.deleteNode(old.name, through: [machine.asMaster], from: machine)
+      }
+    case .createTokens: try await createTokens()
+    case .awaitNode: try await awaitNode()
+    case .writeKubeconfig:
+      let (path, note) = UserKubeconfig.install(on: machine, owner: user)
+      report.kubeconfig = path
+      report.notes.append(note)
+    }
+  }
+
+  private func knownSettings() throws -> ClusterSettings { try settings ?? ClusterSettings.load(layout) }
+
+  private mutating func describe(masters: [ClusterSettings.Master]) {
+    report.masters = masters.map(\.name)
+    report.notes.append(SetupReport.note(onMasters: masters.map(\.name)))
+  }
+
+  private func checkMachine() async throws {
+    let findings = await Preflight.run(
+      machine.configuration, layout: layout, settings: settings, servers: invitation.servers)
+    for finding in findings where finding.severity != .ok {
+      let remedy = finding.remedy.split(separator: "\n").map { "\n    " + $0 }.joined()
+      StandardError.print("  \(finding.severity.rawValue): \(finding.problem).\(remedy)")
+    }
+    for path in backup?.namedPaths ?? [] where access(path, F_OK) != 0 {
+      StandardError.print("  warning: the backup's arguments name \(path), which this machine does not have.")
+    }
+    guard !findings.contains(where: { $0.severity == .error }) else {
+      throw CommandFailure("this machine is not ready. Correct the errors above, and run the command again.")
+    }
+  }
+
+  private func writeConfiguration() throws {
+    if machine.isMaster {
+      let settings = try knownSettings()
+      // The tarball does not create it.
+      if mkdir(layout.stateDirectory, 0o700) == 0 { chown(layout.stateDirectory, user.user, user.group) }
+      try user.accessingFiles { try keys?.write(to: layout) }
+      if record.operation == .joinMaster {
+        // The member's own files must wait until the store has added it.
+        try user.accessingFiles {
+          try SmallFile.replace(layout.settingsFile, with: settings.encoded(), mode: 0o600)
+        }
+      } else {
+        try MasterFiles.write(settings, for: machine, as: user)
+      }
+    }
+    // The user tern reads files that `arguments` name, and this is their usual place.
+    mkdir(layout.root + "/etc/tern", 0o755)
+    try SmallFile.replace(layout.configurationFile, with: machine.configuration.encoded())
+  }
+
+  private func restoreStore() async throws {
+    let directory = layout.dataDirectory(ofMember: machine.configuration.name)
+    guard MachineObservation.entries(of: directory).isEmpty || access(directory + "/restoring", F_OK) == 0
+    else { return }
+    try await backup?.restoreStore(for: machine, as: user)
+  }
+
+  private func requestCertificate() async throws {
+    var plan = NodePlan()
+    (plan.nodeName, plan.nodeIP) = (machine.configuration.name, machine.configuration.address.text)
+    let (servers, pins, token) = (invitation.servers, invitation.pins, invitation.tokens[0])
+    let state = NodeState(directory: layout.nodeDirectory)
+    do {
+      try await ClusterJoin(servers: servers, pins: pins, state: state, logger: machine.logger)
+        .run(token: BootstrapToken(token), plan: plan, timeout: .seconds(120))
+    } catch {
+      let cause = await MasterAdmission.explainNodeToken(token, servers: servers, pins: pins)
+      throw CommandFailure(cause ?? error.description.replacing("--hostname-override", with: "--name"))
+    }
+  }
+
+  private mutating func confirmMembership() async throws {
+    let stored = try await Patience.retrying("the store", for: .seconds(60)) { [machine] in
+      try await machine.withStore { try await SettingsStore($0).read() }
+    }
+    guard let masters = stored?.masters, masters.contains(machine.asMaster) else {
+      throw CommandFailure(
+        "this master has been removed from its cluster. Run `tern reset`, and then join again.")
+    }
+    describe(masters: masters)
+  }
+
+  private mutating func createTokens() async throws {
+    let settings = try knownSettings()
+    let (nodeExpiry, masterExpiry) = (
+      Timestamp.now().adding(seconds: Self.nodeTokenSeconds),
+      Timestamp.now().adding(seconds: Self.masterTokenSeconds)
+    )
+    let (node, master) = try await Patience.retrying("the API server", for: .seconds(60)) { [machine] in
+      let config = try machine.kubeconfig()
+      return try await machine.withAPI { client in
+        let node = try await JoinTokens(client: client, config: config).create(
+          expiration: nodeExpiry, description: "tern init", servers: settings.apiServers,
+          clusterCIDR: settings.podNetwork.text)
+        let master = try await MasterTokens(client: client, config: config).invite(
+          count: 2, expiration: masterExpiry, description: "tern init", servers: settings.apiServers)
+        return (node.joinCommand, master.joinCommand)
+      }
+    }
+    report.masters = settings.masters.map(\.name)
+    report.joinNode = .init(command: node, expires: nodeExpiry.text)
+    report.joinMaster = .init(command: master, expires: masterExpiry.text)
+  }
+
+  private func awaitNode() async throws {
+    let path = RequestText.path(.nodes, namespace: "", name: machine.configuration.name)
+    try await Patience.retrying("the node") { [machine] in
+      let node = Node(try await machine.withAPI { try await $0.raw("GET", path).json() })
+      let ready = node.status.conditions.first { $0.type == "Ready" }
+      guard ready?.status == .true else { throw CommandFailure(ready?.message ?? "it has no status yet") }
+    }
+  }
+}

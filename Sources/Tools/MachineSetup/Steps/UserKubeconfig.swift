@@ -1,0 +1,57 @@
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import MachineState
+
+/// Gives whoever has run the command, through sudo or not, an administrator's `~/.kube/config`.
+enum UserKubeconfig {
+  /// Never replaces a file. Returns its path if it is the cluster's, and otherwise what the user can do.
+  static func install(on machine: Machine, owner: ServiceUser) -> (path: String?, note: String) {
+    let source = machine.layout.adminKubeconfig
+    do {
+      let id = KubeConfig.processEnvironment("SUDO_UID").flatMap { UInt32($0) }
+      let (user, directory) = try account(id)
+      let path = directory + "/.kube/config"
+      var config = try owner.accessingFiles { try KubeConfig.load(path: source) }
+      // Root can read the files that the master renews, so its kubeconfig never expires.
+      if user.user == 0 {
+        let files = machine.layout.credentials
+        config.trust = .caBundle(.file(files + "/ca.crt"))
+        config.identity = .init(certificate: .file(files + "/admin.crt"), key: .file(files + "/admin.key"))
+      }
+      let contents = try config.fileContents(user: "admin")
+      try user.accessingFiles {
+        if let present = try SmallFile.readIfPresent(path) {
+          guard present == contents else { throw CommandFailure("\(path) exists") }
+        } else {
+          try DurableFile.createDirectory(directory + "/.kube")
+          try SmallFile.replace(path, with: contents, mode: 0o600)
+        }
+      }
+      let expiry = user.user == 0 ? "" : " It is a copy of \(source), and only that one is renewed."
+      return (path, "kubectl uses \(path).\(expiry)")
+    } catch {
+      return (
+        nil,
+        """
+        No kubeconfig was written: \(error). To use kubectl:
+
+          (umask 077 && sudo cat \(source) >~/tern.conf) && export KUBECONFIG=~/tern.conf
+        """
+      )
+    }
+  }
+
+  private static func account(_ id: UInt32?) throws -> (user: ServiceUser, home: String) {
+    if id == nil, let home = KubeConfig.processEnvironment("HOME"), home.hasPrefix("/") {
+      return (.current, home)
+    }
+    var (entry, found) = (passwd(), UnsafeMutablePointer<passwd>?.none)
+    return try withUnsafeTemporaryAllocation(of: CChar.self, capacity: 16_384) { strings in
+      guard getpwuid_r(id ?? 0, &entry, strings.baseAddress!, strings.count, &found) == 0, found != nil else {
+        throw CommandFailure("the user \(id ?? 0) is unknown")
+      }
+      return (ServiceUser(user: entry.pw_uid, group: entry.pw_gid), String(cString: entry.pw_dir))
+    }
+  }
+}

@@ -1,0 +1,105 @@
+import KubeObject
+import MachineState
+import Testing
+
+@testable import MachineSetup
+
+private func master(_ number: Int) -> ClusterSettings.Master {
+  ClusterSettings.Master(name: "master-\(number)", address: IPAddress("10.0.0.1\(number)")!)
+}
+
+private func member(_ number: Int, down seconds: Int? = nil, isLearner: Bool = false) -> MembershipView.Member
+{
+  MembershipView.Member(
+    id: UInt64(number) << 56, name: master(number).name, address: master(number).address,
+    isLearner: isLearner,
+    downFor: seconds.map { .seconds($0) })
+}
+
+private func view(_ members: MembershipView.Member...) -> MembershipView {
+  MembershipView(
+    members: members,
+    masters: members.filter { !$0.isLearner }.map { .init(name: $0.name, address: $0.address!) })
+}
+
+extension MemberAdmission.Step {
+  /// The step without its message.
+  fileprivate var summary: String {
+    switch self {
+    case .remove(let member, _): "remove \(member.label)"
+    case .promote(let member): "promote \(member.label)"
+    default: String("\(self)".prefix { $0 != "(" })
+    }
+  }
+}
+
+@Suite struct MemberAdmissionTests {
+  private var joining = MemberAdmission(own: master(9))
+
+  @Test mutating func `a master is added, promoted and entered in the settings`() {
+    var learner = member(9, down: 0, isLearner: true)
+    learner.name = ""
+    #expect(joining.nextStep(in: view(member(1))) == .addLearner)
+    #expect(joining.nextStep(in: view(member(1), learner)) == .take(learner.id))
+
+    // A new data directory changes the low bits of the ID.
+    joining.memberID = learner.id + 1
+
+    #expect(joining.nextStep(in: view(member(1), learner)) == .promote(learner))
+    let promoted = MembershipView(members: [member(1), member(9)], masters: [master(1)])
+    #expect(joining.nextStep(in: promoted) == .enter(master(9)))
+    #expect(joining.nextStep(in: view(member(1), member(9))) == .done)
+    #expect(joining.nextStep(in: view(member(1))) == .discardData)
+  }
+
+  @Test func `another machine's learner is helped, awaited, and at last removed`() {
+    var stuck = member(2, isLearner: true)
+    stuck.knownFor = MemberAdmission.timeToCatchUp
+    let learners = [nil, 29, 30].map { member(2, down: $0, isLearner: true) } + [stuck]
+
+    let steps = learners.map { joining.nextStep(in: view(member(1), $0)).summary }
+
+    #expect(steps == ["promote master-2", "wait", "remove master-2", "remove master-2"])
+  }
+
+  @Test(arguments: [
+    MemberAdmission(own: .init(name: "master-3", address: master(9).address)),
+    MemberAdmission(own: .init(name: "master-9", address: master(3).address)),
+    MemberAdmission(own: master(9), replaced: "master-3"),
+  ])
+  func `a predecessor is removed only when it has stayed down`(successor: MemberAdmission) {
+    let steps = [nil, 14, 15].map { successor.nextStep(in: view(member(1), member(2), member(3, down: $0))) }
+
+    #expect(steps.map(\.summary) == ["refuse", "wait", "remove master-3"])
+  }
+
+  @Test func `a dead master of another name is removed only if it is in the way, and no guess`() {
+    let (dead, alsoDead) = (member(4, down: 15), member(5, down: 15))
+
+    #expect(joining.nextStep(in: view(member(1), member(2), dead)).summary == "remove master-4")
+    #expect(joining.nextStep(in: view(member(1), member(2), member(3), dead)) == .addLearner)
+    #expect(joining.nextStep(in: view(member(1), member(2), member(3), dead, alsoDead)).summary == "refuse")
+  }
+
+  @Test func `a master that is rebuilding its lost disk is left alone`() {
+    var rebuilding = member(3, isLearner: true)
+    rebuilding.knownFor = MemberAdmission.timeToCatchUp
+
+    #expect(joining.nextStep(in: view(member(1), member(2), member(3), rebuilding)) == .addLearner)
+  }
+
+  @Test func `an interrupted removal is completed`() {
+    let removed = MembershipView(members: [member(1), member(2)], masters: [1, 2, 3].map(master))
+
+    #expect(joining.nextStep(in: removed) == .forget("master-3"))
+  }
+
+  @Test func `a removal must leave a quorum that is up`() {
+    let degraded = view(member(1), member(2), member(3, down: 0))
+
+    #expect(degraded.objection(toRemoving: "master-3") == nil)
+    #expect(degraded.objection(toRemoving: "master-2")?.hasSuffix("down first: master-3") == true)
+    #expect(view(member(1), member(2)).objection(toRemoving: "master-1") == nil)
+    #expect(view(member(1), member(2, isLearner: true)).objection(toRemoving: "master-1") != nil)
+  }
+}
