@@ -118,7 +118,7 @@ let modules: [Target] = [
   library("FailureDetection", in: .network, ["CScheduling", "Host", "Sockets", logging, nio, nioPosix]),
   library(
     "LoadBalancer", in: .network,
-    ["FailureDetection", "HTTP", "Host", "Sockets", "TLS", "Timing", nio, nioPosix]),
+    ["FailureDetection", "HTTP", "Host", "Netlink", "Sockets", "TLS", "Timing", nio, nioPosix]),
   library("ConnectionReset", in: .network, ["RawPackets", nio]),
   library("Netlink", in: .network, [nio, nioPosix]),
   library("PKI", in: .network, ["Bytes", "COpenSSL"]),
@@ -549,6 +549,13 @@ let modules: [Target] = [
       "KubeSchema", "KubeTypes", "LocalNodes", "Reporting", "Timing", nio, nioPosix, protobuf,
     ]),
   library(
+    "MachineReset", in: .tools,
+    [
+      "CRI", "ContainerRuntime", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeProxy", "MachineBackup",
+      "MachineSetup", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor", "PodEnvironment",
+      "Programs", logging, nio, nioPosix,
+    ]),
+  library(
     "MachineService", in: .tools,
     [
       "BootstrapTokens", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
@@ -561,12 +568,13 @@ let modules: [Target] = [
       "APICredentials", "BootstrapTokens", "Bytes", "CCiphers", "ClusterCertificates", "EtcdAPI",
       "EtcdClient",
       "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineState", "NodeCredentials",
-      "NodeSupervisor", "PKI", "Reporting", logging, nioPosix, protobuf,
+      "NodeSupervisor", "PKI", "Reporting", "Timing", logging, nioPosix, protobuf,
     ]),
   library(
     "MachineSetup", in: .tools,
     [
-      "BootstrapTokens", "Bytes", "CloudController", "Configuration", "Doctor", "EtcdAPI", "EtcdClient", "Host",
+      "BootstrapTokens", "Bytes", "CloudController", "Configuration", "Doctor", "EtcdAPI", "EtcdClient",
+      "Host",
       "JoinTokens", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineBackup",
       "MachineCertificates", "MachineIdentity", "MachineService", "MachineState", "MemberTable", "Monitoring",
       "NodeSupervisor", "PKI", "Programs", logging, nio, protobuf,
@@ -579,10 +587,17 @@ let modules: [Target] = [
       logging, nioPosix, protobuf,
     ]),
   library(
+    "MachineAdoption", in: .tools,
+    [
+      "Configuration", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes",
+      "MachineCertificates", "MachineService", "MachineState", "MachineUpgrade", "NodeSupervisor", "Programs",
+      logging, nioPosix,
+    ]),
+  library(
     "MachineUpgrade", in: .tools,
     [
       "Backup", "ClusterControl", "EtcdAPI", "EtcdClient", "Host", "KubeClient", "KubeObject", "KubeSchema",
-      "KubeTypes", "MachineState", "Programs", "Reporting", "Timing", logging, nio, protobuf,
+      "KubeTypes", "MachineState", "Programs", "Reporting", "Timing", logging, nio, nioPosix, protobuf,
     ]),
   library("SimulationRunner", in: .tools, ["Host", "PlantedBugs", "Reporting", "Simulator"]),
   library(
@@ -610,6 +625,7 @@ let modules: [Target] = [
     "KubeCommands", in: .commands,
     [
       "APICredentials", "APILoadGenerator", "APIServer", "Admission", "Audit", "BatchControllers",
+      "ClusterCertificates", "MachineCertificates",
       "BootstrapTokens", "CloudController", "ClusterControl", "CommandSupport", "ComponentHost",
       "ComponentSupport", "Configuration", "ControllerRuntime", "ControllerSet", "CoreControllers",
       "Dashboard", "EtcdClient", "ExternalAccess", "FailureDetection", "Host", "Images", "JoinTokens",
@@ -625,8 +641,9 @@ let modules: [Target] = [
   library(
     "MachineCommands", in: .commands,
     [
+      "MachineAdoption", "MachineUpgrade",
       "BootstrapTokens", "MachineSetup", "NodeSupervisor",
-      "Configuration", "MachineBackup",
+      "Configuration", "MachineBackup", "MachineReset",
       "CommandSupport", "ComponentSupport", "Host", "KubeClient", "KubeObject", "MachineService",
       "MachineState", "Reporting",
       "Doctor", "MachineIdentity",
@@ -898,12 +915,18 @@ let moduleTests: [Target] = [
     ["Bytes", "Host", "KubeObject", "MachineState", "SnapshotFile", "TestSupport"]),
   tests(
     "MachineCertificates", in: .tools,
-    ["ClusterCertificates", "Host", "KubeClient", "KubeObject", "MachineState", "PKI", logging]),
+    [
+      "ClusterCertificates", "Host", "KubeClient", "KubeObject", "MachineState", "PKI", "TestSupport",
+      logging,
+    ]),
+  tests("MachineReset", in: .tools, ["MachineState"]),
   tests("MachineFailover", in: .tools, ["Reporting"]),
   tests(
     "MachineService", in: .tools,
     ["Configuration", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", logging]),
   tests("MachineSetup", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
+  tests("MachineAdoption", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
+  tests("MachineUpgrade", in: .tools, ["KubeObject"]),
   tests("SimulationRunner", in: .tools),
   tests("Simulator", in: .tools),
   tests("StoreMonitor", in: .tools, ["Monitoring"]),

@@ -25,8 +25,10 @@ import Testing
     "Node/PodEnvironment/Network", "Node/PodEnvironment/Credentials", "Network/SPDY",
     "Tools/StoreMonitor/Model", "Tools/KubeMonitor/Model", "Tools/KubeMonitor/View", "Tools/Top/Screen",
     "Tools/MachineService/Core",
-    "Tools/MachineFailover/Core", "Tools/MachineSetup/Core", "Tools/Doctor/Judgement", "Tools/MachineUpgrade/Core",
-    "Tools/MachineBackup/Format",
+    "Tools/MachineFailover/Core", "Tools/MachineCertificates/Core", "Tools/MachineSetup/Core",
+    "Tools/Doctor/Judgement", "Tools/MachineUpgrade/Core",
+    "Tools/MachineAdoption/Core",
+    "Tools/MachineBackup/Format", "Tools/MachineReset/Core",
   ]
 
   private static let forbidden = [

@@ -2,12 +2,52 @@
 #include "tern_linux.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <linux/capability.h>
 #include <signal.h>
+#include <stdio.h>
+#include <string.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
-int tern_spawn_dependent(const char *path, char *const *arguments, int death_signal) {
+// PR_SET_MDWE and PR_MDWE_REFUSE_EXEC_GAIN, of Linux 6.3.
+enum { deny_write_execute = 65, refuse_exec_gain = 1 };
+
+// Everything here runs between fork and exec in a process with threads, and so may only make system calls.
+static _Noreturn void fail(const char *message) {
+  (void)!write(STDERR_FILENO, message, strlen(message));
+  _exit(127);
+}
+
+static _Bool confine(tern_dependent settings, const char *oom_score) {
+  // A container may forbid a lower score, and the server is still of use.
+  int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
+  if (file >= 0) (void)!write(file, oom_score, strlen(oom_score));
+  unsigned kept = settings.keeps_network_capabilities ? 1U << CAP_NET_ADMIN | 1U << CAP_NET_RAW : 0;
+  for (int number = 0; prctl(PR_CAPBSET_READ, number) >= 0; number++) {
+    if ((number >= 32 || !(kept >> number & 1)) && prctl(PR_CAPBSET_DROP, number) != 0) return 0;
+  }
+  struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+  struct __user_cap_data_struct sets[2] = {{.effective = kept, .permitted = kept, .inheritable = kept}};
+  if (prctl(PR_SET_KEEPCAPS, 1L) != 0 || syscall(SYS_setgroups, 0, NULL) != 0 ||
+      syscall(SYS_setresgid, settings.group, settings.group, settings.group) != 0 ||
+      syscall(SYS_setresuid, settings.user, settings.user, settings.user) != 0 ||
+      syscall(SYS_capset, &header, sets) != 0) {
+    return 0;
+  }
+  for (long number = 0; number < 32; number++) {
+    if (kept >> number & 1 && prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, number, 0L, 0L) != 0) return 0;
+  }
+  umask(077);
+  prctl(deny_write_execute, (long)refuse_exec_gain, 0L, 0L, 0L);
+  return chdir(settings.directory) == 0 && prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0;
+}
+
+int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependent settings) {
+  char oom_score[16];
+  snprintf(oom_score, sizeof oom_score, "%d", settings.oom_score_adjustment);
   // Until the child has reset its handlers, a signal would run the parent's.
   sigset_t all, before;
   sigfillset(&all);
@@ -20,8 +60,11 @@ int tern_spawn_dependent(const char *path, char *const *arguments, int death_sig
     errno = saved;
     return child;
   }
-  // The parent may have died before the request took effect.
-  if (prctl(PR_SET_PDEATHSIG, death_signal) != 0 || getppid() != parent) _exit(127);
+  if (settings.is_confined && !confine(settings, oom_score)) {
+    fail("tern: cannot switch to the service's user, or enter that user's directory\n");
+  }
+  // A change of user clears the request, so it comes second. The parent may have died before it took effect.
+  if (prctl(PR_SET_PDEATHSIG, settings.death_signal) != 0 || getppid() != parent) _exit(127);
   setsid();
   for (int number = 1; number < NSIG; number++) signal(number, SIG_DFL);
   sigemptyset(&all);
@@ -30,5 +73,5 @@ int tern_spawn_dependent(const char *path, char *const *arguments, int death_sig
     for (int descriptor = 3; descriptor < 1024; descriptor++) close(descriptor);
   }
   execv(path, arguments);
-  _exit(127);
+  fail("tern: cannot run the program again. Check that its user may execute it\n");
 }

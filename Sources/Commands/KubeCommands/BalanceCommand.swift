@@ -30,7 +30,13 @@ struct BalanceCommand: AsyncParsableCommand {
   var listen = "127.0.0.1:6443"
 
   @Option(help: ArgumentHelp("Comma-separated list of API server addresses.", valueName: "host:port,…"))
-  var servers: String
+  var servers: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "File with one such address on each line, in place of --servers. It is reloaded when it changes.",
+      valueName: "file"), completion: .file())
+  var serversFile: String?
 
   @Option(
     help: ArgumentHelp(
@@ -47,6 +53,9 @@ struct BalanceCommand: AsyncParsableCommand {
   var claim: String?
 
   func validate() throws {
+    guard (servers == nil) != (serversFile == nil) else {
+      throw ValidationError("give either --servers or --servers-file")
+    }
     if let timeout = failureTimeout?.duration,
       !(Duration.milliseconds(50) ... .seconds(3600)).contains(timeout)
     {
@@ -63,13 +72,7 @@ struct BalanceCommand: AsyncParsableCommand {
     guard let address = Address(url: listen) else {
       throw ValidationError("--listen: expected host:port, not '\(listen)'")
     }
-    let targets = try servers.split(separator: ",").map { text in
-      guard let server = Address(url: text) else {
-        throw ValidationError("--servers: expected host:port, not '\(text)'")
-      }
-      return LoadBalancer.Server(host: server.host, port: server.port)
-    }
-    guard !targets.isEmpty else { throw ValidationError("--servers: at least one server is required") }
+    let targets = try readServers()
     let logger = Logger(
       label: "tern.balance", name: "balancer", LogConfiguration(level: .info, format: .text))
     let bounds =
@@ -91,6 +94,8 @@ struct BalanceCommand: AsyncParsableCommand {
       throw ExitCode.failure
     }
     logger.info("serving", metadata: ["address": "\(address)"])
+    let reloading = Task { await followServersFile(from: targets, balancer, logger) }
+    defer { reloading.cancel() }
     let probing = Task {
       await balancer.probe(bounds: bounds) { server, isReady in
         logger.notice(
@@ -110,5 +115,45 @@ struct BalanceCommand: AsyncParsableCommand {
     }
     await probing.value
     try await group.shutdownGracefully()
+  }
+
+  private func readServers() throws -> [LoadBalancer.Server] {
+    func failure(_ problem: String) -> any Error {
+      guard let serversFile else { return ValidationError("--servers: \(problem)") }
+      return CommandFailure("\(serversFile): \(problem)", status: .configuration)
+    }
+    var text = servers ?? ""
+    do { text = try serversFile.map { try SmallFile.readText($0, limit: 1 << 14) } ?? text } catch {
+      throw CommandFailure("\(error)", status: .configuration)
+    }
+    let targets = try text.split { $0 == "," || $0.isWhitespace }.map { word in
+      guard let server = Address(url: word) else { throw failure("expected host:port, not '\(word)'") }
+      return LoadBalancer.Server(host: server.host, port: server.port)
+    }
+    guard !targets.isEmpty else { throw failure("at least one server is required") }
+    return targets
+  }
+
+  private func followServersFile(
+    from first: [LoadBalancer.Server], _ balancer: LoadBalancer, _ logger: Logger
+  )
+    async
+  {
+    var present = first
+    var lastProblem: String?
+    while serversFile != nil, (try? await Task.sleep(for: .seconds(1))) != nil {
+      do {
+        let targets = try readServers()
+        lastProblem = nil
+        guard targets != present else { continue }
+        present = targets
+        balancer.setServers(targets)
+        let list = targets.map { "\($0.host):\($0.port)" }.joined(separator: ",")
+        logger.notice("the API servers have changed", metadata: ["servers": "\(list)"])
+      } catch {
+        if lastProblem != "\(error)" { logger.error("keeping the present API servers: \(error)") }
+        lastProblem = "\(error)"
+      }
+    }
   }
 }

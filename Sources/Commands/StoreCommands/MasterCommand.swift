@@ -34,12 +34,15 @@ struct MasterCommand: AsyncParsableCommand {
         """))
   var forceNewCluster = false
 
+  @Option(help: ArgumentHelp("The name in each log line, if not the member's.", visibility: .hidden))
+  var logName: String?
+
   func run() async throws {
     try await Master.run(
       name: name, cluster: cluster.selection, version: TernVersion.current, forcesNewCluster: forceNewCluster
     ) { defaults in
       Logger(
-        label: "tern.master", name: name,
+        label: "tern.master", name: logName ?? name,
         LogConfiguration(level: logLevel ?? defaults.level, format: logFormat ?? defaults.format))
     }
   }

@@ -41,6 +41,8 @@ package final class LoadBalancer: Sendable {
   }
 
   private struct State {
+    /// By their index in the pool. It only grows, so an index keeps its meaning.
+    var servers: [Server]
     var pool: ServerPool
     /// To each server, including those that are still being opened.
     var connections: [Int: [ObjectIdentifier: Upstream]] = [:]
@@ -56,7 +58,6 @@ package final class LoadBalancer: Sendable {
   private static let probeTimeout: TimeAmount = .seconds(2)
   private static let probeInterval: TimeAmount = .seconds(1)
 
-  private let servers: [Server]
   private let group: any EventLoopGroup
   private let handshakeTimeout: TimeAmount
   private let connectionLimit: ConnectionLimit
@@ -66,9 +67,8 @@ package final class LoadBalancer: Sendable {
   private init(_ servers: [Server], _ group: any EventLoopGroup, _ limits: Limits) {
     handshakeTimeout = limits.handshakeTimeout
     connectionLimit = ConnectionLimit(maximum: limits.maxConnections, onFull: limits.onConnectionLimit)
-    self.servers = servers
     self.group = group
-    state = Mutex(State(pool: ServerPool(count: servers.count)))
+    state = Mutex(State(servers: servers, pool: ServerPool(count: servers.count)))
   }
 
   /// Listens, and returns what serves until its channel is closed. With `isFloating` the machine need not
@@ -100,7 +100,18 @@ package final class LoadBalancer: Sendable {
     return (balancer, socket)
   }
 
-  package var hasReadyServer: Bool { state.withLock { servers.indices.contains(where: $0.pool.isHealthy) } }
+  package var hasReadyServer: Bool { state.withLock { $0.pool.hasHealthyServer } }
+
+  /// New connections go to these, of which there must be one. No connection is disturbed: a server that is left out
+  /// keeps those that it has, until they end or it fails.
+  package func setServers(_ servers: [Server]) {
+    state.withLock { state in
+      for server in servers where !state.servers.contains(server) { state.servers.append(server) }
+      state.pool.list(Set(servers.compactMap(state.servers.firstIndex)))
+    }
+  }
+
+  private func server(_ index: Int) -> Server { state.withLock { $0.servers[index] } }
 
   /// `observer` hears of each client that connects or leaves from now on. It must not block.
   package func observeClients(_ observer: @escaping @Sendable (SocketAddress, _ isOpen: Bool) -> Void) {
@@ -143,7 +154,7 @@ package final class LoadBalancer: Sendable {
       state.pool.choose(at: .now(), tried: tried).map { ($0, state.evictions[$0, default: 0]) }
     }
     guard let (index, evictions) = choice else { return client.close(promise: nil) }
-    let server = servers[index]
+    let server = server(index)
     ClientBootstrap(group: client.eventLoop)
       .connectTimeout(Self.connectTimeout)
       .channelOption(.tcpOption(.tcp_nodelay), value: 1)
@@ -216,35 +227,53 @@ package final class LoadBalancer: Sendable {
     bounds: FailureDetector.Bounds = FailureDetector.Bounds(),
     changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void
   ) async {
-    var settings = PeerLiveness.Settings(isUrgent: true)
-    settings.bounds = bounds
-    let monitor = PeerMonitor(servers.map { .init(host: $0.host, port: $0.port) }, settings: settings)
-    let observer = monitor.addObserver { change in
-      switch change {
-      case .failed(let index): self.update(index, changed) { $0.pinged(index, hasFailed: true) }
-      case .recovered(let index): self.update(index, changed) { $0.pinged(index, hasFailed: false) }
-      }
-    }
-    defer { monitor.removeObserver(observer) }
     // Whom the certificate names doesn't matter here: nothing is told to the server, and little is believed.
     guard let tls = try? TLSClientContext(trust: .anyone) else { return }
     var options = WebClient.Options(tls: tls)
     options.connectTimeout = Self.probeTimeout
     let client = WebClient(group: group, options: options)
+    while !Task.isCancelled {
+      await probe(state.withLock { $0.pool.inUse }, client, bounds: bounds, changed: changed)
+    }
+    client.close()
+  }
+
+  /// Returns when other servers are in use.
+  private func probe(
+    _ indices: [Int], _ client: WebClient, bounds: FailureDetector.Bounds,
+    changed: @escaping @Sendable (Server, _ isReady: Bool) -> Void
+  ) async {
+    var settings = PeerLiveness.Settings(isUrgent: true)
+    settings.bounds = bounds
+    let monitor = PeerMonitor(
+      indices.map(server).map { .init(host: $0.host, port: $0.port) }, settings: settings)
+    let observer = monitor.addObserver { change in
+      switch change {
+      case .failed(let peer):
+        self.update(indices[peer], changed) { $0.pinged(indices[peer], hasFailed: true) }
+      case .recovered(let peer):
+        self.update(indices[peer], changed) { $0.pinged(indices[peer], hasFailed: false) }
+      }
+    }
+    defer { monitor.removeObserver(observer) }
+    let pause = UInt64(Self.probeInterval.nanoseconds)
     // Each server has its own task, so that a silent one delays no other's probes.
     await withTaskGroup(of: Void.self) { tasks in
-      for (index, server) in servers.enumerated() {
+      for index in indices {
         tasks.addTask {
           while !Task.isCancelled {
-            let health = await Self.health(of: server, client)
+            let health = await Self.health(of: self.server(index), client)
             guard !Task.isCancelled else { return }
             self.update(index, changed) { $0.probed(index, health) }
-            try? await Task.sleep(nanoseconds: UInt64(Self.probeInterval.nanoseconds))
+            try? await Task.sleep(nanoseconds: pause)
           }
         }
       }
+      while !Task.isCancelled, state.withLock({ $0.pool.inUse }) == indices {
+        try? await Task.sleep(nanoseconds: pause)
+      }
+      tasks.cancelAll()
     }
-    client.close()
   }
 
   private static func health(of server: Server, _ client: WebClient) async -> ServerPool.Health {
@@ -271,6 +300,6 @@ package final class LoadBalancer: Sendable {
       if let client = upstream.client { Self.reset(client) }
       Self.reset(upstream.channel)
     }
-    if wasHealthy != isHealthy { changed(servers[index], isHealthy) }
+    if wasHealthy != isHealthy { changed(server(index), isHealthy) }
   }
 }

@@ -15,6 +15,8 @@ package struct ServerPool: Sendable {
 
   private struct Server: Sendable {
     var health = Health.ready
+    /// One that is not gets no new connection, and is no alternative to another.
+    var isListed = true
     var connections = 0
     var refusals = 0
     var restsUntil: NIODeadline = .uptimeNanoseconds(0)
@@ -41,10 +43,29 @@ package struct ServerPool: Sendable {
     servers = Array(repeating: Server(), count: count)
   }
 
+  /// Makes these the servers that get new connections. Indices beyond the last are added. A server that was not
+  /// listed counts as not ready until a probe has shown otherwise.
+  package mutating func list(_ listed: Set<Int>) {
+    guard let last = listed.max() else { preconditionFailure("a balancer needs a server") }
+    while servers.count <= last { servers.append(Server(isListed: false)) }
+    for index in servers.indices {
+      if listed.contains(index), !servers[index].isListed {
+        servers[index] = Server(health: .notReady, connections: servers[index].connections)
+      }
+      servers[index].isListed = listed.contains(index)
+    }
+  }
+
+  /// Those that are listed, or still have connections.
+  package var inUse: [Int] { servers.indices.filter { servers[$0].isListed || servers[$0].connections > 0 } }
+
+  package var hasHealthyServer: Bool { servers.indices.contains { servers[$0].isListed && isHealthy($0) } }
+
   /// Returns the healthiest server with the fewest connections, among those that were not tried yet for this
   /// connection. Servers that rest come last. Returns nil when all were tried.
   package mutating func choose(at now: NIODeadline, tried: Set<Int>) -> Int? {
-    let left = servers.indices.map { ($0 + turn) % servers.count }.filter { !tried.contains($0) }
+    let left = servers.indices.map { ($0 + turn) % servers.count }
+      .filter { servers[$0].isListed && !tried.contains($0) }
     func rank(_ index: Int) -> (Int, Health, Int) {
       (servers[index].restsUntil <= now ? 0 : 1, servers[index].effectiveHealth, servers[index].connections)
     }
@@ -71,7 +92,7 @@ package struct ServerPool: Sendable {
   /// their clients can turn to a healthy server.
   package mutating func pinged(_ server: Int, hasFailed: Bool) -> Bool {
     servers[server].readyProbesSinceFailure = hasFailed ? 0 : nil
-    return hasFailed && servers.indices.contains(where: isHealthy)
+    return hasFailed && hasHealthyServer
   }
 
   /// Returns whether the server's connections should be closed. They are when it becomes unhealthy. Those that
@@ -90,6 +111,7 @@ package struct ServerPool: Sendable {
     servers[server].failedProbes += 1
     guard servers[server].failedProbes >= Self.probesToFail else { return false }
     servers[server].health = health
-    return servers[server].failedProbes == Self.probesToFail || servers.contains { $0.health < health }
+    return servers[server].failedProbes == Self.probesToFail
+      || servers.contains { $0.isListed && $0.health < health }
   }
 }

@@ -20,6 +20,10 @@ package struct MachineLayout: Sendable, Equatable {
   package var storeAdditionsFile: String { root + "/etc/tern/store.conf" }
   /// Process IDs and locks. It is gone after a reboot.
   package var runDirectory: String { root + "/run/tern-machine" }
+  /// `init`, `join` and `reset` lock it, so that only one of them runs.
+  package var setupLockDirectory: String { runDirectory + "-setup" }
+  /// The volumes of the storage class `local-path`, on any machine. They outlast `tern reset`.
+  package var volumeDirectory: String { stateDirectory + "/volumes" }
   /// The credentials of the machine's node. Masters are nodes too.
   package var nodeDirectory: String { root + "/var/lib/tern-node" }
   package var nodeKubeconfig: String { nodeDirectory + "/node.conf" }

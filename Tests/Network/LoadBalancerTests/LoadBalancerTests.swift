@@ -77,6 +77,29 @@ struct LoadBalancerTests {
     #expect([pool.probed(0, .silent), pool.probed(1, .notReady)] == [true, false])
   }
 
+  @Test func `a server that is added gets connections once it is ready`() {
+    var pool = ServerPool(count: 1)
+    pool.connected(0)
+
+    pool.list([0, 1])
+
+    #expect(pool.choose(at: .now(), tried: []) == 0)
+    _ = pool.probed(1, .ready)
+    #expect(pool.choose(at: .now(), tried: []) == 1)
+  }
+
+  @Test func `a server that is left out gets no connection, and is probed while it has one`() {
+    var pool = ServerPool(count: 2)
+    pool.connected(0)
+
+    pool.list([1])
+
+    #expect(pool.choose(at: .now(), tried: [1]) == nil && pool.inUse == [0, 1])
+    #expect(pool.pinged(1, hasFailed: true) == false)
+    pool.closed(0)
+    #expect(pool.inUse == [1])
+  }
+
   @Test func `a server whose pings fail loses its connections, unless no other is healthy`() {
     var pool = ServerPool(count: 2)
     pool.connected(1)

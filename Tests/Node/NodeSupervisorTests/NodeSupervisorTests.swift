@@ -9,7 +9,7 @@ import Testing
 
 @Suite struct RestartScheduleTests {
   @Test func `the delay doubles in a crash loop, and starts over after a long run`() {
-    var schedule = RestartSchedule([.kubelet])
+    var schedule = RestartSchedule<NodeComponent>([.kubelet])
     var now = Duration.zero
     var delays: [Duration] = []
 
@@ -26,7 +26,7 @@ import Testing
   }
 
   @Test func `an exit concerns only its own component`() {
-    var schedule = RestartSchedule([.kubelet, .proxy])
+    var schedule = RestartSchedule<NodeComponent>([.kubelet, .proxy])
     schedule.started(.kubelet, as: 1, at: .zero)
     schedule.started(.proxy, as: 2, at: .zero)
 

@@ -13,6 +13,17 @@
 int tern_unshare(int flags);
 int tern_setns(int descriptor, int type);
 
+typedef struct {
+  int death_signal;
+  // The fields below apply only with this. The child then can gain no privileges, and its files are private.
+  _Bool is_confined;
+  unsigned user, group;
+  // CAP_NET_ADMIN and CAP_NET_RAW.
+  _Bool keeps_network_capabilities;
+  int oom_score_adjustment;
+  const char *directory;
+} tern_dependent;
+
 // Runs a program as a child that gets the signal when the calling thread ends. It has a session of its own, default
 // signal handling, and only the standard streams. A child that cannot run the program exits with 127.
-int tern_spawn_dependent(const char *path, char *const *arguments, int death_signal);
+int tern_spawn_dependent(const char *path, char *const *arguments, tern_dependent settings);

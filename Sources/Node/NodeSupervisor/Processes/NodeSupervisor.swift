@@ -1,4 +1,3 @@
-internal import CLinux
 internal import Glibc
 package import Host
 package import Logging
@@ -9,13 +8,11 @@ package import Logging
 /// So that they can resolve names meanwhile, the DNS server gets only SIGHUP, and serves until the next one replaces it.
 package struct NodeSupervisor {
   private static let stopTimeout = Duration.seconds(10)
-  /// Stands for a start that failed. No process has this ID.
-  private static let noProcess = Int32.max
 
   private let plan: NodePlan
   private let runDirectory: String
   private let logger: Logger
-  private var schedule: RestartSchedule
+  private var children: ChildProcesses<NodeComponent>
   private var dnsWatchdog = Watchdog()
   private var dnsHealth = DNSHealth()
   private let dnsCondition: DNSConditionReporter
@@ -25,11 +22,12 @@ package struct NodeSupervisor {
     self.plan = plan
     self.runDirectory = runDirectory
     self.logger = logger
-    schedule = RestartSchedule(plan.components)
+    children = ChildProcesses(plan.components, runDirectory: runDirectory, logger: logger)
     dnsCondition = DNSConditionReporter(plan, logger: logger)
   }
 
-  private var now: Duration { .nanoseconds(Clocks.monotonicNanoseconds()) }
+  private var now: Duration { children.now }
+  private var schedule: RestartSchedule<NodeComponent> { children.schedule }
 
   /// With no other component, the DNS server is what the user means to stop.
   private var leavesDNSRunning: Bool { plan.components != [.dns] }
@@ -52,7 +50,8 @@ package struct NodeSupervisor {
         if request == SIGTERM { leaveDNSRunning() }
         return
       }
-      for (component, termination, delay) in reap() {
+      for exit in children.reap() {
+        let (component, termination, delay) = (exit.component, exit.termination, exit.delay)
         guard termination != .code(ExitStatus.usage.rawValue) else {
           throw CommandFailure(
             "`tern \(plan.arguments(of: component).joined(separator: " "))` has an invalid command line; "
@@ -72,9 +71,7 @@ package struct NodeSupervisor {
   }
 
   private mutating func leaveDNSRunning() {
-    guard leavesDNSRunning, dnsWatchdog.isResponsive, let process = schedule.process(of: .dns) else { return }
-    schedule.exited(process, at: now)
-    unlink(pidFile(of: .dns))
+    if leavesDNSRunning, dnsWatchdog.isResponsive { children.abandon(.dns) }
   }
 
   private mutating func start(_ component: NodeComponent) {
@@ -83,35 +80,16 @@ package struct NodeSupervisor {
       words.insert(contentsOf: ["--supervisor=\(getpid())", "--run-dir=\(runDirectory)/dns"], at: 1)
       dnsWatchdog.processStarted()
     }
-    let arguments = (["tern"] + words).map { strdup($0) } + [nil]
-    defer { for argument in arguments { free(argument) } }
-    // By its path, so that it shows as `tern`. A program that an upgrade has replaced has none.
-    let process = tern_spawn_dependent(
-      Directories.absolute("/proc/self/exe"), arguments,
-      component == .dns && leavesDNSRunning ? SIGHUP : SIGKILL)
-    guard process > 0 else {
-      logger.error("cannot start \(component.rawValue): \(String(cString: strerror(errno)))")
-      schedule.started(component, as: Self.noProcess, at: now)
-      schedule.exited(Self.noProcess, at: now)
-      if component == .dns { dnsHealth.failed() }
-      return
-    }
-    schedule.started(component, as: process, at: now)
-    logger.info("started \(component.rawValue)", metadata: ["pid": "\(process)"])
-    do {
-      try SmallFile.replace(pidFile(of: component), with: Array("\(process)\n".utf8))
-    } catch {
-      logger.warning("\(error)")
+    var options = ChildOptions()
+    if component == .dns, leavesDNSRunning { options.deathSignal = SIGHUP }
+    if !children.start(component, arguments: words, options: options), component == .dns {
+      dnsHealth.failed()
     }
   }
 
-  private func pidFile(of component: NodeComponent) -> String { "\(runDirectory)/\(component.rawValue).pid" }
-
   /// Waits for a signal or the deadline, and returns the signal if it asks the supervisor to stop.
   private mutating func wait(for signals: Int32, until deadline: Duration?) -> Int32? {
-    var waiting = pollfd(fd: signals, events: Int16(POLLIN), revents: 0)
-    poll(&waiting, 1, deadline.map { Int32(max(($0 - now) / .milliseconds(1), 0).rounded(.up)) } ?? -1)
-    let received = Signals.drain(signals)
+    let received = children.wait(for: signals, until: deadline)
     if received.contains(SIGUSR1) {
       dnsWatchdog.heartbeat()
       dnsHealth.heartbeat()
@@ -119,29 +97,18 @@ package struct NodeSupervisor {
     return received.first { $0 == SIGTERM || $0 == SIGINT }
   }
 
-  private mutating func reap() -> [(NodeComponent, ChildProcess.Termination, delay: Duration)] {
-    var exits: [(NodeComponent, ChildProcess.Termination, delay: Duration)] = []
-    var status: Int32 = 0
-    while case let process = waitpid(-1, &status, WNOHANG), process > 0 {
-      guard let (component, delay) = schedule.exited(process, at: now) else { continue }
-      unlink(pidFile(of: component))
-      exits.append((component, ChildProcess.Termination(waitStatus: status), delay))
-    }
-    return exits
-  }
-
   /// A second signal, or the timeout, kills what is left.
   private mutating func stop(_ signals: Int32) {
     logger.notice("stopping")
     for process in schedule.processes { kill(process, SIGTERM) }
     var deadline: Duration? = now + Self.stopTimeout
-    _ = reap()
+    _ = children.reap()
     while !schedule.processes.isEmpty {
       if wait(for: signals, until: deadline) != nil || deadline.map({ now >= $0 }) == true {
         for process in schedule.processes { kill(process, SIGKILL) }
         deadline = nil
       }
-      _ = reap()
+      _ = children.reap()
     }
     logger.notice("stopped")
   }

@@ -1,0 +1,88 @@
+internal import Glibc
+internal import Host
+internal import Logging
+internal import MachineCertificates
+package import MachineState
+internal import MachineUpgrade
+internal import Programs
+
+/// `tern machine`: the supervisor of a machine's roles, and the loops that keep the machine current.
+package enum MachineProcess {
+  /// Returns after SIGTERM or SIGINT. `version` is what `tern --version` prints.
+  package static func run(_ machine: Machine, version: String) async throws {
+    guard geteuid() == 0 else {
+      throw CommandFailure("`tern machine` needs root. Run `sudo systemctl start tern`.", status: .usage)
+    }
+    let signals = Signals.pipe(MachineSupervisor.signalNumbers)
+    Signals.ignoreBrokenPipes()
+    let lock = try DirectoryLock(machine.layout.runDirectory)
+    defer { withExtendedLifetime(lock) {} }
+    let user = machine.isMaster ? try ServiceUser.find() : nil
+    let plan = MachinePlan(machine, settings: try user.map { try prepareMaster(machine, as: $0) })
+    let inbox = MachineSupervisor.Inbox()
+    let upkeep = Task { await keepCurrent(machine, plan, user, inbox, version: version) }
+    defer { upkeep.cancel() }
+    let ending = try await BlockingThread.run {
+      var supervisor = MachineSupervisor(
+        plan, user: user, signals: signals, inbox: inbox, logger: machine.logger)
+      return supervisor.run()
+    }
+    if ending == .replace { try executeInstalledProgram() }
+  }
+
+  private static func keepCurrent(
+    _ machine: Machine, _ plan: MachinePlan, _ user: ServiceUser?, _ inbox: MachineSupervisor.Inbox,
+    version: String
+  ) async {
+    await withDiscardingTaskGroup { group in
+      group.addTask { await CertificateRenewal.run(machine) }
+      group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
+      if let user {
+        await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
+      } else {
+        await NodeUpkeep(machine: machine, inbox: inbox).run()
+      }
+    }
+  }
+
+  /// The servers start also if this fails, as on a full disk, because their old files may still do.
+  private static func prepareMaster(_ machine: Machine, as user: ServiceUser) throws -> ClusterSettings {
+    let settings = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
+    do {
+      try MasterFiles.write(settings, for: machine, as: user) { previous in previous ?? false }
+    } catch {
+      machine.logger.error("cannot bring this master's files up to date: \(error)")
+    }
+    do {
+      // A master that has lost the cluster's keys must not make new ones.
+      _ = try user.accessingFiles { try SharedKeys(reading: machine.layout) }
+      for warning in try MachineCertificates.ensure(machine, settings: settings, as: user) {
+        machine.logger.warning("\(warning)")
+      }
+    } catch {
+      machine.logger.error("cannot renew this master's certificates: \(error)")
+    }
+    return settings
+  }
+
+  /// By the name under which it was started, since an upgrade may have pointed a link elsewhere.
+  private static func executeInstalledProgram() throws(CommandFailure) {
+    let name = CommandLine.arguments[0]
+    // A thread of the executor may block signals, and the new program would inherit that.
+    var none = sigset_t()
+    sigemptyset(&none)
+    pthread_sigmask(SIG_SETMASK, &none, nil)
+    execv(Program(name).path ?? name, CommandLine.unsafeArgv)
+    throw CommandFailure("cannot run the installed \(name): \(String(cString: strerror(errno)))")
+  }
+}
+
+extension MachinePlan {
+  init(_ machine: Machine, settings: ClusterSettings?) {
+    self.init(layout: machine.layout, configuration: machine.configuration, settings: settings)
+    for role in roles {
+      certificateArguments[role] = MachineCertificates.arguments(
+        of: role, machine: machine, settings: settings)
+    }
+  }
+}

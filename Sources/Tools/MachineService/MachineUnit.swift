@@ -1,0 +1,19 @@
+internal import MachineState
+internal import Programs
+
+/// The systemd unit that runs `tern machine`.
+package enum MachineUnit {
+  /// Starts it unless it runs, and has it start at each boot.
+  package static func enable() async throws {
+    try await Program("systemctl").run(["enable", "--now", MachineLayout.unit])
+  }
+
+  /// Returns when it has stopped. Containers keep running.
+  package static func disable() async throws {
+    try await Program("systemctl").run(["disable", "--now", MachineLayout.unit], timeout: .seconds(180))
+  }
+
+  package static func isActive() async -> Bool {
+    (try? await Program("systemctl").run(["is-active", "--quiet", MachineLayout.unit])) != nil
+  }
+}

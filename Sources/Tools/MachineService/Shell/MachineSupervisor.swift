@@ -1,0 +1,128 @@
+internal import Glibc
+internal import Host
+internal import Logging
+internal import MachineState
+internal import NodeSupervisor
+internal import Synchronization
+
+/// Runs the roles of a machine as child processes, and restarts each that exits.
+struct MachineSupervisor {
+  enum Ending {
+    case stop
+    /// The installed program is to take this process's place.
+    case replace
+  }
+
+  enum Request {
+    /// These arguments apply from each role's next start.
+    case follow(MachinePlan)
+    case restart(Role)
+    case replace
+  }
+
+  /// Carries requests from other threads to the supervisor's.
+  final class Inbox: Sendable {
+    /// Invariant: a signal follows each request, so the supervisor never sleeps on one.
+    fileprivate let requests = Mutex<[Request]>([])
+
+    func send(_ request: Request) {
+      requests.withLock { $0.append(request) }
+      kill(getpid(), SIGUSR1)
+    }
+  }
+
+  /// Those that `signals` must carry.
+  static let signalNumbers = [SIGTERM, SIGINT, SIGCHLD, SIGUSR1]
+  /// For each step of a stop. The API server may need 33 s.
+  private static let stopTimeout = Duration.seconds(35)
+  /// After an invalid command line or configuration, which only the owner can cure.
+  private static let rejectionDelay = Duration.seconds(30)
+
+  private var plan: MachinePlan
+  private let user: ServiceUser?
+  private let signals: Int32
+  private let inbox: Inbox
+  private let logger: Logger
+  private var children: ChildProcesses<Role>
+
+  /// `user` is nil on a node.
+  init(_ plan: MachinePlan, user: ServiceUser?, signals: Int32, inbox: Inbox, logger: Logger) {
+    self.plan = plan
+    self.user = user
+    self.signals = signals
+    self.inbox = inbox
+    self.logger = logger
+    children = ChildProcesses(plan.roles, runDirectory: plan.layout.runDirectory, logger: logger)
+  }
+
+  /// Blocks the calling thread, to which the children's lives are tied. All roles have stopped when it returns.
+  mutating func run() -> Ending {
+    var ending: Ending?
+    while ending == nil {
+      if wait(until: children.schedule.nextStart) {
+        ending = .stop
+        break
+      }
+      for exit in children.reap() { report(exit) }
+      for request in inbox.requests.withLock({ exchange(&$0, with: []) }) {
+        switch request {
+        case .follow(let new): plan = new
+        case .restart(let role): children.signal(role, SIGTERM)
+        case .replace: ending = .replace
+        }
+      }
+      for role in children.schedule.due(at: children.now) where ending == nil {
+        children.start(role, arguments: plan.arguments(of: role), options: options(of: role))
+      }
+    }
+    return stop(isAsked: ending == .stop) ? .stop : .replace
+  }
+
+  private func options(of role: Role) -> ChildOptions {
+    var options = ChildOptions()
+    guard role != .node, let user else { return options }
+    options.user = (user.user, user.group)
+    options.keepsNetworkCapabilities = role == .balance
+    options.oomScoreAdjustment = role == .master ? -900 : 0
+    options.workingDirectory = plan.layout.stateDirectory
+    return options
+  }
+
+  private mutating func report(_ exit: ChildProcesses<Role>.Exit) {
+    let name = exit.component.rawValue
+    guard [ExitStatus.usage, .configuration].contains(where: { exit.termination == .code($0.rawValue) })
+    else { return logger.warning("\(name) \(exit.termination); starting it again in \(exit.delay)") }
+    children.schedule.postpone(exit.component, until: children.now + Self.rejectionDelay)
+    logger.error(
+      """
+      \(name) has an invalid command line or configuration; see its message above. If the cause is in \
+      \(plan.layout.configurationFile), correct it and run `systemctl restart tern`. The other roles keep running
+      """, metadata: ["command": "tern \(plan.arguments(of: exit.component).joined(separator: " "))"])
+  }
+
+  /// Waits for a signal or the deadline, and returns whether the supervisor is asked to stop.
+  private func wait(until deadline: Duration?) -> Bool {
+    children.wait(for: signals, until: deadline).contains { $0 == SIGTERM || $0 == SIGINT }
+  }
+
+  /// Returns whether a signal has asked for the stop, before it or meanwhile. A second one kills what is left.
+  private mutating func stop(isAsked: Bool) -> Bool {
+    logger.notice("stopping")
+    var requests = isAsked ? 1 : 0
+    for roles in MachinePlan.stopOrder {
+      for role in roles { children.signal(role, SIGTERM) }
+      var deadline: Duration? = children.now + Self.stopTimeout
+      while true {
+        for exit in children.reap() { logger.info("\(exit.component.rawValue) \(exit.termination)") }
+        guard roles.contains(where: { children.schedule.process(of: $0) != nil }) else { break }
+        if requests > 1 || deadline.map({ children.now >= $0 }) == true {
+          for role in roles { children.signal(role, SIGKILL) }
+          deadline = nil
+        }
+        if wait(until: deadline) { requests += 1 }
+      }
+    }
+    logger.notice("stopped")
+    return requests > 0 || wait(until: .zero)
+  }
+}

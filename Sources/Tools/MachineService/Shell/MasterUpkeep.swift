@@ -1,0 +1,105 @@
+internal import BootstrapTokens
+internal import EtcdClient
+internal import FoundationEssentials
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
+internal import Logging
+internal import MachineState
+internal import NIOPosix
+
+/// Makes a master's files, its roles, its Node and cluster-info follow the settings in the store. At rest it only
+/// holds watches.
+///
+/// It asks only this master's member and API server, so a master that is cut off publishes nothing stale.
+struct MasterUpkeep: Sendable {
+  let machine: Machine
+  let user: ServiceUser
+  let inbox: MachineSupervisor.Inbox
+
+  private var own: ClusterSettings.Master {
+    .init(name: machine.configuration.name, address: machine.configuration.address)
+  }
+
+  /// Runs until the task is cancelled. `plan` is what the roles were started with.
+  func run(from plan: MachinePlan) async {
+    var plan = plan
+    var publishing: Task<Void, Never>?
+    defer { publishing?.cancel() }
+    await RetryLoop.run("follow the cluster's settings", logger: machine.logger) {
+      try await machine.withStore(on: [own]) { client in
+        for await _ in client.watch(WatchOptions(key: Data(SettingsStore.key.utf8))) {
+          // `tern init` stores them after it has started the service.
+          guard let settings = try await SettingsStore(client).read() else { continue }
+          guard settings.masters.contains(own) else {
+            publishing?.cancel()
+            machine.logger.notice("the cluster's settings do not list this master, so it keeps its own copy")
+            continue
+          }
+          plan = try apply(settings, after: plan)
+          publishing?.cancel()
+          publishing = Task { await publish(settings) }
+        }
+      }
+    }
+  }
+
+  private func apply(_ settings: ClusterSettings, after old: MachinePlan) throws -> MachinePlan {
+    // The cluster exists, so from now on a member without data must wait for the others.
+    try MasterFiles.write(settings, for: machine, as: user) { _ in false }
+    let plan = MachinePlan(machine, settings: settings)
+    inbox.send(.follow(plan))
+    if settings != old.settings { machine.logger.info("the cluster's settings have changed") }
+    // All masters get here at the same moment, so only a role whose absence fails no request is restarted.
+    if plan.arguments(of: .cloudControllerManager) != old.arguments(of: .cloudControllerManager) {
+      inbox.send(.restart(.cloudControllerManager))
+    }
+    return plan
+  }
+
+  private func publish(_ settings: ClusterSettings) async {
+    await RetryLoop.run("update this master's Node and cluster-info", logger: machine.logger) {
+      var config = try machine.kubeconfig()
+      config.servers = [own.apiServer]
+      let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
+      defer { client.close() }
+      let selections = try await updateNode(settings, client) + [updateClusterInfo(settings, client)]
+      try await ObjectSelection.waitForChange(selections, client)
+    }
+  }
+
+  private func updateNode(_ settings: ClusterSettings, _ client: KubeClient) async throws -> [ObjectSelection]
+  {
+    let selection = try await ObjectSelection(.nodes, name: own.name, client)
+    guard let node = selection.items.first.map(Node.init) else { return [selection] }
+    let options = ListOptions(
+      labelSelector: "!" + MachinePlan.controlPlaneKey, limit: settings.masters.count + 1)
+    var others = try await ObjectSelection(.nodes, options, client)
+    let worker = MasterNodeRules.firstWorker(among: others.items.map(\.name), settings)
+    // While one of them exists, the others do not matter, however many they are.
+    if let worker { others.narrow(to: worker) }
+    if let patch = MasterNodeRules.patch(for: node, pods: settings.podsOnMasters, hasWorker: worker != nil) {
+      _ = try await client.raw(
+        "PATCH", RequestText.path(.nodes, namespace: "", name: own.name), body: patch.encoded(),
+        contentType: PatchType.merge.rawValue)
+    }
+    return [selection, others]
+  }
+
+  /// Whoever makes the first token creates it.
+  private func updateClusterInfo(_ settings: ClusterSettings, _ client: KubeClient) async throws
+    -> ObjectSelection
+  {
+    let (namespace, name) = (ClusterInfo.namespace, ClusterInfo.name)
+    let selection = try await ObjectSelection(.configMaps, namespace: namespace, name: name, client)
+    if let info = try selection.items.first.flatMap({
+      try ServerLists.publishing(settings.apiServers, in: $0)
+    }) {
+      _ = try await client.raw(
+        "PUT", RequestText.path(.configMaps, namespace: namespace, name: name), body: info.encoded())
+    }
+    return selection
+  }
+}
