@@ -46,9 +46,10 @@ package struct StoreOptions: ParsableArguments {
   }
 
   /// Returns the access to these endpoints or, without any, to the advertised URLs of the configured members.
-  package func access(endpoints list: String?, orMembersOf cluster: ClusterSelection) throws -> StoreAccess {
+  /// On a master those default to the machine's cluster.
+  package func access(endpoints list: String?, orMembersOf cluster: ClusterOptions) throws -> StoreAccess {
     if let list { return try access(endpoints: list) }
-    return try access(to: cluster.load()) { $0.clientURLs[0] }
+    return try access(to: cluster.clientSelection().load()) { $0.clientURLs[0] }
   }
 
   /// Returns the access to the addresses on which the configured members listen.

@@ -8,6 +8,7 @@ import Glibc
 import Host
 import KubeClient
 import Logging
+import MachineState
 
 struct DashboardCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -18,7 +19,7 @@ struct DashboardCommand: AsyncParsableCommand {
       of keys or Secrets.
 
       --endpoints selects the store and --kubeconfig selects Kubernetes; either may be left out. Without both, it \
-      shows the cluster of the configuration file. With authentication, the store's user needs the root role.
+      shows the cluster of the configuration file, or that of this master. With authentication, the store's user needs the root role.
 
       `tern up` starts a dashboard itself. Only that one has buttons to kill, pause and restart servers, and to \
       run a write load.
@@ -61,7 +62,9 @@ struct DashboardCommand: AsyncParsableCommand {
     } else if target.endpoints != nil || kubeconfig == nil || !target.selection.arguments.isEmpty {
       server.store = try target.access()
     }
-    if let path = try kubeconfig ?? localKubeconfig() {
+    if kubeconfig == nil, target.endpoints == nil, upDirectory == nil, target.cluster.meansThisMachine {
+      server.kubeconfig = try Machine.load(.master, logger: logger).kubeconfig()
+    } else if let path = try kubeconfig ?? localKubeconfig() {
       do {
         server.kubeconfig = try KubeConfig.load(path: path)
       } catch {

@@ -3,6 +3,7 @@ import ClusterControl
 import CommandSupport
 import EtcdClient
 import LocalCluster
+import MachineState
 import NIOCore
 
 struct StatusCommand: AsyncParsableCommand {
@@ -14,6 +15,8 @@ struct StatusCommand: AsyncParsableCommand {
       credentials are in the data directory and --endpoints is not set. With a [nodes] section, so are the \
       schedulers, the controller managers, the cloud controller managers and the nodes. The last line is \
       the address of the dashboard, if `tern up` has started one.
+
+      On a master of `tern init` or `tern join`, it shows that cluster unless ./cluster.conf exists. That needs root.
 
       Exits with 0 if a majority of the members responds and agrees on a leader, and with 1 if there is no \
       quorum.
@@ -43,6 +46,9 @@ struct StatusCommand: AsyncParsableCommand {
     let report: StatusReport
     if target.endpoints != nil {
       report = StatusReport(await ClusterSurvey.take(try target.access(), timeout: timeout))
+    } else if target.cluster.meansThisMachine {
+      report = try await ClusterStatus.report(
+        ofMaster: MachineLayout(), store: target.access(), timeout: timeout)
     } else {
       report = try await ClusterStatus.report(
         of: target.selection, store: target.localAccess(), timeout: timeout)

@@ -18,7 +18,7 @@ struct TargetOptions: ParsableArguments {
 
   /// Returns the access to `--endpoints` or, without it, to the advertised URLs of the configured members.
   func access() throws -> StoreAccess {
-    try store.access(endpoints: endpoints, orMembersOf: selection)
+    try store.access(endpoints: endpoints, orMembersOf: cluster)
   }
 
   /// Returns the access to the configured members when they run on this machine.

@@ -124,7 +124,7 @@ struct MemberOptions: ParsableArguments {
   var output = OutputFormat.text
 
   func run(_ action: (MemberAdministration) async throws -> MemberReport) async throws {
-    let access = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+    let access = try store.access(endpoints: endpoints, orMembersOf: cluster)
     let client = try await EtcdClient.make(endpoints: access.endpoints, options: access.options)
     let report = try await action(MemberAdministration(client))
     await client.shutdown()

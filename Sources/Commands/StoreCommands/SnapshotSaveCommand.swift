@@ -32,7 +32,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let access = try store.access(endpoints: endpoints, orMembersOf: cluster.selection)
+    let access = try store.access(endpoints: endpoints, orMembersOf: cluster)
     let status = try await SnapshotSave.run(to: file, from: access)
     try output.print(status, text: status.text)
   }

@@ -10,7 +10,7 @@ package struct ClusterSurvey: Sendable {
     package var id: UInt64
     /// nil: the member publishes none.
     var endpoint: Endpoint?
-    var isLearner: Bool
+    package var isLearner: Bool
     package var response: Result<Etcdserverpb_StatusResponse, CallFailure>
   }
 

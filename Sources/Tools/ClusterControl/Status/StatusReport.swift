@@ -28,7 +28,7 @@ package struct StatusReport: Codable, Sendable {
   package struct APIServer: Codable, Sendable {
     var endpoint: String
     /// `ready`, `not ready` or `unreachable`.
-    var state: String
+    package var state: String
     /// Watches that it serves, and the memory that it takes, in bytes.
     var watches: Int?
     var memory: UInt64?

@@ -11,6 +11,13 @@ struct WorkloadSample: Sendable {
   var nodes: [String: StatusReport.Node] = [:]
   /// When each node last renewed its Lease.
   var heartbeats: [String: Timestamp] = [:]
+  /// The names of the Leases in kube-system that have not expired.
+  var heldLeases: Set<String> = []
+
+  /// The shorter name first, so that node-2 comes before node-10.
+  var sortedNodes: [StatusReport.Node] {
+    nodes.values.sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
+  }
 }
 
 /// Reads Leases, nodes and pods from one API server.
@@ -38,6 +45,7 @@ struct WorkloadProbe {
   {
     var sample = WorkloadSample()
     try await list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases") { lease in
+      if Self.holder(of: lease, now: now) != nil { sample.heldLeases.insert(lease.name) }
       guard let role = ComponentRole.allCases.first(where: { $0.lease == lease.name }) else { return }
       sample.leaders[role] = Self.holder(of: lease, now: now)
     }

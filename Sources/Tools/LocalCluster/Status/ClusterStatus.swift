@@ -8,6 +8,7 @@ import KubeClient
 import KubeMonitor
 import KubeObject
 import LocalNodes
+package import MachineState
 package import NIOCore
 
 /// `tern status` for a cluster whose configuration is on this machine.
@@ -32,9 +33,39 @@ package enum ClusterStatus {
       let sample = await WorkloadProbe.sample(probe, from: addresses, countsPods: true, now: .now())
       report.components = components(
         ComponentRole.all(withRealNodes: plan != nil), in: directory, sample)
-      // The shorter name first, so that node-2 comes before node-10.
-      report.nodes = sample?.nodes.values.sorted { ($0.name.count, $0.name) < ($1.name.count, $1.name) }
+      report.nodes = sample?.sortedNodes
     }
+    return report
+  }
+
+  /// For the cluster of a master that `tern init` or `tern join` has set up.
+  package static func report(ofMaster layout: MachineLayout, store: StoreAccess, timeout: TimeAmount)
+    async throws -> StatusReport
+  {
+    let masters = try ClusterSettings.load(layout).masters
+    var report = StatusReport(await ClusterSurvey.take(store, timeout: timeout))
+    guard let probe = probe(ClusterCredentials(directory: layout.credentials), timeout: timeout) else {
+      return report
+    }
+    defer { probe.close() }
+    let addresses = masters.map { Address(host: $0.address.text, port: MachineLayout.apiServerPort) }
+    let servers = await apiServers(at: addresses, probe)
+    report.apiServers = servers
+    let ready = zip(addresses, servers).filter { $1.state == "ready" }.map(\.0)
+    guard let sample = await WorkloadProbe.sample(probe, from: ready, countsPods: true, now: .now()) else {
+      return report
+    }
+    report.components = ComponentRole.allCases.flatMap { role in
+      masters.compactMap { master in
+        let isRunning = sample.heldLeases.contains("\(role.lease).\(master.name)")
+        let isActive = sample.leaders[role] == master.name
+        // A cloud controller manager that stands by has no Lease of its own to show it.
+        guard isActive || role != .cloudControllerManager else { return nil }
+        return .init(
+          name: master.name, role: role.rawValue, state: isActive ? .active : isRunning ? .standby : .stopped)
+      }
+    }
+    report.nodes = sample.sortedNodes
     return report
   }
 
