@@ -14,8 +14,13 @@ package actor NetworkConfigurator {
   private static let nft = Program("nft")
   /// The table is polled, because the notifications of nftables would also bring each change of the proxy's table.
   private static let pollInterval = Duration.seconds(1)
+  /// Looking at iptables starts a process, and correcting firewalld reloads it.
+  private static let firewallInterval = Duration.seconds(5)
+  private static let firewallRetryInterval = Duration.seconds(60)
 
   private let cniDirectory: String
+  /// Nil until the node has a pod range.
+  private var forwarding: ForwardingRules?
   private var loadedRuleset: Ruleset?
   private var announcer = Announcer()
 
@@ -29,6 +34,7 @@ package actor NetworkConfigurator {
       group.addTask { try await KernelNotices.watch(on: link.loop) { link.send { $0.hostChanged(at: $1) } } }
       group.addTask { await self.carryOutPasses(of: link) }
       group.addTask { await self.poll(for: link) }
+      group.addTask { await self.keepFirewalls(for: link) }
     }
   }
 
@@ -44,6 +50,30 @@ package actor NetworkConfigurator {
     }
   }
 
+  /// Apart from the passes, so that a firewall that hangs holds up no route or address.
+  private func keepFirewalls(for link: ComponentLink<NodeNetworkAgent>) async {
+    var attempted: ForwardingRules?
+    var applied: ForwardingRules?
+    var due = ContinuousClock.now
+    while (try? await Task.sleep(for: Self.pollInterval)) != nil {
+      guard let rules = forwarding, rules != attempted || due <= .now else { continue }
+      attempted = rules
+      do {
+        let isReloaded = try await ForwardingFirewall.correctFirewalld(rules, verifies: rules != applied)
+        for firewall in try await ForwardingFirewall.correctIptables(rules)
+          + (isReloaded ? ["firewalld"] : [])
+        {
+          link.send { _, _ in [.log(.info, "added rules to \(firewall) that forward the pods' traffic")] }
+        }
+        (applied, due) = (rules, .now + Self.firewallInterval)
+      } catch {
+        (applied, due) = (nil, .now + Self.firewallRetryInterval)
+        let message = "the firewall may drop the pods' traffic, because no rule can be added to it: \(error)"
+        if !Task.isCancelled { link.send { _, _ in [.log(.warning, message)] } }
+      }
+    }
+  }
+
   private func carryOutPasses(of link: ComponentLink<NodeNetworkAgent>) async {
     for await pass in link.effects {
       let outcome = await carryOut(pass)
@@ -52,11 +82,13 @@ package actor NetworkConfigurator {
     }
   }
 
-  /// Removes the routes, the addresses, the table and the CNI configuration. The bridge belongs to the pods.
+  /// Removes the routes, the addresses, the table, the CNI configuration and the rules in firewalls. The bridge
+  /// belongs to the pods.
   package func removeAll() async throws {
     try await Self.run(NetworkPlan(DesiredNetwork(), on: try await Self.readHost()).commands)
     if Self.nft.path != nil { try await Self.nft.run(["-f", "-"], input: Array(Ruleset.removal.utf8)) }
     guard unlink(cniPath) == 0 || errno == ENOENT else { throw SystemFailure("remove \(cniPath)") }
+    try await ForwardingFirewall.remove()
   }
 
   /// A step that fails does not hold up the others.
@@ -69,6 +101,9 @@ package actor NetworkConfigurator {
         ?? NetworkPlan(renewing: host, except: pass.yielded)
     } catch {
       return .init(isPodNetworkReady: false, problems: ["cannot read the host's network: \(error)"])
+    }
+    if let ranges = pass.network?.podRanges, !ranges.isEmpty {
+      forwarding = ForwardingRules(podRanges: ranges)
     }
     var outcome = NodeNetworkAgent.Outcome(isPodNetworkReady: true, problems: plan.problems)
     do { try await load(plan.ruleset) } catch {
