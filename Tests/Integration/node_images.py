@@ -87,15 +87,21 @@ class Image:
 
 
 class Registry(http.server.ThreadingHTTPServer):
-    """Serves `images`, by NAME:TAG, on the loopback interface of the network namespace that creates it."""
+    """Serves `images`, by NAME:TAG, in the network namespace that creates it."""
 
-    def __init__(self, images: Mapping[str, Image], credentials: str | None = None, port: int = 0) -> None:
-        super().__init__(("127.0.0.1", port), RegistryHandler)
+    def __init__(
+        self,
+        images: Mapping[str, Image],
+        credentials: str | None = None,
+        port: int = 0,
+        host: str = "127.0.0.1",
+    ) -> None:
+        super().__init__((host, port), RegistryHandler)
         self.images = dict(images)
         # USER:PASSWORD, if pulls need them.
         self.credentials = credentials
         self.requests: list[str] = []
-        self.address = f"127.0.0.1:{self.server_port}"
+        self.address = f"{host}:{self.server_port}"
         threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
 
     def __exit__(self, *_: object) -> None:

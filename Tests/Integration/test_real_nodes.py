@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from node_images import BUSYBOX, Image
+from node_images import BUSYBOX, Image, Registry
 from real_nodes import DEMO, RealCluster, wait_for
 from web_service import WebService
 
@@ -139,6 +139,39 @@ def test_archives_are_imported_and_run(real_namespace):
     ]
     wait_for(lambda: cluster.kubectl("logs", "greeter") == "hello")
     assert "is not a tar archive" in cluster.run(cluster.binary, "image", "import", "cluster.conf").stderr
+
+
+def test_an_image_comes_through_a_pipe_and_is_listed_and_removed(real_cluster):
+    cluster, name = real_cluster, "docker.io/library/piped:latest"
+    (cluster.directory / "piped.tar").write_bytes(Image(["true"]).oci_archive(name))
+
+    def nodes_with_image():
+        rows = json.loads(cluster.tern("image", "list", "--output", "json"))
+        return [row["node"] for row in rows if row["name"] == name]
+
+    cluster.output("sh", "-c", f"cat piped.tar | {cluster.binary} image import -")
+    assert nodes_with_image() == cluster.nodes
+
+    assert cluster.tern("image", "remove", "--node", "node-1", "piped") == f"node-1: removed {name}\n"
+    assert nodes_with_image() == ["node-2"]
+    assert "no node has" in cluster.run(cluster.binary, "image", "remove", "--node", "node-1", "piped").stderr
+    assert "sandbox image" in cluster.run(cluster.binary, "image", "remove", "localhost/tern-pause").stderr
+
+
+@pytest.mark.slow
+def test_nodes_pull_from_a_mirror_and_from_a_registry_on_the_machine():
+    settings = (
+        'http-registries = ["localhost:5000"]\nregistry-mirrors = ["example.test=http://localhost:5000"]'
+    )
+    images = {f"{name}:1": Image(["sleep", str(1000 + index)]) for index, name in enumerate("abc")}
+    with RealCluster(nodes=1, settings='lease-duration = "12s"\n' + settings) as cluster:
+        with cluster.network():
+            registry = Registry(images, port=5000, host=cluster.address())
+        with registry:
+            for name, host in zip("abc", ["localhost:5000", registry.address, "example.test"], strict=True):
+                cluster.kubectl("run", name, f"--image={host}/{name}:1")
+            for name in "abc":
+                cluster.wait_ready(name)
 
 
 def traces(cluster):

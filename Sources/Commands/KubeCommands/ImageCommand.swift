@@ -1,97 +1,120 @@
 import ArgumentParser
-import ClusterControl
 import CommandSupport
-import Configuration
 import Host
 import Images
-import LocalNodes
+import Reporting
 
 struct ImageCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
-    commandName: "image", abstract: "Load container images into nodes.", subcommands: [Import.self])
+    commandName: "image", abstract: "Load container images into nodes, list them and remove them.",
+    discussion: """
+      They act on the nodes of `tern up` or, on a machine that has joined a cluster, on its own containerd. They \
+      need root, and fail if a node is not running. The other nodes are served even so.
+      """, subcommands: [Import.self, List.self, Remove.self])
 
   struct Import: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Load OCI or Docker archives into the nodes of `tern up`, without a registry.",
+      abstract: "Load images into nodes, without a registry.",
       discussion: """
-        Make an archive with `docker save -o FILE IMAGE` or `podman save`. Images keep the names that they have \
-        in it, and stay on a node when it restarts. Kubelets never pull or delete an image whose name begins \
-        with localhost/. Other images need a tag other than `latest`, or `imagePullPolicy: IfNotPresent`.
-
-        It needs root, and fails if a node is not running. The other nodes get the images even so.
+        Images keep their names, and stay on a node when it restarts. Kubelets never pull or delete an image whose \
+        name begins with localhost/. Other images need a tag other than `latest`, or \
+        `imagePullPolicy: IfNotPresent`.
         """)
 
-    @Argument(help: ArgumentHelp("Uncompressed tar archives.", valueName: "file"), completion: .file())
-    var files: [String] = []
+    @Argument(
+      help: ArgumentHelp(
+        "Uncompressed OCI or Docker archives, - for the standard input, or names of images of Docker or Podman.",
+        valueName: "source"), completion: .file())
+    var sources: [String] = []
 
     @Flag(help: "Build and load localhost/tern-pause and localhost/tern-demo. This needs a static busybox.")
     var builtIn = false
 
-    @Option(help: ArgumentHelp("Load them into this node only. May be repeated.", valueName: "name"))
-    var node: [String] = []
-
-    @Option(
-      help: ArgumentHelp(
-        "Load them into the containerd at this socket instead, such as \(ImageStore.defaultEndpoint).",
-        valueName: "socket"))
-    var containerRuntimeEndpoint: String?
-
-    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup var targets: ImageTargets
 
     func validate() throws {
-      guard builtIn || !files.isEmpty else { throw ValidationError("name an archive, or pass --built-in") }
-      guard containerRuntimeEndpoint == nil || node.isEmpty else {
-        throw ValidationError("--node and --container-runtime-endpoint exclude each other")
-      }
+      guard builtIn || !sources.isEmpty else { throw ValidationError("name an archive, or pass --built-in") }
     }
 
     func run() async throws {
-      for file in files { try ImageStore.checkArchive(at: file) }
-      if let containerRuntimeEndpoint {
-        for name in try await load(into: containerRuntimeEndpoint) {
-          StandardOutput.print("imported \(name)")
-        }
-        return
+      var archives: [ImageArchive] = []
+      for source in sources { archives.append(try await ImageArchive(source)) }
+      try await targets.forEach { store, node in
+        if builtIn { try await store.installBuiltInImages() }
+        var names = builtIn ? [BuiltInImages.pause, BuiltInImages.demo] : []
+        for archive in archives { names += try await store.import(archive) }
+        for name in names { ImageCommand.print("imported \(name)", on: node) }
       }
-      var hasFailed = false
-      for node in try nodes() {
-        do {
-          guard let socket = node.runtimeSocket else {
-            throw CommandFailure("it is not running. Start it with `tern up`, and import again.")
+    }
+  }
+
+  struct List: AsyncParsableCommand {
+    private struct Row: Encodable {
+      /// Absent for this machine's own runtime.
+      var node: String?
+      var name: String
+      var digest: String
+      var size: String
+    }
+
+    static let configuration = CommandConfiguration(abstract: "List the images that nodes have.")
+
+    @OptionGroup var targets: ImageTargets
+
+    @Option(help: ArgumentHelp("Output format. JSON is one array on standard output.", valueName: "format"))
+    var output = OutputFormat.text
+
+    func run() async throws {
+      var rows: [Row] = []
+      var failure: (any Error)?
+      do {
+        try await targets.forEach { store, node in
+          rows += try await store.list().map {
+            Row(node: node, name: $0.name, digest: $0.digest, size: $0.size)
           }
-          for name in try await load(into: socket) { StandardOutput.print("\(node.name): imported \(name)") }
-        } catch {
-          StandardError.print("\(node.name): \(error)")
-          hasFailed = true
+        }
+      } catch {
+        guard !rows.isEmpty else { throw error }
+        failure = error
+      }
+      let skipped = rows.contains { $0.node != nil } ? 0 : 1
+      var table = Table(
+        Array([("NODE", .left), ("IMAGE", .left), ("DIGEST", .left), ("SIZE", .right)].dropFirst(skipped)))
+      for row in rows {
+        table.add(
+          Array([row.node ?? "", row.name, String(row.digest.prefix(19)), row.size].dropFirst(skipped)))
+      }
+      try output.print(rows, text: table.text())
+      if let failure { throw failure }
+    }
+  }
+
+  struct Remove: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      abstract: "Remove images from nodes.",
+      discussion: "Running containers are not affected. It fails if no node has one of the images.")
+
+    @Argument(help: ArgumentHelp("Names of images, as in a Pod.", valueName: "image"))
+    var names: [String]
+
+    @OptionGroup var targets: ImageTargets
+
+    func run() async throws {
+      var missing = names
+      try await targets.forEach { store, node in
+        for name in names {
+          guard let removed = try await store.remove(name) else { continue }
+          missing.removeAll { $0 == name }
+          ImageCommand.print("removed \(removed)", on: node)
         }
       }
-      if hasFailed { throw CommandFailure() }
-    }
-
-    private func nodes() throws -> [LocalNode] {
-      let configuration = try cluster.selection.load()
-      let directory = cluster.selection.dataDirectory(of: configuration)
-      try DirectoryLock.checkReadable(directory + "/node-1")
-      let host = NodeHost(dataDirectory: directory)
-      let nodes = host.nodes.filter { $0.number <= configuration.nodes?.count ?? 0 }
-      guard host.isActive, !nodes.isEmpty else {
-        throw CommandFailure(
-          "no cluster with real nodes is running in \(directory). Pass the same --config or --data-dir as to "
-            + "`tern up`, or name a containerd with --container-runtime-endpoint.")
+      guard missing.isEmpty else {
+        throw CommandFailure("no node has \(missing.joined(separator: ", ")). See `tern image list`.")
       }
-      if let unknown = node.first(where: { !nodes.map(\.name).contains($0) }) {
-        throw ValidationError("--node: the cluster has no node named '\(unknown)'")
-      }
-      return nodes.filter { node.isEmpty || node.contains($0.name) }
     }
+  }
 
-    /// Returns the names of the images.
-    private func load(into endpoint: String) async throws -> [String] {
-      let store = ImageStore(endpoint: endpoint)
-      if builtIn { try await store.installBuiltInImages() }
-      var names = builtIn ? [BuiltInImages.pause, BuiltInImages.demo] : []
-      for file in files { names += try await store.importArchive(at: file) }
-      return names
-    }
+  private static func print(_ line: String, on node: String?) {
+    StandardOutput.print((node.map { $0 + ": " } ?? "") + line)
   }
 }

@@ -85,6 +85,15 @@ struct RealNodeOptions: ParsableArguments {
 
   @Option(
     help: ArgumentHelp(
+      "Where containerd looks for a registry's images first, such as docker.io=https://mirror.example.com. May be "
+        + "repeated.", valueName: "registry=url"))
+  var registryMirror: [String] = []
+
+  @Option(help: ArgumentHelp("A registry that serves plain HTTP. May be repeated.", valueName: "host:port"))
+  var httpRegistry: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
       "Comma-separated components not to run: kubelet, proxy, dns, node-network.", valueName: "names"))
   var without: [String] = []
 
@@ -110,7 +119,9 @@ struct RealNodeOptions: ParsableArguments {
       clusterCidr, clientCAFile, cloudProvider, containerRuntimeEndpoint,
     ]
     return joinOnly || values.contains { $0 != nil }
-      || [without, kubeletArg, proxyArg, dnsArg, nodeNetworkArg].contains { !$0.isEmpty }
+      || [without, kubeletArg, proxyArg, dnsArg, nodeNetworkArg, registryMirror, httpRegistry].contains {
+        !$0.isEmpty
+      }
   }
 
   func plan() throws -> NodePlan {
@@ -154,6 +165,10 @@ struct RealNodeOptions: ParsableArguments {
     guard plan.kubeconfig.isEmpty ? bootstrapKubeconfig == nil : join == nil else {
       throw ValidationError("give either --join, or --kubeconfig with an optional --bootstrap-kubeconfig")
     }
+    let registries = try RegistryHosts(mirrors: registryMirror, httpRegistries: httpRegistry)
+    guard registries.isEmpty || !joinOnly else {
+      throw ValidationError("--registry-mirror and --http-registry belong to the command that runs the node")
+    }
     let state = NodeState(directory: stateDir)
     let joining = try clusterJoin(state, logger)
     guard joining != nil || state.hasJoined || !plan.kubeconfig.isEmpty else {
@@ -175,6 +190,7 @@ struct RealNodeOptions: ParsableArguments {
     }
     let lock = try DirectoryLock(runDir)
     defer { withExtendedLifetime(lock) {} }
+    if plan.components.contains(.kubelet) { await install(registries, logger) }
     await NodePreparation.prepare(&plan, logger: logger)
     try await BlockingThread.run { [plan, runDir] in
       var supervisor = NodeSupervisor(plan, runDirectory: runDir, logger: logger)
@@ -211,6 +227,18 @@ struct RealNodeOptions: ParsableArguments {
     }
     for problem in problems { logger.warning("\(problem)") }
     return runtime
+  }
+
+  /// A failure does not stop the node, whose pods may not need these registries.
+  private func install(_ registries: RegistryHosts, _ logger: Logger) async {
+    let endpoint = containerRuntimeEndpoint ?? InstalledRuntime.defaultEndpoint
+    let runtime = registries.isEmpty ? nil : try? await InstalledRuntime(endpoint: endpoint)
+    if let problem = runtime.flatMap(RegistryHosts.problem) { logger.error("\(problem)") }
+    do {
+      try registries.write(to: runtime?.registryDirectory ?? RegistryHosts.defaultDirectory)
+    } catch {
+      logger.error("\(error)")
+    }
   }
 
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.

@@ -1,4 +1,3 @@
-import Glibc
 import Host
 import Programs
 
@@ -36,45 +35,42 @@ package struct ImageStore: Sendable {
     try await run(["tag", BuiltInImages.pause, name])
   }
 
-  /// Imports an OCI or Docker archive, and returns the names of its images.
-  @discardableResult
-  package func importArchive(at path: String) async throws -> [String] {
-    try Self.checkArchive(at: path)
-    let output = try await run(["import", Directories.absolute(path)])
-    guard !output.isEmpty else {
-      throw CommandFailure("\(path) holds no image with a name. Save the image by its name, not by its ID.")
+  /// Returns the names of the archive's images.
+  package func `import`(_ archive: ImageArchive) async throws -> [String] {
+    // By default containerd 2 cuts the names short, and accepts an image that has nothing for this machine.
+    let isVersion1 = try await Self.ctr.run(["--version"]).split(separator: " ").contains {
+      $0.trimmingPrefix("v").hasPrefix("1.")
     }
-    return output.split(separator: "\n").compactMap(Self.importedName)
+    let output = try await run(["import"] + (isVersion1 ? [] : ["--local"]) + [archive.path])
+    // Each line is "unpacking NAME (DIGEST)...done".
+    let names = output.split(separator: "\n").compactMap { line -> String? in
+      let words = line.split(separator: " ")
+      return words.first == "unpacking" ? words.dropFirst().first.map(String.init) : nil
+    }
+    guard !names.isEmpty else {
+      throw CommandFailure(
+        "\(archive.name) holds no image with a name. Save the image by its name, not by its ID.")
+    }
+    return names
   }
 
-  /// containerd 1 prints "unpacking NAME (DIGEST)...done", and containerd 2 "NAME saved".
-  private static func importedName(in line: Substring) -> String? {
-    let words = line.split(whereSeparator: \.isWhitespace).map(String.init)
-    guard words.count >= 2 else { return nil }
-    if words[0] == "unpacking" { return words[1] }
-    return words[1] == "saved" ? words[0] : nil
+  package func list() async throws -> [StoredImage] {
+    StoredImage.shown(of: StoredImage.all(in: try await run(["list"])))
   }
 
-  /// Throws unless the file can be read and begins like a tar archive.
-  package static func checkArchive(at path: String) throws {
-    let file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-    defer { if file >= 0 { close(file) } }
-    var start = [UInt8](repeating: 0, count: 512)
-    guard file >= 0, pread(file, &start, start.count, 0) >= 0 else {
-      throw CommandFailure("cannot read \(path): \(String(cString: strerror(errno)))")
-    }
-    if start.starts(with: [0x1F, 0x8B]) {
-      throw CommandFailure("\(path) is compressed. Unpack it with gunzip first.")
-    }
-    guard start[257...].starts(with: "ustar".utf8) else {
-      throw CommandFailure("\(path) is not a tar archive. Make one with `docker save` or `podman save`.")
-    }
+  /// Returns the image's whole name, or nil if containerd does not have it.
+  package func remove(_ name: String) async throws -> String? {
+    let names = try StoredImage.removal(of: name, from: StoredImage.all(in: try await run(["list"])))
+    if !names.isEmpty { try await run(["remove", "--sync"] + names) }
+    return names.first
   }
+
+  private static var ctr: Program { Program(ProgramDirectories.path(of: "ctr") ?? "ctr") }
 
   @discardableResult
   private func run(_ arguments: [String], input: [UInt8] = []) async throws -> String {
     // CRI sees only this namespace.
-    try await Program(ProgramDirectories.path(of: "ctr") ?? "ctr").run(
+    try await Self.ctr.run(
       ["--address", socket, "--namespace", "k8s.io", "images"] + arguments, input: input,
       timeout: .seconds(3600))
   }

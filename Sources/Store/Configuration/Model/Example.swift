@@ -110,6 +110,10 @@ extension ClusterConfiguration {
     # Whether real nodes and their pods reach the outside, for example to pull images. This turns on IP forwarding
     # until `tern down`.
     #masquerade = true
+    # Where real nodes look for a registry's images first.
+    #registry-mirrors = ["docker.io=https://mirror.example.com"]
+    # Registries without TLS. "localhost" is this machine, whose registry must listen on the nodes' network too.
+    #http-registries = ["localhost:5000"]
 
     # Scheduled snapshots, for `tern snapshot restore`. Without this section none are saved.
     #[snapshots]

@@ -32,6 +32,9 @@ package struct NodeConfiguration: Hashable, Sendable {
   package var ranges = Ranges()
   /// Whether real nodes and their pods reach the outside through this machine's address.
   package var masquerades = true
+  /// The values of `tern node --registry-mirror` and `--http-registry` for real nodes. `tern up` parses them.
+  package var registryMirrors: [String] = []
+  package var httpRegistries: [String] = []
 
   package init(count: Int) {
     self.count = count

@@ -19,6 +19,8 @@ enum NodesReader {
     nodes.ranges.services = range("service-network", prefixes: 12...24, &table, &findings)
     nodes.ranges.loadBalancers = range("load-balancer-pool", prefixes: 16...30, &table, &findings)
     nodes.masquerades = table.boolean("masquerade", &findings) ?? nodes.masquerades
+    nodes.registryMirrors = table.strings("registry-mirrors", &findings)
+    nodes.httpRegistries = table.strings("http-registries", &findings)
     if let duration = seconds("lease-duration", from: "2s", to: "1h", &table, &findings) {
       nodes.leaseDuration = duration
     }

@@ -4,6 +4,7 @@ import Glibc
 import Host
 import KubeObject
 import LocalNodes
+import NodeSupervisor
 
 /// `tern up`: starts those servers of a cluster that are not running, as child processes.
 package enum ClusterStartup {
@@ -57,6 +58,13 @@ package enum ClusterStartup {
         kind: .master, addresses: [member.client, member.peer, member.metrics])
     }
     let user = InvokingUser(dataDirectory: parent, hasRealNodes: host.isActive)
+    do throws(CommandFailure) {
+      let nodes = configuration.nodes
+      _ = try RegistryHosts(
+        mirrors: nodes?.registryMirrors ?? [], httpRegistries: nodes?.httpRegistries ?? [])
+    } catch {
+      throw CommandFailure("[nodes]: \(error)", status: .configuration)
+    }
     let runtime = try NodeRuntime.prepare(configuration, on: host, user: user)
     if let plan = runtime.plan { NodeEnvironment.exemptFromProxies(plan) }
     let apiServers = try configuration.kubernetes.map { kubernetes in

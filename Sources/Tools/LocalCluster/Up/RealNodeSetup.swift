@@ -43,10 +43,11 @@ struct RealNodeSetup {
   }
 
   /// The arguments of `tern` in the node.
-  func arguments(leaseDuration: Duration) -> [String] {
+  func arguments(for nodes: NodeConfiguration) -> [String] {
     let files = LocalNode.kubernetesMountPoint
     var kubelet = [
-      "--pod-manifest-path=\(files)/manifests", "--node-lease-duration=\(leaseDuration.components.seconds)s",
+      "--pod-manifest-path=\(files)/manifests",
+      "--node-lease-duration=\(nodes.leaseDuration.components.seconds)s",
     ]
     if credentials.canSign {
       kubelet += ["--tls-cert-file=\(files)/kubelet.crt", "--tls-private-key-file=\(files)/kubelet.key"]
@@ -57,7 +58,26 @@ struct RealNodeSetup {
       node.name, "--node-ip", plan.node(node.number).text, "--cluster-dns", plan.clusterDNS.text,
       "--cluster-cidr",
       plan.pods.text,
-    ] + kubelet.map { "--kubelet-arg=" + $0 }
+    ] + kubelet.map { "--kubelet-arg=" + $0 } + Self.registryArguments(for: nodes, machine: plan.gateway)
+  }
+
+  /// A node has a loopback interface of its own, so the machine's registry is a mirror at the machine's address.
+  static func registryArguments(for nodes: NodeConfiguration, machine: IPAddress) -> [String] {
+    func fromNode(_ host: Substring) -> String {
+      let name = host.prefix { $0 != ":" && $0 != "/" }
+      return ["localhost", "127.0.0.1"].contains(name)
+        ? machine.text + host.dropFirst(name.count) : String(host)
+    }
+    let mirrors = nodes.registryMirrors.map { mirror in
+      let parts = mirror.split(separator: "://", maxSplits: 1)
+      return "--registry-mirror=" + (parts.count == 2 ? "\(parts[0])://\(fromNode(parts[1]))" : mirror)
+    }
+    return mirrors
+      + nodes.httpRegistries.flatMap { registry in
+        let host = fromNode(registry[...])
+        return ["--http-registry=" + host]
+          + (host == registry ? [] : ["--registry-mirror=\(registry)=http://\(host)"])
+      }
   }
 }
 

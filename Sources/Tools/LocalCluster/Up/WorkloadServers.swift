@@ -62,7 +62,7 @@ struct WorkloadServers {
         [
           "node-machine", "--data-dir", host.directory, "--number", "\(node.number)", "--api-servers",
           apiServers.map { "\($0)" }.joined(separator: ","), "--",
-        ] + setup.arguments(leaseDuration: nodes.leaseDuration))
+        ] + setup.arguments(for: nodes))
       server.canPause = false
       return server
     }

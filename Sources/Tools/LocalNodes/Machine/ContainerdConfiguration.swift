@@ -29,6 +29,8 @@ struct ContainerdConfiguration {
       [plugins."io.containerd.grpc.v1.cri".cni]
         bin_dir = \(plugins)
         conf_dir = "/etc/cni/net.d"
+      [plugins."io.containerd.grpc.v1.cri".registry]
+        config_path = "/etc/containerd/certs.d"
 
       """ + unpacking
   }
