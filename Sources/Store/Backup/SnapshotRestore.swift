@@ -37,6 +37,9 @@ package struct SnapshotRestore {
   package var revisionBump: Int64 = 0
   /// Makes the cluster ID differ from that of another restore of the same file.
   package var token = ""
+  /// The restored store lacks the keys with these prefixes, and then gets `addedKeys`.
+  package var removedPrefixes: [String] = []
+  package var addedKeys: [(key: String, value: [UInt8])] = []
 
   /// Restores the members of a cluster.conf: the one named, or else all.
   package init(path: String, cluster selection: ClusterSelection, member name: String?) throws(CommandFailure)
@@ -130,6 +133,7 @@ package struct SnapshotRestore {
           try copyKeyspace(from: reader, sha256: sha256, to: path, member: member)
         }
       }
+      for (_, data) in targets { try editKeyspace(in: data.directory + "/keyspace") }
       let incarnation = UInt64.random(in: 0 ... .max)
       for (member, data) in targets {
         try data.initialize(member, of: cluster, incarnation: incarnation, with: targets.map(\.0))
@@ -156,6 +160,28 @@ package struct SnapshotRestore {
     try checkUnchanged(digest, sha256: sha256)
     try file.commit()
     progress.finish()
+  }
+
+  /// No client sees the keys as they were, because this precedes the member's first start.
+  private func editKeyspace(in directory: String) throws {
+    let removals = removedPrefixes.map { prefix in
+      // UTF-8 has no byte 0xFF.
+      let range = KeyRange(start: Array(prefix.utf8), end: .before(Array(prefix.utf8) + [0xFF]))
+      return Command.delete(DeleteRequest(range: range))
+    }
+    let commands = removals + addedKeys.map { .put(PutRequest(key: Array($0.key.utf8), value: $0.value)) }
+    guard !commands.isEmpty else { return }
+    let store = try VersionStore.open(directory: directory)
+    let position = store.position
+    let entries = try zip(1..., commands).map {
+      CommittedEntry(
+        index: position.appliedIndex + $0, term: position.appliedTerm, payload: try CommandCodec.encode($1))
+    }
+    // With the default system state, no alarm of the old cluster refuses the writes.
+    _ = try store.write { writer throws(KeyspaceError) in
+      try Apply.apply(entries, to: &writer, collectsPrevious: false)
+    }
+    _ = try store.checkpoint()
   }
 
   /// Converts once, and copies the result for the other members.

@@ -18,11 +18,11 @@ package struct SnapshotStatus: Encodable, Sendable {
     var roles: Int
   }
 
-  var file: String
-  var revision: Int64
+  package var file: String
+  package var revision: Int64
   /// -1 if the history was never compacted.
   var compactRevision: Int64
-  var keys: Int64
+  package var keys: Int64
   var leases: Int64
   var sizeBytes: Int
   /// Of the file without its last 32 bytes, which hold this checksum; of all of it if it has none.

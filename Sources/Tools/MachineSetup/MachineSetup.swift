@@ -74,8 +74,8 @@ package struct MachineSetup: Sendable {
   }
 
   private func lock() throws -> DirectoryLock {
-    do { return try DirectoryLock(layout.runDirectory + "-setup") } catch  where error.status == .busy {
-      throw CommandFailure("another `tern init` or `tern join` is running on this machine", status: .busy)
+    do { return try DirectoryLock(layout.setupLockDirectory) } catch  where error.status == .busy {
+      throw CommandFailure("another `tern init`, `join` or `reset` is running on this machine", status: .busy)
     }
   }
 

@@ -33,6 +33,12 @@ package enum MasterMembership {
     }
   }
 
+  /// Returns why `remove` would refuse, or nil. Throws unless the store has a quorum.
+  package static func refusal(toRemove name: String, from machine: Machine) async throws -> String? {
+    var observer = try MembershipObserver(machine)
+    return try await observer.observe().objection(toRemoving: name).map { "cannot remove \(name): \($0)." }
+  }
+
   static func removeMember(_ id: UInt64, _ store: EtcdClient) async throws {
     let _: Etcdserverpb_MemberRemoveResponse = try await store.unary(
       RPC.Cluster.memberRemove, Etcdserverpb_MemberRemoveRequest.with { $0.id = id }, kind: .write)

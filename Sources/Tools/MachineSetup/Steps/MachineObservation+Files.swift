@@ -28,10 +28,11 @@ extension MachineObservation {
     }
     pins = authorities.flatMap { (try? Certificate.all(pem: $0)) ?? [] }.map(ClusterInfo.pin)
 
-    // Keys and members' data are in subdirectories. Old snapshots do no harm.
+    // Keys and members' data are in subdirectories. Old snapshots and volumes do no harm.
     traces = entries(layout.stateDirectory).filter { !$0.hasPrefix(".") && $0 != "lost+found" }
       .map { layout.stateDirectory + "/" + $0 }
-      .filter { $0 != layout.snapshotDirectory && ($0 == layout.settingsFile || !entries($0).isEmpty) }
+      .filter { $0 != layout.snapshotDirectory && $0 != layout.volumeDirectory }
+      .filter { $0 == layout.settingsFile || !entries($0).isEmpty }
     if NodeState(directory: layout.nodeDirectory).hasJoined { traces.append(layout.nodeDirectory) }
     let wanted = layout.root + "/etc/systemd/system/multi-user.target.wants"
     traces += entries(wanted).filter { $0.hasPrefix("tern-master@") || $0 == "tern-node.service" }

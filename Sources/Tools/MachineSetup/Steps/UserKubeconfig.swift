@@ -1,10 +1,10 @@
 internal import Glibc
 internal import Host
 internal import KubeClient
-internal import MachineState
+package import MachineState
 
 /// Gives whoever has run the command, through sudo or not, an administrator's `~/.kube/config`.
-enum UserKubeconfig {
+package enum UserKubeconfig {
   /// Never replaces a file. Returns its path if it is the cluster's, and otherwise what the user can do.
   static func install(on machine: Machine, owner: ServiceUser) -> (path: String?, note: String) {
     let source = machine.layout.adminKubeconfig
@@ -40,6 +40,20 @@ enum UserKubeconfig {
         """
       )
     }
+  }
+
+  /// Returns the user's file if it is for this master's cluster, and nothing has been added to it.
+  package static func installed(from layout: MachineLayout) -> (path: String, user: ServiceUser)? {
+    let id = KubeConfig.processEnvironment("SUDO_UID").flatMap { UInt32($0) }
+    guard let (user, directory) = try? account(id) else { return nil }
+    let path = directory + "/.kube/config"
+    let own = try? ServiceUser.find().accessingFiles { try KubeConfig.load(path: layout.adminKubeconfig) }
+    let isOurs = try? user.accessingFiles {
+      let config = try KubeConfig.load(path: path)
+      return try [own?.trust, .caBundle(.file(layout.credentials + "/ca.crt"))].contains(config.trust)
+        && SmallFile.read(path) == config.fileContents(user: "admin")
+    }
+    return isOurs == true ? (path, user) : nil
   }
 
   private static func account(_ id: UInt32?) throws -> (user: ServiceUser, home: String) {

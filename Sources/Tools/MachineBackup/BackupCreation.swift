@@ -1,0 +1,109 @@
+internal import Backup
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+package import MachineState
+internal import Reporting
+internal import SnapshotFile
+
+/// `tern backup`: writes the file from which `ClusterBackup` rebuilds the cluster.
+package struct BackupCreation: Sendable {
+  /// The property names are the keys of `--output json`.
+  package struct Report: Encodable, Sendable {
+    var file: String
+    var time: String
+    var sizeBytes: Int
+    var encrypted: Bool
+    var revision: Int64
+    var keys: Int64
+    /// Files that the machine's arguments name.
+    var notIncluded: [String]
+
+    package var text: String {
+      "saved \(file): \(Text.bytes(Int64(sizeBytes))), \(encrypted ? "encrypted" : "not encrypted"), "
+        + "\(keys) keys at revision \(revision)"
+    }
+  }
+
+  private let machine: Machine
+  private let user: ServiceUser
+  private let passphrase: String?
+
+  package init(on machine: Machine, as user: ServiceUser, passphrase: String?) {
+    self.machine = machine
+    self.user = user
+    self.passphrase = passphrase
+  }
+
+  /// A file at `path` is replaced only by a complete and verified backup. With `snapshot`, that file takes the
+  /// place of the running store.
+  package func run(to path: String, snapshot: String? = nil) async throws -> Report {
+    let file = try PartialFile(path: path)
+    defer { file.close() }
+    let settings = try user.accessingFiles { try ClusterSettings.load(machine.layout) }
+    if let snapshot {
+      let status = try await BlockingThread.run { try SnapshotStatus.verify(snapshot) }
+      return try await write(file, to: path, settings: settings, snapshot: status)
+    }
+    // The snapshot is not encrypted, so it stays off the backup's disk, in a directory that only root can read.
+    let directory = machine.layout.nodeDirectory + "/backup"
+    if let process = DirectoryLock.holder(of: directory) {
+      throw CommandFailure(
+        "process \(process) is making a backup. Wait until it has finished.", status: .busy)
+    }
+    let lock = try DirectoryLock(directory)
+    let temporary = directory + "/snapshot.db"
+    defer { withExtendedLifetime(lock) { _ = unlink(temporary) } }
+    let own = settings.masters.filter { $0.name == machine.configuration.name }
+    let store = try machine.store(on: own + settings.masters.filter { !own.contains($0) })
+    let status: SnapshotStatus
+    do {
+      status = try await SnapshotSave.run(to: temporary, from: store)
+    } catch {
+      throw CommandFailure(
+        "\(error)\nTo make a backup without the running store, pass --snapshot with a file from "
+          + "\(machine.layout.snapshotDirectory).")
+    }
+    let report = try await write(file, to: path, settings: settings, snapshot: status)
+    await record(report)
+    return report
+  }
+
+  private func write(
+    _ file: PartialFile, to path: String, settings: ClusterSettings, snapshot: SnapshotStatus
+  ) async throws -> Report {
+    let manifest = BackupManifest(
+      time: Timestamp(seconds: Timestamp.now().seconds), settings: settings,
+      keys: try user.accessingFiles { try SharedKeys(reading: machine.layout) },
+      arguments: machine.configuration.arguments)
+    StandardError.print("writing and verifying \(path)")
+    try await BlockingThread.run {
+      try BackupWriter.write(
+        manifest, snapshot: SnapshotReader(path: snapshot.file), to: file, passphrase: passphrase)
+      _ = try ClusterBackup(file: file.partialPath, passphrase: passphrase)
+      try file.commit()
+    }
+    for named in manifest.namedPaths {
+      StandardError.print(
+        "warning: \(machine.layout.configurationFile) names \(named), which is not in the backup. Keep a copy."
+      )
+    }
+    if passphrase == nil {
+      StandardError.print("warning: the file is not encrypted. Whoever reads it controls the cluster.")
+    }
+    return Report(
+      file: Directories.absolute(path), time: manifest.time.text, sizeBytes: file.size,
+      encrypted: passphrase != nil, revision: snapshot.revision, keys: snapshot.keys,
+      notIncluded: manifest.namedPaths)
+  }
+
+  private func record(_ report: Report) async {
+    let last = LastBackup(time: .now(), master: machine.configuration.name, file: report.file)
+    do {
+      try await machine.withStore { try await last.write(to: $0) }
+    } catch {
+      StandardError.print("warning: the backup is complete, but `tern doctor` will not know of it: \(error)")
+    }
+  }
+}

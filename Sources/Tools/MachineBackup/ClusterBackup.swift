@@ -1,0 +1,92 @@
+internal import Backup
+internal import Configuration
+package import Host
+internal import KubeClient
+package import KubeObject
+package import MachineState
+internal import SnapshotFile
+
+/// A verified file of `tern backup`.
+package struct ClusterBackup: Sendable {
+  /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,
+  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup.
+  private static let droppedPrefixes = [
+    "/tern/", "/registry/masterleases/", "/registry/secrets/kube-system/master-token-",
+  ]
+
+  private let file: String
+  private let passphrase: String?
+  private let manifest: BackupManifest
+  private let sha256: [UInt8]
+
+  /// With the masters of the time of the backup.
+  package var settings: ClusterSettings { manifest.settings }
+  package var keys: SharedKeys { manifest.keys }
+  /// Those of the `MachineConfiguration` of the master that made the backup.
+  package var arguments: [MachineConfiguration.Role: [String]] { manifest.arguments }
+  /// The absolute paths in `arguments`. Their files are not in the backup.
+  package var namedPaths: [String] { manifest.namedPaths }
+  package var time: Timestamp { manifest.time }
+
+  /// Reads and verifies the whole file, and writes nothing.
+  package init(file: String, passphrase: String?) throws(CommandFailure) {
+    self.file = file
+    self.passphrase = passphrase
+    do {
+      (manifest, sha256) = try BackupReader(path: file, passphrase: passphrase).read()
+    } catch {
+      throw Self.failure(error, in: file)
+    }
+  }
+
+  /// Writes the data directory of the machine's member, which must be empty or hold an interrupted restore. The
+  /// store gets the master's copy of the settings, or else the service would configure the lost masters again.
+  package func restoreStore(for machine: Machine, as user: ServiceUser) async throws {
+    try await BlockingThread.run {
+      do {
+        // Only root may be able to open the backup.
+        let reader = try BackupReader(path: file, passphrase: passphrase)
+        try user.accessingFiles { try restoreStore(for: machine, from: reader) }
+      } catch {
+        throw Self.failure(error, in: file)
+      }
+    }
+  }
+
+  private func restoreStore(for machine: Machine, from reader: BackupReader) throws {
+    let (layout, name) = (machine.layout, machine.configuration.name)
+    // It is never committed, so it is removed at the end. No machine's name has an underscore.
+    let snapshot = try PartialFile(path: layout.stateDirectory + "/restored_snapshot")
+    defer { snapshot.close() }
+    guard try reader.read({ try snapshot.append($0[...]) }).sha256 == sha256 else {
+      throw BackupProblem.altered
+    }
+    var restore = try SnapshotRestore(
+      path: snapshot.partialPath,
+      cluster: ClusterSelection(file: layout.storeConfigurationFile, dataDirectory: nil), member: name)
+    let now = Timestamp.now()
+    restore.revisionBump = Self.revisionBump(ageSeconds: now.seconds - time.seconds)
+    restore.token = now.microText
+    restore.removedPrefixes = Self.droppedPrefixes
+    restore.addedKeys = [
+      (SettingsStore.key, try ClusterSettings.load(layout).encoded()),
+      (LastBackup.key, LastBackup(time: time, master: name, file: Directories.absolute(file)).encoded),
+    ]
+    _ = try restore.run()
+  }
+
+  /// Clients must not meet a revision below one that they have seen. The bump grows faster than a store can write,
+  /// so that holds for an old backup, and for one that is restored a second time.
+  static func revisionBump(ageSeconds: Int64) -> Int64 {
+    1_000_000_000 + 1_000_000 * min(max(ageSeconds, 0), 1 << 31)
+  }
+
+  private static func failure(_ error: any Error, in file: String) -> CommandFailure {
+    switch error {
+    case let failure as CommandFailure: failure
+    case let problem as BackupProblem: CommandFailure("\(file) \(problem)")
+    case SnapshotFileError.unreadable: CommandFailure("\(error)", status: .unreadable)
+    default: CommandFailure("\(error)")
+    }
+  }
+}

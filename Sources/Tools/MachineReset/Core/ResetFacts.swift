@@ -1,0 +1,89 @@
+internal import KubeObject
+internal import MachineState
+
+/// What `tern reset` has found on the machine and in its cluster.
+struct ResetFacts: Sendable {
+  enum Membership: Equatable, Sendable {
+    /// It has never got as far as joining, has left, or was replaced.
+    case outside
+    /// `problem` says why the API does not respond.
+    case node(name: String, problem: String?)
+    /// `refusal` says why the others cannot do without it.
+    case master(name: String, refusal: String?)
+    /// `mayHaveBackup` is false only if the store has said that there is none.
+    case lastMaster(cluster: String, mayHaveBackup: Bool)
+    case masterWithoutQuorum(name: String, problem: String)
+    /// It has a member's data, but no configuration that says how to reach the others.
+    case unmanagedMaster(member: String)
+  }
+
+  enum Runtime: Equatable, Sendable {
+    /// With the number of the kubelet's sandboxes.
+    case running(pods: Int)
+    case down(problem: String)
+    case notInstalled
+  }
+
+  var paths: ResetPaths
+  var membership = Membership.outside
+  var runtime = Runtime.notInstalled
+  /// Tern's units that are active or enabled.
+  var units: [String] = []
+  var floatingAddress: IPAddress?
+  /// The one that `init` or `join` has written for the user, if it is unchanged.
+  var kubeconfig: String?
+  /// The names in each of `ResetPaths.directories` that exists.
+  var entries: [String: [String]] = [:]
+  /// Those of them that are symbolic links.
+  var links: Set<String> = []
+  var mountPoints: [String] = []
+
+  var layout: MachineLayout { paths.layout }
+
+  func has(_ path: String) -> Bool {
+    guard entries[path] == nil, !links.contains(path) else { return true }
+    let (directory, name) = ResetPaths.split(path)
+    return entries[directory]?.contains(name) == true
+  }
+
+  /// The kubelet's directories, cgroups and containers are the same as those of upstream's, so they count as Tern's
+  /// only beside one of these. A reset removes these last.
+  var hasRunNode: Bool { has(layout.nodeDirectory) || has(paths.networkFile) }
+}
+
+/// The places that a reset looks at, beside those of `MachineLayout`.
+struct ResetPaths: Sendable {
+  let layout: MachineLayout
+  /// Where the runtime looks for CNI networks.
+  var networkDirectory: String
+  /// Where it looks for the mirrors of registries, if it says.
+  var registryDirectory: String?
+
+  init(_ layout: MachineLayout) {
+    self.layout = layout
+    networkDirectory = layout.root + "/etc/cni/net.d"
+  }
+
+  var kubelet: String { layout.root + "/var/lib/kubelet" }
+  var podLogs: [String] { [layout.root + "/var/log/pods", layout.root + "/var/log/containers"] }
+  var nodeRunDirectory: String { layout.root + "/run/tern" }
+  var shutdownDirectory: String { layout.root + "/run/tern-shutdown" }
+  var networkFile: String { networkDirectory + "/10-tern.conflist" }
+  var networkState: String { layout.root + "/var/lib/cni" }
+  /// A node's last file of a join.
+  var joinFile: String { layout.nodeDirectory + "/node.json" }
+
+  var directories: [String] {
+    [
+      layout.stateDirectory, layout.snapshotDirectory, layout.volumeDirectory, layout.nodeDirectory,
+      layout.runDirectory,
+    ]
+      + [kubelet, nodeRunDirectory, shutdownDirectory] + podLogs
+      + [networkDirectory, Self.split(layout.configurationFile).directory]
+  }
+
+  static func split(_ path: String) -> (directory: String, name: String) {
+    guard let slash = path.lastIndex(of: "/") else { return (".", path) }
+    return (String(path[..<slash]), String(path[slash...].dropFirst()))
+  }
+}

@@ -1,0 +1,159 @@
+internal import ContainerRuntime
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeProxy
+package import Logging
+internal import MachineSetup
+package import MachineState
+internal import Netlink
+internal import NodeNetwork
+internal import NodeSupervisor
+internal import PodEnvironment
+internal import Programs
+
+/// `tern reset`: takes this machine out of its cluster, and removes what Tern has made on it.
+package struct MachineReset: Sendable {
+  /// The property names are the keys of `--output json`.
+  package struct Report: Encodable, Sendable {
+    package var steps: [String]
+    package var warnings: [String]
+    package var remains: [String]
+  }
+
+  private let observer: ResetObserver
+  private let paths: ResetPaths
+  private let plan: ResetPlan
+
+  /// Looks at the machine, and changes nothing. Throws if it must not be reset.
+  package init(options: ResetOptions, layout: MachineLayout = MachineLayout(), logger: Logger) async throws {
+    guard geteuid() == 0 else { throw CommandFailure("`tern reset` needs root. Use sudo.", status: .usage) }
+    observer = ResetObserver(layout: layout, logger: logger)
+    let facts = try await observer.observe()
+    paths = facts.paths
+    plan = ResetPlan(facts, options: options)
+    guard plan.refusals.isEmpty else {
+      throw CommandFailure((plan.refusals + ["Nothing was changed."]).joined(separator: "\n"))
+    }
+  }
+
+  package var preview: Report {
+    Report(steps: plan.steps.map(\.description), warnings: plan.warnings, remains: plan.remains)
+  }
+
+  /// Stops at the first step that fails, since the later ones remove what is needed to try it again.
+  package func run() async throws -> Report {
+    let directory = observer.layout.setupLockDirectory
+    if let process = DirectoryLock.holder(of: directory) {
+      throw CommandFailure("process \(process) is setting up or resetting this machine", status: .busy)
+    }
+    let lock = try DirectoryLock(directory)
+    defer {
+      try? FileTree.removeEntries(of: directory) { _ in true }
+      withExtendedLifetime(lock) { _ = rmdir(directory) }
+    }
+    var report = preview
+    for (index, step) in plan.steps.enumerated() {
+      StandardError.print("[\(index + 1)/\(plan.steps.count)] \(step)")
+      do {
+        try await carryOut(step, remains: &report.remains)
+      } catch {
+        throw CommandFailure("cannot \(step): \(error)\nCure that, and run `tern reset` again.")
+      }
+    }
+    return report
+  }
+
+  private func carryOut(_ step: ResetPlan.Step, remains: inout [String]) async throws {
+    let layout = observer.layout
+    switch step {
+    case .leaveMasters(let name):
+      guard let machine = observer.machine else { preconditionFailure("a master has a configuration") }
+      try await MasterMembership.remove(name, from: machine)
+    case .stop(let units):
+      try await stop(units)
+    case .retireNode(let name):
+      if !(await retireNode(name)) { remains.append(ResetPlan.remainingNode(name)) }
+    case .removePods:
+      try await observer.pods.remove()
+    case .removeCgroups:
+      // systemd would create the slice's cgroups again. With the cgroupfs driver there is none.
+      _ = try? await Program("systemctl").run(["stop", "kubepods.slice"])
+      try await BlockingThread.run { try PodCgroupRemoval.run(mountPoint: layout.root + "/sys/fs/cgroup") }
+    case .removeAddress(let address):
+      let addresses = try InterfaceAddresses()
+      for entry in try addresses.list() where entry.isTransient && entry.bytes == address.bytes {
+        try addresses.remove(entry)
+      }
+    case .removePodNetwork:
+      try await PodNetworkRemoval.run(stateDirectory: paths.networkState)
+    case .removeRules(let keepsNetworkFile):
+      try ProxyProcess.cleanUp()
+      // The run directory never has a CNI configuration.
+      let directory = keepsNetworkFile ? layout.runDirectory : paths.networkDirectory
+      try await NetworkConfigurator(cniDirectory: directory).removeAll()
+    case .removeRegistryHosts:
+      try RegistryHosts().write(to: paths.registryDirectory ?? RegistryHosts.defaultDirectory)
+    case .removeKubeconfig:
+      guard let (path, user) = UserKubeconfig.installed(from: layout) else { return }
+      try user.accessingFiles { try DurableFile.remove(path) }
+    case .removeFile(let path):
+      let (directory, name) = ResetPaths.split(path)
+      try FileTree.removeEntries(of: directory) { $0 == name }
+    case .clear(let directory, let kept):
+      try await BlockingThread.run { try FileTree.removeEntries(of: directory) { !kept.contains($0) } }
+      if directory != layout.stateDirectory { rmdir(directory) }
+    }
+  }
+
+  private func stop(_ units: [String]) async throws {
+    for unit in units {
+      try await Program("systemctl").run(["disable", "--now", unit], timeout: .seconds(200))
+    }
+    let node = paths.nodeRunDirectory
+    for directory in [observer.layout.runDirectory, node, node + "/dns/standby-lock", node + "/dns/dns-lock"]
+    {
+      // Only root can write these directories, and the lock proves that the process ID is current.
+      for signal in [SIGTERM, SIGKILL] {
+        guard let process = DirectoryLock.holder(of: directory), process > 1 else { break }
+        kill(process, signal)
+        let deadline = ContinuousClock.now + .seconds(60)
+        while DirectoryLock.holder(of: directory) != nil, .now < deadline {
+          try await Task.sleep(for: .milliseconds(20))
+        }
+      }
+    }
+    for member in observer.members {
+      guard let process = DirectoryLock.holder(of: observer.layout.dataDirectory(ofMember: member)) else {
+        continue
+      }
+      throw CommandFailure(
+        "process \(process) still runs the member \(member), and no unit of Tern has started it")
+    }
+  }
+
+  /// Returns whether the Node is gone. A node may not delete its own, so it reports itself not ready: its endpoints
+  /// and addresses then move at once, and the name is free for another join.
+  private func retireNode(_ name: String) async -> Bool {
+    let path = "/api/v1/nodes/" + name
+    do {
+      _ = try await observer.withAPI { try await $0.raw("DELETE", path) }
+      return true
+    } catch {
+      if (error as? APIStatus)?.code == 404 { return true }
+    }
+    let now = JSONValue.string(Timestamp.now().text)
+    let condition: JSONValue = [
+      "type": "Ready", "status": "False", "reason": "MachineReset", "message": "the machine was reset",
+      "lastHeartbeatTime": now, "lastTransitionTime": now,
+    ]
+    let patch: JSONValue = ["status": ["conditions": [condition]]]
+    _ = try? await observer.withAPI {
+      try await $0.raw(
+        "PATCH", path + "/status", body: patch.encoded(),
+        contentType: "application/strategic-merge-patch+json")
+    }
+    return false
+  }
+}

@@ -1,0 +1,143 @@
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import Logging
+internal import MachineBackup
+internal import MachineSetup
+internal import MachineState
+internal import NIOPosix
+internal import NodeSupervisor
+internal import PodEnvironment
+internal import Programs
+
+/// Finds the `ResetFacts`, and changes nothing. Any file may be missing or invalid, as after an interrupted `init`.
+struct ResetObserver: Sendable {
+  private static let separateUnits = [
+    "balancer", "node", "scheduler", "controller-manager", "cloud-controller-manager", "apiserver",
+  ]
+
+  let layout: MachineLayout
+  /// Nil without a valid configuration.
+  let machine: Machine?
+
+  init(layout: MachineLayout, logger: Logger) {
+    self.layout = layout
+    machine = try? Machine.load(layout: layout, logger: logger)
+  }
+
+  var pods: KubeletPods {
+    KubeletPods(endpoint: machine?.configuration.runtimeEndpoint ?? InstalledRuntime.defaultEndpoint)
+  }
+
+  /// The names of the members that have a data directory here.
+  var members: [String] {
+    let names = (try? FileTree.names(in: layout.stateDirectory)) ?? []
+    return names.filter { access(layout.dataDirectory(ofMember: $0) + "/identity", F_OK) == 0 }
+  }
+
+  func observe() async throws -> ResetFacts {
+    var facts = ResetFacts(paths: ResetPaths(layout))
+    if let runtime = try? await InstalledRuntime(endpoint: pods.endpoint) {
+      facts.paths.networkDirectory = runtime.networkDirectory ?? facts.paths.networkDirectory
+      facts.paths.registryDirectory = runtime.registryDirectory
+    }
+    for directory in facts.paths.directories {
+      facts.entries[directory] = try FileTree.names(in: directory)
+      var status = stat()
+      if lstat(directory, &status) == 0, status.st_mode & S_IFMT == S_IFLNK { facts.links.insert(directory) }
+    }
+    // The kernel writes a space in a path as an escape, which does not matter for the prefixes that are compared.
+    facts.mountPoints = String(
+      decoding: try SmallFile.read("/proc/self/mounts", limit: 256 << 20), as: UTF8.self
+    )
+    .split(separator: "\n").compactMap { $0.split(separator: " ").dropFirst().first.map(String.init) }
+    let settings = try? ServiceUser.find().accessingFiles { try ClusterSettings.load(layout) }
+    facts.floatingAddress = settings?.floatingAddress
+    facts.kubeconfig = UserKubeconfig.installed(from: layout)?.path
+    facts.units = await units()
+    facts.membership = await membership(settings, hasSettingsFile: facts.has(layout.settingsFile))
+    if facts.hasRunNode { facts.runtime = await runtime() }
+    return facts
+  }
+
+  private func units() async -> [String] {
+    let separate = Self.separateUnits + members.map { "master@" + $0 }
+    let wanted = (try? FileTree.names(in: layout.root + "/etc/systemd/system/multi-user.target.wants")) ?? []
+    let candidates = [MachineLayout.unit] + separate.map { "tern-\($0).service" }
+    var found: [String] = []
+    for unit in candidates + wanted.filter({ $0.hasPrefix("tern-master@") && !candidates.contains($0) }) {
+      let isActive = (try? await Program("systemctl").run(["is-active", "--quiet", unit])) != nil
+      if isActive || wanted.contains(unit) { found.append(unit) }
+    }
+    return found
+  }
+
+  private func runtime() async -> ResetFacts.Runtime {
+    do {
+      return .running(pods: try await pods.count())
+    } catch {
+      let isInstalled =
+        access(pods.socket, F_OK) == 0 || ["containerd", "crio"].contains { Program($0).path != nil }
+      return isInstalled ? .down(problem: "\(error)") : .notInstalled
+    }
+  }
+
+  private func membership(_ settings: ClusterSettings?, hasSettingsFile: Bool) async -> ResetFacts.Membership
+  {
+    if let machine, machine.isMaster {
+      if let settings { return await membership(of: machine, settings) }
+      return hasSettingsFile ? .unmanagedMaster(member: machine.configuration.name) : .outside
+    }
+    if let member = members.first { return .unmanagedMaster(member: member) }
+    var plan = NodePlan()
+    guard (try? NodeState(directory: layout.nodeDirectory).complete(&plan)) != nil, let name = plan.nodeName
+    else { return .outside }
+    do {
+      let node = try await withAPI { try await $0.raw("GET", "/api/v1/nodes/" + name).json() }
+      let addresses = node.array(at: "status", "addresses").compactMap { IPAddress($0.string(at: "address")) }
+      // Another machine has joined under this name.
+      if let own = machine?.configuration.address, !addresses.isEmpty, !addresses.contains(own) {
+        return .outside
+      }
+    } catch let status as APIStatus where status.code == 404 {
+      return .outside
+    } catch {
+      return .node(name: name, problem: "\(error)")
+    }
+    return .node(name: name, problem: nil)
+  }
+
+  private func membership(of machine: Machine, _ copy: ClusterSettings) async -> ResetFacts.Membership {
+    let name = machine.configuration.name
+    do {
+      let (stored, backup) = try await machine.withStore {
+        (try await SettingsStore($0).read(), try await LastBackup.read(from: $0))
+      }
+      let masters = (stored ?? copy).masters
+      // The name now belongs to the machine that has replaced this one.
+      if masters.contains(where: { $0.name == name && $0.address != machine.configuration.address }) {
+        return .outside
+      }
+      guard masters.map(\.name) != [name] else {
+        return .lastMaster(cluster: copy.name, mayHaveBackup: backup != nil)
+      }
+      return .master(name: name, refusal: try await MasterMembership.refusal(toRemove: name, from: machine))
+    } catch {
+      guard copy.masters.map(\.name) != [name] else {
+        return .lastMaster(cluster: copy.name, mayHaveBackup: true)
+      }
+      return .masterWithoutQuorum(name: name, problem: "\(error)")
+    }
+  }
+
+  /// A node of the separate units has credentials, but no configuration.
+  func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
+    if let machine { return try await machine.withAPI(body) }
+    var client = try KubeClient(
+      KubeConfig.load(path: layout.nodeKubeconfig), group: MultiThreadedEventLoopGroup.singleton)
+    defer { client.close() }
+    client.timeout = .seconds(10)
+    return try await body(client)
+  }
+}
