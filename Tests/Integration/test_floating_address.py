@@ -12,12 +12,14 @@ import socket
 import ssl
 import subprocess
 import threading
+import time
 
 import pytest
 
 from cluster import tern_binary
 from namespace_hosts import Hosts, network_of
 from polling import eventually
+from steady_requests import Client
 
 pytestmark = pytest.mark.tern
 
@@ -33,6 +35,11 @@ class Ready(http.server.BaseHTTPRequestHandler):
         self.send_response(200)
         self.send_header("Content-Length", "0")
         self.end_headers()
+
+    def do_POST(self):
+        """Takes longer than the silence after which a balancer that drains closes a connection."""
+        time.sleep(0.1)
+        self.do_GET()
 
     def handle(self):
         with contextlib.suppress(OSError):
@@ -171,12 +178,53 @@ def test_a_holder_whose_process_ends_or_freezes_loses_the_address(hosts, signal)
 
     balancers.signal(first, signal)
 
-    if signal != "KILL":
+    if signal == "STOP":
         assert_is_reset(idle)
+    idle.close()
     eventually(lambda: len(holders := balancers.holders()) == 1 and holders != [first])
     balancers.connect().close()
     cause = "is stopping" if signal == "TERM" else "is silent"
     assert any(f"{MASTERS[first]} {cause}" in balancers.log(host) for host in MASTERS)
+
+
+class Writer(Client):
+    """Repeats no request, and opens a new connection only when its last was closed."""
+
+    def __init__(self, address):
+        super().__init__(address)
+        context = ssl._create_unverified_context()
+        self.connection = http.client.HTTPSConnection(*address, context=context, timeout=30)
+
+    def step(self):
+        if self.connection.sock and select.select([self.connection.sock], [], [], 0)[0]:
+            self.connection.close()
+        self.connection.request("POST", "/", headers={"Padding": "x" * 100})
+        self.connection.getresponse().read()
+
+
+@pytest.mark.real_nodes
+@pytest.mark.slow
+def test_a_holder_that_is_stopped_fails_no_request(hosts):
+    balancers = Balancers(hosts, IPV4)
+    balancers.start()
+    first = balancers.settled_holder()
+    writers = [Writer((IPV4, 8443)) for _ in range(10)]
+
+    def wait_until_served():
+        before = [(writer, writer.successes) for writer in writers]
+        eventually(lambda: all(writer.successes > count + 3 or writer.failures for writer, count in before))
+
+    with network_of(hosts.switch.pid):
+        for writer in writers:
+            writer.start()
+            hosts.stack.callback(writer.stopping.set)
+    wait_until_served()
+
+    hosts.run([first], "systemctl stop tern-balancer")
+
+    wait_until_served()
+    assert [failure for writer in writers for failure in writer.failures] == []
+    assert first not in balancers.holders()
 
 
 @pytest.mark.real_nodes

@@ -84,9 +84,9 @@ struct BalanceCommand: AsyncParsableCommand {
       logger.warning(
         "too many connections; closing idle ones or refusing new ones", metadata: ["limit": "\(limit)"])
     }
-    let balancer: LoadBalancer
+    let (balancer, socket): (LoadBalancer, any Channel)
     do {
-      (balancer, _) = try await LoadBalancer.start(
+      (balancer, socket) = try await LoadBalancer.start(
         host: address.host, port: address.port, servers: targets, group: group, limits: limits,
         isFloating: election != nil)
     } catch {
@@ -107,7 +107,12 @@ struct BalanceCommand: AsyncParsableCommand {
       let keeping = Task {
         try await FloatingAddress.run(election.options, on: election.link, for: balancer, logger: logger)
       }
-      Signals.watch(signals) { _ in keeping.cancel() }
+      Signals.watch(signals) { _ in
+        Task {
+          await balancer.drain(socket)
+          keeping.cancel()
+        }
+      }
       try await keeping.value
       probing.cancel()
     } else {

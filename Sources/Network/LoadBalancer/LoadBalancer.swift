@@ -4,9 +4,11 @@ internal import HTTP
 internal import Host
 package import NIOCore
 internal import NIOPosix
+internal import Netlink
 internal import Sockets
 internal import Synchronization
 internal import TLS
+internal import Timing
 
 /// An address behind which several API servers stand: connections are carried as they are, so TLS reaches
 /// from client to server. A connection goes to a server that is ready; when one falls silent its connections
@@ -48,6 +50,7 @@ package final class LoadBalancer: Sendable {
     var connections: [Int: [ObjectIdentifier: Upstream]] = [:]
     /// How often each server's connections have been closed.
     var evictions: [Int: Int] = [:]
+    var drain: RelayHandler.Drain?
     var clients: [ObjectIdentifier: any Channel] = [:]
     var observer: (@Sendable (SocketAddress, _ isOpen: Bool) -> Void)?
   }
@@ -55,6 +58,8 @@ package final class LoadBalancer: Sendable {
   /// `IP_FREEBIND`, for both families.
   private static let freeBind = NIOBSDSocket.Option(rawValue: 15)
   private static let connectTimeout: TimeAmount = .seconds(2)
+  /// A client repeats its SYN after one second and after three, and the second time it should be served.
+  private static let drainTimeout = Duration.milliseconds(2500)
   private static let probeTimeout: TimeAmount = .seconds(2)
   private static let probeInterval: TimeAmount = .seconds(1)
 
@@ -116,6 +121,32 @@ package final class LoadBalancer: Sendable {
   /// `observer` hears of each client that connects or leaves from now on. It must not block.
   package func observeClients(_ observer: @escaping @Sendable (SocketAddress, _ isOpen: Bool) -> Void) {
     state.withLock { $0.observer = observer }
+  }
+
+  /// Prepares the handover of a floating address. New clients of `socket` get no response, so they try again and
+  /// reach the next holder. Each open connection is closed between two requests. Returns when none is left, or after
+  /// `drainTimeout`.
+  package func drain(_ socket: any Channel) async {
+    // The byte has TCP's flags: SYN alone, or with the two that ask for ECN (RFC 3168, section 6.1.1).
+    let filter: [SocketFilter.Instruction] = [
+      .loadByte(at: 13), .skip(1, unless: 0x02), .drop, .skip(1, unless: 0xC2), .drop, .accept,
+    ]
+    _ = try? await socket.eventLoop.submit {
+      try socket.pipeline.syncOperations.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self) {
+        SocketFilter.attach(filter, to: $0)
+      }
+    }.get()
+    let drain = RelayHandler.Drain(start: .now())
+    let clients = state.withLock { state in
+      state.drain = drain
+      return Array(state.clients.values)
+    }
+    for client in clients { client.pipeline.fireUserInboundEventTriggered(drain) }
+    let deadline = ContinuousClock.now + Self.drainTimeout
+    repeat {
+      // The first pause lets handshakes end that began before the filter.
+      try? await Task.sleep(for: .milliseconds(20))
+    } while !Task.isCancelled && ContinuousClock.now < deadline && state.withLock { !$0.clients.isEmpty }
   }
 
   /// Resets all connections. The future succeeds when those of the clients are closed.
@@ -216,6 +247,7 @@ package final class LoadBalancer: Sendable {
       client.close(promise: nil)
       return upstream.close(promise: nil)
     }
+    if let drain = state.withLock({ $0.drain }) { client.pipeline.fireUserInboundEventTriggered(drain) }
     for channel in [client, upstream] {
       channel.setOption(.autoRead, value: true).whenFailure { _ in channel.close(promise: nil) }
     }
@@ -279,10 +311,21 @@ package final class LoadBalancer: Sendable {
   private static func health(of server: Server, _ client: WebClient) async -> ServerPool.Health {
     let request = WebClientRequest(
       host: server.host, port: server.port, path: "/readyz", timeout: probeTimeout)
-    guard let response = try? await client.send(request) else { return .silent }
-    response.body.abandon()
-    // A server that refuses anonymous requests responds with 401 or 403, and is alive.
-    return response.status < 500 ? .ready : .notReady
+    do {
+      let response = try await client.send(request)
+      defer { response.body.abandon() }
+      // A server that refuses anonymous requests responds with 401 or 403, and is alive.
+      guard response.status >= 500 else { return .ready }
+      let body = try? await withTimeout(Duration(probeTimeout), throwing: WebError.timeout) {
+        try await response.body.collect(upTo: 1 << 16)
+      }
+      return String(decoding: body ?? [], as: UTF8.self).contains("[-]shutdown ") ? .stopping : .notReady
+    } catch WebError.connect(let cause) where cause.hasSuffix(String(cString: strerror(ECONNREFUSED))) {
+      // It has closed its port to finish its requests, or has exited, which ends its connections anyway.
+      return .stopping
+    } catch {
+      return .silent
+    }
   }
 
   /// Applies news of a server to the pool. `record` returns whether the server's connections should be closed.

@@ -9,11 +9,20 @@ final class RelayHandler: ChannelDuplexHandler {
   typealias OutboundIn = ByteBuffer
   typealias OutboundOut = ByteBuffer
 
+  /// An event for the client's side of a `pair`: close the connection when it seems to have no request under way.
+  struct Drain {
+    var start: NIODeadline
+  }
+
   private var partner: RelayHandler?
   private var context: ChannelHandlerContext?
   private var wantsRead = false
   private var onFirstRead: (() -> Void)?
   private let facesServer: Bool
+  /// These are set only on the client's side of a `pair`.
+  private var activity: ConnectionActivity?
+  private var drain: Drain?
+  private var closing: Scheduled<Void>?
 
   private init(facesServer: Bool) {
     self.facesServer = facesServer
@@ -22,6 +31,7 @@ final class RelayHandler: ChannelDuplexHandler {
   static func pair(onFirstResponse: @escaping () -> Void) -> (client: RelayHandler, server: RelayHandler) {
     let (one, other) = (RelayHandler(facesServer: false), RelayHandler(facesServer: true))
     other.onFirstRead = onFirstResponse
+    one.activity = ConnectionActivity(openedAt: .now())
     one.partner = other
     other.partner = one
     return (one, other)
@@ -40,10 +50,12 @@ final class RelayHandler: ChannelDuplexHandler {
   func handlerRemoved(context: ChannelHandlerContext) {
     self.context = nil
     partner = nil
+    closing?.cancel()
   }
 
   func channelRead(context: ChannelHandlerContext, data: NIOAny) {
     onFirstRead.take()?()
+    (facesServer ? partner : self)?.received(unwrapInboundIn(data).readableBytes, fromServer: facesServer)
     partner?.context?.write(data, promise: nil)
   }
 
@@ -57,6 +69,10 @@ final class RelayHandler: ChannelDuplexHandler {
       } else {
         partner?.context?.close(mode: .output, promise: nil)
       }
+    }
+    if let event = event as? Drain {
+      drain = event
+      scheduleClose()
     }
     context.fireUserInboundEventTriggered(event)
   }
@@ -72,6 +88,22 @@ final class RelayHandler: ChannelDuplexHandler {
       context.read()
     } else {
       wantsRead = true
+    }
+  }
+
+  private func received(_ bytes: Int, fromServer: Bool) {
+    activity?.received(bytes: bytes, fromServer: fromServer, at: .now())
+    scheduleClose()
+  }
+
+  private func scheduleClose() {
+    guard let drain, let context else { return }
+    closing?.cancel()
+    guard let time = activity?.closingTime(drainingSince: drain.start) else { return }
+    closing = context.eventLoop.assumeIsolated().scheduleTask(deadline: time) {
+      // A client that reads slowly holds the server back, which is silent then in the middle of a response.
+      guard self.context?.channel.isWritable == true else { return self.received(0, fromServer: true) }
+      self.partner?.context?.close(promise: nil)
     }
   }
 

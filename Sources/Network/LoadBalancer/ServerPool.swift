@@ -10,6 +10,8 @@ package struct ServerPool: Sendable {
     case ready
     /// The server can still tell its clients what is wrong.
     case notReady
+    /// The server closes its connections itself, each when its requests have their responses.
+    case stopping
     case silent
   }
 
@@ -106,6 +108,10 @@ package struct ServerPool: Sendable {
       servers[server].health = .ready
       servers[server].failedProbes = 0
       servers[server].restsUntil = .uptimeNanoseconds(0)
+      return false
+    }
+    guard health != .stopping else {
+      (servers[server].health, servers[server].failedProbes) = (.stopping, 0)
       return false
     }
     servers[server].failedProbes += 1

@@ -121,6 +121,33 @@ struct LoadBalancerTests {
     #expect(pool.isHealthy(0))
   }
 
+  @Test
+  func `a server that stops gets no new connection, and keeps those that it has unless it falls silent`() {
+    var pool = ServerPool(count: 2)
+    pool.connected(1)
+
+    #expect((0..<3).map { _ in pool.probed(0, .stopping) } == [false, false, false])
+    #expect(pool.choose(at: .now(), tried: []) == 1)
+    #expect([pool.probed(0, .silent), pool.probed(0, .silent)] == [false, true])
+  }
+
+  @Test func `a drained connection is closed soon after a response, and never before it`() {
+    func at(_ milliseconds: UInt64) -> NIODeadline { .uptimeNanoseconds(milliseconds * 1_000_000) }
+    var activity = ConnectionActivity(openedAt: at(0))
+    activity.received(bytes: 500, fromServer: true, at: at(900))
+    #expect(activity.closingTime(drainingSince: at(1000)) == at(1600))
+
+    // A request, and the server's window update.
+    activity.received(bytes: 300, fromServer: false, at: at(1100))
+    activity.received(bytes: 35, fromServer: true, at: at(1101))
+    #expect(activity.closingTime(drainingSince: at(1000)) == nil)
+
+    // The response, and the client's window update.
+    activity.received(bytes: 900, fromServer: true, at: at(1200))
+    activity.received(bytes: 35, fromServer: false, at: at(1201))
+    #expect(activity.closingTime(drainingSince: at(1000)) == at(1231))
+  }
+
   /// A port that accepts connections and sends nothing, as that of a stopped process does.
   private func frozenServer(_ group: any EventLoopGroup) async throws -> LoadBalancer.Server {
     let socket = try await ServerBootstrap(group: group).bind(host: "127.0.0.1", port: 0).get()

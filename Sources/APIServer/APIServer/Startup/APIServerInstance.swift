@@ -84,17 +84,21 @@ package enum APIServerInstance {
         }
       }
     }
+    let endpoint = Task { await hooks.publishEndpoint() }
     try? await Task.sleep(for: .seconds(Int64.max / 2_000_000_000))
     // From here on this task is cancelled: what has to wait does so in another.
     phase.withLock { $0 = .stopping }
     await Task.detached {
       components.health.add(HealthChecks.Check("shutdown", .readiness) { "process is shutting down" })
+      // The nodes' proxies need the delay too, or they would send new connections to a closed port.
+      endpoint.cancel()
       try? await Task.sleep(for: options.shutdownDelay)
       work.cancel()
       await server.drain(deadline: .now() + TimeAmount(options.shutdownTimeout)) {
         components.watches.close()
       }
       await pings.stop()
+      await endpoint.value
       await work.value
       for part in components.extensions { await part.shutDown() }
       components.stopCaches()

@@ -65,17 +65,19 @@ struct PostStartHooks: Sendable {
           await companion()
         }
       }
-      group.addTask {
-        await EndpointReconciler(
-          components: components, options: options, credentials: credentials, writer: writer, logger: logger
-        )
-        .run()
-      }
       group.addTask { await repairAllocations() }
       if options.compactionInterval > .zero {
         group.addTask { await components.store.compact(every: options.compactionInterval) }
       }
     }
+  }
+
+  /// Keeps this server in the Service `kubernetes` until the task is cancelled.
+  func publishEndpoint() async {
+    await EndpointReconciler(
+      components: components, options: options, credentials: credentials, writer: writer, logger: logger
+    )
+    .run()
   }
 
   private func watchStore() async {
