@@ -9,21 +9,32 @@ package enum Preflight {
     _ configuration: MachineConfiguration, layout: MachineLayout, settings: ClusterSettings?,
     servers: [ServerAddress]
   ) async -> [Finding] {
-    let masters = PeerObserver.masters(of: configuration, settings: settings, servers: servers)
-    async let peers = PeerObserver.observe(masters, readsClocks: true)
-    let own = await examineMachine(configuration, layout: layout, settings: settings)
+    var cluster = ClusterOutline(settings)
+    async let system = SystemObserver.observe(configuration, layout: layout)
+    var peers = await PeerObserver.observe(Peer.all(of: configuration, cluster: cluster, servers: servers))
+    if configuration.kind == .master, settings == nil {
+      // A new master gets the settings only for its token. Of its servers, those that respond to pings are masters.
+      cluster.masters = peers.filter { $0.ports.contains(where: \.respondsToPings) }.compactMap { peer in
+        IPAddress(peer.host).map { ClusterSettings.Master(name: peer.name, address: $0) }
+      }
+      peers.removeAll { peer in cluster.masters.contains { $0.name == peer.name } }
+      peers += await PeerObserver.observe(Peer.all(of: configuration, cluster: cluster, servers: []))
+    }
+    let network = await examineNetwork(configuration, layout: layout, cluster: cluster)
     let needsServer = !servers.isEmpty && !servers.contains { $0.host == configuration.address.text }
     let paths = PeerFacts(
-      ownAddress: configuration.address, peers: await peers, isPreflight: true, needsServer: needsServer)
-    return own + paths.findings
+      ownAddress: configuration.address, peers: peers, isPreflight: true, needsServer: needsServer)
+    return await system.findings + network + paths.findings
   }
 
-  /// The checks that involve no other machine of the cluster.
-  static func examineMachine(
-    _ configuration: MachineConfiguration, layout: MachineLayout, settings: ClusterSettings?
+  /// The machine's own links, ports and firewall.
+  static func examineNetwork(
+    _ configuration: MachineConfiguration, layout: MachineLayout, cluster: ClusterOutline
   ) async -> [Finding] {
-    async let system = SystemObserver.observe(configuration, layout: layout)
-    let network = await NetworkObserver.observe(configuration, layout: layout, settings: settings)
-    return await system.findings + network.findings
+    let network = await NetworkObserver.observe(configuration, layout: layout, cluster: cluster)
+    guard let link = network.ownNetwork else { return network.findings }
+    var firewall = FirewallFacts(configuration: configuration, cluster: cluster, link: link)
+    await FirewallObserver.complete(&firewall)
+    return network.findings + firewall.findings
   }
 }

@@ -4,11 +4,13 @@ import Testing
 
 @testable import Doctor
 
-extension ClusterSettings {
+extension ClusterOutline {
   /// They are m1 at 10.0.0.11, and so on.
-  static func with(masters count: Int) -> ClusterSettings {
-    ClusterSettings(
-      name: "test", masters: (1...count).map { .init(name: "m\($0)", address: IPAddress("10.0.0.1\($0)")!) })
+  static func with(masters count: Int) -> ClusterOutline {
+    let masters = (1...count).map {
+      ClusterSettings.Master(name: "m\($0)", address: IPAddress("10.0.0.1\($0)")!)
+    }
+    return ClusterOutline(ClusterSettings(name: "test", masters: masters))
   }
 }
 
@@ -19,7 +21,7 @@ extension MachineConfiguration {
 
 @Suite struct NetworkFactsTests {
   private var facts = NetworkFacts(
-    configuration: .master, settings: .with(masters: 1),
+    configuration: .master, cluster: .with(masters: 1),
     links: [.init(name: "eth0", mtu: 1500, networks: [CIDR("10.0.0.11/24")!])],
     routes: [
       .init(destination: CIDR("10.0.0.0/24")!, link: "eth0"),
@@ -58,21 +60,18 @@ extension MachineConfiguration {
     range: String, severity: String
   ) {
     facts.routes.append(.init(destination: CIDR("172.17.0.0/16")!, link: "docker0"))
-    facts.settings?.podNetwork = CIDR(range)!
+    facts.cluster.podNetwork = CIDR(range)!
 
     #expect(facts.findings.faults == ["\(severity) ranges"])
   }
 
   @Test(arguments: [
-    ("10.0.0.10", 1, 0, true), ("10.0.1.10", 1, 0, false), ("10.0.0.11", 1, 0, false),
-    ("10.0.0.10", 1, 1, false),
-    ("10.0.0.10", 3, 1, true), ("10.0.0.10", 3, 2, false),
+    ("10.0.0.10", 0, true), ("10.0.1.10", 0, false), ("10.0.0.11", 0, false), ("10.0.0.10", 1, false),
   ])
-  mutating func `the floating address is on the link, and one master at most has it`(
-    address: String, masters: Int, claims: Int, isWell: Bool
+  mutating func `the floating address is on the link, and no machine's own`(
+    address: String, claims: Int, isWell: Bool
   ) {
-    facts.settings = .with(masters: masters)
-    facts.settings?.floatingAddress = IPAddress(address)
+    facts.cluster.floatingAddress = IPAddress(address)
     facts.floatingClaims = (0..<claims).map { "02:00:00:00:00:0\($0)" }
 
     #expect(facts.findings.faults == (isWell ? [] : ["error floating-address"]))

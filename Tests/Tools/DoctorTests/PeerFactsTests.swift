@@ -8,7 +8,7 @@ import Testing
 @Suite struct PeerFactsTests {
   private var facts = PeerFacts(
     ownAddress: IPAddress("10.0.0.11")!,
-    peers: PeerObserver.masters(of: .master, settings: .with(masters: 3), servers: []).map { peer in
+    peers: Peer.all(of: .master, cluster: .with(masters: 3), servers: []).map { peer in
       let ports = peer.ports.map {
         Peer.Port(
           number: $0.number, hasPings: $0.hasPings, connection: .accepted, respondsToPings: $0.hasPings)
@@ -33,9 +33,27 @@ import Testing
       ServerAddress(host: "10.0.0.10", port: 8443), ServerAddress(host: "10.0.0.11", port: 6443),
     ]
 
-    let peers = PeerObserver.masters(of: .node, settings: .with(masters: 1), servers: servers)
+    let peers = Peer.all(of: .node, cluster: .with(masters: 1), servers: servers)
 
     #expect(peers.map { $0.ports.map(\.number) } == [[6443], [8443]])
+  }
+
+  @Test(arguments: [
+    (MachineConfiguration.master, [[6443, 2379, 2380, 10250], [10250]]), (.node, [[6443], []]),
+  ])
+  func `only the cluster's present machines are probed`(machine: MachineConfiguration, ports: [[Int]]) {
+    let nodes = [("m2", "10.0.0.12"), ("n2", "10.0.0.22"), ("liar", "169.254.0.1"), ("lost", "")].map {
+      NodeFacts.Node(name: $0, address: IPAddress($1))
+    }
+    let servers = ["10.0.0.11", "10.0.0.12"].map { ServerAddress(host: $0, port: 6443) }
+
+    let peers = Peer.all(
+      of: machine, cluster: machine.kind == .master ? .with(masters: 2) : ClusterOutline(), servers: servers,
+      nodes: nodes
+    )
+
+    #expect(peers.map(\.name) == ["m2", "n2"])
+    #expect(peers.map { $0.ports.map(\.number) } == ports)
   }
 
   @Test mutating func `a machine can join while one master is down, but not while all are`() {

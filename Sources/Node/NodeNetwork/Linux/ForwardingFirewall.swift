@@ -33,7 +33,12 @@ package enum ForwardingFirewall {
         // Without iptables the table is one of plain nftables, which only has that name.
         let programs = ["\(name)tables-\(backend)", "\(name)tables"]
         guard let program = programs.first(where: { Program($0).path != nil }) else { continue }
-        let listing = try await Program(program).run(["--wait", "5", "-S"])
+        let listing: String
+        do { listing = try await Program(program).run(["--wait", "5", "-S"]) } catch {
+          // iptables cannot read a table that nft has written, which then has nothing of ours to remove.
+          if rules.podRanges.isEmpty, error.description.contains("incompatible") { continue }
+          throw error
+        }
         guard let script = rules.correction(of: listing, family: family) else { continue }
         try await Program(program + "-restore").run(["--wait", "5", "--noflush"], input: Array(script.utf8))
         changed.append(program)

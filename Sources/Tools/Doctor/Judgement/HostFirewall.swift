@@ -9,14 +9,13 @@ struct PortOpening: Sendable, Equatable {
   var ports: [Int]
 
   /// The store's ports are opened for each other master, and never for a network.
-  static func all(for machine: MachineConfiguration, on link: CIDR, settings: ClusterSettings?)
+  static func all(for machine: MachineConfiguration, on link: CIDR, cluster: ClusterOutline)
     -> [PortOpening]
   {
     func opening(_ source: String?, _ transport: String, _ ports: Int...) -> PortOpening {
       PortOpening(source: source, transport: transport, ports: ports)
     }
-    // A node is not told the cluster's settings.
-    let pods = (settings ?? ClusterSettings(name: "", masters: [])).podNetwork.text
+    let pods = (cluster.podNetwork ?? ClusterSettings(name: "", masters: []).podNetwork).text
     var openings = [link.text, pods].flatMap {
       [opening($0, "tcp", NodePort.dns, NodePort.kubelet), opening($0, "udp", NodePort.dns)]
     }
@@ -24,7 +23,7 @@ struct PortOpening: Sendable, Equatable {
     let (api, client) = (MachineLayout.apiServerPort, MachineLayout.storeClientPort)
     let floating = MachineLayout.floatingPort
     openings += [opening(nil, "tcp", api, floating), opening(link.text, "udp", api, floating)]
-    for master in settings?.masters ?? [] where master.name != machine.name {
+    for master in cluster.masters where master.name != machine.name {
       let address = master.address.text
       openings += [
         opening(address, "tcp", client, MachineLayout.storePeerPort), opening(address, "udp", client),

@@ -27,7 +27,7 @@ struct NetworkFacts: Sendable {
   static let podBridge = "cni0"
 
   var configuration: MachineConfiguration
-  var settings: ClusterSettings?
+  var cluster: ClusterOutline
   /// Whether `init` or `join` has written the machine's configuration, so that its servers may be running.
   var hasJoined = false
   /// Nil if they could not be listed.
@@ -35,7 +35,7 @@ struct NetworkFacts: Sendable {
   /// Without those that lead to pods.
   var routes: [Route] = []
   var listeners: [Listener] = []
-  /// The hardware addresses of the other machines that claim the floating address.
+  /// The hardware addresses of the machines that claim the floating address and are no masters.
   var floatingClaims: [String] = []
 
   var ownLink: Link? { links?.first { $0.networks.contains { $0.address == configuration.address } } }
@@ -84,15 +84,14 @@ struct NetworkFacts: Sendable {
   }
 
   private var ranges: [Finding] {
-    guard let settings else { return [] }
-    let (pods, services) = (settings.podNetwork, settings.serviceNetwork)
+    guard let pods = cluster.podNetwork, let services = cluster.serviceNetwork else { return [] }
     let choice = "`tern init` takes other ranges, but those of a cluster cannot be changed."
     var findings: [Finding] = []
     if pods.overlaps(services) {
       let text = "the pod network \(pods.text) overlaps the Service network \(services.text)"
       findings.append(Finding(.error, "ranges", text, remedy: choice))
     }
-    let machines = [configuration.address] + settings.masters.map(\.address)
+    let machines = [configuration.address] + cluster.masters.map(\.address)
     for (name, range) in [("pod network", pods), ("Service network", services)] {
       if let machine = machines.first(where: range.contains) {
         let text = "the \(name) \(range.text) contains the machine \(machine.text)"
@@ -113,7 +112,7 @@ struct NetworkFacts: Sendable {
   }
 
   private var floatingAddress: [Finding] {
-    guard configuration.kind == .master, let settings, let floating = settings.floatingAddress, let ownLink,
+    guard configuration.kind == .master, let floating = cluster.floatingAddress, let ownLink,
       let ownNetwork
     else { return [] }
     let check = "floating-address"
@@ -127,17 +126,15 @@ struct NetworkFacts: Sendable {
     }
     let remedy =
       "Choose an address that no machine has and no DHCP server gives out, or take it from that machine."
-    if let master = settings.masters.first(where: { $0.address == floating }) {
+    if let master = cluster.masters.first(where: { $0.address == floating }) {
       return [Finding(.error, check, "\(floating.text) is the address of \(master.name)", remedy: remedy)]
     }
-    let holdsIt = ownLink.networks.contains { $0.address == floating }
-    let mayBeElsewhere = !holdsIt && settings.masters.contains { $0.name != configuration.name }
-    guard floatingClaims.count <= (mayBeElsewhere ? 1 : 0) else {
+    guard floatingClaims.isEmpty else {
       return [
         Finding(.error, check, "\(floating.text) is in use by \(floatingClaims.listed)", remedy: remedy)
       ]
     }
-    return [Finding(.ok, check, "no other machine contests \(floating.text)")]
+    return [Finding(.ok, check, "no machine but the masters has \(floating.text)")]
   }
 }
 

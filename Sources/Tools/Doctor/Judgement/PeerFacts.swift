@@ -1,41 +1,6 @@
 internal import KubeObject
 internal import MachineState
 
-/// Another machine of the cluster, or the API's address, as this machine reaches it.
-struct Peer: Sendable {
-  enum Connection: Sendable {
-    case accepted, refused
-    /// Nothing came back, or an ICMP error.
-    case failed
-  }
-
-  struct Port: Sendable {
-    var number: Int
-    /// Whether its server responds to Tern's pings, on UDP.
-    var hasPings = false
-    var connection = Connection.failed
-    var respondsToPings = false
-  }
-
-  /// What came back of ICMP echo requests.
-  enum Echo: Sendable, Equatable {
-    case none
-    case all(mtu: Int)
-    /// Packets of this size were lost without an error, so no sender would learn to send smaller ones.
-    case onlySmall(mtu: Int)
-  }
-
-  var name: String
-  var host: String
-  var ports: [Port]
-  var echo = Echo.none
-  /// How far this machine's clock is at least ahead of the peer's. Negative if it is behind.
-  var clockLead: Duration?
-
-  var title: String { name == host ? host : "\(name) (\(host))" }
-  var isAlive: Bool { echo != .none || ports.contains { $0.connection != .failed || $0.respondsToPings } }
-}
-
 /// The paths from this machine to the others.
 struct PeerFacts: Sendable {
   var ownAddress: IPAddress
@@ -51,7 +16,8 @@ struct PeerFacts: Sendable {
 
   var findings: [Finding] {
     guard !peers.isEmpty else { return [] }
-    let names = peers.count > 5 ? "\(peers.count) addresses" : peers.map(\.name).listed
+    let probed = peers.filter { !$0.ports.isEmpty }.map(\.name)
+    let names = (1...5).contains(probed.count) ? probed.listed : "\(probed.count) addresses"
     let paths = peers.flatMap(reachability) + entrance
     return paths.orPassed("reachability", "the ports of \(names) are open") + mtu + clock
   }
@@ -68,6 +34,7 @@ struct PeerFacts: Sendable {
   private func reachability(of peer: Peer) -> [Finding] {
     let check = "reachability"
     let outage: Finding.Severity = isPreflight ? .warning : .error
+    guard !peer.ports.isEmpty else { return [] }
     guard peer.isAlive else {
       return [
         Finding(
@@ -131,7 +98,7 @@ struct PeerFacts: Sendable {
         "this machine's clock is \(skew.rounded) \(lead > .zero ? "ahead of" : "behind") that of \(peer.title)"
           + (isFatal ? ", so new certificates and tokens are refused" : ""),
         remedy: "Synchronize the clocks of all machines:\ntimedatectl set-ntp true")
-    }.orPassed("clock", "it agrees with the masters'")
+    }.orPassed("clock", "it agrees with those of the other machines")
   }
 
   /// The server has read its clock, to the second below, between `sent` and `received`. So a slow response

@@ -14,14 +14,14 @@ enum NetworkObserver {
     MachineConfiguration.Role.allCases.map(\.rawValue) + ["kubelet", "proxy", "dns"]
 
   static func observe(
-    _ configuration: MachineConfiguration, layout: MachineLayout, settings: ClusterSettings?
+    _ configuration: MachineConfiguration, layout: MachineLayout, cluster: ClusterOutline
   )
     async -> NetworkFacts
   {
     async let addresses = ip(["address", "show"])
     async let routes = ip([configuration.address.isIPv6 ? "-6" : "-4", "route", "show"])
-    async let listeners = Blocking.run(within: .seconds(5)) { Self.listeners(of: configuration, settings) }
-    var facts = NetworkFacts(configuration: configuration, settings: settings)
+    async let listeners = Blocking.run(within: .seconds(5)) { Self.listeners(of: configuration, cluster) }
+    var facts = NetworkFacts(configuration: configuration, cluster: cluster)
     facts.hasJoined = SystemObserver.exists(layout.configurationFile)
     facts.links = await addresses?.map { link in
       let networks = link.array(at: "addr_info").compactMap { entry in
@@ -39,10 +39,15 @@ enum NetworkObserver {
       }
       return CIDR(route.string(at: "dst")).map { NetworkFacts.Route(destination: $0, link: link) }
     }
-    if configuration.kind == .master, let floating = settings?.floatingAddress, let link = facts.ownLink,
+    if configuration.kind == .master, let floating = cluster.floatingAddress, let link = facts.ownLink,
       link.networks.contains(where: { $0.contains(floating) })
     {
-      facts.floatingClaims = await claims(of: floating, on: link.name, sender: configuration.address)
+      let own = configuration.address
+      let masters = cluster.masters.map(\.address).filter { $0 != own && $0.family == floating.family }
+      facts.floatingClaims =
+        await Blocking.run(within: .seconds(10)) {
+          claims(of: floating, on: link.name, sender: own, masters: masters)
+        } ?? []
     }
     facts.listeners = await listeners ?? []
     return facts
@@ -55,7 +60,12 @@ enum NetworkObserver {
     return (try? JSONValue.parse(Array(output.utf8)))?.array
   }
 
-  private static func claims(of address: IPAddress, on name: String, sender: IPAddress) async -> [String] {
+  /// The masters are asked for their own addresses too, which tells their hardware addresses.
+  ///
+  /// It blocks, because Swift 6.3 miscompiles an async function whose `UInt128` argument is passed on the stack.
+  private static func claims(of address: IPAddress, on name: String, sender: IPAddress, masters: [IPAddress])
+    -> [String]
+  {
     guard address.family == sender.family,
       let link = try? NetworkLink.list().first(where: { $0.name == name }),
       let own = link.hardwareAddress,
@@ -64,16 +74,20 @@ enum NetworkObserver {
         hearsResponses: true)
     else { return [] }
     for _ in 0..<3 {
-      try? socket.send(Solicitation(target: address, sender: sender, hardwareAddress: own))
-      try? await Task.sleep(for: .milliseconds(70))
+      for target in masters + [address] {
+        try? socket.send(Solicitation(target: target, sender: sender, hardwareAddress: own))
+      }
+      usleep(70_000)
     }
-    let others = socket.receiveClaims().filter { $0.address == address && $0.hardwareAddress != own }
+    let claims = socket.receiveClaims()
+    let known = [own] + claims.filter { masters.contains($0.address) }.map(\.hardwareAddress)
+    let others = claims.filter { $0.address == address && !known.contains($0.hardwareAddress) }
     return Set(others.map(\.hardwareAddress)).map { bytes in
       bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined(separator: ":")
     }.sorted()
   }
 
-  private static func listeners(of configuration: MachineConfiguration, _ settings: ClusterSettings?)
+  private static func listeners(of configuration: MachineConfiguration, _ cluster: ClusterOutline)
     -> [NetworkFacts.Listener]
   {
     var ports: [MachineConfiguration.Role: [Int]] = [
@@ -84,7 +98,7 @@ enum NetworkObserver {
         MachineLayout.storeClientPort, MachineLayout.storePeerPort, MachineLayout.storeMetricsPort,
       ]
       ports[.apiserver] = [MachineLayout.apiServerPort]
-      ports[.balance] = settings?.floatingAddress == nil ? [] : [MachineLayout.floatingPort]
+      ports[.balance] = cluster.floatingAddress == nil ? [] : [MachineLayout.floatingPort]
       (ports[.controllerManager], ports[.cloudControllerManager], ports[.scheduler]) = (
         [10257], [10258], [10259]
       )

@@ -1,8 +1,5 @@
 internal import HTTP
 internal import Host
-internal import KubeClient
-internal import KubeObject
-internal import MachineState
 internal import NIOCore
 internal import NIOPosix
 internal import TLS
@@ -11,42 +8,22 @@ enum PeerObserver {
   /// Each has a few threads.
   private static let concurrentPeers = 16
 
-  /// The other masters, and those of `servers` that are none of the masters.
-  static func masters(of machine: MachineConfiguration, settings: ClusterSettings?, servers: [ServerAddress])
-    -> [Peer]
-  {
-    var ports = [Peer.Port(number: MachineLayout.apiServerPort, hasPings: true)]
-    if machine.kind == .master {
-      ports += [
-        .init(number: MachineLayout.storeClientPort, hasPings: true),
-        .init(number: MachineLayout.storePeerPort),
-      ]
-    }
-    var peers = (settings?.masters ?? []).map { Peer(name: $0.name, host: $0.address.text, ports: ports) }
-    for server in servers where !peers.contains(where: { $0.host == server.host }) {
-      // A load balancer does not respond to pings.
-      let port = Peer.Port(number: server.port, hasPings: server.port == MachineLayout.apiServerPort)
-      peers.append(Peer(name: server.host, host: server.host, ports: [port]))
-    }
-    return peers.filter { $0.host != machine.address.text }
-  }
-
-  /// Returns them in the same order. With `readsClocks`, the first port of each is that of an API server.
-  static func observe(_ peers: [Peer], readsClocks: Bool) async -> [Peer] {
+  /// Returns them in the same order.
+  static func observe(_ peers: [Peer]) async -> [Peer] {
     await withTaskGroup { group in
       var observed = peers
       for (index, peer) in peers.enumerated() {
         if index >= concurrentPeers, let (done, result) = await group.next() as (Int, Peer)? {
           observed[done] = result
         }
-        group.addTask { (index, await observe(peer, readsClock: readsClocks)) }
+        group.addTask { (index, await observe(peer)) }
       }
       for await (index, peer) in group { observed[index] = peer }
       return observed
     }
   }
 
-  private static func observe(_ peer: Peer, readsClock: Bool) async -> Peer {
+  private static func observe(_ peer: Peer) async -> Peer {
     let resolved = await Blocking.run(within: .seconds(5)) {
       try? SocketAddress.makeAddressResolvingHost(peer.host, port: 0)
     }
@@ -59,7 +36,7 @@ enum PeerObserver {
       }
       for await (index, port) in group { observed.ports[index] = port }
     }
-    if readsClock, let port = observed.ports.first, port.connection == .accepted {
+    if let port = observed.ports.first, port.connection == .accepted {
       observed.clockLead = try? await clockLead(host: peer.host, port: port.number)
     }
     observed.echo = await echo ?? .none

@@ -7,13 +7,10 @@ enum SystemObserver {
   private static let syncTimeout = Duration.seconds(1)
 
   static func observe(_ configuration: MachineConfiguration, layout: MachineLayout) async -> SystemFacts {
-    var plan = NodePlan()
-    plan.runtimeEndpoint = configuration.runtimeEndpoint
     let isMaster = configuration.kind == .master
     let store = existingAncestor(of: layout.stateDirectory)
     let pods = existingAncestor(of: layout.root + "/var/lib/kubelet")
-    async let unmet = Blocking.run(within: .seconds(10)) { [plan] in NodeRequirements.problems(running: plan)
-    }
+    async let unmet = unmetRequirements(of: configuration)
     async let disks = Blocking.run(within: .seconds(2)) {
       [isMaster ? disk(at: store, holdsStore: true) : nil, disk(at: pods, holdsStore: false)].compactMap(
         \.self)
@@ -27,9 +24,20 @@ enum SystemObserver {
     facts.cgroupControllers = Set(
       unified.map(String.init) + ["cpu", "memory", "pids"].filter { exists("/sys/fs/cgroup/\($0)/tasks") })
     facts.missingModules = missingModules()
-    facts.unmetRequirements = await unmet ?? ["the container runtime accepts no connection: restart it"]
+    facts.unmetRequirements = await unmet
     facts.disks = await disks ?? []
     return facts
+  }
+
+  private static func unmetRequirements(of configuration: MachineConfiguration) async -> [String] {
+    var plan = NodePlan()
+    plan.runtimeEndpoint = configuration.runtimeEndpoint
+    let (problems, runtime) = await NodeRequirements.examine(for: plan)
+    let namesRegistries = configuration.arguments[.node, default: []].contains {
+      $0.hasPrefix("--registry-mirror") || $0.hasPrefix("--http-registry")
+    }
+    guard namesRegistries, let ignored = runtime.flatMap(RegistryHosts.problem) else { return problems }
+    return problems + [ignored]
   }
 
   private static func missingModules() -> [String] {

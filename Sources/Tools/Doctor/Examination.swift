@@ -1,0 +1,40 @@
+internal import Host
+internal import KubeClient
+internal import KubeObject
+package import MachineState
+
+/// All checks of a machine that has joined. They change nothing, and end within seconds even if the cluster is down.
+package enum Examination {
+  package static func run(_ machine: Machine) async -> [Finding] {
+    let configuration = machine.configuration
+    var findings: [Finding] = []
+    var copy: ClusterSettings?
+    do { copy = machine.isMaster ? try ClusterSettings.load(machine.layout) : nil } catch {
+      let remedy = "If `tern init` or `tern join` was interrupted, run it again."
+      findings.append(Finding(.error, "service", "\(error)", remedy: remedy))
+    }
+    let (settings, observer) = (copy, ClusterObserver(machine: machine, settings: copy))
+    async let service = observer.service()
+    async let store = examineStore(observer)
+    async let system = SystemObserver.observe(configuration, layout: machine.layout)
+    async let network = Preflight.examineNetwork(
+      configuration, layout: machine.layout, cluster: observer.outline())
+    let nodes = await observer.nodes()
+    let servers = settings?.apiServers ?? (try? machine.kubeconfig().servers) ?? []
+    let peers = Peer.all(
+      of: configuration, cluster: ClusterOutline(settings), servers: servers, nodes: nodes.nodes)
+    let paths = PeerFacts(ownAddress: configuration.address, peers: await PeerObserver.observe(peers))
+    findings += await system.findings + network + paths.findings
+    findings += await service.findings + store
+    return findings + nodes.findings
+  }
+
+  private static func examineStore(_ observer: ClusterObserver) async -> [Finding] {
+    guard let settings = observer.settings else { return [] }
+    do { return try await observer.store(settings).findings } catch {
+      return [
+        Finding(.error, "quorum", "cannot ask the store: \(error)", remedy: "Cure the certificates first.")
+      ]
+    }
+  }
+}

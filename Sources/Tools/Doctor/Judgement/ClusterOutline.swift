@@ -1,0 +1,18 @@
+internal import KubeClient
+internal import KubeObject
+internal import MachineState
+
+/// What a machine knows of its cluster. Only a master that has joined has all of it, in its `ClusterSettings`.
+struct ClusterOutline: Sendable {
+  var masters: [ClusterSettings.Master] = []
+  var podNetwork: CIDR?
+  var serviceNetwork: CIDR?
+  var floatingAddress: IPAddress?
+  var externalEndpoint: ServerAddress?
+
+  init(_ settings: ClusterSettings? = nil) {
+    guard let settings else { return }
+    (masters, podNetwork, serviceNetwork) = (settings.masters, settings.podNetwork, settings.serviceNetwork)
+    (floatingAddress, externalEndpoint) = (settings.floatingAddress, settings.externalEndpoint)
+  }
+}

@@ -1,0 +1,100 @@
+internal import Host
+internal import KubeObject
+internal import MachineUpgrade
+
+/// The cluster's machines, as the API has them.
+struct NodeFacts: Sendable {
+  struct Node: Sendable {
+    var name: String
+    var address: IPAddress?
+    var kubeletPort = NodePort.kubelet
+    /// Why it is not ready, or nil if it is.
+    var unreadiness: String?
+    var running: String?
+    var installed: String?
+  }
+
+  var ownName: String
+  /// Without simulated ones.
+  var nodes: [Node] = []
+  /// Why they could not be listed.
+  var failure: String?
+
+  private static let namesShown = 5
+
+  var findings: [Finding] {
+    guard let failure else { return [Finding(.ok, "api", "it responds")] + readiness + versions }
+    return [
+      Finding(
+        .error, "api", "cannot list the nodes: \(failure)",
+        remedy: "Cure the other errors first, here and on the masters: the API needs the store's quorum.")
+    ]
+  }
+
+  private static func names(of nodes: [Node]) -> String {
+    nodes.prefix(namesShown).map(\.name).listed
+      + (nodes.count > namesShown ? " and \(nodes.count - namesShown) more" : "")
+  }
+
+  private var readiness: [Finding] {
+    var findings: [Finding] = []
+    let own = nodes.first { $0.name == ownName }
+    if let cause = own == nil ? "it is not registered" : own?.unreadiness {
+      findings.append(
+        Finding(
+          .error, "nodes", "this machine's node is not ready: \(cause)",
+          remedy: "Cure the other errors first. `journalctl -u tern` has the kubelet's log."))
+    }
+    let others = nodes.filter { $0.name != ownName && $0.unreadiness != nil }
+    if !others.isEmpty {
+      findings.append(
+        Finding(
+          .warning, "nodes", "not ready: \(Self.names(of: others))",
+          remedy: "Run `tern doctor` there. Remove a machine that is gone with `kubectl delete node`."))
+    }
+    return findings.orPassed("nodes", "\(nodes.count) of \(nodes.count) are ready")
+  }
+
+  private var versions: [Finding] {
+    let reporting = nodes.filter { $0.running != nil }
+    let groups = Dictionary(grouping: reporting) { $0.running ?? "" }.sorted { $0.key < $1.key }
+    guard let version = groups.first?.key else { return [] }
+    var findings: [Finding] = []
+    let remedy = "Install one version on all machines, and run `tern upgrade` on a master."
+    let waiting = reporting.filter { $0.installed != nil && $0.installed != $0.running }
+    if groups.count > 1 {
+      let text = groups.prefix(Self.namesShown).map { "\($0.key) on \(Self.names(of: $0.value))" }
+      findings.append(
+        Finding(.warning, "versions", "they differ: \(text.joined(separator: "; "))", remedy: remedy))
+    } else if !waiting.isEmpty {
+      let text =
+        "another version than \(version) is installed, but not running, on \(Self.names(of: waiting))"
+      findings.append(Finding(.warning, "versions", text, remedy: remedy))
+    }
+    let broken = reporting.filter { $0.installed == nil }
+    if !broken.isEmpty {
+      findings.append(
+        Finding(
+          .error, "versions", "the installed program does not run on \(Self.names(of: broken))",
+          remedy: "Install the package there again, before the machine or its service restarts."))
+    }
+    return findings.orPassed("versions", "all machines run \(version)")
+  }
+}
+
+extension NodeFacts.Node {
+  /// Nil for a simulated node, whose address belongs to no machine.
+  init?(_ node: JSONValue) {
+    guard node["metadata"]?["labels"]?["tern.dev/simulated"]?.string != "true" else { return nil }
+    let report = MachineReport(node: node)
+    self.init(name: node.string(at: "metadata", "name"), running: report.running, installed: report.installed)
+    let entry = node.array(at: "status", "addresses").first { $0.string(at: "type") == "InternalIP" }
+    address = entry.flatMap { IPAddress($0.string(at: "address")) }
+    let port = node["status"]?["daemonEndpoints"]?["kubeletEndpoint"]?["Port"]?.int
+    if let port, (1...65535).contains(port) { kubeletPort = port }
+    let ready = node.array(at: "status", "conditions").first { $0.string(at: "type") == "Ready" }
+    guard ready?.string(at: "status") != "True" else { return }
+    unreadiness =
+      String((ready?.string(at: "message") ?? "it has no status").prefix(300)).escapingControlCharacters
+  }
+}

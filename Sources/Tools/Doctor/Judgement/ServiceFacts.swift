@@ -1,0 +1,68 @@
+internal import KubeObject
+
+/// The service and the certificates of a machine that has joined.
+struct ServiceFacts: Sendable {
+  struct Certificate: Sendable {
+    var file: String
+    var expires: Timestamp?
+    /// Nil for a CA.
+    var renews: Timestamp?
+    /// Why it cannot be read.
+    var problem: String?
+  }
+
+  var now: Timestamp
+  var isActive: Bool
+  var stoppedRoles: [String] = []
+  var certificates: [Certificate] = []
+
+  /// A CA is rotated by hand, which needs some notice.
+  private static let caNotice: Int64 = 180 * 86400
+
+  var findings: [Finding] { [service] + expiry }
+
+  private var service: Finding {
+    guard isActive else {
+      return Finding(
+        .error, "service", "tern.service is not running",
+        remedy: "Start it. If it stops again, `journalctl -u tern` says why.\nsystemctl enable --now tern")
+    }
+    guard stoppedRoles.isEmpty else {
+      return Finding(
+        .error, "service", "tern.service is running, but not its \(stoppedRoles.listed)",
+        remedy:
+          "The service keeps starting each role that exits. Its log has the cause:\njournalctl -u tern -n 100"
+      )
+    }
+    return Finding(.ok, "service", "tern.service runs all roles")
+  }
+
+  private var expiry: [Finding] {
+    let check = "certificates"
+    let renewal = "The service renews it, and `journalctl -u tern` says what keeps it from doing so."
+    let rotation = "Rotate the CA; see `tern certs --help`."
+    let findings = certificates.compactMap { certificate -> Finding? in
+      guard let expires = certificate.expires else {
+        return Finding(
+          .error, check, "\(certificate.file): \(certificate.problem ?? "unreadable")", remedy: renewal)
+      }
+      let left = Duration.seconds(expires.seconds - now.seconds).rounded
+      guard now < expires else {
+        return Finding(
+          .error, check, "\(certificate.file) has expired \(left) ago",
+          remedy: "Check the clock. " + (certificate.renews == nil ? rotation : renewal)
+            + " A node that was off for that long has to run `tern join` again.")
+      }
+      // Halfway from its renewal to its end, the renewal is surely overdue.
+      let alarm =
+        certificate.renews.map { ($0.seconds + expires.seconds) / 2 } ?? expires.seconds - Self.caNotice
+      guard now.seconds >= alarm else { return nil }
+      return Finding(
+        .warning, check, "\(certificate.file) expires in \(left)",
+        remedy: certificate.renews == nil ? rotation : renewal)
+    }
+    guard let first = certificates.compactMap(\.expires).min() else { return findings }
+    return findings.orPassed(
+      check, "all are valid for \(Duration.seconds(first.seconds - now.seconds).rounded)")
+  }
+}

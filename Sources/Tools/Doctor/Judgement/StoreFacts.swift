@@ -1,0 +1,118 @@
+internal import KubeObject
+
+/// The store, as a master sees it.
+struct StoreFacts: Sendable {
+  struct Member: Sendable {
+    var name: String
+    var responds = true
+    var isLearner = false
+    /// Such as `NOSPACE`.
+    var alarms: [String] = []
+  }
+
+  enum Backup: Sendable {
+    case unknown, never
+    case made(Timestamp)
+  }
+
+  struct Snapshots: Sendable {
+    var directory: String
+    var interval: Duration
+    var newest: Timestamp?
+  }
+
+  var now: Timestamp
+  var hasQuorum: Bool
+  var members: [Member]
+  var backup = Backup.unknown
+  /// This master's. Nil if none are scheduled.
+  var snapshots: Snapshots?
+
+  private static let oldBackup: Int64 = 7 * 86400
+
+  var findings: [Finding] { quorum + alarms + backupAge + snapshotAge }
+
+  private var quorum: [Finding] {
+    let check = "quorum"
+    let silent = members.filter { !$0.responds }.map(\.name)
+    guard hasQuorum else {
+      return [
+        Finding(
+          .error, check,
+          "the store has no quorum" + (silent.isEmpty ? "" : ", and no response from \(silent.listed)"),
+          remedy:
+            "Start the masters that are down, and run `tern doctor` on each. If most are lost for good, "
+            + "restore a backup with `tern init --restore`.")
+      ]
+    }
+    let voters = members.filter { !$0.isLearner }
+    var findings: [Finding] = []
+    if !silent.isEmpty {
+      let spare = max(voters.count(where: \.responds) - voters.count / 2 - 1, 0)
+      findings.append(
+        Finding(
+          .error, check,
+          "no response from \(silent.listed), so the store now tolerates \(Self.failures(spare))",
+          remedy: "Start that master, or replace it with `tern join --master`."))
+    }
+    for member in members where member.isLearner {
+      findings.append(
+        Finding(
+          .warning, check, "\(member.name) is a learner, and does not vote",
+          remedy: "Unless it is joining now, run its `tern join --master` again."))
+    }
+    let tolerance =
+      "\(voters.count) \(voters.count == 1 ? "master tolerates" : "masters tolerate") "
+      + Self.failures((voters.count - 1) / 2)
+    if voters.count.isMultiple(of: 2) {
+      findings.append(
+        Finding(
+          .warning, check, "\(tolerance), like one master less", remedy: "Add one with `tern join --master`.")
+      )
+    }
+    return findings.orPassed(check, tolerance)
+  }
+
+  private static func failures(_ count: Int) -> String {
+    count < 1 ? "no failure" : count == 1 ? "1 failure" : "\(count) failures"
+  }
+
+  private var alarms: [Finding] {
+    guard members.contains(where: \.responds) else { return [] }
+    return Set(members.flatMap(\.alarms)).sorted().map { alarm in
+      Finding(
+        .error, "alarms", "the store has raised the alarm \(alarm), and refuses writes",
+        remedy: alarm == "NOSPACE"
+          ? "Compact, defragment and disarm the alarm, as under \"Quota\" in configuration.md."
+          : "Replace the member that differs, as under \"Diverging members\" in membership.md.")
+    }.orPassed("alarms", "none is raised")
+  }
+
+  private var backupAge: [Finding] {
+    let remedy = "Make one regularly with `tern backup`, and copy it off the masters."
+    switch backup {
+    case .unknown: return []
+    case .never: return [Finding(.warning, "backup", "the cluster has never been backed up", remedy: remedy)]
+    case .made(let time):
+      let age = max(now.seconds - time.seconds, 0)
+      let text = "the last one is \(Duration.seconds(age).rounded) old"
+      return [
+        age > Self.oldBackup
+          ? Finding(.warning, "backup", text, remedy: remedy) : Finding(.ok, "backup", text)
+      ]
+    }
+  }
+
+  private var snapshotAge: [Finding] {
+    guard let snapshots else { return [] }
+    let age = snapshots.newest.map { Duration.seconds(max(now.seconds - $0.seconds, 0)) }
+    let text = age.map { "the last one is \($0.rounded) old" } ?? "\(snapshots.directory) has none"
+    if let age, age <= snapshots.interval * 2 + .seconds(60) { return [Finding(.ok, "snapshot", text)] }
+    return [
+      Finding(
+        .warning, "snapshot", text + ", though one is due every \(snapshots.interval.rounded)",
+        remedy: "A snapshot needs a quorum and free space. The log says why one has failed:\n"
+          + "journalctl -u tern --grep snapshot")
+    ]
+  }
+}

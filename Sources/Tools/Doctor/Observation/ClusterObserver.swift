@@ -1,0 +1,112 @@
+internal import ClusterControl
+internal import Configuration
+internal import EtcdAPI
+internal import EtcdClient
+internal import Glibc
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import MachineBackup
+internal import MachineCertificates
+internal import MachineService
+internal import MachineState
+internal import NIOCore
+internal import NodeSupervisor
+internal import Timing
+
+/// The observations of a machine that has joined.
+struct ClusterObserver {
+  private static let timeout = Duration.seconds(5)
+
+  let machine: Machine
+  /// Nil on a node.
+  let settings: ClusterSettings?
+
+  func service() async -> ServiceFacts {
+    let roles = settings.map { settings in
+      MachineConfiguration.Role.allCases.filter { $0 != .balance || settings.floatingAddress != nil }
+    }
+    var facts = ServiceFacts(now: .now(), isActive: await MachineUnit.isActive())
+    facts.stoppedRoles = (roles ?? [.node]).map(\.rawValue).filter { role in
+      let file = SystemObserver.text("\(machine.layout.runDirectory)/\(role).pid")
+      return Int32(file.prefix { $0 != "\n" }).map { !SystemObserver.exists("/proc/\($0)") } ?? true
+    }
+    facts.certificates = ((try? MachineCertificates.list(machine.layout)) ?? []).map {
+      ServiceFacts.Certificate(file: $0.file, expires: $0.expires, renews: $0.renews, problem: $0.problem)
+    }
+    return facts
+  }
+
+  func nodes() async -> NodeFacts {
+    var facts = NodeFacts(ownName: machine.configuration.name)
+    do {
+      let list = try await get("/api/v1/nodes")
+      facts.nodes = list.array(at: "items").compactMap(NodeFacts.Node.init)
+    } catch {
+      facts.failure = "\((error as? APIStatus)?.message ?? "\(error)")".escapingControlCharacters
+    }
+    return facts
+  }
+
+  /// A node has no copy of the settings, but can learn the two ranges.
+  func outline() async -> ClusterOutline {
+    var outline = ClusterOutline(settings)
+    guard !machine.isMaster else { return outline }
+    var plan = NodePlan()
+    try? NodeState(directory: machine.layout.nodeDirectory).complete(&plan)
+    outline.podNetwork = plan.clusterCIDR.flatMap { CIDR($0) }
+    let object = try? await get("/apis/networking.k8s.io/v1/servicecidrs/kubernetes")
+    outline.serviceNetwork = object?.array(at: "spec", "cidrs").first?.string.flatMap { CIDR($0) }
+    return outline
+  }
+
+  private func get(_ path: String) async throws -> JSONValue {
+    try await withTimeout(
+      Self.timeout, throwing: CommandFailure("no response within \(Self.timeout.rounded)")
+    ) {
+      try await machine.withAPI { try await $0.raw("GET", path).json() }
+    }
+  }
+
+  /// Throws if the master's client certificate cannot be read.
+  func store(_ settings: ClusterSettings) async throws -> StoreFacts {
+    let survey = await ClusterSurvey.take(try machine.store(on: settings.masters), timeout: .seconds(3))
+    let members = survey.members.enumerated().map { index, member in
+      let response = try? member.response.get()
+      // Without a member list the survey has the endpoints, in their order. A member that never ran has no name.
+      let fallback =
+        member.id == 0 && index < settings.masters.count ? settings.masters[index].name : "a new member"
+      return StoreFacts.Member(
+        name: member.name.isEmpty ? fallback : member.name, responds: response != nil,
+        isLearner: member.isLearner,
+        alarms: (response?.errors ?? []).compactMap {
+          $0.split(separator: "alarm:").dropFirst().first.map(String.init)
+        })
+    }
+    var facts = StoreFacts(now: .now(), hasQuorum: StatusReport(survey).hasQuorum, members: members)
+    facts.snapshots = snapshots()
+    guard facts.hasQuorum else { return facts }
+    let backup = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
+      try await machine.withStore { try await LastBackup.read(from: $0) }.map { .made($0.time) }
+        ?? StoreFacts.Backup.never
+    }
+    facts.backup = backup ?? .unknown
+    return facts
+  }
+
+  private func snapshots() -> StoreFacts.Snapshots? {
+    guard let schedule = try? ClusterConfiguration.read(file: machine.layout.storeConfigurationFile).snapshots
+    else { return nil }
+    // The member runs in the state directory.
+    let directory =
+      (schedule.directory.hasPrefix("/") ? "" : machine.layout.stateDirectory + "/") + schedule.directory
+    let times = SystemObserver.entries(of: directory).compactMap { name -> Timestamp? in
+      var status = stat()
+      guard name.hasPrefix(machine.configuration.name + "-"), name.hasSuffix(".db"),
+        stat("\(directory)/\(name)", &status) == 0
+      else { return nil }
+      return Timestamp(seconds: Int64(status.st_mtim.tv_sec))
+    }
+    return StoreFacts.Snapshots(directory: directory, interval: schedule.interval, newest: times.max())
+  }
+}

@@ -1,0 +1,43 @@
+import KubeObject
+import MachineState
+import Testing
+
+@testable import Doctor
+
+@Suite struct FirewallFactsTests {
+  private var facts = FirewallFacts(
+    configuration: .master, cluster: .with(masters: 2), link: CIDR("10.0.0.11/24")!)
+
+  @Test(arguments: HostFirewall.allCases)
+  mutating func `the store is opened only to the other masters`(firewall: HostFirewall) throws {
+    facts.active[firewall] = ""
+
+    let commands = try #require(facts.findings.firstFault).remedy.split(separator: "\n").dropFirst()
+
+    let store = commands.filter { $0.contains("2379") || $0.contains("2380") }
+    #expect(store.count == 2 && store.allSatisfy { $0.contains("10.0.0.12 ") })
+  }
+
+  @Test mutating func `only the missing rules are asked for`() throws {
+    facts.active[.ufw] = HostFirewall.ufw.commands(
+      for: PortOpening.all(for: .master, on: facts.link, cluster: facts.cluster)
+    ).joined(separator: "\n")
+    #expect(facts.findings.faults == [])
+
+    facts.cluster = .with(masters: 3)
+
+    let commands = try #require(facts.findings.firstFault).remedy.split(separator: "\n").dropFirst()
+    #expect(commands.count == 2 && commands.allSatisfy { $0.contains("from 10.0.0.13 ") })
+  }
+
+  @Test(arguments: [
+    ("ip filter", "FORWARD", false), ("inet filter", "forward", true), ("ip filter", "INPUT", true),
+  ])
+  mutating func `a chain that drops is named unless the node can add rules to it`(
+    table: String, name: String, isNamed: Bool
+  ) {
+    facts.droppingChains = [.init(table: table, name: name, hook: name.lowercased())]
+
+    #expect(facts.findings.faults == (isNamed ? ["warning firewall"] : []))
+  }
+}
