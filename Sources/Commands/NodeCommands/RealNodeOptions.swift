@@ -243,9 +243,11 @@ struct RealNodeOptions: ParsableArguments {
 
   /// Without them the node still works, if its runtime pulls a sandbox image from a registry.
   private func loadImages(into runtime: InstalledRuntime, _ logger: Logger) async {
-    guard runtime.name == "containerd" else { return }
     let store = ImageStore(endpoint: containerRuntimeEndpoint ?? ImageStore.defaultEndpoint)
     do {
+      guard runtime.name != "cri-o" else {
+        return try await ContainersStorage.installBuiltInImages(sandboxImage: runtime.sandboxImage)
+      }
       try await store.installBuiltInImages()
       if let name = runtime.sandboxImage { try await store.provideSandboxImage(named: name) }
     } catch {

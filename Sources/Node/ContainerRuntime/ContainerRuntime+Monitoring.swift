@@ -50,9 +50,8 @@ extension ContainerRuntime {
     let response = try await client.status(verbose: true)
     runtime = RuntimeDescription(version, response, try? await client.runtimeConfig())
     do {
-      try await Files.work { [cgroups, settings] in
-        try cgroups.prepare(allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs)
-      }
+      try await cgroups.prepare(
+        cgroupDriver, allocatable: settings.allocatable, reservedPIDs: settings.reservedPIDs)
     } catch {
       logger.error("cannot set up the cgroups of pods", metadata: ["error": "\(error)"])
     }
@@ -60,7 +59,9 @@ extension ContainerRuntime {
     for uid in try await changedPods() where try await !succeeds(uid, refresh) { unreadPods.insert(uid) }
     publish(runtime.status(response))
     try await deliverPods()
-    logger.info("connected to \(runtime.name) \(runtime.version)", metadata: ["pods": "\(records.count)"])
+    logger.info(
+      "connected to \(runtime.name) \(runtime.version)",
+      metadata: ["pods": "\(records.count)", "cgroupDriver": "\(cgroupDriver)"])
   }
 
   /// A pod that the runtime cannot describe must not take the node down. Throws only if the runtime is gone.
@@ -125,7 +126,6 @@ extension ContainerRuntime {
     var new = reported
     new.supportsAppArmor = node.hasAppArmor
     guard new != status else { return }
-    if let problem = new.runtimeProblem, problem == runtime.incompatibility { logger.error("\(problem)") }
     status = new
     deliver(.runtimeStatus(new))
   }

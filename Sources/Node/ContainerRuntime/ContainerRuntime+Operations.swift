@@ -47,7 +47,7 @@ extension ContainerRuntime {
       interruptCalls(of: pod.uid)
       try await environment.tearDownVolumes(podUID: pod.uid)
       // A pod that has ended no longer adds to the weight of its class. `removeSandboxes` reports a failure.
-      try? await Files.work { [cgroups] in try cgroups.remove(podUID: pod.uid) }
+      try? await cgroups.remove(podUID: pod.uid)
     case .removeSandboxes: try await removeEverything(podUID: pod.uid)
     case .findImage(let container):
       result.image = try await images.find(container.image) { [environment] in
@@ -80,7 +80,15 @@ extension ContainerRuntime {
   }
 
   private func translation(of pod: Pod) -> PodTranslation {
-    PodTranslation(pod: pod, settings: settings, node: node)
+    PodTranslation(pod: pod, settings: settings, node: node, cgroupDriver: cgroupDriver)
+  }
+
+  /// For a pod that has a sandbox, and so the cgroup driver that the runtime had when that started.
+  private func translation(ofRunning pod: Pod) async throws -> PodTranslation {
+    var translation = translation(of: pod)
+    let driver = try await Files.work { [cgroups] in cgroups.driver(ofPod: pod.uid) }
+    translation.cgroupDriver = driver ?? cgroupDriver
+    return translation
   }
 
   /// The one of the node's primary family comes first.
@@ -101,7 +109,6 @@ extension ContainerRuntime {
   // MARK: Sandboxes
 
   private func runSandbox(of pod: Pod, attempt: Int, handler: String) async throws {
-    if let problem = runtime.incompatibility { throw RuntimeFailure(problem) }
     let translation = translation(of: pod)
     let inputs = try await environment.sandboxInputs(of: pod)
     for warning in inputs.warnings {
@@ -110,10 +117,11 @@ extension ContainerRuntime {
         metadata: ["pod": "\(pod.namespace)/\(pod.name)", "reason": "\(warning.reason)"])
     }
     let config = try translation.sandbox(attempt: attempt, inputs: inputs)
-    try await Files.work { [cgroups] in
-      try cgroups.update(config.linux.cgroupParent, to: translation.cgroupLimits)
-      try Files.createDirectories(config.logDirectory)
+    if try await self.translation(ofRunning: pod).cgroupDriver != translation.cgroupDriver {
+      try await cgroups.remove(podUID: pod.uid)
     }
+    try await cgroups.update(config.linux.cgroupParent, to: translation.cgroupLimits)
+    try await Files.work { try Files.createDirectories(config.logDirectory) }
     // Each attempt that fails in the network's setup can leave a sandbox.
     try await removeUnusedSandboxes(podUID: pod.uid)
     _ = try await client.runSandbox(config, handler: handler)
@@ -150,10 +158,8 @@ extension ContainerRuntime {
       try await client.removeContainer(container.id)
     }
     try await environment.remove(podUID: podUID)
-    try await Files.work { [cgroups, logs] in
-      try cgroups.remove(podUID: podUID)
-      try logs.remove(podUID: podUID)
-    }
+    try await cgroups.remove(podUID: podUID)
+    try await Files.work { [logs] in try logs.remove(podUID: podUID) }
   }
 
   // MARK: Containers
@@ -164,7 +170,7 @@ extension ContainerRuntime {
     guard let sandbox = records[pod.uid]?.sandboxes.first(where: { $0.id == sandboxID }) else {
       throw RuntimeFailure("the pod's sandbox \(sandboxID) is gone")
     }
-    let translation = translation(of: pod)
+    let translation = try await translation(ofRunning: pod)
     var context = PodTranslation.ContainerContext(
       attempt: attempt, image: try await images.image(id: imageID))
     context.supportsRecursiveReadOnlyMounts =
@@ -221,7 +227,7 @@ extension ContainerRuntime {
 
   /// The pod's limits rise before those of its containers, and fall after them.
   private func resize(_ pod: Pod, _ containers: [(id: String, spec: Container)]) async throws {
-    let translation = translation(of: pod)
+    let translation = try await translation(ofRunning: pod)
     let (cgroup, limits) = (translation.cgroup, translation.cgroupLimits)
     let updates = containers.map {
       (id: ContainerRecord.bareID($0.id), name: $0.spec.name, resources: translation.resources(of: $0.spec))
@@ -237,9 +243,9 @@ extension ContainerRuntime {
           of: "container \"\(update.name)\"")
       }
     }
-    try await Files.work { [cgroups] in try cgroups.update(cgroup, to: limits, onlyRaising: true) }
+    try await cgroups.update(cgroup, to: limits, onlyRaising: true)
     for update in updates { try await client.updateResources(of: update.id, to: update.resources) }
-    try await Files.work { [cgroups] in try cgroups.update(cgroup, to: limits) }
+    try await cgroups.update(cgroup, to: limits)
   }
 
   /// A limit below the usage would have the container killed. 0 is no limit.

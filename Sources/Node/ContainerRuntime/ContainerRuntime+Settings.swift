@@ -10,6 +10,8 @@ extension ContainerRuntime {
     package var cgroupMountPoint = "/sys/fs/cgroup"
     /// The cgroup in which `kubepods` is created.
     package var cgroupRoot = "/"
+    /// For a runtime that does not say which one it uses.
+    package var cgroupDriver = CgroupDriver.cgroupfs
     /// The addresses of pods on the host's network. The first one's family is the primary one.
     package var nodeIPs: [IPAddress] = []
     /// The CPU and memory of all pods together: the capacity less what is reserved. The eviction threshold is not

@@ -53,6 +53,8 @@ package actor ContainerRuntime {
   private let meter: UsageMeter
 
   var runtime = RuntimeDescription()
+  /// That of new sandboxes.
+  var cgroupDriver: CgroupDriver { runtime.cgroupDriver ?? settings.cgroupDriver }
   /// As last delivered.
   var status: RuntimeStatus?
   /// The pods that could not be read when the runtime was connected, nor since.

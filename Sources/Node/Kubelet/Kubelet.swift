@@ -26,6 +26,8 @@ package struct Kubelet: Sendable {
     package var pressureTransitionPeriod = Duration.seconds(300)
     /// Names, or prefixes that end in `*`, of the sysctls that pods may set beside the safe ones.
     package var allowedUnsafeSysctls: [String] = []
+    /// In the order of their priorities.
+    package var shutdownStages = ShutdownStage.defaults
 
     package init() {}
   }
@@ -50,6 +52,8 @@ package struct Kubelet: Sendable {
     case runtimeChanged(podUID: String, PodRuntimeState)
     case response(KubeletTask, APIResponse)
     case timer(KubeletTask)
+    /// The machine is going down, and waits for `hasShutDown`. There is no way back but a new kubelet.
+    case shutdown
   }
 
   /// A pod's worker, and its dealings with the API.
@@ -92,6 +96,7 @@ package struct Kubelet: Sendable {
   var admission = PodAdmission()
   var pressure = NodePressure()
   var eviction = EvictionProgress()
+  var shutdown: NodeShutdown?
   var entries: [String: Entry] = [:]
   /// Nil until the manifests have been read.
   var staticPods: [Pod]?
@@ -152,8 +157,10 @@ package struct Kubelet: Sendable {
       entries[uid]?.gate.wake(at: time.uptime, &effects)
       step(uid, at: time, &effects) { _, _ in }
     case .timer(.mirrorPod(let key)): mirrors[key]?.gate.wake(at: time.uptime, &effects)
+    case .shutdown: beginShutdown(at: time, &effects)
     }
     while exchange(&needsReview, with: false) { review(at: time, &effects) }
+    advanceShutdown(at: time, &effects)
   }
 
   /// The request of a task from `KubeletEffects.readyTasks`, if it has one. Its response must be delivered.

@@ -118,6 +118,7 @@ package struct KubeletProcess: Sendable {
       tasks.addTask(executorPreference: globalConcurrentExecutor) {
         await watchManifests(environment, deliver)
       }
+      tasks.addTask(executorPreference: globalConcurrentExecutor) { await delayShutdown(link, deliver) }
       for await effect in link.effects {
         switch effect {
         case .call(let call): runtime.submit(call)
@@ -127,6 +128,25 @@ package struct KubeletProcess: Sendable {
     }
     await server?.stop()
     await health?.drain(deadline: .now())
+  }
+
+  private func delayShutdown(_ link: ComponentLink<KubeletComponent>, _ deliver: (Kubelet.Input) -> Void)
+    async
+  {
+    let lock: ShutdownLock
+    do {
+      lock = try ShutdownLock(timeout: ShutdownStage.duration(of: configuration.kubelet.shutdownStages))
+    } catch {
+      return logger.warning("a shutdown of the machine will not wait for pods: \(error)")
+    }
+    defer { lock.release() }
+    while !lock.isRequested {
+      guard (try? await Task.sleep(for: .seconds(1))) != nil else { return }
+    }
+    deliver(.shutdown)
+    while (try? await Task.sleep(for: .milliseconds(100))) != nil {
+      if await link.read({ component, _ in component.kubelet.hasShutDown }) { return }
+    }
   }
 
   /// As upstream, it goes on if it lacks the capability to lower the score.

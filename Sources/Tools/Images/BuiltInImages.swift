@@ -86,7 +86,9 @@ package struct BuiltInImages: Sendable {
       "config": addBlob(config.encodedSorted(), type: "application/vnd.oci.image.config.v1+json"),
     ]
     var descriptor = addBlob(manifest.encodedSorted(), type: type)
-    descriptor.set("annotations", "io.containerd.image.name", to: .string(name))
+    for key in ["io.containerd.image.name", "org.opencontainers.image.ref.name"] {
+      descriptor.set("annotations", key, to: .string(name))
+    }
     index.append(descriptor)
     digests[name] = descriptor.string(at: "digest")
   }

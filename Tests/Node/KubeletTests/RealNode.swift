@@ -23,6 +23,7 @@ final class RealNode {
     var settings = Kubelet.Settings()
     var inbox: [Kubelet.Input] = []
     var localPods: [Pod] = []
+    var hasShutDown = false
   }
 
   private struct Host: Component {
@@ -62,6 +63,7 @@ final class RealNode {
         outputs.append(.send(RequestID(requests.count), request))
         requests.append(task)
       }
+      machine.hasShutDown = kubelet.hasShutDown
       if !machine.reachesAPI { machine.localPods = kubelet.pods }
       return outputs
     }

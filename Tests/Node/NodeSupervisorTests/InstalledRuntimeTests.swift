@@ -43,6 +43,16 @@ import Testing
     #expect(endpoint.hasSuffix("/\(expected).sock"))
   }
 
+  @Test func `only a network file before Tern's takes its place`() {
+    let harmless = [
+      "10-crio-bridge.conflist.disabled", "10-tern.conflist", "100-crio-bridge.conf", "87-podman.conflist",
+    ]
+
+    #expect(CNIPlugins.precedingNetwork(among: harmless) == nil)
+    #expect(
+      CNIPlugins.precedingNetwork(among: harmless + ["10-crio-bridge.conflist"]) == "10-crio-bridge.conflist")
+  }
+
   @Test func `plugins are linked to where the runtime looks`() {
     let files: Set = ["/usr/lib/cni/bridge", "/opt/cni/bin/bridge", "/opt/cni/bin/portmap", "/own/loopback"]
     let searched = ["/usr/lib/cni", "/own"]

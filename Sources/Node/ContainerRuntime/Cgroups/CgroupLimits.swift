@@ -35,4 +35,7 @@ struct CgroupLimits: Equatable, Sendable {
 
   /// The shares on the scale of cgroup v2, from 1 to 10,000.
   var cpuWeight: Int { 1 + (cpuShares - 2) * 9999 / 262_142 }
+
+  /// The fewest shares that have this `cpuWeight`.
+  static func shares(weight: Int) -> Int { 2 + ((weight - 1) * 262_142 + 9998) / 9999 }
 }

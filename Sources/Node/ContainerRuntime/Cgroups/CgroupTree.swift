@@ -45,38 +45,23 @@ struct CgroupTree: Sendable {
     }
   }
 
-  /// With `onlyRaising`, a limit of CPU or memory that is higher now stays.
-  func apply(_ limits: CgroupLimits, to cgroup: String, onlyRaising: Bool = false) throws(RuntimeFailure) {
+  func apply(_ limits: CgroupLimits, to cgroup: String) throws(RuntimeFailure) {
     func set(_ name: String, _ text: String) throws(RuntimeFailure) {
       try Files.write(text, to: file(name, of: cgroup))
     }
     func setLimit(_ name: String, _ limit: Int?, suffix: String = "") throws(RuntimeFailure) {
-      let current = Files.text(file(name, of: cgroup)).flatMap { Int($0.prefix { $0 != " " }) }.flatMap {
-        $0 < 0 ? nil : $0
-      }
-      guard current != limit, !onlyRaising || (limit ?? .max) > (current ?? .max) else { return }
+      guard self.limit(name, of: cgroup) != limit else { return }
       try set(name, (limit.map { String($0) } ?? (isV2 ? "max" : "-1")) + suffix)
     }
     if has("cpu") {
       try set(weightFile, String(isV2 ? limits.cpuWeight : limits.cpuShares))
-      try setLimit(
-        isV2 ? "cpu.max" : "cpu.cfs_quota_us", limits.cpuQuota, suffix: isV2 ? " \(CgroupLimits.period)" : "")
+      try setLimit(quotaFile, limits.cpuQuota, suffix: isV2 ? " \(CgroupLimits.period)" : "")
     }
-    if has("memory") { try setLimit(isV2 ? "memory.max" : "memory.limit_in_bytes", limits.memoryBytes) }
+    if has("memory") { try setLimit(memoryFile, limits.memoryBytes) }
     if has("pids"), let processes = limits.processes { try set("pids.max", String(processes)) }
     for pages in limits.hugePages {
       try set("hugetlb.\(pages.name).\(isV2 ? "max" : "limit_in_bytes")", String(pages.limitBytes))
     }
-  }
-
-  /// Gives the cgroup as much weight as its children have together.
-  func sumWeights(of cgroup: String) throws(RuntimeFailure) {
-    guard has("cpu"), Files.exists(directory(cgroup, "cpu")) else { return }
-    let children = Files.entries(of: directory(cgroup, "cpu")).filter(\.isDirectory)
-    let sum = children.compactMap { Files.number("\($0.path)/\(weightFile)") }.reduce(0, +)
-    let range = isV2 ? 1...10_000 : CgroupLimits.shareRange
-    try Files.write(
-      String(min(max(sum, range.lowerBound), range.upperBound)), to: file(weightFile, of: cgroup))
   }
 
   /// Kills the processes that are left in the cgroup and below it. Fails if they take more than a moment to end.
@@ -116,6 +101,33 @@ struct CgroupTree: Sendable {
 
   func exists(_ cgroup: String) -> Bool { Files.exists(directory(cgroup, "cpu")) }
 
+  /// The limits, but with the cgroup's present ones for CPU and memory where those are higher.
+  func raising(_ limits: CgroupLimits, in cgroup: String) -> CgroupLimits {
+    func higher(_ wanted: Int?, _ name: String) -> Int? {
+      guard let wanted, let present = limit(name, of: cgroup) else { return nil }
+      return max(wanted, present)
+    }
+    var raised = limits
+    raised.cpuQuota = higher(limits.cpuQuota, quotaFile)
+    raised.memoryBytes = higher(limits.memoryBytes, memoryFile)
+    return raised
+  }
+
+  /// The shares that stand for as much weight as the cgroup's children have together.
+  func sharesOfChildren(of cgroup: String) -> Int {
+    let children = Files.entries(of: directory(cgroup, "cpu")).filter(\.isDirectory)
+    let sum = children.compactMap { Files.number("\($0.path)/\(weightFile)") }.reduce(0, +)
+    let (shares, range) = (isV2 ? CgroupLimits.shares(weight: sum) : sum, CgroupLimits.shareRange)
+    return min(max(shares, range.lowerBound), range.upperBound)
+  }
+
+  /// v1 shows the lack of a limit as -1, or as a number near the largest.
+  private func limit(_ name: String, of cgroup: String) -> Int? {
+    Files.text(file(name, of: cgroup)).flatMap { Int($0.prefix { $0 != " " }) }.flatMap {
+      (0..<1 << 62).contains($0) ? $0 : nil
+    }
+  }
+
   func cpuNanoseconds(of cgroup: String) -> Int? {
     guard isV2 else { return Files.number(file("cpuacct.usage", of: cgroup)) }
     return Files.table(file("cpu.stat", of: cgroup))["usage_usec"].map { $0 * 1000 }
@@ -136,10 +148,7 @@ struct CgroupTree: Sendable {
     memory.rssBytes = rss
     memory.pageFaults = value("pgfault")
     memory.majorPageFaults = value("pgmajfault")
-    // v1 shows the lack of a limit as a number near the largest.
-    if let limit = Files.number(file(isV2 ? "memory.max" : "memory.limit_in_bytes", of: cgroup)),
-      limit < 1 << 62
-    {
+    if let limit = limit(memoryFile, of: cgroup) {
       memory.availableBytes = max(0, limit - memory.workingSetBytes)
     }
     return memory
@@ -153,6 +162,8 @@ struct CgroupTree: Sendable {
   }
 
   private var weightFile: String { isV2 ? "cpu.weight" : "cpu.shares" }
+  private var quotaFile: String { isV2 ? "cpu.max" : "cpu.cfs_quota_us" }
+  private var memoryFile: String { isV2 ? "memory.max" : "memory.limit_in_bytes" }
 
   private func directory(_ cgroup: String, _ controller: some StringProtocol) -> String {
     isV2 ? mountPoint + cgroup : "\(mountPoint)/\(controller)\(cgroup)"

@@ -5,7 +5,7 @@ internal import KubeTypes
 internal import SwiftProtobuf
 
 extension PodTranslation {
-  var cgroup: String { PodCgroups.path(root: settings.cgroupRoot, pod.qualityOfService, podUID: pod.uid) }
+  var cgroup: String { cgroupDriver.path(root: settings.cgroupRoot, pod.qualityOfService, podUID: pod.uid) }
 
   /// A pod has a limit of its own, or the sum of its containers' limits if each of them has one.
   var cgroupLimits: CgroupLimits {

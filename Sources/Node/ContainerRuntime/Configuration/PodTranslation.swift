@@ -20,6 +20,7 @@ struct PodTranslation: Sendable {
   let pod: Pod
   let settings: ContainerRuntime.Settings
   let node: MachineFeatures
+  var cgroupDriver = CgroupDriver.cgroupfs
 
   var logDirectory: String { LogFiles(settings).directory(of: pod) }
 

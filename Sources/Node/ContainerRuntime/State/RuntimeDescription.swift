@@ -7,7 +7,8 @@ struct RuntimeDescription: Sendable {
   var name = ""
   var version = ""
   var sandboxImage: String?
-  var usesSystemdCgroups = false
+  /// Nil if it does not say.
+  var cgroupDriver: CgroupDriver?
 
   init() {}
 
@@ -18,25 +19,11 @@ struct RuntimeDescription: Sendable {
     let shown = status.info["config"].flatMap { try? JSONTape(Array($0.utf8)).root.value }
     sandboxImage = shown?["sandboxImage"]?.string
     if let config, config.hasLinux {
-      usesSystemdCgroups = config.linux.cgroupDriver == .systemd
+      cgroupDriver = config.linux.cgroupDriver == .systemd ? .systemd : .cgroupfs
     } else if let containerd = shown?["containerd"], let runtime = containerd["defaultRuntimeName"]?.string {
-      usesSystemdCgroups = containerd["runtimes"]?[runtime]?["options"]?["SystemdCgroup"]?.bool == true
+      let usesSystemd = containerd["runtimes"]?[runtime]?["options"]?["SystemdCgroup"]?.bool == true
+      cgroupDriver = usesSystemd ? .systemd : .cgroupfs
     }
-  }
-
-  /// Why no pod can be started on this runtime.
-  var incompatibility: String? {
-    guard usesSystemdCgroups else { return nil }
-    let remedy =
-      switch name {
-      case "containerd":
-        "Set SystemdCgroup = false in the options of its runtime (usually in /etc/containerd/config.toml)"
-      case "cri-o":
-        #"Set cgroup_manager = "cgroupfs" and conmon_cgroup = "pod" in [crio.runtime] of a file in /etc/crio/crio.conf.d"#
-      default: "Set its cgroup driver to cgroupfs"
-      }
-    return
-      "\(name) uses the systemd cgroup driver, but this kubelet has only cgroupfs. \(remedy) and restart it"
   }
 
   func status(_ response: CRIStatusResponse) -> RuntimeStatus {
@@ -47,7 +34,7 @@ struct RuntimeDescription: Sendable {
       return condition.status ? nil : "\(type)=false reason:\(condition.reason) message:\(condition.message)"
     }
     var status = RuntimeStatus(
-      name: name, version: version, runtimeProblem: incompatibility ?? problem("RuntimeReady"),
+      name: name, version: version, runtimeProblem: problem("RuntimeReady"),
       networkProblem: problem("NetworkReady"))
     status.handlers = response.runtimeHandlers.sorted { $0.name < $1.name }.map {
       RuntimeStatus.Handler(

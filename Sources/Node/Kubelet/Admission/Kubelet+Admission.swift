@@ -17,7 +17,8 @@ extension Kubelet {
     if inheritedUIDs.remove(uid) != nil { return admit(pod, after: [], at: time, &effects) }
     let allocatable = registration.description.allocatable(of: node)
     var obstacle =
-      PodSupport.obstacle(to: pod, runtime: registration.health.runtime, settings)
+      shutdown.map { _ in NodeShutdown.rejection }
+      ?? PodSupport.obstacle(to: pod, runtime: registration.health.runtime, settings)
       ?? pressure.obstacle(to: pod) ?? admission.mismatch(of: pod, with: node)
     var victims: [String] = []
     if obstacle == nil, let shortage = admission.shortage(for: pod, allocatable: allocatable) {

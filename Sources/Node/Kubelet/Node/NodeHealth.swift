@@ -26,6 +26,7 @@ struct NodeHealth: Sendable {
   private(set) var outageStart: Duration?
   var images: [RuntimeImage]?
   var pressure: [NodePressure.Condition]?
+  var isShuttingDown = false
 
   mutating func observe(_ status: RuntimeStatus, at uptime: Duration) {
     runtime = status
@@ -77,7 +78,9 @@ struct NodeHealth: Sendable {
       Self.verdict(condition, holds: pressure?.contains(condition) ?? held(condition.rawValue))
     }
     let problem: String?
-    if let runtime, outageStart == nil {
+    if isShuttingDown {
+      problem = "node is shutting down"
+    } else if let runtime, outageStart == nil {
       problem = runtime.networkProblem.map { "container runtime network not ready: \($0)" }
     } else if held("Ready"), uptime < (outageStart ?? .zero) + Self.runtimeGracePeriod || runtime == nil {
       problem = nil

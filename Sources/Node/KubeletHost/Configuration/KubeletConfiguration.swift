@@ -45,6 +45,7 @@ package struct KubeletConfiguration: Sendable {
   /// Nil leaves the score that the process has inherited.
   private(set) var oomScoreAdjustment: Int?
   private var eviction = EvictionSettings()
+  private var shutdown = ShutdownSettings()
   private var imageSocket = ""
   private var servingFiles = (certificate: "", key: "")
 
@@ -75,11 +76,12 @@ package struct KubeletConfiguration: Sendable {
     guard field.isPresent else { return }
     if try !setServing(key, field), try !setPods(key, field), try !setRuntime(key, field),
       try !node.set(key, to: field), try !eviction.set(key, to: field), try !machine.set(key, to: field),
-      try UnsupportedSettings.verdict(on: key, field) == .ignored
+      try !shutdown.set(key, to: field), try UnsupportedSettings.verdict(on: key, field) == .ignored
     {
       return ignoredKeys.append(key)
     }
     kubelet.evictionThresholds = eviction.thresholds
+    kubelet.shutdownStages = shutdown.stages
     runtime.reservedPIDs = node.reservedPIDs
     if !key.hasPrefix("--") { Self.store(field.value, at: key.split(separator: ".")[...], in: &document) }
   }
@@ -87,6 +89,7 @@ package struct KubeletConfiguration: Sendable {
   /// Checks what no single setting shows.
   package func validate() throws(Failure) {
     try eviction.validate()
+    try shutdown.validate()
     guard ["", runtime.socket, "unix://" + runtime.socket].contains(imageSocket) else {
       throw Failure(
         description: "imageServiceEndpoint: must be empty, or the same as containerRuntimeEndpoint")
@@ -198,10 +201,8 @@ package struct KubeletConfiguration: Sendable {
     case "podLogsDir": runtime.podLogsDirectory = try field.absolutePath()
     case "cgroupRoot" where field.value != "": runtime.cgroupRoot = try field.absolutePath()
     case "cgroupDriver":
-      guard field.value == "cgroupfs" else {
-        throw field.failure(
-          "only cgroupfs is supported; set it here, and SystemdCgroup = false in containerd")
-      }
+      let name = try field.choice(CgroupDriver.allCases.map(\.rawValue))
+      runtime.cgroupDriver = name.flatMap(CgroupDriver.init) ?? .cgroupfs
     case "cpuCFSQuota": runtime.cpuCFSQuota = try field.required(field.bool())
     case "podPidsLimit":
       runtime.podPIDsLimit = try field.integer(in: -1...1 << 22).flatMap { $0 > 0 ? $0 : nil }

@@ -17,6 +17,15 @@ enum CNIPlugins {
     names.filter { name in !(searched + directories).contains { exists("\($0)/\(name)") } }
   }
 
+  /// A runtime attaches pods to the first network of its directory, by the files' names. Returns that file if it
+  /// is another than the network agent's.
+  static func precedingNetwork(among files: [String]) -> String? {
+    files.filter { file in
+      file < "10-tern.conflist" && [".conf", ".conflist", ".json"].contains(where: file.hasSuffix)
+    }
+    .min()
+  }
+
   /// The links with which a runtime finds the plugins that are installed outside the directories that it searches.
   static func links(searched: [String], exists: (String) -> Bool = isExecutable) -> [Link] {
     guard let first = searched.first else { return [] }

@@ -49,6 +49,8 @@ package struct InstalledRuntime: Sendable, Equatable {
     lowersOOMScores = config?["restrictOOMScoreAdj"]?.bool == false
     pluginDirectories = (cni?["PluginDirs"]?.array ?? []).compactMap(\.string).filter { $0.hasPrefix("/") }
     networkDirectory = cni?["PluginConfDir"]?.string.flatMap { $0.hasPrefix("/") ? $0 : nil }
+    // CRI-O does not show them. These are its defaults.
+    if name == "cri-o" { (pluginDirectories, networkDirectory) = (["/opt/cni/bin"], "/etc/cni/net.d") }
   }
 
   /// Asks the runtime. A failure names its remedy.

@@ -42,6 +42,15 @@ package enum NodePreparation {
     }
     guard plan.components.contains(.nodeNetwork) else { return }
     plan.networkDirectory = runtime.networkDirectory
+    if let directory = runtime.networkDirectory,
+      let file = CNIPlugins.precedingNetwork(among: RegistryHosts.entries(of: directory))
+    {
+      logger.warning(
+        """
+        \(runtime.name) attaches pods to the network of \(directory)/\(file), and not to Tern's. Remove that file, \
+        or give --without node-network if another program provides the pod network
+        """)
+    }
     for link in CNIPlugins.links(searched: runtime.pluginDirectories) {
       try? Directories.create(runtime.pluginDirectories[0])
       if symlink(link.target, link.path) == 0 {

@@ -1,6 +1,8 @@
 import Foundation
+import KubeHelpers
 import KubeObject
 import Kubelet
+import Synchronization
 import Testing
 
 @testable import ContainerRuntime
@@ -24,12 +26,13 @@ import Testing
     return scratch
   }
 
-  @Test func `a pod's cgroup gets controllers and limits, and its class the sum of the weights`() throws {
+  @Test func `a pod's cgroup gets controllers and limits, and its class the sum of the weights`() async throws
+  {
     let scratch = try unified()
     var limits = CgroupLimits(cpuRequest: Quantity(1), memoryLimit: Quantity(4096))
     limits.cpuQuota = 50_000
 
-    try PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/").update(pod, to: limits)
+    try await PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/").update(pod, to: limits)
 
     #expect(scratch.text("kubepods/cgroup.subtree_control") == "+cpu +memory +pids")
     #expect(scratch.text(pod + "/cpu.max") == "50000 100000" && scratch.text(pod + "/memory.max") == "4096")
@@ -37,15 +40,44 @@ import Testing
       scratch.text(pod + "/cpu.weight") == "39" && scratch.text("kubepods/burstable/cpu.weight") == "49")
   }
 
-  @Test func `the first step of a resize only raises limits`() throws {
+  @Test func `the first step of a resize only raises limits`() async throws {
     let scratch = try unified()
     try scratch.write("50000 100000\n", to: pod + "/cpu.max")
     try scratch.write("8192\n", to: pod + "/memory.max")
 
-    try CgroupTree(mountPoint: scratch.path).apply(
-      CgroupLimits(memoryLimit: Quantity(4096)), to: pod, onlyRaising: true)
+    try await PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/").update(
+      pod, to: CgroupLimits(memoryLimit: Quantity(4096)), onlyRaising: true)
 
     #expect(scratch.text(pod + "/cpu.max") == "max 100000" && scratch.text(pod + "/memory.max") == "8192\n")
+  }
+
+  @Test func `systemd is told the limits of a slice and of its class, and a pod keeps its driver`()
+    async throws
+  {
+    let scratch = try unified()
+    let slice = CgroupDriver.systemd.path(root: "/", .burstable, podUID: "u3")
+    for cgroup in ["/kubepods.slice", "/kubepods.slice/kubepods-burstable.slice", slice] {
+      for name in ["cgroup.subtree_control", "cpu.weight", "memory.max"] {
+        try scratch.write("", to: "\(cgroup)/\(name)")
+      }
+    }
+    let calls = Mutex<[String]>([])
+    var cgroups = PodCgroups(tree: CgroupTree(mountPoint: scratch.path), root: "/")
+    cgroups.callSystemd = { call in
+      calls.withLock {
+        $0.append("\(call[2]) " + call.drop { $0 != "CPUWeight" }.prefix(3).joined(separator: " "))
+      }
+    }
+
+    try await cgroups.update(pod, to: CgroupLimits())
+    try await cgroups.update(slice, to: CgroupLimits(cpuRequest: Quantity(1), memoryLimit: Quantity(4096)))
+
+    #expect(
+      calls.withLock { $0 } == [
+        "kubepods-burstable-podu3.slice CPUWeight t 39", "kubepods-burstable.slice CPUWeight t 39",
+      ])
+    #expect(scratch.text(slice + "/memory.max") == "4096")
+    #expect(["u1", "u3", "u4"].map(cgroups.driver(ofPod:)) == [.cgroupfs, .systemd, nil])
   }
 
   @Test func `the root's usage comes from its statistics`() throws {

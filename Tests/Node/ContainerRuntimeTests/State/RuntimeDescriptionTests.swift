@@ -6,7 +6,7 @@ import Testing
 
 @Suite struct RuntimeDescriptionTests {
   @Test(arguments: [true, false])
-  func `a runtime with the systemd driver is not ready`(usesSystemd: Bool) {
+  func `a runtime tells or shows its cgroup driver`(usesSystemd: Bool) {
     var status = CRIStatusResponse()
     status.status.conditions = [.init()]
     status.status.conditions[0].type = "RuntimeReady"
@@ -22,17 +22,12 @@ import Testing
     let told = RuntimeDescription(CRIVersionResponse(), CRIStatusResponse(), config)
 
     #expect(shown.sandboxImage == "pause")
-    #expect((shown.status(status).runtimeProblem != nil) == usesSystemd)
-    #expect((told.status(status).runtimeProblem != nil) == usesSystemd)
+    #expect(
+      shown.cgroupDriver == (usesSystemd ? .systemd : .cgroupfs) && told.cgroupDriver == shown.cgroupDriver)
+    #expect(shown.status(status).runtimeProblem == nil)
   }
 
-  @Test(arguments: [
-    ("containerd", "SystemdCgroup"), ("cri-o", "conmon_cgroup"), ("other", "its cgroup driver"),
-  ])
-  func `the remedy fits the runtime`(name: String, remedy: String) {
-    var runtime = RuntimeDescription()
-    (runtime.name, runtime.usesSystemdCgroups) = (name, true)
-
-    #expect(runtime.incompatibility?.contains(remedy) == true)
+  @Test func `a runtime that does not say leaves the driver to the configuration`() {
+    #expect(RuntimeDescription(CRIVersionResponse(), CRIStatusResponse(), nil).cgroupDriver == nil)
   }
 }

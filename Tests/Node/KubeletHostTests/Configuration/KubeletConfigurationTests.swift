@@ -98,6 +98,22 @@ import Testing
     #expect(configuration.machine.problems(limitsProcesses: false) { _ in nil } == [])
   }
 
+  @Test(arguments: [
+    ("shutdownGracePeriod: 0s", [30, 15]), ("shutdownGracePeriod: 1m", [60, 0]),
+    ("shutdownGracePeriod: 1m\nshutdownGracePeriodCriticalPods: 10s", [50, 10]),
+    (
+      "shutdownGracePeriodByPodPriority: [{priority: 9, shutdownGracePeriodSeconds: 1}, "
+        + "{priority: 0, shutdownGracePeriodSeconds: 2}]", [2, 1]
+    ),
+  ])
+  mutating func `the periods of a shutdown become its stages`(yaml: String, seconds: [Int]) throws {
+    try read(yaml + "\ncgroupDriver: systemd")
+    try configuration.validate()
+
+    #expect(configuration.kubelet.shutdownStages.map(\.period) == seconds.map { Duration.seconds($0) })
+    #expect(configuration.ignoredKeys == [] && configuration.runtime.cgroupDriver == .systemd)
+  }
+
   @Test mutating func `settings that protect something are in force`() throws {
     try read(
       """
@@ -180,6 +196,13 @@ import Testing
     ("systemReserved: {mem: 1Gi}", "systemReserved.mem: unknown field"),
     ("reservedSystemCPUs: 3-1", "reservedSystemCPUs: must be a list of CPUs"),
     ("evictionSoft: {memory.available: 1Gi}", "evictionSoft: memory.available needs an entry"),
+    ("cgroupDriver: none", "cgroupDriver: must be cgroupfs or systemd"),
+    ("shutdownGracePeriod: 1h", "shutdownGracePeriod: the periods must add up to at most 25m"),
+    ("shutdownGracePeriod: 1s\nshutdownGracePeriodCriticalPods: 2s", "shutdownGracePeriodCriticalPods: must"),
+    (
+      "shutdownGracePeriod: 1s\nshutdownGracePeriodByPodPriority: [{}]",
+      "shutdownGracePeriodByPodPriority: excl"
+    ),
     ("port: 70000", "port: must be an integer from 1 to 65535, not 70000"),
     ("clusterDNS: [dns]", "clusterDNS[0]: must be an IP address, not \"dns\""),
     ("authentication: {anonymous: {enabled: 1}}", "authentication.anonymous.enabled: must be true or false"),

@@ -1,0 +1,28 @@
+import Host
+import Programs
+
+/// The images that CRI-O shares with Podman (containers-storage.conf(5)). CRI-O cannot import one, so this runs `skopeo`.
+package enum ContainersStorage {
+  /// The built-in sandbox image also gets the name `sandboxImage`, unless an image has that name.
+  package static func installBuiltInImages(sandboxImage: String?) async throws {
+    let skopeo = Program("skopeo")
+    guard skopeo.path != nil else {
+      throw CommandFailure("with CRI-O that needs skopeo. Install its package.")
+    }
+    let archive = BuiltInImages(try await Busybox.load(from: ProgramDirectories.all)).archive
+    func copy(_ image: String, to name: String) async throws {
+      // The machine's policy is about signatures, which an image that was built a moment ago does not have.
+      try await skopeo.run(
+        [
+          "--insecure-policy", "copy", "--quiet", "oci-archive:/dev/stdin:\(image)",
+          "containers-storage:\(name)",
+        ],
+        input: archive)
+    }
+    for image in [BuiltInImages.pause, BuiltInImages.demo] { try await copy(image, to: image) }
+    guard let name = sandboxImage, !name.contains("@"),
+      (try? await skopeo.run(["inspect", "--raw", "containers-storage:\(name)"])) == nil
+    else { return }
+    try await copy(BuiltInImages.pause, to: name)
+  }
+}

@@ -1,0 +1,85 @@
+import ControllerRuntime
+import InMemoryCluster
+import KubeHelpers
+import KubeObject
+import KubeTypes
+import Kubelet
+import Testing
+
+@Suite struct ShutdownTests {
+  private let node: RealNode
+
+  init() throws { node = try RealNode() }
+
+  /// The pods whose containers were told to stop, with their grace periods in seconds.
+  private var stops: [String] {
+    node.machine.calls.compactMap { call in
+      guard case .stopContainer(_, let timeout) = call.operation else { return nil }
+      return "\(call.pod.name) \(timeout.components.seconds)"
+    }
+  }
+
+  private func taint() throws {
+    _ = try node.cluster.update(Node.self, "node-1") {
+      $0.spec.taints = [.with { ($0.key, $0.effect) = ("node.kubernetes.io/not-ready", .noSchedule) }]
+    }
+    try node.advance(0)
+  }
+
+  @Test func `pods stop once the node is tainted, critical ones last, and fail as disrupted`() throws {
+    try node.add("a-critical", spec: "priorityClassName: system-node-critical")
+    try node.add("brief", spec: "terminationGracePeriodSeconds: 5")
+    try node.add("long", spec: "terminationGracePeriodSeconds: 600")
+
+    try node.deliver(.shutdown)
+    #expect(try node.condition("Ready") == .false && stops == [] && !node.machine.hasShutDown)
+    try taint()
+
+    #expect(stops == ["brief 5", "long 30", "a-critical 15"] && node.machine.hasShutDown)
+    let status = try node.pod("long").status
+    #expect(status.phase == .failed && status.reason == "Terminated")
+    #expect(status.condition("DisruptionTarget")?.reason == "TerminationByKubelet")
+    #expect(node.takeCalls().count { $0 == "tearDownVolumes" } == 3)
+  }
+
+  @Test func `a pod that arrives during a shutdown is rejected`() throws {
+    try node.deliver(.shutdown)
+
+    try node.add()
+
+    #expect(try node.pod().status.reason == "NodeShutdown" && !node.takeCalls().contains("runSandbox"))
+  }
+
+  @Test func `a container that does not stop holds up neither later stages nor the machine`() throws {
+    try node.add()
+    try node.add("critical", spec: "priorityClassName: system-node-critical")
+    node.machine.hangs = ["stopContainer"]
+
+    try node.deliver(.shutdown)
+    try node.advance(31)
+    #expect(stops == ["web 30"])
+    try node.advance(20)
+    #expect(stops.last == "critical 15" && !node.machine.hasShutDown)
+    try node.advance(1)
+
+    #expect(node.machine.hasShutDown && ShutdownStage.duration(of: ShutdownStage.defaults) == .seconds(52))
+  }
+
+  @Test func `a static pod stops without an API server, and runs again after the boot`() throws {
+    let manifest = Pod(try YAML.parse(Array(RealNode.manifest(spec: "restartPolicy: Always").utf8)))
+    node.machine.manifests = [manifest]
+    try node.restart()
+    #expect(try node.main("web-node-1").state.running != nil)
+    node.machine.reachesAPI = false
+    try node.restart()
+
+    node.machine.inbox.append(.shutdown)
+    try node.advance(3)
+    #expect(stops == ["web-node-1 15"] && node.machine.hasShutDown)
+    node.machine.reachesAPI = true
+    try node.restart()
+    try node.advance(30)
+
+    #expect(try node.main("web-node-1").state.running != nil && node.condition("Ready") == .true)
+  }
+}
