@@ -54,8 +54,7 @@ package enum MachineProcess {
       machine.logger.error("cannot bring this master's files up to date: \(error)")
     }
     do {
-      // A master that has lost the cluster's keys must not make new ones.
-      _ = try user.accessingFiles { try SharedKeys(reading: machine.layout) }
+      // They may have expired while the machine was off.
       for warning in try MachineCertificates.ensure(machine, settings: settings, as: user) {
         machine.logger.warning("\(warning)")
       }

@@ -3,7 +3,7 @@ package enum MachineName {
   /// Other files and directories of a master have these names.
   private static let reserved: Set = [
     "api-servers", "ca", "certs", "client", "cluster.conf", "cluster.json", "cluster.key", "encryption.yaml",
-    "kubernetes", "snapshots",
+    "kubernetes", "snapshots", "volumes",
   ]
 
   /// Returns why a machine cannot have the name, or nil if it can.

@@ -10,9 +10,9 @@ import Testing
   private let other: JSONValue = ["key": "gpu", "effect": "NoExecute"]
   private var own: JSONValue { ["key": .string(key), "effect": "NoSchedule"] }
 
-  private func node(_ taints: [JSONValue], isLabelled: Bool = true) -> Node {
+  private func node(_ name: String, _ taints: [JSONValue], isLabelled: Bool = true) -> Node {
     var json: JSONValue = [
-      "metadata": ["name": "m1", "resourceVersion": "7"], "spec": ["taints": .array(taints)],
+      "metadata": ["name": .string(name), "resourceVersion": "7"], "spec": ["taints": .array(taints)],
     ]
     if isLabelled { json.set("metadata", "labels", key, to: "") }
     return Node(json)
@@ -27,23 +27,24 @@ import Testing
   ) {
     let (right, wrong) = isTainted ? ([other, own], [other]) : ([other], [other, own])
 
-    let patch = MasterNodeRules.patch(for: node(wrong), pods: pods, hasWorker: hasWorker)
+    let patch = MasterNodeRules.patch(for: node("m1", wrong), pods: pods, hasWorker: hasWorker)
 
     #expect(patch?.array(at: "spec", "taints") == right)
     #expect(patch?.string(at: "metadata", "resourceVersion") == "7")
-    #expect(MasterNodeRules.patch(for: node(right), pods: pods, hasWorker: hasWorker) == nil)
+    #expect(MasterNodeRules.patch(for: node("m1", right), pods: pods, hasWorker: hasWorker) == nil)
   }
 
   @Test func `a Node without the label gets it`() {
-    let patch = MasterNodeRules.patch(for: node([], isLabelled: false), pods: .always, hasWorker: false)
+    let patch = MasterNodeRules.patch(for: node("m1", [], isLabelled: false), pods: .always, hasWorker: false)
 
     #expect(patch?["metadata"]?["labels"]?[key] == "")
   }
 
   @Test func `a master that is joining is no worker`() {
     let settings = ClusterSettings(masters: 2)
+    let joining = [node("m2", []), node("m3", [own])]
 
-    #expect(MasterNodeRules.firstWorker(among: ["m2"], settings) == nil)
-    #expect(MasterNodeRules.firstWorker(among: ["m2", "n1"], settings) == "n1")
+    #expect(MasterNodeRules.firstWorker(among: joining, settings) == nil)
+    #expect(MasterNodeRules.firstWorker(among: joining + [node("n1", [other])], settings) == "n1")
   }
 }

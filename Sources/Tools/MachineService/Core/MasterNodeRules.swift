@@ -4,9 +4,13 @@ internal import MachineState
 
 /// The label and the taint of a master's Node.
 enum MasterNodeRules {
-  /// Returns the first of these Nodes that is no master. That of a master which is joining has no label yet.
-  static func firstWorker(among unlabelled: [String], _ settings: ClusterSettings) -> String? {
-    unlabelled.first { name in !settings.masters.contains { $0.name == name } }
+  /// Returns the first of these Nodes that is no master. That of a master which is joining has no label yet, and
+  /// the settings may not list it yet, but it has the taint.
+  static func firstWorker(among unlabelled: [Node], _ settings: ClusterSettings) -> String? {
+    unlabelled.first { node in
+      !settings.masters.contains { $0.name == node.name }
+        && !node.spec.taints.contains { $0.key == MachinePlan.controlPlaneKey }
+    }?.name
   }
 
   /// Returns a merge patch, or nil if the Node is as it should be. It fails if the Node has changed since.

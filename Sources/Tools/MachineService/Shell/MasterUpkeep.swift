@@ -15,6 +15,9 @@ internal import NIOPosix
 ///
 /// It asks only this master's member and API server, so a master that is cut off publishes nothing stale.
 struct MasterUpkeep: Sendable {
+  /// More masters than this do not join at once, so a list of that many more Nodes has a worker, if there is one.
+  private static let maxJoining = 8
+
   let machine: Machine
   let user: ServiceUser
   let inbox: MachineSupervisor.Inbox
@@ -29,13 +32,15 @@ struct MasterUpkeep: Sendable {
     var publishing: Task<Void, Never>?
     defer { publishing?.cancel() }
     await RetryLoop.run("follow the cluster's settings", logger: machine.logger) {
+      var known: ClusterSettings?
       try await machine.withStore(on: [own]) { client in
         for await _ in client.watch(WatchOptions(key: Data(SettingsStore.key.utf8))) {
           // `tern init` stores them after it has started the service.
-          guard let settings = try await SettingsStore(client).read() else { continue }
+          guard let settings = try await SettingsStore(client).read(), settings != known else { continue }
+          known = settings
           guard settings.masters.contains(own) else {
             publishing?.cancel()
-            machine.logger.notice("the cluster's settings do not list this master, so it keeps its own copy")
+            machine.logger.notice("the cluster's settings do not list this master yet, or no longer")
             continue
           }
           plan = try apply(settings, after: plan)
@@ -75,9 +80,9 @@ struct MasterUpkeep: Sendable {
     let selection = try await ObjectSelection(.nodes, name: own.name, client)
     guard let node = selection.items.first.map(Node.init) else { return [selection] }
     let options = ListOptions(
-      labelSelector: "!" + MachinePlan.controlPlaneKey, limit: settings.masters.count + 1)
+      labelSelector: "!" + MachinePlan.controlPlaneKey, limit: settings.masters.count + Self.maxJoining)
     var others = try await ObjectSelection(.nodes, options, client)
-    let worker = MasterNodeRules.firstWorker(among: others.items.map(\.name), settings)
+    let worker = MasterNodeRules.firstWorker(among: others.items.map(Node.init), settings)
     // While one of them exists, the others do not matter, however many they are.
     if let worker { others.narrow(to: worker) }
     if let patch = MasterNodeRules.patch(for: node, pods: settings.podsOnMasters, hasWorker: worker != nil) {

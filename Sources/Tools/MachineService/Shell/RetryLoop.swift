@@ -1,3 +1,4 @@
+internal import KubeObject
 internal import Logging
 internal import Timing
 
@@ -16,9 +17,10 @@ enum RetryLoop {
         failures = 0
       } catch {
         failures += 1
+        let cause = (error as? APIStatus)?.message ?? "\(error)"
         logger.log(
           level: failures == failuresToWarn ? .warning : .debug,
-          "cannot \(goal), and will try again: \(error)")
+          "cannot \(goal), and will try again: \(cause)")
       }
       try? await Task.sleep(for: backoff.delay(afterFailures: max(failures, 1)))
     }
