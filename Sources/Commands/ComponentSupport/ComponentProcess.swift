@@ -50,7 +50,8 @@ package struct ComponentProcess {
     try await run { try await $0.run(component, process: process) }
   }
 
-  private func run(on hosting: @escaping @Sendable (ComponentHost) async throws -> Void) async throws {
+  /// `hosting` runs components until its task is cancelled.
+  package func run(on hosting: @escaping @Sendable (ComponentHost) async throws -> Void) async throws {
     let lock = try claim.map { try DirectoryLock($0) }
     defer { withExtendedLifetime(lock) {} }
     let host = ComponentHost(options, logger: logger)

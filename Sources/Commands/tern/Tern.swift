@@ -30,7 +30,7 @@ struct Tern: RootCommand {
       KubeCommand.token, KubeCommand.credentials, KubeCommand.balance, StoreCommand.bench,
       KubeCommand.benchAPI,
       KubeCommand.benchScheduler,
-      StoreCommand.member, StoreCommand.certs, StoreCommand.snapshot, StoreCommand.check,
+      StoreCommand.member, KubeCommand.certs, StoreCommand.snapshot, StoreCommand.check,
       SimulateCommand.self,
     ])
 

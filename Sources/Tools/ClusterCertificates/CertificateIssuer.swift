@@ -26,8 +26,8 @@ package struct CertificateIssuer {
     package var isDue: @Sendable (Certificate, _ now: Int64) -> Bool = { certificate, now in
       now + min(30 * 86400, (certificate.notAfter - certificate.notBefore) / 3) >= certificate.notAfter
     }
-    /// The paths of certificates to revoke.
-    package var revoking: [String] = []
+    /// The files of certificates to revoke.
+    package var revoking: [(path: String, pem: [UInt8])] = []
     package var rotation: RotationStep?
     /// Allows an empty revocation list in place of one that is missing.
     package var createsRevocationList = false
@@ -76,7 +76,7 @@ package struct CertificateIssuer {
     let list = try directory.read(Self.revocationFile, RevocationList.init(parsing:))
     if list == nil { try checkMayCreateRevocationList() }
     revoked = list ?? RevocationList()
-    let newlyRevoked = try options.revoking.map(readRevocable)
+    let newlyRevoked = try options.revoking.map(parseRevocable)
     if let step = options.rotation {
       let live = try leaves.compactMap { try directory.certificates($0.file)?.first }
         .filter { !revoked.contains($0) && isOurs($0) }
@@ -88,7 +88,7 @@ package struct CertificateIssuer {
       try directory.write(revoked.pem(signedBy: issuer, now: now), to: Self.revocationFile)
     }
     return try ca.trusted.map { CertificateReport.Entry(DirectoryCA.file, $0, ca.action) }
-      + zip(options.revoking, newlyRevoked).map { CertificateReport.Entry($0, $1, .revoked) }
+      + zip(options.revoking, newlyRevoked).map { CertificateReport.Entry($0.path, $1, .revoked) }
       + leaves.compactMap(update)
   }
 
@@ -102,8 +102,7 @@ package struct CertificateIssuer {
         + "back from a member, or pass --new-crl to start with an empty list.")
   }
 
-  private func readRevocable(_ path: String) throws -> Certificate {
-    let pem = try SmallFile.read(path)
+  private func parseRevocable(path: String, pem: [UInt8]) throws -> Certificate {
     guard let certificate = try? Certificate.all(pem: pem).first, !certificate.isCA, isOurs(certificate)
     else {
       throw CommandFailure(

@@ -68,7 +68,8 @@ import Testing
 
     #expect(try certificate("scheduler.crt").subject.commonName == "system:kube-scheduler")
     #expect(try ensureClient(afterDays: 100) == first)
-    #expect(try ensureClient(afterDays: 330) != first)
+    #expect(try renew(afterDays: 330) == [])
+    #expect(try SmallFile.readText(path("scheduler.conf")) != first)
   }
 
   @Test(arguments: ["ca.crt", "ca.key", "sa.key", "apiserver.crt", "apiserver.key", "admin.crt", "admin.key"])

@@ -47,6 +47,16 @@ final class TemporaryMaster {
     return other
   }
 
+  var cas: (files: CAFiles, applied: Int64) { get throws { try MasterCertificates.readCAs(layout) } }
+
+  func step(_ stored: CARecord?) throws -> CASharingStep {
+    try CASharingStep(stored: stored, local: cas.files, applied: cas.applied)
+  }
+
+  func apply(_ record: CARecord, after seconds: Int64 = 0) throws {
+    try issuer(after: seconds).apply(record, after: cas.applied)
+  }
+
   func path(_ name: String) -> String { layout.stateDirectory + "/" + name }
 
   func read(_ name: String) throws -> [UInt8] { try SmallFile.read(path(name)) }

@@ -12,6 +12,7 @@ import Logging
 import NetworkControllers
 import PolicyControllers
 import StorageControllers
+import TLS
 import TimeZones
 import WorkloadControllers
 
@@ -127,6 +128,8 @@ struct ControllerManagerCommand: AsyncParsableCommand {
     do { selection = try ControllerSelection(controllers) } catch {
       throw ValidationError("--controllers: \(error)")
     }
+    // It comes first, so that no change after the settings were read is missed. They report what cannot be read.
+    let caFiles = try? WatchedFiles(signing.caFiles) { _ in }
     var settings = try settings()
     var process = try ComponentProcess(
       name: StandInManager.managerLease.name, connection: connection, election: election, serving: serving,
@@ -143,7 +146,49 @@ struct ControllerManagerCommand: AsyncParsableCommand {
       process.options.election?.annotations[StandInManager.controllersAnnotation] = StandInManager.annotation(
         holder: holder, controllers: reconcilers.map(\.name))
     }
-    try await process.run(ControllerManager(reconcilers: reconcilers, seed: ComponentProcess.seed))
+    try await process.run { [settings, logger = process.logger] host in
+      var (settings, caFiles) = (settings, caFiles)
+      while !Task.isCancelled {
+        let manager = ControllerManager(
+          reconcilers: AllControllers.all(settings).filter { selection.includes($0.name) },
+          seed: ComponentProcess.seed)
+        // The controllers are values that hold their CAs, so new CAs need new controllers.
+        try await withThrowingTaskGroup(of: Reload?.self) { group in
+          group.addTask {
+            try await host.run(manager)
+            return nil
+          }
+          group.addTask { [caFiles, signing] in await Self.nextReload(of: caFiles, signing, logger) }
+          for try await result in group {
+            group.cancelAll()
+            guard let (files, core) = result else { continue }
+            caFiles = files
+            settings.core.signers = core.signers
+            if !core.caBundle.isEmpty { settings.core.caBundle = core.caBundle }
+          }
+        }
+      }
+    }
+  }
+
+  private typealias Reload = (files: WatchedFiles<Void>, settings: CoreControllerSettings)
+
+  /// Returns when the CAs' files have changed and can be used, or nil when the task is cancelled.
+  private static func nextReload(of files: WatchedFiles<Void>?, _ signing: SigningOptions, _ logger: Logger)
+    async -> Reload?
+  {
+    var files = files
+    while (try? await Task.sleep(for: .seconds(1))) != nil {
+      do {
+        guard try files?.poll(apply: { _ in }) == true, let files else { continue }
+        let settings = try signing.settings()
+        logger.notice("the CAs have changed, so the controllers start again")
+        return (files, settings)
+      } catch {
+        logger.error("cannot reload the CAs, so the previous ones stay in use: \(error)")
+      }
+    }
+    return nil
   }
 
   private func settings() throws -> AllControllers.Settings {

@@ -2,6 +2,8 @@ import ArgumentParser
 import CommandSupport
 import ComponentSupport
 import CoreControllers
+import Glibc
+import Host
 import PKI
 
 /// The keys and certificates of the controller manager.
@@ -54,6 +56,21 @@ struct SigningOptions: ParsableArguments {
     ArgumentHelp("CA certificate of the signer kubernetes.io/\(signer).", valueName: "file")
   }
 
+  /// The files of CAs that can change. A pipe can be read only once, and is left out.
+  var caFiles: [String] {
+    let files = [
+      rootCAFile, clusterSigningCertFile, clusterSigningKeyFile, clusterSigningKubeletServingCertFile,
+      clusterSigningKubeletServingKeyFile, clusterSigningKubeletClientCertFile,
+      clusterSigningKubeletClientKeyFile,
+      clusterSigningKubeApiserverClientCertFile, clusterSigningKubeApiserverClientKeyFile,
+      clusterSigningLegacyUnknownCertFile, clusterSigningLegacyUnknownKeyFile,
+    ]
+    return files.compactMap(\.self).filter { path in
+      var status = stat()
+      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+    }
+  }
+
   func settings() throws -> CoreControllerSettings {
     var settings = CoreControllerSettings()
     if let rootCAFile { settings.caBundle = try CredentialFile.bundle(rootCAFile, flag: "--root-ca-file") }
@@ -94,8 +111,12 @@ struct SigningOptions: ParsableArguments {
     guard let certificateFile, let keyFile else {
       throw ValidationError("\(flags.certificate) and \(flags.key) must be given together")
     }
-    let certificate = try CredentialFile.certificates(certificateFile, flag: flags.certificate)[0]
-    return CertificateAuthority(
-      certificate: certificate, key: try CredentialFile.key(keyFile, flag: flags.key, of: certificate))
+    // During a rotation the file holds the old CA and the new one.
+    let bundle = try CredentialFile.certificates(certificateFile, flag: flags.certificate)
+    let key = try CredentialFile.key(keyFile, flag: flags.key)
+    guard let certificate = bundle.first(where: { $0.matches(key: key) }) else {
+      throw CommandFailure("\(flags.key): the key in \(keyFile) does not belong to the certificate")
+    }
+    return CertificateAuthority(certificate: certificate, key: key)
   }
 }

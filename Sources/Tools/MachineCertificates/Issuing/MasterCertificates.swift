@@ -87,7 +87,8 @@ struct MasterCertificates {
       return [newest?.validityProblem(in: file, now: now)].compactMap(\.self)
     } catch {
       let isPresent = { access(layout.storeCertificates + "/" + $0, F_OK) == 0 }
-      guard !isPresent("ca.key"), storeOptions.revoking.isEmpty, storeOptions.users.isEmpty,
+      guard !isPresent("ca.key"), storeOptions.revoking.isEmpty,
+        (storeOptions.users + storeOptions.extraHosts).isEmpty,
         [own.name, own.name + "-peer", "client"].allSatisfy({ isPresent($0 + ".crt") })
       else { throw error }
       return [

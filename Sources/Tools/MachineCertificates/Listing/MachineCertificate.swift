@@ -20,7 +20,7 @@ package struct MachineCertificate: Sendable {
   package var serial = ""
   /// Nil if there is a `problem`.
   package var expires: Timestamp?
-  /// Nil also for a CA, which only a rotation replaces.
+  /// Nil also for a CA, which only a rotation replaces, and for the certificate of a user of the store.
   package var renews: Timestamp?
   /// Why the file cannot be read.
   package var problem: String?
@@ -44,9 +44,10 @@ package struct MachineCertificate: Sendable {
     files += ClusterCredentials.components.map { ("\(api.directory)/\($0.name).conf", .kubeconfig) }
     files += [(api.frontProxyCAFile, .ca), (api.frontProxyClientFile, .certificate)]
     return (files + nodeFiles).flatMap { read($0, $1, renewalTime: CertificateLifetime.renewalTime) }
+      + FilePattern.matches(store + "users/*.crt").flatMap { read($0, .certificate) { _ in nil } }
   }
 
-  private static func read(_ file: String, _ kind: Kind, renewalTime: (Certificate) -> Int64)
+  private static func read(_ file: String, _ kind: Kind, renewalTime: (Certificate) -> Int64?)
     -> [MachineCertificate]
   {
     do {
@@ -58,7 +59,7 @@ package struct MachineCertificate: Sendable {
         MachineCertificate(
           file: file, kind: kind, commonName: $0.subject.commonName, hosts: $0.alternativeNames.hosts,
           serial: Hex.encode($0.serial), expires: Timestamp(seconds: $0.notAfter),
-          renews: kind == .ca ? nil : Timestamp(seconds: renewalTime($0)))
+          renews: kind == .ca ? nil : renewalTime($0).map { Timestamp(seconds: $0) })
       }
     } catch {
       return [MachineCertificate(file: file, kind: kind, problem: "\(error)")]

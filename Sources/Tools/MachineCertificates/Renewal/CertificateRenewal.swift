@@ -2,21 +2,90 @@ internal import Host
 internal import Logging
 package import MachineState
 
-/// The part of a machine's service that keeps its certificates valid.
+/// The part of a machine's service that keeps its certificates valid, and follows changes of the CAs.
+///
+/// A master issues its own certificates, and needs no other machine for that. On a node, the kubelet requests them.
 package enum CertificateRenewal {
-  /// Runs until the task is cancelled. On a node, the kubelet renews the certificates.
+  /// Runs until the task is cancelled.
   package static func run(_ machine: Machine) async {
-    guard machine.isMaster else { return }
+    await withDiscardingTaskGroup { group in
+      group.addTask { await followRotations(machine) }
+      guard machine.isMaster else { return }
+      group.addTask { await renew(machine) }
+      group.addTask { await share(machine) }
+    }
+  }
+
+  /// It looks at the wall clock each time, because that may jump.
+  private static func renew(_ machine: Machine) async {
+    var log = Warnings(logger: machine.logger)
+    while !Task.isCancelled {
+      var pause = Duration.seconds(5)
+      do {
+        let (warnings, lifetime) = try await MasterCertificates.with(machine, as: .find()) {
+          (try $0.ensure(), $0.settings.certificateLifetime)
+        }
+        for warning in warnings { log.add(warning) }
+        pause = min(lifetime / 30, .seconds(60))
+      } catch {
+        log.add("cannot renew this master's certificates: \(error)")
+      }
+      try? await Task.sleep(for: pause)
+    }
+  }
+
+  /// A watch would stay with a member that is cut off. A linearizable read moves on to another.
+  private static func share(_ machine: Machine) async {
+    var log = Warnings(logger: machine.logger)
+    var failures = 0
     while !Task.isCancelled {
       do {
-        let warnings = try await BlockingThread.run {
-          try MachineCertificates.ensure(machine, settings: .load(machine.layout), as: .find())
+        let sharing = CASharing(machine: machine, user: try .find())
+        try await sharing.withStore { store in
+          while true {
+            try await sharing.synchronize(store)
+            failures = 0
+            try await Task.sleep(for: .seconds(3))
+          }
         }
-        for warning in warnings { machine.logger.warning("\(warning)") }
       } catch {
-        machine.logger.warning("cannot renew certificates: \(error)")
+        // Some failures are part of each start.
+        failures += 1
+        if failures >= 10 {
+          log.add(
+            "cannot compare this master's CAs with the cluster's: \(error). If the CAs were rotated after it was "
+              + "removed, run `tern reset` and join it again")
+        }
       }
-      try? await Task.sleep(for: .seconds(10))
+      try? await Task.sleep(for: .seconds(2))
+    }
+  }
+
+  private static func followRotations(_ machine: Machine) async {
+    var log = Warnings(logger: machine.logger)
+    var isRotating = false
+    while !Task.isCancelled {
+      do {
+        let bundle = try await NodeCertificates(machine: machine).publishedBundle()
+        isRotating = bundle != nil
+        if let bundle { try await NodeCertificates(machine: machine).follow(bundle) }
+      } catch {
+        if isRotating { log.add("cannot follow the rotation of the cluster's CA: \(error)") }
+      }
+      try? await Task.sleep(for: .seconds(isRotating ? 2 : 15))
+    }
+  }
+
+  /// Logs the same warning at most once an hour.
+  private struct Warnings {
+    let logger: Logger
+    var logged: [String: ContinuousClock.Instant] = [:]
+
+    mutating func add(_ warning: String) {
+      logged = logged.filter { .now - $0.value < .seconds(3600) }
+      guard logged[warning] == nil, !Task.isCancelled else { return }
+      logged[warning] = .now
+      logger.warning("\(warning)")
     }
   }
 }

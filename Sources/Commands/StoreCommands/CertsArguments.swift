@@ -1,0 +1,119 @@
+package import ArgumentParser
+package import ClusterCertificates
+package import CommandSupport
+import Configuration
+import Host
+
+/// The flags of `tern certs` that `tern-store` has too, and their work on a directory of certificates.
+package struct CertsArguments: ParsableArguments {
+  package static let discussion = """
+    Writes a CA (ca.crt, ca.key, ca.crl), NAME.crt and NAME-peer.crt for each member, and client.crt for \
+    the user root, each with its key. Run it again after adding a member: it creates what is missing, renews \
+    what expires within 30 days, and never replaces the CA unless you rotate it. Running members reload \
+    changed files within a second.
+
+    Copy to each machine ca.crt, ca.crl and the files of its own member. Keep ca.key to yourself.
+    """
+  package static let rotationHelp = """
+    trust adds a new CA to ca.crt, issue renews all certificates from it, and finish removes the old CA. \
+    Distribute the changed files to all members and clients after each step.
+    """
+
+  @Option(
+    help: ArgumentHelp("Cluster configuration file. Defaults to ./cluster.conf.", valueName: "file"),
+    completion: .file())
+  package var config: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Where the files are.", discussion: "Defaults to the directory of the configured CA, or else ./certs.",
+      valueName: "directory"), completion: .directory)
+  package var directory: String?
+
+  @Option(
+    help: ArgumentHelp(
+      "Add a host name or IP address to every member's certificates. Repeatable.", valueName: "host"))
+  package var san: [String] = []
+
+  @Option(
+    help: ArgumentHelp(
+      "Create users/NAME.crt, a client certificate for this user. Repeatable.", valueName: "name"))
+  package var user: [String] = []
+
+  @Flag(help: "Renew all certificates now. Their keys stay the same.")
+  package var renew = false
+
+  @Option(help: "How long new certificates are valid. Defaults to 365.")
+  package var days: Int?
+
+  @Option(
+    help: ArgumentHelp(
+      "Add a certificate, and all others with its key, to ca.crl. Repeatable.",
+      discussion: "A member's certificate, or client.crt, is replaced by one with a new key.",
+      valueName: "file"),
+    completion: .file())
+  package var revoke: [String] = []
+
+  @Flag(help: "Write an empty ca.crl if it is missing. Whatever the lost one revoked becomes valid again.")
+  package var newCrl = false
+
+  @Option(help: "Output format.")
+  package var output = OutputFormat.text
+
+  package init() {}
+
+  /// Whether the command line or the working directory names the certificates.
+  package var selectsDirectory: Bool {
+    directory != nil || ClusterSelection(file: config, dataDirectory: nil).hasFile
+  }
+
+  package func validate() throws {
+    guard (1...3650).contains(days ?? 1) else { throw ValidationError("--days must be from 1 to 3650") }
+    guard directory != "" else { throw ValidationError("--directory must not be empty") }
+    for host in san {
+      let name = host.hasPrefix("*.") ? String(host.dropFirst(2)) : host
+      let isIPv6 = name.count(where: { $0 == ":" }) > 1
+      guard Address(isIPv6 ? "[\(name)]:1" : "\(name):1") != nil else {
+        throw ValidationError("--san \(host): write one host name or IP address, without a port")
+      }
+    }
+  }
+
+  package func runForDirectory(rotateCa: CertificateIssuer.RotationStep?) throws {
+    let cluster = try ClusterSelection(file: config, dataDirectory: nil).load()
+    let path = directory.map { HomeDirectory.expand($0) ?? $0 } ?? cluster.tls.certificateDirectory ?? "certs"
+    var options = CertificateIssuer.Options()
+    options.extraHosts = san
+    options.users = user
+    options.renewsAll = renew
+    if let days { options.lifetime = Int64(days) * 86400 }
+    options.revoking = try revoke.map { ($0, try SmallFile.read($0)) }
+    options.createsRevocationList = newCrl
+    options.rotation = rotateCa
+    let report = try CertificateIssuer.update(path, for: cluster, options: options)
+    try output.print(
+      report, text: "Certificates in \(path):\n\n\(report.text)\(advice(rotateCa, cluster, path))")
+  }
+
+  private func advice(
+    _ rotateCa: CertificateIssuer.RotationStep?, _ cluster: ClusterConfiguration, _ path: String
+  ) -> String {
+    switch rotateCa {
+    case .trust: return "\n\nCopy ca.crt to all members and clients, then run `tern certs --rotate-ca issue`."
+    case .issue:
+      return "\n\nCopy the certificates to all members and clients, then run `tern certs --rotate-ca finish`."
+    case .finish: return "\n\nCopy ca.crt to all members and clients."
+    case nil: break
+    }
+    guard cluster.tls.client != nil || cluster.tls.peer != nil else {
+      return """
+        \n\nTo use them, add this to cluster.conf. A running cluster moves in steps: see docs/operating/tls.md.
+
+        [tls]
+        directory = "\(path)"
+        """
+    }
+    guard !revoke.isEmpty else { return "" }
+    return "\n\nCopy ca.crl to all members. It takes effect where crl-file names it, or the directory is set."
+  }
+}

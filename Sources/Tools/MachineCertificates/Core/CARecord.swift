@@ -1,0 +1,102 @@
+internal import BootstrapTokens
+internal import Bytes
+internal import Host
+internal import KubeObject
+internal import PKI
+
+/// The cluster's CAs as the store has them, and how far their rotation has come.
+///
+/// Invariants: every change raises `generation`. A step of a rotation begins only when all machines have confirmed
+/// the one before, so any two machines are at most a step apart, and then trust each other.
+struct CARecord: Sendable, Equatable {
+  enum Rotation: Sendable, Equatable {
+    /// The bundles have the old CAs and the new ones, whose keys wait here in PEM.
+    case trust(nextKeys: [ClusterCA: String])
+    /// The new CAs issue. These are the pins of the old ones.
+    case issue(oldPins: [ClusterCA: String])
+    /// The bundles no longer have the old CAs.
+    case finish(oldPins: [ClusterCA: String])
+
+    var name: String { parts.name }
+    var cas: [ClusterCA] { ClusterCA.allCases.filter { parts.values[$0] != nil } }
+
+    fileprivate var parts: (name: String, values: [ClusterCA: String]) {
+      switch self {
+      case .trust(let values): ("trust", values)
+      case .issue(let values): ("issue", values)
+      case .finish(let values): ("finish", values)
+      }
+    }
+  }
+
+  var generation: Int64
+  var files: CAFiles
+  var rotation: Rotation?
+
+  /// `crossCertificate` is the new Kubernetes CA as certified by the old one.
+  func beginningRotation(to next: [ClusterCA: CertificateAuthority], crossCertificate: Certificate?)
+    -> CARecord
+  {
+    precondition(rotation == nil)
+    var record = CARecord(
+      generation: generation + 1, files: files, rotation: .trust(nextKeys: next.mapValues(\.key.pem)))
+    for (ca, new) in next { record.files.setBundle(of: ca, to: files.bundle(of: ca) + [new.certificate]) }
+    if let crossCertificate { record.files.contents[CAFiles.crossCertificate] = [crossCertificate].pem }
+    return record
+  }
+
+  /// Returns the record of the rotation's next step. After the last one it has no rotation.
+  func advanced() throws -> CARecord {
+    var record = CARecord(generation: generation + 1, files: files)
+    switch rotation {
+    case .trust(let nextKeys):
+      var pins: [ClusterCA: String] = [:]
+      for (ca, key) in nextKeys {
+        pins[ca] = ClusterInfo.pin(of: try files.issuer(of: ca).certificate)
+        record.files.contents[ca.keyFile] = Array(key.utf8)
+      }
+      record.rotation = .issue(oldPins: pins)
+    case .issue(let pins):
+      for (ca, pin) in pins {
+        record.files.setBundle(of: ca, to: files.bundle(of: ca).filter { ClusterInfo.pin(of: $0) != pin })
+      }
+      record.rotation = .finish(oldPins: pins)
+    case .finish, nil: break
+    }
+    return record
+  }
+
+  static func parse(_ bytes: [UInt8]) throws -> CARecord {
+    let json = try JSONValue.parse(bytes)
+    let failure = CommandFailure("the store's record of the CAs is malformed")
+    guard let generation = Int64(json.string(at: "generation")), (1..<1 << 62).contains(generation),
+      let files = json["files"]?.object
+    else { throw failure }
+    var record = CARecord(generation: generation, files: CAFiles())
+    for (path, value) in files {
+      guard let bytes = value.string.flatMap({ Base64.decode($0.utf8) }) else { throw failure }
+      record.files.contents[path] = bytes
+    }
+    guard let rotation = json["rotation"] else { return record }
+    var values: [ClusterCA: String] = [:]
+    for ca in ClusterCA.allCases { values[ca] = rotation[ca.rawValue]?.string }
+    let steps: [Rotation] = [.trust(nextKeys: values), .issue(oldPins: values), .finish(oldPins: values)]
+    record.rotation = steps.first { $0.name == rotation.string(at: "step") }
+    guard record.rotation != nil else { throw failure }
+    return record
+  }
+
+  func encoded() -> [UInt8] {
+    var json: JSONValue = ["generation": .string(String(generation)), "files": [:]]
+    for (path, bytes) in files.contents.sorted(by: { $0.key < $1.key }) {
+      json.set("files", path, to: .string(Base64.encode(bytes)))
+    }
+    if let (step, values) = rotation?.parts {
+      json["rotation"] = ["step": .string(step)]
+      for ca in ClusterCA.allCases {
+        if let value = values[ca] { json.set("rotation", ca.rawValue, to: .string(value)) }
+      }
+    }
+    return json.encoded()
+  }
+}

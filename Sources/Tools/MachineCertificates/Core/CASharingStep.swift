@@ -1,0 +1,44 @@
+internal import PKI
+
+/// What a master does next, so that its CAs' files and the store's record agree.
+enum CASharingStep: Equatable {
+  case publish(CARecord)
+  case apply(CARecord)
+  /// The master has this generation.
+  case confirm(Int64)
+  /// The store has no record, and another master has the key of the store's CA.
+  case wait
+
+  /// `applied` is the generation that the master has last applied, or 0.
+  init(stored: CARecord?, local: CAFiles, applied: Int64) {
+    guard var record = stored else {
+      self = local.isComplete ? .publish(CARecord(generation: applied + 1, files: local)) : .wait
+      return
+    }
+    if Self.isOutdated(record, local: local, applied: applied), local.isComplete {
+      var files = local
+      if let both = local.revocations(adding: record.files) { files.contents[CAFiles.revocations] = both }
+      self = .publish(CARecord(generation: max(applied, record.generation) + 1, files: files))
+    } else if let revocations = record.files.revocations(adding: local) {
+      record.files.contents[CAFiles.revocations] = revocations
+      record.generation += 1
+      self = .publish(record)
+    } else if record.generation != applied || local.revocations(adding: record.files) != nil
+      || CAFiles.paths.contains(where: { local.contents[$0] == nil && record.files.contents[$0] != nil })
+    {
+      self = .apply(record)
+    } else {
+      self = .confirm(applied)
+    }
+  }
+
+  /// A snapshot from before a rotation must not bring back CAs that the nodes no longer trust. A master that was
+  /// rebuilt from a backup remembers no generation, but its CA is newer than all of the record's.
+  private static func isOutdated(_ record: CARecord, local: CAFiles, applied: Int64) -> Bool {
+    guard applied == 0 else { return record.generation < applied }
+    return [ClusterCA.store, .kubernetes].contains { ca in
+      guard let own = try? local.issuer(of: ca).certificate else { return false }
+      return record.files.bundle(of: ca).allSatisfy { $0.notBefore < own.notBefore }
+    }
+  }
+}

@@ -1,0 +1,94 @@
+internal import BootstrapTokens
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import Logging
+internal import MachineState
+internal import NIOPosix
+internal import NodeCredentials
+internal import NodeSupervisor
+internal import PKI
+
+/// The CA bundle and the certificates of a machine's node. Its components reload the files that this writes.
+struct NodeCertificates: Sendable {
+  let machine: Machine
+
+  private var state: NodeState { NodeState(directory: machine.layout.nodeDirectory) }
+  private var name: String { machine.configuration.name }
+
+  /// Returns nil unless a rotation is under way. The server is verified with the CAs that the node has.
+  func publishedBundle() async throws -> PublishedBundle? {
+    var config = try machine.kubeconfig()
+    // Nodes may not read cluster-info, but anonymous requests may.
+    if !machine.isMaster { config.identity = nil }
+    var client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
+    defer { client.close() }
+    client.timeout = .seconds(10)
+    let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
+    return PublishedBundle(clusterInfo: try await client.raw("GET", path).json())
+  }
+
+  /// Takes the bundle and gets certificates from its issuer, unless this is a master, whose files come from the
+  /// store. Then it confirms the bundle on the Node, or says there what is missing.
+  func follow(_ bundle: PublishedBundle) async throws {
+    if !machine.isMaster {
+      if try SmallFile.readIfPresent(state.caFile) != bundle.certificates.pem {
+        try SmallFile.replace(state.caFile, with: bundle.certificates.pem)
+        machine.logger.notice("took the cluster's new CA bundle")
+      }
+      for (file, leaf, order) in orders() where !leaf.isIssued(by: bundle.issuer) {
+        try await report("is waiting for a certificate for \(file); see kubectl get csr")
+        let pair = try await place(order)
+        // The signer may not have the new key yet.
+        guard pair.leaf.isIssued(by: bundle.issuer) else { return }
+        try pair.store(at: file)
+      }
+    }
+    let outdated = podBundles().first { file in
+      (try? Certificate.all(pem: SmallFile.read(file)))?.isEquivalent(to: bundle.certificates) == false
+    }
+    try await report(outdated.map { "has a pod with the previous bundle in \($0)" } ?? bundle.digest)
+  }
+
+  func renew() async throws {
+    for (file, _, order) in orders() { try await place(order).store(at: file) }
+  }
+
+  /// The certificates that the cluster has issued, and the orders for their successors.
+  private func orders() -> [(file: String, leaf: Certificate, order: CertificateOrder)] {
+    [state.certificateFile, state.servingFile].compactMap { file in
+      guard let leaf = KeyPair.stored(at: file)?.leaf else { return nil }
+      let isServing = file == state.servingFile
+      return (
+        file, leaf,
+        isServing ? .serving(nodeName: name, names: leaf.alternativeNames) : .client(nodeName: name)
+      )
+    }
+  }
+
+  private func place(_ order: CertificateOrder) async throws -> KeyPair {
+    try await machine.withAPI { try await order.place(with: $0, logger: machine.logger) }
+  }
+
+  private func report(_ text: String) async throws {
+    try await machine.withAPI { client in
+      let path = RequestText.path(.nodes, namespace: "", name: name)
+      let node = try await client.raw("GET", path).json()
+      guard node.string(at: "metadata", "annotations", PublishedBundle.annotation) != text else { return }
+      var patch: JSONValue = [:]
+      patch.set("metadata", "annotations", PublishedBundle.annotation, to: .string(text))
+      _ = try await client.raw("PATCH", path, body: patch.encoded(), contentType: PatchType.merge.rawValue)
+    }
+  }
+
+  /// The copies of kube-root-ca.crt that pods have beside their tokens.
+  private func podBundles() -> [String] {
+    let flag = "--root-dir="
+    let given = machine.configuration.arguments[.node]?.compactMap { word in
+      word.firstRange(of: flag).map { String(word[$0.upperBound...]) }
+    }
+    let root = given?.last ?? machine.layout.root + "/var/lib/kubelet"
+    return FilePattern.matches(root + "/pods/*/volumes/kubernetes.io~projected/kube-api-access-*/ca.crt")
+  }
+}

@@ -1,0 +1,42 @@
+import Foundation
+import Host
+import Testing
+
+@testable import KubeClient
+
+@Suite final class KubeConfigOriginTests {
+  private let file = NSTemporaryDirectory() + "tern-kubeconfig-" + UUID().uuidString
+
+  deinit { unlink(file) }
+
+  @discardableResult
+  private func write(_ byte: UInt8, user: String = "user") throws -> KubeConfig {
+    let config = KubeConfig(
+      server: ServerAddress(host: "127.0.0.1", port: 1), trust: .caBundle(.bytes([byte])),
+      identity: .init(certificate: .bytes([byte]), key: .bytes([byte])))
+    try SmallFile.replace(file, with: config.fileContents(user: user))
+    return config
+  }
+
+  @Test func `embedded certificates follow their file, unless the program has replaced them`() throws {
+    try write(1)
+    let loaded = try KubeConfig.load(path: file)
+    var anonymous = loaded
+    anonymous.identity = nil
+
+    let renewed = try write(2)
+
+    #expect(try loaded.withCurrentCertificates().identity == renewed.identity)
+    #expect(try anonymous.withCurrentCertificates().trust == renewed.trust)
+    #expect(try anonymous.withCurrentCertificates().identity == nil)
+  }
+
+  @Test func `the certificates of another context are not taken`() throws {
+    try write(1)
+    let loaded = try KubeConfig.load(path: file)
+
+    try write(2, user: "other")
+
+    #expect(throws: KubeConfigError.self) { try loaded.withCurrentCertificates() }
+  }
+}

@@ -1,0 +1,174 @@
+import Foundation
+import Host
+import KubeClient
+import KubeObject
+import MachineState
+import PKI
+import TestSupport
+import Testing
+
+@testable import ClusterCertificates
+@testable import MachineCertificates
+
+@Suite struct CARecordTests {
+  private static let later: Int64 = 100
+  private let (first, second): (TemporaryMaster, TemporaryMaster)
+  private let record: CARecord
+
+  init() throws {
+    first = TemporaryMaster()
+    try first.ensure()
+    second = try first.joined()
+    record = CARecord(generation: 1, files: try first.cas.files)
+  }
+
+  /// The records of trust, issue and finish, and the one after them.
+  private func rotation() throws -> [CARecord] {
+    var records = [
+      try CARotation.beginning(record, ClusterCA.allCases, now: TemporaryMaster.start + Self.later)
+    ]
+    while let last = records.last, last.rotation != nil { records.append(try last.advanced()) }
+    return records
+  }
+
+  private func verifies(_ chain: [Certificate], _ bundle: [Certificate], as usage: Certificate.Usage) -> Bool
+  {
+    let result = chain[0].verify(
+      against: bundle, between: Array(chain.dropFirst()), now: TemporaryMaster.start + Self.later,
+      usage: usage)
+    return (try? result.get()) != nil
+  }
+
+  private func trusts(_ master: TemporaryMaster, _ other: TemporaryMaster) throws -> Bool {
+    let node = try Certificate.all(
+      pem: SmallFile.read(other.layout.nodeDirectory + "/kubelet-client-current.pem"))
+    let admin = try KubeConfig.load(path: other.layout.adminKubeconfig).identity?.certificate.read()
+    let pairs: [([Certificate], ClusterCA)] = [
+      (try other.certificates("certs/client.crt"), .store), (node, .kubernetes),
+      (try Certificate.all(pem: admin ?? []), .kubernetes),
+      (try other.certificates("kubernetes/front-proxy-client.crt"), .frontProxy),
+    ]
+    return try pairs.allSatisfy { verifies($0, try master.certificates($1.bundleFile), as: .client) }
+  }
+
+  @Test func `masters that are a step apart trust each other, and in the end nobody trusts the old CAs`()
+    throws
+  {
+    let stale = try first.joined()
+    let records = try rotation()
+    #expect(records.map(\.rotation?.name) == ["trust", "issue", "finish", nil])
+
+    for record in records {
+      #expect(try CARecord.parse(record.encoded()) == record)
+      for master in [first, second] {
+        try master.apply(record, after: Self.later)
+        #expect(try master.step(record) == .confirm(record.generation))
+        #expect(try trusts(first, second) && trusts(second, first))
+      }
+    }
+
+    for ca in ClusterCA.allCases {
+      let bundle = try first.certificates(ca.bundleFile)
+      #expect(bundle.count == 1 && !record.files.bundle(of: ca).has(bundle[0]))
+    }
+    #expect(try !trusts(first, stale))
+    // A program that has read only the old bundle still verifies the API server, also after a renewal.
+    try first.issuer(after: Self.later).renewingAll()
+    let chain = try first.certificates("kubernetes/apiserver.crt")
+    #expect(verifies(chain, record.files.bundle(of: .kubernetes), as: .server))
+    #expect(verifies(chain, try first.certificates("kubernetes/ca.crt"), as: .server))
+  }
+
+  @Test func `a master that has missed all steps catches up, and does not bring the old CAs back`() throws {
+    let last = try #require(rotation().last)
+    try first.apply(last, after: Self.later)
+
+    #expect(try second.step(last) == .apply(last))
+    try second.apply(last, after: Self.later)
+
+    #expect(try trusts(first, second) && second.cas.files == last.files)
+  }
+
+  @Test func `a store from before a rotation gets the present CAs`() throws {
+    let last = try #require(rotation().last)
+    try first.apply(last, after: Self.later)
+    #expect(try first.step(record) == .publish(CARecord(generation: last.generation + 1, files: last.files)))
+
+    first.remove("certs/ca.generation")
+    #expect(try first.step(record) == .publish(CARecord(generation: 2, files: last.files)))
+  }
+
+  @Test func `an adopted master waits for the key of the store's CA, and then gets it`() throws {
+    second.remove("certs/ca.key")
+    #expect(try second.step(nil) == .wait)
+    #expect(try first.step(nil) == .publish(record))
+
+    #expect(try second.step(record) == .apply(record))
+    try second.apply(record)
+
+    #expect(try SharedKeys(reading: second.layout) == SharedKeys(reading: first.layout))
+  }
+
+  @Test func `revocations on two masters add up, and a revoked master gets a new key`() throws {
+    var stored = record
+    let victims = try [second, first].map { try $0.certificates("certs/client.crt")[0] }
+    for (master, victim) in zip([first, second], victims) {
+      var issuer = try master.issuer()
+      issuer.storeOptions.revoking = [("victim.crt", [victim].pem)]
+      _ = try issuer.ensure()
+      guard case .publish(let next) = try master.step(stored) else { throw CommandFailure("not published") }
+      stored = next
+    }
+
+    try first.apply(stored)
+
+    let list = try RevocationList(parsing: first.read(CAFiles.revocations))
+    #expect(victims.allSatisfy(list.contains))
+    #expect(
+      try first.certificates("certs/client.crt")[0].subjectPublicKeyInfo != victims[1].subjectPublicKeyInfo)
+    #expect(try first.step(stored) == .confirm(3))
+  }
+
+  @Test func `only the cluster key opens a record, and one of format 1 still opens`() throws {
+    let key = [UInt8](repeating: 7, count: 32)
+    let sealed = try CAStore.seal(record, clusterKey: key)
+
+    #expect(try CAStore.unseal(sealed, clusterKey: key) == record)
+    #expect(sealed.firstRange(of: "ca.key".utf8) == nil)
+    for (bytes, key) in [(sealed, key.dropLast() + [8]), (Array(sealed.prefix(14)), key), ([], key)] {
+      #expect(throws: CommandFailure.self) { try CAStore.unseal(bytes, clusterKey: key) }
+    }
+    let fixture = try SmallFile.read(Checkout.root.path + "/Tests/Compatibility/formats/cas-1/record")
+    let files = CAFiles(contents: ["certs/ca.crt": Array("bundle".utf8)])
+    #expect(
+      try CAStore.unseal(fixture, clusterKey: key)
+        == CARecord(generation: 3, files: files, rotation: .issue(oldPins: [.store: "sha256:00"])))
+  }
+
+  @Test func `nodes and namespaces without the bundle of a step are named`() throws {
+    let (trust, issue) = try (
+      PublishedBundle(of: rotation()[0].files), PublishedBundle(of: rotation()[1].files)
+    )
+    func node(_ name: String, _ state: String) -> JSONValue {
+      ["metadata": ["name": .string(name), "annotations": ["tern.dev/ca-bundle": .string(state)]]]
+    }
+    let old = String(decoding: record.files.bundle(of: .kubernetes).pem, as: UTF8.self)
+
+    let late = issue.laggards(
+      nodes: [node("a", issue.digest), node("b", trust.digest), node("c", "waits")],
+      rootCAs: [["metadata": ["namespace": "web"], "data": ["ca.crt": .string(old)]]])
+
+    #expect(late == ["node b", "node c \"waits\"", "kube-root-ca.crt in web"])
+    let info = try issue.updating([:], isRotating: true)
+    #expect(PublishedBundle(clusterInfo: info)?.digest == issue.digest)
+    #expect(try PublishedBundle(clusterInfo: issue.updating(info, isRotating: false)) == nil)
+  }
+}
+
+extension MasterCertificates {
+  fileprivate func renewingAll() throws {
+    var issuer = self
+    issuer.storeOptions.renewsAll = true
+    _ = try issuer.ensure()
+  }
+}
