@@ -30,7 +30,7 @@ package struct UpgradeAgent {
         // Some failures are part of each start, while the API server or the node's certificate is not there yet.
         machine.logger.log(
           level: agent.failures == 15 ? .warning : .debug,
-          "cannot report this machine's version on its Node, and will try again: \(error)")
+          "cannot report this machine's version on its Node, and will try again: \(error.explanation)")
       }
       agent.failures += 1
       try? await Task.sleep(for: backoff.delay(afterFailures: agent.failures))

@@ -1,0 +1,75 @@
+internal import EtcdAPI
+package import EtcdClient
+internal import FoundationEssentials
+internal import Glibc
+internal import Host
+internal import SwiftProtobuf
+
+/// A key of the store that lets only one command at a time restart machines. It expires soon after its process.
+package final class UpgradeLock {
+  private static let key = Data("/tern/cluster/upgrade".utf8)
+  private static let timeToLive: Int64 = 10
+
+  private let client: EtcdClient
+  private let holder: Data
+  private var lease: (id: Int64, renewal: Task<Void, Never>)?
+
+  /// Runs `body` with the lock. `holder` says which command runs where.
+  package static func holding<Value>(
+    as holder: String, in client: EtcdClient, _ body: (UpgradeLock) async throws -> Value
+  ) async throws -> Value {
+    let lock = UpgradeLock(client, holder: "\(holder) (process \(getpid()))")
+    let result: Result<Value, any Error>
+    do {
+      try await lock.confirm()
+      result = .success(try await body(lock))
+    } catch {
+      result = .failure(error)
+    }
+    await lock.release()
+    return try result.get()
+  }
+
+  private init(_ client: EtcdClient, holder: String) {
+    (self.client, self.holder) = (client, Data(holder.utf8))
+  }
+
+  /// Call it before each restart. It takes the lock again if that has expired, as it may while the only master
+  /// restarts, and throws if another process has it.
+  package func confirm() async throws {
+    let deadline = ContinuousClock.now + .seconds(Self.timeToLive + 3)
+    var hasWaited = false
+    while let other = try await acquire() {
+      guard ContinuousClock.now < deadline else {
+        throw CommandFailure("\(other) is running. Wait until it has ended, or stop it.", status: .busy)
+      }
+      if !hasWaited { StandardError.print("waiting for \(other), in case it was killed") }
+      hasWaited = true
+      try await Task.sleep(for: .milliseconds(500))
+    }
+  }
+
+  /// Returns the holder if that is another. Each call moves the key to a new lease, whose renewal has not given up.
+  private func acquire() async throws -> String? {
+    let stored = try await client.get(Self.key)
+    if let stored, stored.value != holder { return String(decoding: stored.value.prefix(200), as: UTF8.self) }
+    let id = try await client.leaseGrant(timeToLive: Self.timeToLive).id
+    var request = Etcdserverpb_TxnRequest()
+    request.compare = [
+      .with { ($0.key, $0.target, $0.modRevision) = (Self.key, .mod, stored?.modRevision ?? 0) }
+    ]
+    request.success = [
+      .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (Self.key, holder, id) } }
+    ]
+    guard try await client.txn(request).succeeded else { return "another command" }
+    lease?.renewal.cancel()
+    lease = (id, Task { [client] in await client.keepAlive(lease: id, timeToLive: UpgradeLock.timeToLive) })
+    return nil
+  }
+
+  private func release() async {
+    guard let lease else { return }
+    lease.renewal.cancel()
+    _ = try? await client.leaseRevoke(lease.id)
+  }
+}
