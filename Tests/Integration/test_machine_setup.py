@@ -3,6 +3,7 @@
 import base64
 import json
 import re
+import signal
 import subprocess
 import sys
 import time
@@ -14,7 +15,7 @@ from machine_cluster import INSTALL, MachineCluster, address_of
 from namespace_hosts import Hosts
 from polling import eventually
 
-pytestmark = pytest.mark.real_nodes
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
 MASTERS, NODES = ["master-1", "master-2", "master-3"], ["node-1", "node-2"]
 PLACES = {
@@ -145,6 +146,8 @@ def test_five_commands_give_a_cluster_that_serves_behind_a_webhook(tmp_path, rec
             assert cause in refusal(hosts, "node-2", command.replace(tokens_of(command), tokens))
         hosts.run(join_nodes[0], node_command)
 
+        taints = "kubectl get nodes -o jsonpath='{.items[*].spec.taints[*].key}'"
+        eventually(lambda: hosts.run(["master-1"], taints).count("control-plane") == 3, 120, interval=0.5)
         deploy_webhook(hosts, tmp_path)
         # Each master reaches the pod. An API server learns of a webhook and its endpoints a moment later.
         probe = (
@@ -186,7 +189,7 @@ def kill_at_each_step(hosts, host, command):
         if "This machine is" in output:
             assert len(seen) >= 5, seen
             return output
-        assert process.returncode == 128 + 9 or process.returncode == 256 - 9, output
+        assert process.returncode == -signal.SIGKILL % 256, output
 
 
 @pytest.mark.slow
@@ -205,6 +208,9 @@ def test_init_and_join_are_killed_at_each_step_and_end_well():
         assert cluster.ready_nodes() == ["master-1", "master-2", "node-1"]
         assert voters(cluster) == ["master-1", "master-2"]
         assert "The masters are master-1, master-2." in cluster.add_master("master-2")
+        cluster.add_host("master-3")
+        taken = cluster.refusal("master-3", cluster.join_command(master=True) + " --name node-1")
+        assert "has a ready node named node-1" in taken
 
 
 def voters(cluster):
@@ -215,7 +221,7 @@ def voters(cluster):
 
 @pytest.mark.slow
 def test_one_command_replaces_a_dead_master_and_never_a_live_one():
-    with MachineCluster(masters=3) as cluster:
+    with MachineCluster(masters=3, floating=False) as cluster:
         cluster.add_host("master-4")
         command = cluster.join_command(master=True)
         # Only the new machine cannot reach master-3, which is therefore not dead.
@@ -248,7 +254,6 @@ def test_an_abandoned_join_blocks_no_other_and_can_be_resumed():
         assert any("Starting tern.service" in line for line in process.stdout)
         cluster.hosts.run(["master-2"], "kill -KILL $(cat /run/command.pid)")
         process.communicate()
-        eventually(cluster.hosts.path("master-2", "/var/lib/tern/cluster.conf").exists)
         cluster.hosts.run(["master-2"], "systemctl start tern")
         eventually(lambda: "master-2" in cluster.hosts.run(["master-1"], f"{ETCDCTL} member list"), 120)
         cluster.hosts.run(["master-2"], "systemctl kill --signal=KILL tern")
@@ -292,10 +297,17 @@ def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
             test "$(stat -c '%U %a' /var/lib/alice/.kube/config)" = 'alice 600'
             export KUBECONFIG=/var/lib/alice/.kube/config
             echo '{CLAIM_AND_POD}' | kubectl create -f -
-            kubectl expose pod web --port=80 --target-port=8080
+            kubectl expose pod web --name=site --port=80 --target-port=8080
             kubectl wait pod/web --for=condition=Ready --timeout=3m
-            until kubectl exec web -- wget -qO /data/page http://web; do sleep 1; done
-            until kubectl top pod web && kubectl top node master-1; do sleep 1; done
-            kubectl exec web -- cat /data/page
         """
-        assert hosts.run(["master-1"], script).endswith("\nweb\n")
+        hosts.run(["master-1"], script)
+
+        def output(arguments):
+            command = f"kubectl --kubeconfig /var/lib/alice/.kube/config {arguments}"
+            return eventually(
+                lambda: hosts.run(["master-1"], command), 120, interval=1, ignoring=(AssertionError,)
+            )
+
+        assert output("exec web -- sh -c 'wget -qO /data/page http://site && cat /data/page'") == "web\n"
+        assert "Mi" in output("top pod web")
+        assert "Mi" in output("top node master-1")

@@ -41,7 +41,14 @@ struct MembershipObserver: Sendable {
       return MembershipView.Member(
         id: $0.id, name: $0.name, address: host.flatMap { IPAddress($0) }, isLearner: $0.isLearner)
     }
-    let alive = await aliveIDs(of: members)
+    let reports = await reports(of: members)
+    let alive = reports.flatMap { [$0.id] + $0.connected }
+    // Silence may be this machine's fault, so only a quorum of the voters can say that a member is down.
+    let voters = members.filter { !$0.isLearner }
+    guard
+      members.allSatisfy({ alive.contains(where: $0.has) })
+        || voters.count(where: { reports.map(\.id).contains(where: $0.has) }) > voters.count / 2
+    else { throw CommandFailure("too few masters respond to this machine") }
     let now = ContinuousClock.now
     for (index, member) in members.enumerated() {
       firstSeen[member.id] = firstSeen[member.id] ?? now
@@ -55,38 +62,44 @@ struct MembershipObserver: Sendable {
   }
 
   /// A member that this machine cannot reach is alive all the same if another member is connected to it.
-  private func aliveIDs(of members: [MembershipView.Member]) async -> [UInt64] {
-    await withTaskGroup(of: [UInt64].self) { [machine, settings] group in
+  private struct Report {
+    var id: UInt64
+    var connected: [UInt64]
+  }
+
+  private func reports(of members: [MembershipView.Member]) async -> [Report] {
+    await withTaskGroup(of: Report?.self) { [machine, settings] group in
       for member in members {
         let known = settings.masters.first { $0.name == member.name }
         guard let address = member.address ?? known?.address else { continue }
         let master = ClusterSettings.Master(name: member.name, address: address)
-        group.addTask { (try? await Self.witnessed(by: master, from: machine)) ?? [] }
+        group.addTask { try? await Self.report(of: master, to: machine) }
       }
-      return await group.reduce([], +)
+      return await group.reduce(into: []) { if let report = $1 { $0.append(report) } }
     }
   }
 
-  private static func witnessed(by master: ClusterSettings.Master, from machine: Machine) async throws
-    -> [UInt64]
-  {
+  private static func report(of master: ClusterSettings.Master, to machine: Machine) async throws -> Report? {
     let access = try machine.store(on: [master])
     var options = access.options
-    (options.retries.maxTries, options.timeout) = (1, .seconds(3))
+    (options.retries.maxTries, options.timeout, options.connectTimeout) = (1, .seconds(4), .seconds(4))
     let client = try await EtcdClient.make(endpoints: access.endpoints, options: options)
-    var ids: [UInt64] = []
-    if let status = try? await client.status() {
-      let report = try? await client.onLoop { loop in
-        let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
-        loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
-          promise.completeWith($0.mapError { $0 as any Error })
-        }
-        return promise.futureResult
-      }.get()
-      let peers = report.flatMap { try? MemberDiagnostics(decoding: Array($0.readableBytesView)) }?.peers
-      ids = [status.header.memberID] + (peers ?? []).filter(\.isConnected).map(\.id)
+    var report: Report?
+    if let status = try? await client.status(), let peers = try? await diagnostics(client).peers {
+      report = Report(id: status.header.memberID, connected: peers.filter(\.isConnected).map(\.id))
     }
     await client.shutdown()
-    return ids
+    return report
+  }
+
+  private static func diagnostics(_ client: EtcdClient) async throws -> MemberDiagnostics {
+    let response = try await client.onLoop { loop in
+      let promise = loop.eventLoop.makePromise(of: ByteBuffer.self)
+      loop.call(RPC(path: MemberDiagnostics.path, kind: .unary), ByteBuffer(), kind: .read) {
+        promise.completeWith($0.mapError { $0 as any Error })
+      }
+      return promise.futureResult
+    }.get()
+    return try MemberDiagnostics(decoding: Array(response.readableBytesView))
   }
 }

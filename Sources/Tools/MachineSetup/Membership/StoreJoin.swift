@@ -3,7 +3,10 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
 internal import Host
+internal import KubeClient
 internal import KubeObject
+internal import KubeSchema
+internal import KubeTypes
 internal import MachineService
 internal import MachineState
 internal import SwiftProtobuf
@@ -51,13 +54,13 @@ struct StoreJoin {
       }
       guard let cause else { continue }
       let now = ContinuousClock.now
-      guard now - start < MemberAdmission.timeToCatchUp * 2, now - lastObservation < .seconds(60) else {
+      guard now - start < MemberAdmission.timeToCatchUp * 2, now - lastObservation < .seconds(180) else {
         throw CommandFailure(
           "cannot join the store: \(cause). The masters need a quorum, and must reach each other on the ports 2379 "
             + "and 2380. See `journalctl -u tern`, and then run this command again.")
       }
       if now - start > .seconds(45) { say("Still trying: \(cause)") }
-      try await Task.sleep(for: .milliseconds(300))
+      try await Task.sleep(for: .milliseconds(500))
     }
   }
 
@@ -70,6 +73,7 @@ struct StoreJoin {
     let masters = observer.reachable
     switch step {
     case .addLearner:
+      try await checkNameIsFree()
       let peer = Address(host: admission.own.address.text, port: MachineLayout.storePeerPort)
       let request = Etcdserverpb_MemberAddRequest.with {
         ($0.peerUrls, $0.isLearner) = ([MemberURL(peer, usesTLS: true).description], true)
@@ -106,6 +110,21 @@ struct StoreJoin {
     case .refuse, .done: preconditionFailure("they end the loop")
     }
     return nil
+  }
+
+  /// The store knows only the masters' names. It takes a member also while no API server responds.
+  private func checkNameIsFree() async throws(Refusal) {
+    let own = admission.own
+    let path = RequestText.path(.nodes, namespace: "", name: own.name)
+    let found = try? await machine.withAPI(on: observer.reachable) { try await $0.raw("GET", path).json() }
+    guard let status = found.map({ Node($0).status }),
+      status.conditions.contains(where: { $0.type == "Ready" && $0.status == .true }),
+      !status.addresses.contains(where: { $0.address == own.address.text })
+    else { return }
+    throw Refusal(
+      reason:
+        "the cluster has a ready node named \(own.name). Choose another name with --name, or delete that Node."
+    )
   }
 
   private mutating func startMember() async throws {

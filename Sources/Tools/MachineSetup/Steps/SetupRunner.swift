@@ -133,6 +133,8 @@ struct SetupRunner {
       if mkdir(layout.stateDirectory, 0o700) == 0 { chown(layout.stateDirectory, user.user, user.group) }
       try user.accessingFiles { try keys?.write(to: layout) }
       if record.operation == .joinMaster {
+        // An earlier attempt may have had another name.
+        try DurableFile.remove(layout.nodeDirectory + "/node.json")
         // The member's own files must wait until the store has added it.
         try user.accessingFiles {
           try SmallFile.replace(layout.settingsFile, with: settings.encoded(), mode: 0o600)
