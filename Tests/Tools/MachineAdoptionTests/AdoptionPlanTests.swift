@@ -71,7 +71,8 @@ import Testing
       "--audit-log-path=/var/lib/tern/audit --threads 4 --control-plane-endpoint lb.example:443")
     units.storeConfiguration =
       "repair = \"manual\" # why\n" + units.storeConfiguration
-      + "min-version = \"1.3\"\n[nodes]\ncount = 3\n[kubernetes]\n"
+      + "min-version = \"1.3\"\n[nodes]\ncount = 3\n"
+      + "[kubernetes]\naddress = \"127.0.0.1:6443\"\nreplicas = [\"127.0.0.1:16443\"]\n"
 
     let plan = try AdoptionPlan(units, stored: nil, floatingAddress: nil)
 
