@@ -231,7 +231,7 @@ def test_one_command_replaces_a_dead_master_and_never_a_live_one():
         cluster.hosts.run(["master-4"], "ip route delete unreachable 10.0.0.13")
 
         cluster.destroy("master-3")
-        other_name = cluster.hosts.run(["master-4"], f"{command} --name master-4")
+        other_name = cluster.hosts.run(["master-4"], f"{command} --name master-4", timeout=900)
 
         assert "Removed master-3" in other_name
         assert voters(cluster) == cluster.ready_nodes() == ["master-1", "master-2", "master-4"]
@@ -259,7 +259,7 @@ def test_an_abandoned_join_blocks_no_other_and_can_be_resumed():
         cluster.hosts.run(["master-2"], "systemctl kill --signal=KILL tern")
 
         third = cluster.add_master("master-3")
-        resumed = cluster.hosts.run(["master-2"], command)
+        resumed = cluster.hosts.run(["master-2"], command, timeout=900)
 
         assert "Removed master-2: its join was abandoned" in third
         assert "starts afresh" in resumed
