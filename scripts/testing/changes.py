@@ -65,6 +65,7 @@ SUBJECTS = {
     "test_machine_service.py": "Tools/MachineService Node/NodeSupervisor Base/CLinux",
     "test_machine_certificates.py": "",
     "test_machine_setup.py": "Tools/MachineSetup Tools/MachineService Tools/MachineState Tools/JoinTokens",
+    "test_machine_upgrade.py": "",
     "test_maintenance.py": STORE,
     "test_master_tokens.py": "APIServer/MasterJoin APIServer/APIServer APIServer/Audit Tools/JoinTokens",
     "test_membership.py": f"{STORE} Tools/ClusterControl Commands/StoreCommands",
