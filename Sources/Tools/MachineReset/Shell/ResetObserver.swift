@@ -1,4 +1,5 @@
 internal import Glibc
+internal import HTTP2
 internal import Host
 internal import KubeClient
 internal import KubeObject
@@ -79,7 +80,7 @@ struct ResetObserver: Sendable {
     } catch {
       let isInstalled =
         access(pods.socket, F_OK) == 0 || ["containerd", "crio"].contains { Program($0).path != nil }
-      return isInstalled ? .down(problem: "\(error)") : .notInstalled
+      return isInstalled ? .down(problem: (error as? GRPCStatus)?.message ?? "\(error)") : .notInstalled
     }
   }
 
@@ -103,7 +104,7 @@ struct ResetObserver: Sendable {
     } catch let status as APIStatus where status.code == 404 {
       return .outside
     } catch {
-      return .node(name: name, problem: "\(error)")
+      return .node(name: name, problem: (error as? APIStatus)?.message ?? "\(error)")
     }
     return .node(name: name, problem: nil)
   }
