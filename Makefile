@@ -15,12 +15,13 @@
 # make failpoints    Crash a real member at each failpoint (ARGS="-k snapshot" goes to pytest).
 # make crash-images  Recover a member from disk states that a power loss can leave (CRASH_IMAGES=100000).
 # make nemesis       Run real members under network, disk, clock and power faults; needs root (ROUNDS=10).
+# make test-guest    Take the .deb from installation to purge in an emulated Debian with systemd; needs root.
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
 # make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean
-.PHONY: simulate planted failpoints crash-images nemesis fuzz bench
+.PHONY: simulate planted failpoints crash-images nemesis test-guest fuzz bench
 
 PREFIX ?= /usr/local
 ROUNDS ?= 10
@@ -74,6 +75,10 @@ crash-images:
 nemesis: build
 	scripts/setup nemesis
 	TERN_ROUNDS=$(ROUNDS) scripts/nemesis $(ARGS)
+
+test-guest: build
+	scripts/setup guest
+	PATH="$$PATH:/usr/sbin:/sbin" TERN="$(CURDIR)/.build/release/tern" .build-venv/bin/python -m pytest -p no:cacheprovider Tests/Guest $(ARGS)
 
 fuzz:
 	scripts/setup

@@ -1,3 +1,4 @@
+import Glibc
 import Host
 import Programs
 
@@ -9,15 +10,14 @@ package enum ContainersStorage {
     guard skopeo.path != nil else {
       throw CommandFailure("with CRI-O that needs skopeo. Install its package.")
     }
-    let archive = BuiltInImages(try await Busybox.load(from: ProgramDirectories.all)).archive
+    // skopeo takes no pipe, and only root can create a file in /run.
+    let file = "/run/tern-images-\(getpid()).tar"
+    try SmallFile.replace(file, with: BuiltInImages(await Busybox.load(from: ProgramDirectories.all)).archive)
+    defer { unlink(file) }
     func copy(_ image: String, to name: String) async throws {
+      let places = ["oci-archive:\(file):\(image)", "containers-storage:\(name)"]
       // The machine's policy is about signatures, which an image that was built a moment ago does not have.
-      try await skopeo.run(
-        [
-          "--insecure-policy", "copy", "--quiet", "oci-archive:/dev/stdin:\(image)",
-          "containers-storage:\(name)",
-        ],
-        input: archive)
+      try await skopeo.run(["--insecure-policy", "copy", "--quiet"] + places)
     }
     for image in [BuiltInImages.pause, BuiltInImages.demo] { try await copy(image, to: image) }
     guard let name = sandboxImage, !name.contains("@"),

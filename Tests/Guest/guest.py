@@ -1,0 +1,125 @@
+"""A Debian guest with systemd and cgroup v2, on a bridge with no way out. See scripts/build-guest.
+
+The CPU is emulated: /dev/kvm can exist and still be useless, as in a machine that is itself virtual.
+"""
+
+import contextlib
+import json
+import os
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from cluster import ROOT
+from kube import KUBECTL
+from namespace_hosts import Hosts
+from polling import eventually
+
+IMAGES = Path(os.environ.get("TERN_GUEST_IMAGES", ROOT / ".build-tools/guest"))
+ADDRESS = "10.0.0.21"
+# Seconds for any one step. An emulated guest on a busy host is very slow.
+PATIENCE = 600
+KERNEL_ARGUMENTS = (
+    "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off "
+    f"systemd.default_timeout_start_sec={PATIENCE} systemd.default_device_timeout_sec={PATIENCE}"
+)
+
+
+class Guest:
+    def __init__(self, directory: Path, switch: int) -> None:
+        self.directory = directory
+        self.inside = ["nsenter", f"--target={switch}", "--net"]
+        self.kernel_arguments = KERNEL_ARGUMENTS
+        self.process: subprocess.Popen[bytes] | None = None
+
+    def power_on(self) -> None:
+        # With two CPUs, the emulator races with the kernel's code patching.
+        machine = "-accel tcg -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none -device virtio-rng-pci"
+        disk = "-drive file=disk.qcow2,if=none,id=d -device nvme,drive=d,serial=d"
+        network = "-netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n"
+        console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
+        kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
+        options = f"{machine} {disk} {network} {console}".split()
+        command = ["setpriv", "--pdeathsig=KILL", "qemu-system-x86_64", *options, *kernel]
+        self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
+        self.await_boot()
+
+    def lose_power(self) -> None:
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+        self.disconnect()
+
+    def reboot(self) -> None:
+        boot = self.await_boot()
+        self.ssh("systemctl reboot")
+        self.disconnect()
+        self.await_boot(after=boot)
+
+    def await_boot(self, after: str = "") -> str:
+        def new_boot() -> str:
+            assert self.process and self.process.poll() is None, "qemu has exited"
+            boot = self.ssh("cat /proc/sys/kernel/random/boot_id").stdout
+            if boot == after:
+                self.disconnect()
+            return "" if boot == after else boot
+
+        return eventually(new_boot, PATIENCE, "the guest has booted", interval=3)
+
+    def disconnect(self) -> None:
+        self.ssh("", "-O", "exit")
+
+    def ssh(
+        self, script: str, *flags: str, stdin: Any = subprocess.DEVNULL
+    ) -> subprocess.CompletedProcess[str]:
+        settings = (
+            "BatchMode=yes StrictHostKeyChecking=no UserKnownHostsFile=/dev/null LogLevel=ERROR "
+            "ConnectTimeout=60 IdentitiesOnly=yes "
+            "ServerAliveInterval=30 ControlMaster=auto ControlPersist=yes ControlPath=ssh"
+        )
+        options = ["-F", os.devnull, "-i", str(IMAGES / "key"), *(f"-o{each}" for each in settings.split())]
+        command = [*self.inside, "ssh", *options, *flags, f"root@{ADDRESS}", *([script] if script else [])]
+        return subprocess.run(
+            command, cwd=self.directory, stdin=stdin, capture_output=True, text=True, timeout=PATIENCE
+        )
+
+    def run(self, script: str) -> str:
+        """Runs a script as root, and returns its output. It has to succeed."""
+        done = self.ssh("exec 2>&1; set -e\n" + script)
+        assert done.returncode == 0, f"{script}\n{done.stdout}{done.stderr}"
+        return done.stdout
+
+    def upload(self, file: Path, path: str) -> None:
+        with file.open("rb") as source:
+            self.ssh(f"cat >{path}", stdin=source).check_returncode()
+
+    def kubectl(self, *words: str, manifest: str | None = None) -> str:
+        """It runs outside the guest, with the file `kubeconfig` of the guest's directory."""
+        connection = [f"--kubeconfig={self.directory}/kubeconfig", f"--server=https://{ADDRESS}:6443"]
+        command = [*self.inside, KUBECTL, *connection, f"--cache-dir={self.directory}/cache", *words]
+        done = subprocess.run(command, input=manifest, capture_output=True, text=True, timeout=PATIENCE)
+        assert done.returncode == 0, f"kubectl {words}: {done.stderr}"
+        return done.stdout
+
+    def get(self, path: str) -> Any:
+        return json.loads(self.kubectl("get", "--raw", path))
+
+
+@contextlib.contextmanager
+def new_guest(image: str, directory: Path) -> Iterator[Guest]:
+    """It is not powered on yet. Its disk records only what differs from the image."""
+    backing = ["-b", str(IMAGES / f"{image}.img"), "-F", "raw"]
+    subprocess.run(
+        ["qemu-img", "create", "-q", "-f", "qcow2", *backing, directory / "disk.qcow2"], check=True
+    )
+    with Hosts({}) as hosts:
+        hosts.configure(hosts.switch.pid, "tuntap add tap0 mode tap", "link set tap0 master br0 up")
+        guest = Guest(directory, hosts.switch.pid)
+        try:
+            yield guest
+        except BaseException:
+            print(guest.ssh("journalctl --no-pager --lines 150").stdout)
+            raise
+        finally:
+            guest.lose_power()

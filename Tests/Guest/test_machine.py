@@ -1,0 +1,193 @@
+"""One machine's whole life under real systemd, from the .deb to its purge. The steps build on each other."""
+
+import json
+import os
+import subprocess
+
+import pytest
+
+from cluster import ROOT
+from guest import PATIENCE, new_guest
+from polling import eventually
+
+# Each pod records how it was stopped. After SIGTERM it takes a moment, which a kill would cut short.
+DEPLOYMENT = """
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: APP}
+spec:
+  selector: {matchLabels: {app: APP}}
+  template:
+    metadata: {labels: {app: APP}}
+    spec:
+      volumes: [{name: record, hostPath: {path: /srv}}]
+      containers:
+      - name: main
+        image: localhost/tern-demo:latest
+        command: [sh, -c]
+        args: ["trap 'sleep 3; echo stopped >>/srv/$HOSTNAME; exit' TERM; httpd -fp 8080 -h /www & wait"]
+        lifecycle: {preStop: {exec: {command: [sh, -c, "echo hook >>/srv/$HOSTNAME"]}}}
+        resources: {requests: {cpu: 200m, memory: 32Mi}, limits: {cpu: 500m, memory: 64Mi}}
+        volumeMounts: [{name: record, mountPath: /srv}]
+"""
+SYSTEMD_DRIVER = """
+cat >>/etc/containerd/config.toml <<END
+[plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
+  runtime_type = "io.containerd.runc.v2"
+  options = { SystemdCgroup = true }
+END
+systemctl restart containerd
+"""
+BURSTABLE = "/sys/fs/cgroup/kubepods.slice/kubepods-burstable.slice"
+
+
+@pytest.fixture(scope="module")
+def deb(tmp_path_factory):
+    dist = tmp_path_factory.mktemp("dist")
+    subprocess.run([ROOT / "scripts/package"], env={**os.environ, "DIST": str(dist)}, check=True)
+    return next(dist.glob("*.deb"))
+
+
+def wait_for(condition, what):
+    return eventually(condition, PATIENCE, what, interval=2, ignoring=(AssertionError,))
+
+
+def pods(guest, app):
+    return guest.get(f"/api/v1/namespaces/default/pods?labelSelector=app%3D{app}")["items"]
+
+
+def container(pod):
+    return pod["status"].get("containerStatuses", [{}])[0]
+
+
+def ready_pod(guest, app, replacing=None):
+    def find():
+        ready = (pod for pod in pods(guest, app) if container(pod).get("ready"))
+        return next((p for p in ready if not replacing or instance(p) != instance(replacing)), None)
+
+    pod = wait_for(find, f"a pod of {app} is ready")
+    fetch = f"busybox wget -qO- http://{pod['status']['podIP']}:8080"
+    wait_for(lambda: guest.run(fetch).strip() == pod["metadata"]["name"], "it serves")
+    return pod
+
+
+def instance(pod):
+    return container(pod)["containerID"]
+
+
+def deploy(guest, app):
+    guest.kubectl("create", "--validate=false", "-f", "-", manifest=DEPLOYMENT.replace("APP", app))
+    return ready_pod(guest, app)
+
+
+def slice_of(pod):
+    return f"{BURSTABLE}/kubepods-burstable-pod{pod['metadata']['uid'].replace('-', '_')}.slice"
+
+
+def limits(guest, cgroup):
+    return guest.run(f"cd {cgroup}; cat cpu.weight cpu.max memory.max").splitlines()
+
+
+def install(guest, deb):
+    guest.upload(deb, "/root/tern.deb")
+    guest.run("dpkg -i tern.deb; tern init")
+    (guest.directory / "kubeconfig").write_text(guest.run("cat .kube/config"))
+
+
+def change_driver(guest):
+    """A pod of the packaged configuration runs on, and the next one gets a slice."""
+    old = deploy(guest, "old")
+    cgroup = f"/sys/fs/cgroup/kubepods/burstable/pod{old['metadata']['uid']}"
+    assert limits(guest, cgroup) == ["8", "50000 100000", str(64 << 20)]
+
+    guest.run(SYSTEMD_DRIVER)
+    wait_for(lambda: guest.run(f"ls -d {BURSTABLE}"), "the kubelet has seen the driver")
+    pod = deploy(guest, "web")
+
+    assert instance(ready_pod(guest, "old")) == instance(old)
+    guest.kubectl("delete", "deployment", "old")
+    wait_for(lambda: not pods(guest, "old"), "the old pod is gone")
+    guest.run(f"test ! -e {cgroup}")
+    return pod
+
+
+def check_limits(guest, pod):
+    cgroup, name = slice_of(pod), pod["metadata"]["name"]
+    scope = f"{cgroup}/cri-containerd-{instance(pod).split('/')[-1]}.scope"
+    assert limits(guest, cgroup) == ["8", "50000 100000", str(64 << 20)]
+    assert limits(guest, scope)[1:] == ["50000 100000", str(64 << 20)]
+
+    resources = {"requests": {"cpu": "300m"}, "limits": {"cpu": "700m", "memory": "96Mi"}}
+    patch = json.dumps({"spec": {"containers": [{"name": "main", "resources": resources}]}})
+    guest.kubectl("patch", "pod", name, "--subresource=resize", "--patch", patch)
+    wait_for(lambda: limits(guest, scope)[1:] == ["70000 100000", str(96 << 20)], "the container is resized")
+    guest.run("systemctl daemon-reload")
+
+    assert limits(guest, cgroup) == ["12", "70000 100000", str(96 << 20)]
+    assert limits(guest, BURSTABLE) == ["12", "max 100000", "max"]
+    assert limits(guest, "/sys/fs/cgroup/kubepods.slice")[2] != "max"
+    summary = guest.get("/api/v1/nodes/guest/proxy/stats/summary")
+    (usage,) = (each for each in summary["pods"] if each["podRef"]["name"] == name)
+    for part in (summary["node"], usage, usage["containers"][0]):
+        assert part["memory"]["workingSetBytes"] > 0 and part["cpu"]["usageCoreNanoSeconds"] > 0
+
+
+def restart_service(guest, pod):
+    guest.run("systemctl restart tern tern-shutdown")
+
+    wait_for(lambda: guest.get("/api/v1/nodes/guest/proxy/pods")["items"], "the new kubelet has its pods")
+    assert (
+        instance(ready_pod(guest, "web")) == instance(pod) and guest.run("ls /srv | grep web || true") == ""
+    )
+
+
+def reboot(guest, pod):
+    guest.reboot()
+
+    name = pod["metadata"]["name"]
+    assert guest.run(f"cat /srv/{name}").split() == ["hook", "stopped"]
+    new = ready_pod(guest, "web", replacing=pod)
+    # Only an API server that was still up can have stored this.
+    status = guest.get(f"/api/v1/namespaces/default/pods/{name}")["status"]
+    assert (status["phase"], status["reason"]) == ("Failed", "Terminated")
+    assert len(pods(guest, "web")) == 2
+    return new
+
+
+def lose_power(guest, pod):
+    guest.lose_power()
+    guest.power_on()
+
+    same = ready_pod(guest, "web", replacing=pod)
+    assert same["metadata"]["uid"] == pod["metadata"]["uid"]
+    assert limits(guest, slice_of(pod)) == ["8", "50000 100000", str(64 << 20)]
+
+
+def remove(guest):
+    pod = deploy(guest, "brief")
+    guest.kubectl("delete", "deployment", "brief")
+    wait_for(lambda: not pods(guest, "brief"), "the pod is gone")
+    unit = os.path.basename(slice_of(pod))
+    guest.run(f"test ! -e {slice_of(pod)}; test ! -e /run/systemd/transient/{unit}")
+
+    guest.run("tern reset --yes; dpkg --purge tern")
+
+    assert guest.run("ctr --namespace k8s.io containers list --quiet; pgrep -a tern || true") == ""
+    assert guest.run("systemctl list-units --plain --no-legend 'tern*' 'kubepods*'") == ""
+    assert guest.run("ls -d /sys/fs/cgroup/kubepods* /etc/tern /var/lib/tern* 2>/dev/null || true") == ""
+    assert "tern" not in guest.run("nft list tables") and "cni0" not in guest.run("ip link")
+
+
+@pytest.mark.parametrize("image", ["containerd-1", "containerd-2"])
+def test_a_machine_from_installation_to_purge(image, deb, tmp_path):
+    with new_guest(image, tmp_path) as guest:
+        guest.power_on()
+        install(guest, deb)
+        assert guest.get("/api/v1/nodes/guest")["status"]["nodeInfo"]["containerRuntimeVersion"].startswith(
+            image.replace("-", "://")
+        )
+        pod = change_driver(guest)
+        check_limits(guest, pod)
+        restart_service(guest, pod)
+        lose_power(guest, reboot(guest, pod))
+        remove(guest)
