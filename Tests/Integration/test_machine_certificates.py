@@ -62,7 +62,7 @@ def expect_all_components_to_work(cluster):
     cluster.kubectl("create deployment fresh --image=localhost/tern-demo")
     cluster.kubectl("expose deployment fresh --port=80 --target-port=8080")
     cluster.kubectl("rollout status deployment/fresh --timeout=3m")
-    fetch = "exec deployment/steady -- wget -T 3 -qO- http://fresh"
+    fetch = "exec deployment/steady -- timeout 5 wget -qO- http://fresh"
     eventually(lambda: cluster.kubectl(fetch), 120, interval=0.5, ignoring=(AssertionError,))
     cluster.kubectl("logs deployment/fresh")
     cluster.kubectl("delete deployment,service fresh")
