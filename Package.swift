@@ -691,7 +691,7 @@ let moduleTests: [Target] = [
   tests("Timing", in: .base),
   tests("HTTP2", in: .network, ["TestSupport", nio, nioEmbedded, nioPosix], exclude: ["interop"]),
   tests("HTTP", in: .network, ["PKI", "TLS", "TestSupport", nio, nioPosix]),
-  tests("FailureDetection", in: .network, ["TestSupport", logging, nio, nioPosix]),
+  tests("FailureDetection", in: .network, ["Sockets", "TestSupport", logging, nio, nioPosix]),
   tests("LoadBalancer", in: .network, ["HTTP", "PKI", nio, nioPosix]),
   tests("ConnectionReset", in: .network, ["RawPackets", nio]),
   tests("Netlink", in: .network),

@@ -40,7 +40,8 @@ package final class PeerMonitor: Sendable {
   package init(_ peers: [Peer], settings: PeerLiveness.Settings) {
     self.peers = peers
     let addresses = peers.map { try? SocketAddress(ipAddress: $0.host, port: $0.port) }
-    state = Mutex(State(liveness: PeerLiveness(count: peers.count, settings: settings), addresses: addresses))
+    let liveness = PeerLiveness(count: peers.count, settings: settings, jitter: .random(in: 0.75...1.25))
+    state = Mutex(State(liveness: liveness, addresses: addresses))
     for index in peers.indices where addresses[index] == nil { keepResolving(index) }
     PingSocket.loop.execute { [weak self] in self?.tick() }
   }

@@ -189,6 +189,27 @@ struct PeerLivenessTests {
     }
   }
 
+  @Test("Clients that start at different times ping at the same ones", arguments: [1, 37, 99])
+  func commonRounds(start: Int) {
+    var network = Network()
+    network.now = .milliseconds(start)
+
+    network.run(for: 1050 - start)
+
+    #expect(network.liveness.deadline == .milliseconds(1100))
+  }
+
+  @Test("Clients that learn a slow pace together drift apart", arguments: [(0.75, 7700), (1.25, 12_700)])
+  func slowRounds(jitter: Double, due: Int) {
+    var network = Network()
+    network.liveness = PeerLiveness(count: 3, settings: PeerLiveness.Settings(), jitter: jitter)
+    network.servers[0].response.pace = .seconds(10)
+
+    network.run(for: 1000)
+
+    #expect(network.liveness.deadline == .milliseconds(due))
+  }
+
   @Test("Only clients that are not urgent keep the pace", arguments: [(true, 100), (false, 5)])
   func pace(isUrgent: Bool, pings: Int) {
     var network = Network(isUrgent: isUrgent)

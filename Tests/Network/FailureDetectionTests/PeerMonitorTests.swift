@@ -1,6 +1,7 @@
 import Logging
 import NIOCore
 import NIOPosix
+import Sockets
 import Synchronization
 import TestSupport
 import Testing
@@ -11,7 +12,7 @@ import Testing
 struct PeerMonitorTests {
   private func freeAddress() async throws -> SocketAddress {
     let socket = try await PingSocket.bind(to: SocketAddress(ipAddress: "127.0.0.1", port: 0)) { _, _, _ in }
-      .get()
+      .get().channel
     let address = try #require(socket.localAddress)
     try await socket.close()
     return address

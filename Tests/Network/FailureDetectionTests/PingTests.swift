@@ -25,15 +25,34 @@ struct PingTests {
     for input in inputs { #expect(Ping(decoding: ByteBuffer(bytes: input)) == nil) }
   }
 
-  @Test("Any number of clients settles at the budget", arguments: [(20, 200), (1000, 1000), (5000, 5000)])
+  @Test(
+    "Any number of clients settles within the budget",
+    arguments: [(20, 200), (1000, 1000), (5000, 11_000), (20_000, 56_000), (50_000, 60_000)])
   func pace(clients: Int, milliseconds: Int) {
     var (server, now) = (PingPace(), Duration.seconds(100))
 
-    while now < .seconds(160) {
+    while now < .seconds(250) {
       server.recordPing(at: now)
       now += server.pace / clients
     }
 
     #expect(abs(server.pace / .milliseconds(milliseconds) - 1) < 0.01)
+  }
+
+  @Test("A small cluster gets its pace back after a flood, although seven masters ignore it")
+  func flood() {
+    var (server, now) = (PingPace(), Duration.zero)
+    while server.pace < PingPace.maximum {
+      server.recordPing(at: now)
+      now += .microseconds(200)
+    }
+    let end = now + .seconds(240)
+
+    while now < end {
+      server.recordPing(at: now)
+      now += .seconds(1 / (7 * 15 + 20 / (server.pace / .seconds(1))))
+    }
+
+    #expect(server.pace == PingPace.minimum)
   }
 }

@@ -58,7 +58,8 @@ final class FitnessMonitor: ServerExtension {
       log(verdict, wasFit: &wasFit)
       checkEventLoops()
       probeMembers()
-      try? await Task.sleep(for: state.withLock { $0.fitness.period(at: Self.now) })
+      let now = Self.now
+      try? await Task.sleep(for: now.nextMultiple(of: state.withLock { $0.fitness.period(at: now) }) - now)
     }
   }
 

@@ -83,7 +83,7 @@ struct HolderWatch: Sendable {
     defer { lastStepAt = now }
     guard var current = silence else {
       silence = Silence(since: now)
-      nextPingAt = now + Self.interval
+      nextPingAt = now.nextMultiple(of: Self.interval)
       detector.recordRequest()
       return Actions(pingsHolder: true)
     }

@@ -46,12 +46,15 @@ package struct PeerLiveness: Sendable {
   private static let discoveryInterval = Duration.seconds(1)
 
   private let settings: Settings
+  /// This client's factor for a slow pace. Without it, many clients that learn the pace together would ping in bursts.
+  private let jitter: Double
   private var peers: [Peer]
   private var lastTickAt = Duration.zero
   private var nextRoundAt = Duration.zero
 
-  init(count: Int, settings: Settings) {
+  init(count: Int, settings: Settings, jitter: Double = 1) {
     self.settings = settings
+    self.jitter = jitter
     peers = Array(repeating: Peer(detector: FailureDetector(bounds: settings.bounds)), count: count)
   }
 
@@ -65,7 +68,9 @@ package struct PeerLiveness: Sendable {
 
   mutating func tick(at now: Duration) -> [Output] {
     let isRound = now >= nextRoundAt
-    if isRound { nextRoundAt = now + interval }
+    if isRound {
+      nextRoundAt = interval > PingPace.minimum ? now + interval * jitter : now.nextMultiple(of: interval)
+    }
     var outputs: [Output] = []
     for index in peers.indices {
       peers[index].detector.wait(now - lastTickAt, at: now)
