@@ -8,8 +8,11 @@ internal import KubeSchema
 ///
 /// Only changes are judged, so what an administrator or an earlier release has stored never blocks a kubelet.
 struct NodeIsolation {
-  /// Controllers delete a Node by the first, and order the allocation of pod ranges by the second.
-  private static let reservedAnnotations = ["tern.dev/machine-state", "tern.dev/pod-cidr-fence"]
+  /// Controllers delete a Node by the first, and order the allocation of pod ranges by the second. The third restarts
+  /// the machine, and whoever has a node's token can get the credentials of a master's Node.
+  private static let reservedAnnotations = [
+    "tern.dev/machine-state", "tern.dev/pod-cidr-fence", "tern.dev/restart-request",
+  ]
   /// A cloud controller manager copies these addresses into the status.
   private static let providedAddresses = "alpha.kubernetes.io/provided-node-ip"
   private static let serviceRanges = GroupResource(group: "networking.k8s.io", resource: "servicecidrs")

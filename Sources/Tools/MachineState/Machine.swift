@@ -71,7 +71,9 @@ package struct Machine: Sendable {
       masters.filter { $0.name == configuration.name }, masters.filter { $0.name != configuration.name }
     )
     config.servers = (own + others).map(\.apiServer)
-    config.usesEnvironmentProxy = false
+    (config.usesEnvironmentProxy, config.proxyURL) = (false, nil)
+    // The user tern can edit the file, and must not make root send it another as a token.
+    config.token = nil
     return config
   }
 

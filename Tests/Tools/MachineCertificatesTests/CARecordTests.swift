@@ -145,6 +145,20 @@ import Testing
         == CARecord(generation: 3, files: files, rotation: .issue(oldPins: [.store: "sha256:00"])))
   }
 
+  @Test func `a node takes a bundle only from a CA that it trusts`() throws {
+    let old = record.files.bundle(of: .kubernetes)
+    let steps = try rotation().prefix(2).map { try PublishedBundle(of: $0.files) }
+    let infos = try steps.map { try $0.updating([:], isRotating: true) }
+    var edited = infos[0]
+    edited.set("data", "tern.dev.ca-rotation", to: .string(steps[1].issuer.pem))
+
+    let read = try (infos + [edited]).map { try #require(PublishedBundle(clusterInfo: $0)) }
+
+    #expect(read.map { $0.isSigned(byOneOf: old) } == [true, false, false])
+    #expect(read[1].isSigned(byOneOf: read[0].certificates))
+    #expect(try steps[0].updating(infos[0], isRotating: true) == infos[0])
+  }
+
   @Test func `nodes and namespaces without the bundle of a step are named`() throws {
     let (trust, issue) = try (
       PublishedBundle(of: rotation()[0].files), PublishedBundle(of: rotation()[1].files)

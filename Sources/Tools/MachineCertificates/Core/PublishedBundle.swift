@@ -5,20 +5,26 @@ internal import PKI
 
 /// The Kubernetes CAs that all nodes are to trust at one step of a rotation. Only then does cluster-info have it.
 ///
+/// The CA that issues signs the bundle. Otherwise whoever may edit that ConfigMap could replace every node's CA.
+///
 /// Invariant: it is not empty, and the first CA is the one that issues.
 struct PublishedBundle: Sendable {
   /// On each Node: the `digest` that the machine has reached, or else what it is waiting for.
   static let annotation = "tern.dev/ca-bundle"
   private static let key = "tern.dev.ca-rotation"
+  private static let signatureKey = key + ".signature"
 
   let certificates: [Certificate]
+  private let signature: [UInt8]
 
   var issuer: Certificate { certificates[0] }
   var digest: String { "sha256:" + Hex.encode(SHA256.hash(certificates.pem)) }
 
   init(of files: CAFiles) throws {
-    let issuer = try files.issuer(of: .kubernetes).certificate
-    certificates = [issuer] + files.bundle(of: .kubernetes).filter { $0.der != issuer.der }
+    let issuer = try files.issuer(of: .kubernetes)
+    certificates =
+      [issuer.certificate] + files.bundle(of: .kubernetes).filter { $0.der != issuer.certificate.der }
+    signature = try issuer.key.sign(Self.key.utf8 + certificates.pem)
   }
 
   /// Returns nil if no rotation is under way.
@@ -27,12 +33,24 @@ struct PublishedBundle: Sendable {
       return nil
     }
     certificates = all
+    signature = Base64.decode(clusterInfo.string(at: "data", Self.signatureKey).utf8) ?? []
+  }
+
+  func isSigned(byOneOf trusted: [Certificate]) -> Bool {
+    trusted.contains {
+      (try? $0.publicKey())?.verify(Self.key.utf8 + certificates.pem, signature: signature) == true
+    }
   }
 
   /// Returns cluster-info with these CAs for machines that join and, while `isRotating`, for those that have joined.
   func updating(_ clusterInfo: JSONValue, isRotating: Bool) throws -> JSONValue {
     var data = clusterInfo["data"] ?? [:]
-    data[Self.key] = isRotating ? .string(String(decoding: certificates.pem, as: UTF8.self)) : nil
+    // Each signature is different, so one that is valid stays.
+    let present = PublishedBundle(clusterInfo: clusterInfo)
+    if !isRotating || present?.digest != digest || present?.isSigned(byOneOf: [issuer]) != true {
+      data[Self.key] = isRotating ? .string(String(decoding: certificates.pem, as: UTF8.self)) : nil
+      data[Self.signatureKey] = isRotating ? .string(Base64.encode(signature)) : nil
+    }
     if !ClusterInfo.certificates(in: clusterInfo).isEquivalent(to: certificates),
       var kubeconfig = try? YAML.parse(Array(data.string(at: ClusterInfo.kubeconfigKey).utf8)),
       var cluster = kubeconfig["clusters"]?.array?.first

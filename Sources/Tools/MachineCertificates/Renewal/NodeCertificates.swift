@@ -33,7 +33,11 @@ struct NodeCertificates: Sendable {
   /// store. Then it confirms the bundle on the Node, or says there what is missing.
   func follow(_ bundle: PublishedBundle) async throws {
     if !machine.isMaster {
-      if try SmallFile.readIfPresent(state.caFile) != bundle.certificates.pem {
+      let present = try SmallFile.read(state.caFile)
+      if present != bundle.certificates.pem {
+        guard try bundle.isSigned(byOneOf: Certificate.all(pem: present)) else {
+          throw CommandFailure("the CA bundle in cluster-info is not signed by a CA of \(state.caFile)")
+        }
         try SmallFile.replace(state.caFile, with: bundle.certificates.pem)
         machine.logger.notice("took the cluster's new CA bundle")
       }

@@ -2,7 +2,7 @@ package import KubeObject
 
 /// The annotations of a Node through which its machine and `tern upgrade` talk to each other.
 ///
-/// NodeRestriction lets a node write only its own Node, so no node can restart another. A request to restart names the
+/// NodeRestriction lets no node request a restart. A request names the
 /// start that is to end, so it is carried out once, however long it stays on the Node.
 package struct MachineReport: Sendable, Equatable {
   package enum Key: String, Sendable {
