@@ -120,6 +120,12 @@ import Testing
     #expect(plan.remains.contains { $0.contains("/var/lib/tern/a/log") })
   }
 
+  @Test mutating func `a join that was refused does not make another kubelet's pods ours`() {
+    facts.entries = ["/var/lib/tern-node": ["setup.json"], "/var/lib/kubelet": ["pods"]]
+
+    #expect(cleared == ["/var/lib/tern-node"])
+  }
+
   @Test mutating func `nothing behind a symbolic link is deleted`() {
     (facts.links, facts.entries["/var/lib/tern"], options.deletesVolumes) = (["/var/lib/tern"], nil, true)
 

@@ -47,8 +47,8 @@ struct ResetFacts: Sendable {
   }
 
   /// The kubelet's directories, cgroups and containers are the same as those of upstream's, so they count as Tern's
-  /// only beside one of these. A reset removes these last.
-  var hasRunNode: Bool { has(layout.nodeDirectory) || has(paths.networkFile) }
+  /// only beside one of these, which a join that was refused does not leave. A reset removes the kubeconfig last.
+  var hasRunNode: Bool { [paths.joinFile, layout.nodeKubeconfig, paths.networkFile].contains(where: has) }
 }
 
 /// The places that a reset looks at, beside those of `MachineLayout`.

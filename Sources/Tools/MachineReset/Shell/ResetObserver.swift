@@ -96,11 +96,7 @@ struct ResetObserver: Sendable {
     else { return .outside }
     do {
       let node = try await withAPI { try await $0.raw("GET", "/api/v1/nodes/" + name).json() }
-      let addresses = node.array(at: "status", "addresses").compactMap { IPAddress($0.string(at: "address")) }
-      // Another machine has joined under this name.
-      if let own = machine?.configuration.address, !addresses.isEmpty, !addresses.contains(own) {
-        return .outside
-      }
+      if isAnotherMachine(node) { return .outside }
     } catch let status as APIStatus where status.code == 404 {
       return .outside
     } catch {
@@ -120,6 +116,13 @@ struct ResetObserver: Sendable {
       if masters.contains(where: { $0.name == name && $0.address != machine.configuration.address }) {
         return .outside
       }
+      // A join under the name of a node was refused, or a node has taken the name of a master that was removed.
+      if !masters.contains(where: { $0.name == name }),
+        let node = try? await withAPI({ try await $0.raw("GET", "/api/v1/nodes/" + name).json() }),
+        isAnotherMachine(node)
+      {
+        return .outside
+      }
       guard masters.map(\.name) != [name] else {
         return .lastMaster(cluster: copy.name, mayHaveBackup: backup != nil)
       }
@@ -130,6 +133,12 @@ struct ResetObserver: Sendable {
       }
       return .masterWithoutQuorum(name: name, problem: "\(error)")
     }
+  }
+
+  /// Whether the Node with this machine's name belongs to another.
+  private func isAnotherMachine(_ node: JSONValue) -> Bool {
+    let addresses = node.array(at: "status", "addresses").compactMap { IPAddress($0.string(at: "address")) }
+    return machine.map { !addresses.isEmpty && !addresses.contains($0.configuration.address) } ?? false
   }
 
   /// A node of the separate units has credentials, but no configuration.
