@@ -104,6 +104,14 @@ private func failure(_ body: () throws -> Any) -> String {
     #expect(SetupRecord.parse(Array(stored.replacing(": 1,", with: ": 2,").utf8)) == nil)
   }
 
+  @Test func `the settings of an adopted cluster are restored, although no flags could choose them`() throws {
+    var adopted = settings
+    (adopted.floatingAddress, adopted.externalEndpoint) = (IPAddress("10.0.0.10"), own.apiServer)
+    (adopted.masters, adopted.serviceNetwork) = ([own], try #require(CIDR("10.96.0.0/11")))
+
+    #expect(try SettingsChoice().applied(to: adopted, master: own) == adopted)
+  }
+
   @Test func `settings that cannot work are refused with their flag`() {
     let cases: [(String, (inout SettingsChoice) -> Void)] = [
       ("--address must", { $0.floatingAddress = own.address }),

@@ -31,13 +31,14 @@ package struct SettingsChoice: Sendable {
     settings.podsOnMasters = podsOnMasters ?? base.podsOnMasters
     settings.certificateLifetime =
       certificateLifetime.map { .seconds($0.components.seconds) } ?? base.certificateLifetime
-    if let problem = Self.problem(of: settings) { throw CommandFailure(problem, status: .usage) }
+    if let problem = problem(of: settings) { throw CommandFailure(problem, status: .usage) }
     return settings
   }
 
-  private static func problem(of settings: ClusterSettings) -> String? {
+  /// An adopted cluster may have settings that `tern init` would not choose, and its backup must still be restored.
+  private func problem(of settings: ClusterSettings) -> String? {
     let (pods, services, own) = (settings.podNetwork, settings.serviceNetwork, settings.masters[0].address)
-    if settings.floatingAddress != nil, settings.externalEndpoint != nil {
+    if floatingAddress != nil, externalEndpoint != nil {
       return "give either --address or --endpoint"
     }
     if let floating = settings.floatingAddress,
@@ -54,7 +55,8 @@ package struct SettingsChoice: Sendable {
       ("--service-network", services, own.isIPv6 ? 108...124 : 12...28),
     ]
     for (flag, range, prefixes) in ranges {
-      guard range.address.family == own.family, prefixes.contains(range.prefix) else {
+      let isChosen = [podNetwork?.text, serviceNetwork?.text].contains(range.text)
+      guard range.address.family == own.family, !isChosen || prefixes.contains(range.prefix) else {
         return "\(flag) must be a range of the family of \(own.text), from /\(prefixes.lowerBound) to "
           + "/\(prefixes.upperBound), not \(range.text)"
       }

@@ -129,8 +129,9 @@ struct SetupRunner {
   private func writeConfiguration() throws {
     if machine.isMaster {
       let settings = try knownSettings()
-      // The tarball does not create it.
-      if mkdir(layout.stateDirectory, 0o700) == 0 { chown(layout.stateDirectory, user.user, user.group) }
+      // The tarball does not create it, and a disk that was mounted there belongs to root.
+      mkdir(layout.stateDirectory, 0o700)
+      chown(layout.stateDirectory, user.user, user.group)
       try user.accessingFiles { try keys?.write(to: layout) }
       if record.operation == .joinMaster {
         // An earlier attempt may have had another name.
