@@ -25,7 +25,8 @@ import Testing
 
     let script = try #require(try moved.correction(of: listing(), family: .v4))
 
-    #expect(script.contains("-d 10.244.2.0/24") && !script.contains("10.244.1.") && !script.contains("-I"))
+    #expect(script.contains("-s 10.244.2.0/24 -i cni0") && script.contains("-d 10.244.2.0/24 -o cni0"))
+    #expect(!script.contains("10.244.1.") && !script.contains("-I"))
   }
 
   @Test func `a flushed FORWARD chain gets its jump again`() throws {

@@ -3,13 +3,15 @@ internal import KubeObject
 /// The network configuration list from which the container runtime attaches pods to the node's bridge.
 enum CNIConfiguration {
   static let fileName = "10-tern.conflist"
+  static let bridgeName = "cni0"
 
   static func json(podRanges: [CIDR], mtu: Int?) -> JSONValue {
     let ranges = podRanges.map { range -> JSONValue in [["subnet": .string(range.text)]] }
     let routes = podRanges.map { range -> JSONValue in ["dst": range.address.isIPv6 ? "::/0" : "0.0.0.0/0"] }
     // With `forceAddress` the bridge follows a Node that was registered again and has another range.
     var bridge: JSONValue = [
-      "type": "bridge", "bridge": "cni0", "isGateway": true, "forceAddress": true, "hairpinMode": true,
+      "type": "bridge", "bridge": .string(bridgeName), "isGateway": true, "forceAddress": true,
+      "hairpinMode": true,
       "ipMasq": false,
     ]
     if let mtu { bridge.set("mtu", to: .integer(Int64(mtu))) }

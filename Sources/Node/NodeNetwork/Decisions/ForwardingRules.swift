@@ -15,8 +15,10 @@ struct ForwardingRules: Equatable, Sendable {
   private func rules(_ family: IPAddress.Family) -> [String] {
     let ranges = podRanges.filter { $0.address.family == family }
     guard !ranges.isEmpty else { return [] }
+    // Without the bridge, a forged source would pass the firewall from any link.
+    let bridge = CNIConfiguration.bridgeName
     let matches =
-      ranges.flatMap { ["-s \($0.text)", "-d \($0.text)"] }
+      ranges.flatMap { ["-s \($0.text) -i \(bridge)", "-d \($0.text) -o \(bridge)"] }
       + [
         "-m mark --mark 0x4000/0x4000",
         "-m conntrack --ctstate DNAT -m conntrack --ctstate RELATED,ESTABLISHED",
