@@ -139,13 +139,15 @@ package struct ClusterUpgrade {
     }
   }
 
-  /// A run that goes on keeps the snapshot from before the first restart.
+  /// A run that goes on keeps the snapshot from before the first restart. One that is older than a day is from an
+  /// earlier upgrade to this version, to which the cluster is going back.
   private mutating func saveSnapshot(keepingEarlier: Bool) async throws {
     // Root must not write where the user tern can.
     let directory = machine.layout.nodeDirectory + "/upgrade"
     let words = report.version.split { !($0.isLetter || $0.isNumber || $0 == ".") }
     let file = "\(directory)/before-\(words.joined(separator: "-")).db"
-    if !keepingEarlier || access(file, F_OK) != 0 {
+    var status = stat()
+    if !keepingEarlier || stat(file, &status) != 0 || time(nil) - status.st_mtim.tv_sec > 86400 {
       StandardError.print("saving a snapshot as \(file)")
       try Directories.create(directory)
       _ = try await SnapshotSave.run(to: file, from: machine.store(on: observer.masters))
