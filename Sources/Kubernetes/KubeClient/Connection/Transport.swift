@@ -244,7 +244,9 @@ final class Transport: Sendable {
   /// idle timeout then closes it.
   private func renewMaterial(_ state: inout State, _ now: ContinuousClock.Instant) {
     state.materialCheckedAt = now
-    guard let material = try? TLSMaterial(config.withCurrentCertificates()), material != state.material,
+    // A bootstrap kubeconfig is usually deleted after the join, and the certificate's own file is still renewed.
+    guard let material = try? TLSMaterial((try? config.withCurrentCertificates()) ?? config),
+      material != state.material,
       material.awaitedFile == nil,
       let web = try? Self.web(config, material, group, pingAfter)
     else { return }
