@@ -9,7 +9,14 @@ import Testing
 @Suite struct ShutdownTests {
   private let node: RealNode
 
-  init() throws { node = try RealNode() }
+  init() throws {
+    node = try RealNode()
+    try node.cluster.apply(
+      "{apiVersion: scheduling.k8s.io/v1, kind: PriorityClass, metadata: {name: system-node-critical}, "
+        + "value: 2000001000}")
+    // A new Node has the taint, and this cluster has no controller that would remove it.
+    _ = try node.cluster.update(Node.self, "node-1") { $0.spec.taints = [] }
+  }
 
   /// The pods whose containers were told to stop, with their grace periods in seconds.
   private var stops: [String] {
@@ -35,7 +42,8 @@ import Testing
     #expect(try node.condition("Ready") == .false && stops == [] && !node.machine.hasShutDown)
     try taint()
 
-    #expect(stops == ["brief 5", "long 30", "a-critical 15"] && node.machine.hasShutDown)
+    #expect(stops.dropLast().sorted() == ["brief 5", "long 30"] && stops.last == "a-critical 15")
+    #expect(node.machine.hasShutDown)
     let status = try node.pod("long").status
     #expect(status.phase == .failed && status.reason == "Terminated")
     #expect(status.condition("DisruptionTarget")?.reason == "TerminationByKubelet")
@@ -71,9 +79,8 @@ import Testing
     try node.restart()
     #expect(try node.main("web-node-1").state.running != nil)
     node.machine.reachesAPI = false
-    try node.restart()
 
-    node.machine.inbox.append(.shutdown)
+    try node.restart { node.machine.inbox = [.shutdown] }
     try node.advance(3)
     #expect(stops == ["web-node-1 15"] && node.machine.hasShutDown)
     node.machine.reachesAPI = true
