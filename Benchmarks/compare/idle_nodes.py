@@ -74,7 +74,8 @@ def main() -> None:
     parser.add_argument("--release", default=str(RELEASE), help="the program's file of 0.2.0")
     arguments = parser.parse_args()
     print("| API server | Millicores | Pings a second |\n|---|--:|--:|")
-    for name, binary in ("0.2.0", arguments.release), ("Now", str(executables.tern())):
+    current = executables.tern()  # type: ignore[no-untyped-call]
+    for name, binary in ("0.2.0", arguments.release), ("Now", current):
         print(f"| {name} | {measure(binary, arguments.nodes, arguments.seconds)} |", flush=True)
 
 

@@ -32,7 +32,8 @@ def kill_each_in_turn(plane):
 
 
 @pytest.mark.failover
-@pytest.mark.parametrize("replicas", [40, pytest.param(500, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("replicas", [40, 500])
 def test_a_rolling_update_keeps_its_bounds_while_everything_is_killed(replicas):
     surge, unavailable = replicas // 20, replicas // 40
     with ControlPlane(nodes=10, instances=2, masters=3, api_servers=2) as plane:
@@ -80,7 +81,8 @@ def test_a_paused_leader_is_replaced_and_stands_by_when_it_wakes(name):
 
 
 @pytest.mark.failover
-@pytest.mark.parametrize("seconds", [12, pytest.param(120, marks=pytest.mark.slow)])
+@pytest.mark.slow
+@pytest.mark.parametrize("seconds", [12, 120])
 def test_an_outage_of_all_masters_evicts_nothing(seconds):
     with ControlPlane(nodes=0, masters=3) as plane:
         plane.start_nodes(3, "--lease-duration=4s")

@@ -131,6 +131,7 @@ def dashboard(cluster):
     return cluster.dashboard
 
 
+@pytest.mark.slow
 def test_status_shows_the_address_and_no_log_or_command_line_has_the_token(cluster, dashboard):
     data = cluster.directory / "data"
 
@@ -246,6 +247,7 @@ def test_it_reads_a_store_with_tls_and_authentication(cluster):
 
 
 @own("cluster")
+@pytest.mark.slow
 def test_quitting_up_stops_the_masters_last(cluster):
     """The cluster's supervisor is a `tern up` that `down` quits."""
 

@@ -107,6 +107,7 @@ def test_a_silent_master_is_measured_and_restored(up):
 
 
 @pytest.mark.failover
+@pytest.mark.slow
 def test_the_dashboard_takes_a_machine_away_and_shows_when_api_writes_resumed(up):
     dashboard = Dashboard(up.welcome)
     path = "/api/machines/b"

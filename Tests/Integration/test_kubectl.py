@@ -15,7 +15,9 @@ from polling import eventually
 pytestmark = pytest.mark.tern
 
 
-@pytest.fixture(scope="module", params=[KUBECTL, DEBIAN_KUBECTL], ids=["newest", "debian"])
+@pytest.fixture(
+    scope="module", params=[KUBECTL, pytest.param(DEBIAN_KUBECTL, marks=pytest.mark.slow)], ids=["newest", "debian"]
+)
 def kube(request):
     if not os.path.exists(request.param):
         pytest.skip(f"no {request.param}: scripts/setup unpacks it where the system has the package")

@@ -37,6 +37,7 @@ def wait_for_new_id(cluster, name, old, timeout=30):
     return eventually(new_id, timeout, state)
 
 
+@pytest.mark.slow
 def test_members_lose_their_data_one_after_the_other():
     with Cluster(failover=True) as cluster, Load(cluster, watchers=2) as load:
         used = [i for _, i, _ in member_list(cluster)]

@@ -394,6 +394,7 @@ def lifetimes(node):
 
 @needs_root
 @own("network")
+@pytest.mark.slow
 def test_the_loss_of_the_control_plane_removes_nothing_but_cleanup_does(network):
     node, (one, two) = network.nodes[0], network.pods
     network.set_ready("node-2", "Unknown")

@@ -11,6 +11,7 @@ from upstream import binary, differences
 
 pytestmark = [
     pytest.mark.tern,
+    pytest.mark.slow,
     pytest.mark.timeout(600),
     pytest.mark.skipif(not binary("kube-scheduler"), reason="no kube-scheduler in KUBERNETES_BIN or PATH"),
 ]
@@ -78,12 +79,11 @@ def test_a_scenario_ends_as_with_upstreams_components(upstream, tern, name):
     assert not (found := unexpected(upstream[name], tern[name], SINCE_1_34)), "\n".join(found)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_scenario_ends_the_same_on_kube_apiserver(tern_on_upstream, tern, name):
     assert not (found := unexpected(tern_on_upstream[name], tern[name], OTHER_API_SERVER)), "\n".join(found)
 
 
-@pytest.mark.parametrize("run", ["tern", pytest.param("tern_on_upstream", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("run", ["tern", "tern_on_upstream"])
 def test_each_component_stays_within_upstreams_role(request, run):
     assert re.findall(r".*is forbidden: User.*", request.getfixturevalue(run)["logs"]) == []

@@ -20,6 +20,7 @@ def report(*arguments, **environment):
     return json.loads(run.stdout)
 
 
+@pytest.mark.slow
 def test_a_seed_replays_in_a_process_whose_hash_tables_have_another_order():
     workloads = (
         "api,deployment,statefulset,daemonset,job,cronjob,service,drain,priority,deletion,"

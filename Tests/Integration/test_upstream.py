@@ -571,12 +571,14 @@ def compare(kube, servers, ledger):
 
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("name", COMPARISONS)
+@pytest.mark.slow
 def test_answers_are_alike(compare, name):
     report = compare(name)
     assert not report, report
 
 
 @pytest.mark.timeout(600)
+@pytest.mark.slow
 def test_every_accepted_difference_still_occurs(compare, ledger):
     compare(COMPARISONS[-1])
     assert not ledger.unused(), f"remove these from accepted_differences.py:\n{ledger.unused()}"

@@ -1,3 +1,4 @@
+import Glibc
 import Testing
 
 @Suite struct PurityTests {
@@ -45,7 +46,8 @@ import Testing
   private static func violations(in code: [(number: Int, line: String)]) -> [String] {
     var found: [String] = []
     for word in forbidden {
-      let matching = code.filter { $0.line.contains(word) }
+      // `String.contains` compares characters, which takes half a minute for all files.
+      let matching = code.filter { strstr($0.line, word) != nil }
       // A file that declares its own `open(` calls that one, unless it names the module.
       let isShadowed = matching.contains { $0.line.contains("func " + word) }
       for (number, line) in matching where uses(word, in: line, isShadowed: isShadowed) {

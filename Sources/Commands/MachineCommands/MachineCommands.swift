@@ -3,5 +3,8 @@ package import ArgumentParser
 /// The subcommands that build a cluster of machines and look after it.
 package enum MachineCommands {
   /// In the order of `tern --help`.
-  package static let all: [any ParsableCommand.Type] = [InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, ResetCommand.self, DoctorCommand.self, SettingsCommand.self, AdoptCommand.self, MachineCommand.self]
+  package static let all: [any ParsableCommand.Type] = [
+    InitCommand.self, JoinCommand.self, UpgradeCommand.self, BackupCommand.self, ResetCommand.self,
+    DoctorCommand.self, SettingsCommand.self, AdoptCommand.self, MachineCommand.self,
+  ]
 }
