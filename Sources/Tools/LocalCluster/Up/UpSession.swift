@@ -188,11 +188,11 @@ final class UpSession {
 
   private func handleExit(_ index: Int, of id: Int32) {
     let process = servers[index].process
+    let stop = dashboard.directory.takeStop(of: id, name: process.name)
     let isExpected = process.termination == .code(0) || process.termination == .signal(SIGKILL)
     note(
       "\(process.name) \(process.termination?.description ?? "exited")"
         + (isExpected ? "" : "; see \(process.logFile)"))
-    let stop = dashboard.directory.takeStop(of: id, name: process.name)
     servers[index].wasStoppedByDashboard = stop != nil
     // An adopted process may have been on its way out when this command began.
     if restarting.remove(index) != nil || (process.isAdopted && !wasReady) {
