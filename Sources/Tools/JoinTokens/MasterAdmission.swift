@@ -26,7 +26,7 @@ package enum MasterAdmission {
     }
     do {
       let response = try await send(
-        .master(tokens: parsed, name: name, claim: claim), to: servers, pins: pins, patience: .seconds(15))
+        .master(tokens: parsed, name: name, claim: claim), to: servers, pins: pins, timeout: .seconds(15))
       guard let settings = response["settings"], let keys = response["keys"] else {
         throw CommandFailure("the API server's response has no settings or keys. Check the address.")
       }
@@ -46,7 +46,7 @@ package enum MasterAdmission {
   {
     guard let token = BootstrapToken(token) else { return nil }
     do {
-      _ = try await send(.node(token: token), to: servers, pins: pins, patience: .zero)
+      _ = try await send(.node(token: token), to: servers, pins: pins, timeout: .zero)
       return nil
     } catch {
       guard let status = error as? APIStatus, status.reason == JoinRequest.refusalReason else { return nil }
@@ -55,10 +55,10 @@ package enum MasterAdmission {
   }
 
   private static func send(
-    _ request: JoinRequest, to servers: [ServerAddress], pins: [String], patience: Duration
+    _ request: JoinRequest, to servers: [ServerAddress], pins: [String], timeout: Duration
   ) async throws -> JSONValue {
-    let ca = try await ClusterDiscovery.pinnedCA(servers: servers, pins: pins, patience: patience)
-    let deadline = ContinuousClock.now + patience
+    let ca = try await ClusterDiscovery.pinnedCA(servers: servers, pins: pins, timeout: timeout)
+    let deadline = ContinuousClock.now + timeout
     var servers = servers
     while true {
       let config = KubeConfig(

@@ -55,8 +55,7 @@ package struct BackupCreation: Sendable {
     let lock = try DirectoryLock(directory)
     let temporary = directory + "/snapshot.db"
     defer { withExtendedLifetime(lock) { _ = unlink(temporary) } }
-    let own = settings.masters.filter { $0.name == machine.configuration.name }
-    let store = try machine.store(on: own + settings.masters.filter { !own.contains($0) })
+    let store = try machine.store(on: settings.masters(preferring: machine.configuration.name))
     let status: SnapshotStatus
     do {
       status = try await SnapshotSave.run(to: temporary, from: store)

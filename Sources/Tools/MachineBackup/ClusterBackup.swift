@@ -9,9 +9,11 @@ internal import SnapshotFile
 /// A verified file of `tern backup`.
 package struct ClusterBackup: Sendable {
   /// What belonged to the lost machines or to an operation that they had begun: the holder of the floating address,
-  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup.
+  /// an upgrade, and the leases of the API servers. A master's token may have been used since the backup. The record
+  /// of the CAs stays, so that a rotation can be completed.
   private static let droppedPrefixes = [
-    "/tern/", "/registry/masterleases/", "/registry/secrets/kube-system/master-token-",
+    "/tern/addresses/", "/tern/cluster/upgrade", "/tern/cluster/cas/confirmed/", "/registry/masterleases/",
+    "/registry/secrets/kube-system/master-token-",
   ]
 
   private let file: String
@@ -65,7 +67,8 @@ package struct ClusterBackup: Sendable {
       path: snapshot.partialPath,
       cluster: ClusterSelection(file: layout.storeConfigurationFile, dataDirectory: nil), member: name)
     let now = Timestamp.now()
-    restore.revisionBump = Self.revisionBump(ageSeconds: now.seconds - time.seconds)
+    restore.revisionBump = Self.revisionBump(
+      from: try SnapshotStatus.verify(snapshot.partialPath).revision, now: now)
     restore.token = now.microText
     restore.removedPrefixes = Self.droppedPrefixes
     restore.addedKeys = [
@@ -75,10 +78,13 @@ package struct ClusterBackup: Sendable {
     _ = try restore.run()
   }
 
-  /// Clients must not meet a revision below one that they have seen. The bump grows faster than a store can write,
-  /// so that holds for an old backup, and for one that is restored a second time.
-  static func revisionBump(ageSeconds: Int64) -> Int64 {
-    1_000_000_000 + 1_000_000 * min(max(ageSeconds, 0), 1 << 31)
+  /// Clients must not meet a revision below one that they have seen. So a restored store starts at the number of
+  /// microseconds since 2026, which grows faster than a store can write. That holds for any order of restores, also of
+  /// an old backup after a newer one. If the clock is behind the backup, a billion is the best guess.
+  static func revisionBump(from revision: Int64, now: Timestamp) -> Int64 {
+    let epoch: Int64 = 1_767_225_600
+    let microseconds = 1_000_000 * (min(max(now.seconds, epoch), epoch + 1 << 32) - epoch)
+    return microseconds > revision ? microseconds - revision : 1_000_000_000
   }
 
   private static func failure(_ error: any Error, in file: String) -> CommandFailure {

@@ -35,13 +35,11 @@ package enum MachineProcess {
     version: String
   ) async {
     await withDiscardingTaskGroup { group in
-      group.addTask { await CertificateRenewal.run(machine) }
+      group.addTask { await ClusterInfoWatch(machine: machine, inbox: inbox).run() }
       group.addTask { await UpgradeAgent.run(machine, version: version) { inbox.send(.replace) } }
-      if let user {
-        await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
-      } else {
-        await NodeUpkeep(machine: machine, inbox: inbox).run()
-      }
+      guard let user else { return }
+      group.addTask { await CertificateRenewal.run(machine) }
+      await MasterUpkeep(machine: machine, user: user, inbox: inbox).run(from: plan)
     }
   }
 

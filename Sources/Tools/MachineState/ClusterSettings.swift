@@ -62,6 +62,11 @@ package struct ClusterSettings: Sendable, Equatable {
   /// What a client that takes several servers is given.
   package var apiServers: [ServerAddress] { [endpoint].compactMap(\.self) + masters.map(\.apiServer) }
 
+  /// Returns all masters, beginning with the one of that name.
+  package func masters(preferring name: String) -> [Master] {
+    masters.filter { $0.name == name } + masters.filter { $0.name != name }
+  }
+
   /// Reads the master's copy.
   package static func load(_ layout: MachineLayout) throws(CommandFailure) -> ClusterSettings {
     do {

@@ -3,7 +3,6 @@ package import Host
 package import KubeClient
 internal import KubeObject
 package import Logging
-internal import NIOPosix
 internal import TLS
 
 /// This machine as a part of a cluster, and the clients with which it reaches the rest.
@@ -34,6 +33,11 @@ package struct Machine: Sendable {
   }
 
   package var isMaster: Bool { configuration.kind == .master }
+
+  /// How the cluster's settings list this machine, if it is a master.
+  package var asMaster: ClusterSettings.Master {
+    ClusterSettings.Master(name: configuration.name, address: configuration.address)
+  }
 
   /// The members on these masters, with this master's client certificate.
   package func store(on masters: [ClusterSettings.Master]) throws -> StoreAccess {
@@ -66,11 +70,7 @@ package struct Machine: Sendable {
   package func kubeconfig() throws -> KubeConfig {
     guard isMaster else { return try KubeConfig.load(path: layout.nodeKubeconfig) }
     var config = try KubeConfig.load(path: layout.adminKubeconfig)
-    let masters = try ClusterSettings.load(layout).masters
-    let (own, others) = (
-      masters.filter { $0.name == configuration.name }, masters.filter { $0.name != configuration.name }
-    )
-    config.servers = (own + others).map(\.apiServer)
+    config.servers = try ClusterSettings.load(layout).masters(preferring: configuration.name).map(\.apiServer)
     (config.usesEnvironmentProxy, config.proxyURL) = (false, nil)
     // The user tern can edit the file, and must not make root send it another as a token.
     config.token = nil
@@ -83,9 +83,6 @@ package struct Machine: Sendable {
   ) async throws -> Value {
     var config = try kubeconfig()
     if let masters { config.servers = masters.map(\.apiServer) }
-    var client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
-    defer { client.close() }
-    client.timeout = .seconds(10)
-    return try await body(client)
+    return try await config.withClient(body)
   }
 }

@@ -2,7 +2,6 @@ internal import EtcdAPI
 package import EtcdClient
 internal import FoundationEssentials
 internal import Host
-internal import SwiftProtobuf
 
 /// The `ClusterSettings` in the store.
 package struct SettingsStore: Sendable {
@@ -27,21 +26,9 @@ package struct SettingsStore: Sendable {
       let present = try stored.map { try ClusterSettings.parse(Array($0.value)) }
       let wanted = try change(present)
       guard wanted != present else { return wanted }
-      var request = Etcdserverpb_TxnRequest()
-      request.compare = [
-        .with {
-          $0.key = Data(Self.key.utf8)
-          $0.target = .mod
-          $0.modRevision = stored?.modRevision ?? 0
-        }
-      ]
-      request.success = [
-        .with {
-          $0.requestPut.key = Data(Self.key.utf8)
-          $0.requestPut.value = Data(wanted.encoded())
-        }
-      ]
-      if (try? await client.txn(request))?.succeeded == true { return wanted }
+      let isWritten = try? await client.put(
+        Data(Self.key.utf8), Data(wanted.encoded()), ifUnchangedSince: stored?.modRevision ?? 0)
+      if isWritten == true { return wanted }
     }
     throw CommandFailure("cannot write the cluster's settings to the store. Check it with `tern status`.")
   }

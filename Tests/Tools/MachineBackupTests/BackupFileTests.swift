@@ -145,9 +145,17 @@ import Testing
     #expect(throws: CommandFailure.self) { try Passphrase.read(from: self.path) }
   }
 
-  @Test func `a later restore of the same file starts at a higher revision, whatever the clock says`() {
-    #expect(ClusterBackup.revisionBump(ageSeconds: -5) == 1_000_000_000)
-    #expect(ClusterBackup.revisionBump(ageSeconds: 61) > ClusterBackup.revisionBump(ageSeconds: 60) + 500_000)
-    #expect(ClusterBackup.revisionBump(ageSeconds: .max) < 1 << 53)
+  @Test func `each restore starts above all earlier ones, also that of an older backup`() {
+    func restore(_ revision: Int64, at seconds: Int64) -> Int64 {
+      revision + ClusterBackup.revisionBump(from: revision, now: Timestamp(seconds: seconds))
+    }
+
+    let first = restore(500, at: 1_800_000_000)
+    let second = restore(first + 70, at: 1_800_000_060)
+    let third = restore(500, at: 1_800_000_120)
+
+    #expect(first > 1 << 40 && second > first + 1_000_000 && third > second + 1_000_000)
+    #expect(restore(third, at: 0) == third + 1_000_000_000)
+    #expect(restore(500, at: 250_000_000_000) < 1 << 53)
   }
 }

@@ -98,6 +98,17 @@ import Testing
     #expect(try first.step(record) == .publish(CARecord(generation: 2, files: last.files)))
   }
 
+  @Test(arguments: 0..<4) func `a master that is restored in a rotation goes on with its issuer`(step: Int)
+    throws
+  {
+    let records = try rotation()
+    try first.apply(records[step], after: Self.later)
+    first.remove("certs/ca.generation")
+
+    #expect(try first.step(records[step]) == .apply(records[step]))
+    #expect(try first.step(records[0]) == (step == 0 ? .apply(records[0]) : .publish(records[1])))
+  }
+
   @Test func `an adopted master waits for the key of the store's CA, and then gets it`() throws {
     second.remove("certs/ca.key")
     #expect(try second.step(nil) == .wait)

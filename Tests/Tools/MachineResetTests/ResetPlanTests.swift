@@ -81,6 +81,16 @@ import Testing
     #expect(!cleared.contains("/var/lib/tern/volumes") && cleared.contains("/var/lib/tern/snapshots"))
   }
 
+  @Test mutating func `a directory of the owner stays, even with both flags`() {
+    (options.deletesVolumes, options.deletesSnapshots) = (true, true)
+    facts.entries["/var/lib/tern"]?.append("backups")
+    facts.foreignDirectories = ["backups"]
+
+    let kept = ["volumes", "snapshots", "backups", "lost+found"]
+    #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))
+    #expect(plan.remains.map { $0.hasPrefix("/var/lib/tern/backups, ") } == [true])
+  }
+
   @Test mutating func `without the runtime, enough stays for a second reset to remove the sandboxes`() {
     facts.runtime = .down(problem: "refused")
     #expect(plan.refusals.count == 1)

@@ -44,9 +44,16 @@ package enum TernPolicy {
         """)
   }
 
-  /// Lets the proxy, the DNS server and the network agent of a node use the node's identity.
+  /// Lets the proxy, the DNS server and the network agent of a node use the node's identity, and its machine follow
+  /// the API servers and CAs in cluster-info.
   package static var nodeComponents: Objects {
-    BootstrapPolicy.objects(in: "B\ttern:node-proxier\tsystem:node-proxier\tG:system:nodes")
+    BootstrapPolicy.objects(
+      in: """
+        B\ttern:node-proxier\tsystem:node-proxier\tG:system:nodes
+        R\tkube-public\ttern:cluster-info-watcher
+        r\tget,list,watch\t\tconfigmaps\tcluster-info
+        b\tkube-public\ttern:cluster-info-watcher\ttern:cluster-info-watcher\tG:system:nodes
+        """)
   }
 
   /// The group of the tokens of `tern token create`.

@@ -13,12 +13,12 @@ internal import PKI
 package enum ClusterDiscovery {
   /// Returns in PEM those CAs that the servers publish and that have one of the pins.
   ///
-  /// It waits for a server to answer: for `patience`, or else until the task is cancelled.
+  /// It waits for a server to answer: for `timeout`, or else until the task is cancelled.
   package static func pinnedCA(
-    servers: [ServerAddress], pins: [String], patience: Duration? = nil, logger: Logger? = nil
+    servers: [ServerAddress], pins: [String], timeout: Duration? = nil, logger: Logger? = nil
   ) async throws -> [UInt8] {
     precondition(!servers.isEmpty && servers.allSatisfy(\.isSecure))
-    let deadline = patience.map { ContinuousClock.now + $0 }
+    let deadline = timeout.map { ContinuousClock.now + $0 }
     let config = KubeConfig(server: servers[0], more: Array(servers.dropFirst()), trust: .anyone)
     while true {
       do {

@@ -6,7 +6,6 @@ internal import KubeObject
 internal import KubeSchema
 internal import KubeTypes
 internal import MachineState
-internal import NIOPosix
 internal import Programs
 
 /// Reads a machine's `SeparateUnits`.
@@ -61,15 +60,14 @@ struct UnitObserver {
     let joined = try JSONValue.parse(stored)
     let name = joined.string(at: "nodeName")
     guard !isMaster else { return (name, nil) }
-    let config = try KubeConfig.load(path: layout.nodeKubeconfig)
-    let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
-    defer { client.close() }
-    let path = RequestText.path(.nodes, namespace: "")
-    let masters = ListOptions(labelSelector: "node-role.kubernetes.io/control-plane")
-    guard try await !client.raw("GET", path, query: masters.query).json().array(at: "items").isEmpty else {
-      throw AdoptionPlan.refusal(["no master has been adopted yet. Adopt the masters first"])
+    let addresses = try await KubeConfig.load(path: layout.nodeKubeconfig).withClient { client in
+      let path = RequestText.path(.nodes, namespace: "")
+      let masters = ListOptions(labelSelector: "node-role.kubernetes.io/control-plane")
+      guard try await !client.raw("GET", path, query: masters.query).json().array(at: "items").isEmpty else {
+        throw AdoptionPlan.refusal(["no master has been adopted yet. Adopt the masters first"])
+      }
+      return Node(try await client.raw("GET", path + "/" + name).json()).status.addresses
     }
-    let addresses = Node(try await client.raw("GET", path + "/" + name).json()).status.addresses
     return (name, joined["nodeIP"]?.string ?? addresses.first { $0.type == "InternalIP" }?.address)
   }
 

@@ -15,7 +15,9 @@ enum CASharingStep: Equatable {
       self = local.isComplete ? .publish(CARecord(generation: applied + 1, files: local)) : .wait
       return
     }
-    if Self.isOutdated(record, local: local, applied: applied), local.isComplete {
+    if applied == 0, let next = Self.step(after: record, reachedBy: local) {
+      self = .publish(next)
+    } else if Self.isOutdated(record, local: local, applied: applied), local.isComplete {
       var files = local
       if let both = local.revocations(adding: record.files) { files.contents[CAFiles.revocations] = both }
       self = .publish(CARecord(generation: max(applied, record.generation) + 1, files: files))
@@ -30,6 +32,15 @@ enum CASharingStep: Equatable {
     } else {
       self = .confirm(applied)
     }
+  }
+
+  /// A backup may combine a snapshot from the first step of a rotation with keys from a later one. The nodes may then
+  /// trust only the new CAs, so the old ones must not issue again.
+  private static func step(after record: CARecord, reachedBy local: CAFiles) -> CARecord? {
+    guard case .trust(let nextKeys) = record.rotation,
+      nextKeys.contains(where: { local.contents[$0.keyFile] == Array($1.utf8) })
+    else { return nil }
+    return try? record.advanced()
   }
 
   /// A snapshot from before a rotation must not bring back CAs that the nodes no longer trust. A master that was

@@ -43,9 +43,7 @@ struct MasterCertificates {
   }
 
   private var layout: MachineLayout { machine.layout }
-  private var own: ClusterSettings.Master {
-    ClusterSettings.Master(name: machine.configuration.name, address: machine.configuration.address)
-  }
+  private var own: ClusterSettings.Master { machine.asMaster }
 
   /// Excludes the service and other commands, which write the same files.
   func locked<Value>(_ body: () throws -> Value) throws -> Value {

@@ -1,4 +1,5 @@
 internal import Host
+package import KubeObject
 internal import Logging
 package import MachineState
 
@@ -6,14 +7,25 @@ package import MachineState
 ///
 /// A master issues its own certificates, and needs no other machine for that. On a node, the kubelet requests them.
 package enum CertificateRenewal {
-  /// Runs until the task is cancelled.
+  /// Runs on a master, until the task is cancelled.
   package static func run(_ machine: Machine) async {
     await withDiscardingTaskGroup { group in
-      group.addTask { await followRotations(machine) }
-      guard machine.isMaster else { return }
       group.addTask { await renew(machine) }
       group.addTask { await share(machine) }
     }
+  }
+
+  /// How far a machine is with the step of a rotation that cluster-info announces.
+  package enum RotationState: Sendable {
+    case noRotation, waiting, confirmed
+  }
+
+  /// Does this machine's part of that step, as far as it can be done now. `clusterInfo` is from a verified server.
+  package static func followRotation(in clusterInfo: JSONValue, on machine: Machine) async throws
+    -> RotationState
+  {
+    guard let bundle = PublishedBundle(clusterInfo: clusterInfo) else { return .noRotation }
+    return try await NodeCertificates(machine: machine).follow(bundle) ? .confirmed : .waiting
   }
 
   /// It looks at the wall clock each time, because that may jump.
@@ -58,21 +70,6 @@ package enum CertificateRenewal {
         }
       }
       try? await Task.sleep(for: .seconds(2))
-    }
-  }
-
-  private static func followRotations(_ machine: Machine) async {
-    var log = Warnings(logger: machine.logger)
-    var isRotating = false
-    while !Task.isCancelled {
-      do {
-        let bundle = try await NodeCertificates(machine: machine).publishedBundle()
-        isRotating = bundle != nil
-        if let bundle { try await NodeCertificates(machine: machine).follow(bundle) }
-      } catch {
-        if isRotating { log.add("cannot follow the rotation of the cluster's CA: \(error)") }
-      }
-      try? await Task.sleep(for: .seconds(isRotating ? 2 : 15))
     }
   }
 

@@ -1,11 +1,9 @@
-internal import BootstrapTokens
 internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
 internal import Logging
 internal import MachineState
-internal import NIOPosix
 internal import NodeCredentials
 internal import NodeSupervisor
 internal import PKI
@@ -17,21 +15,9 @@ struct NodeCertificates: Sendable {
   private var state: NodeState { NodeState(directory: machine.layout.nodeDirectory) }
   private var name: String { machine.configuration.name }
 
-  /// Returns nil unless a rotation is under way. The server is verified with the CAs that the node has.
-  func publishedBundle() async throws -> PublishedBundle? {
-    var config = try machine.kubeconfig()
-    // Nodes may not read cluster-info, but anonymous requests may.
-    if !machine.isMaster { config.identity = nil }
-    var client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
-    defer { client.close() }
-    client.timeout = .seconds(10)
-    let path = RequestText.path(.configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name)
-    return PublishedBundle(clusterInfo: try await client.raw("GET", path).json())
-  }
-
   /// Takes the bundle and gets certificates from its issuer, unless this is a master, whose files come from the
-  /// store. Then it confirms the bundle on the Node, or says there what is missing.
-  func follow(_ bundle: PublishedBundle) async throws {
+  /// store. Then it confirms the bundle on the Node, or says there what is missing. Returns whether it has confirmed.
+  func follow(_ bundle: PublishedBundle) async throws -> Bool {
     if !machine.isMaster {
       let present = try SmallFile.read(state.caFile)
       if present != bundle.certificates.pem {
@@ -45,7 +31,7 @@ struct NodeCertificates: Sendable {
         try await report("is waiting for a certificate for \(file); see kubectl get csr")
         let pair = try await place(order)
         // The signer may not have the new key yet.
-        guard pair.leaf.isIssued(by: bundle.issuer) else { return }
+        guard pair.leaf.isIssued(by: bundle.issuer) else { return false }
         try pair.store(at: file)
       }
     }
@@ -53,6 +39,7 @@ struct NodeCertificates: Sendable {
       (try? Certificate.all(pem: SmallFile.read(file)))?.isEquivalent(to: bundle.certificates) == false
     }
     try await report(outdated.map { "has a pod with the previous bundle in \($0)" } ?? bundle.digest)
+    return outdated == nil
   }
 
   func renew() async throws {

@@ -12,11 +12,12 @@ struct CASharing: Sendable {
   func withStore<Value>(_ body: (CAStore) async throws -> Value) async throws -> Value {
     let (layout, name) = (machine.layout, machine.configuration.name)
     let (masters, key) = try user.accessingFiles {
-      (try ClusterSettings.load(layout).masters, try SmallFile.read(layout.stateDirectory + "/cluster.key"))
+      (
+        try ClusterSettings.load(layout).masters(preferring: name),
+        try SmallFile.read(layout.stateDirectory + "/cluster.key")
+      )
     }
-    return try await machine.withStore(
-      on: masters.filter { $0.name == name } + masters.filter { $0.name != name }
-    ) {
+    return try await machine.withStore(on: masters) {
       try await body(CAStore(client: $0, clusterKey: key))
     }
   }

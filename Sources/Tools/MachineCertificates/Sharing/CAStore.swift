@@ -3,8 +3,8 @@ internal import EtcdAPI
 internal import EtcdClient
 internal import FoundationEssentials
 internal import Host
+internal import MachineState
 internal import PKI
-internal import SwiftProtobuf
 
 /// The `CARecord` in the store, and the generation that each master has confirmed.
 ///
@@ -26,10 +26,7 @@ struct CAStore: Sendable {
   /// Does nothing if the record has changed since `revision`, so read it again afterwards.
   func write(_ record: CARecord, replacing revision: Int64) async throws {
     let sealed = try Self.seal(record, clusterKey: clusterKey)
-    var request = Etcdserverpb_TxnRequest()
-    request.compare = [.with { ($0.key, $0.target, $0.modRevision) = (Self.key, .mod, revision) }]
-    request.success = [.with { ($0.requestPut.key, $0.requestPut.value) = (Self.key, Data(sealed)) }]
-    _ = try await client.txn(request)
+    _ = try await client.put(Self.key, Data(sealed), ifUnchangedSince: revision)
   }
 
   func hasConfirmed(_ generation: Int64, master: String) async throws -> Bool {

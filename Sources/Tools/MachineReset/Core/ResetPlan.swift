@@ -130,7 +130,11 @@ struct ResetPlan: Equatable, Sendable {
         remains.append("\(what) \(directory). `tern reset \(flag)` deletes them.")
       }
     }
-    clear(layout.stateDirectory, facts, keeping: stores.map { ResetPaths.split($0.0).name })
+    remains += facts.foreignDirectories.map {
+      "\(layout.stateDirectory)/\($0), which is not one of Tern's own directories. Delete it yourself."
+    }
+    let kept = stores.map { ResetPaths.split($0.0).name } + facts.foreignDirectories
+    clear(layout.stateDirectory, facts, keeping: kept)
     for directory in [paths.nodeRunDirectory, layout.runDirectory, layout.nodeDirectory] {
       clear(directory, facts)
     }

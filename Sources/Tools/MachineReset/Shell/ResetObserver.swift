@@ -7,7 +7,6 @@ internal import Logging
 internal import MachineBackup
 internal import MachineSetup
 internal import MachineState
-internal import NIOPosix
 internal import NodeSupervisor
 internal import PodEnvironment
 internal import Programs
@@ -54,6 +53,7 @@ struct ResetObserver: Sendable {
     )
     .split(separator: "\n").compactMap { $0.split(separator: " ").dropFirst().first.map(String.init) }
     let settings = try? ServiceUser.find().accessingFiles { try ClusterSettings.load(layout) }
+    facts.foreignDirectories = layout.foreignDirectories(member: machine?.configuration.name)
     facts.floatingAddress = settings?.floatingAddress
     facts.kubeconfig = UserKubeconfig.installed(from: layout)?.path
     facts.units = await units()
@@ -143,11 +143,6 @@ struct ResetObserver: Sendable {
 
   /// A node of the separate units has credentials, but no configuration.
   func withAPI<Value>(_ body: (KubeClient) async throws -> Value) async throws -> Value {
-    if let machine { return try await machine.withAPI(body) }
-    var client = try KubeClient(
-      KubeConfig.load(path: layout.nodeKubeconfig), group: MultiThreadedEventLoopGroup.singleton)
-    defer { client.close() }
-    client.timeout = .seconds(10)
-    return try await body(client)
+    try await (machine?.kubeconfig() ?? KubeConfig.load(path: layout.nodeKubeconfig)).withClient(body)
   }
 }

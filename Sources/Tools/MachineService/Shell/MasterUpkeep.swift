@@ -8,7 +8,6 @@ internal import KubeSchema
 internal import KubeTypes
 internal import Logging
 internal import MachineState
-internal import NIOPosix
 
 /// Makes a master's files, its roles, its Node and cluster-info follow the settings in the store. At rest it only
 /// holds watches.
@@ -22,9 +21,7 @@ struct MasterUpkeep: Sendable {
   let user: ServiceUser
   let inbox: MachineSupervisor.Inbox
 
-  private var own: ClusterSettings.Master {
-    .init(name: machine.configuration.name, address: machine.configuration.address)
-  }
+  private var own: ClusterSettings.Master { machine.asMaster }
 
   /// Runs until the task is cancelled. `plan` is what the roles were started with.
   func run(from plan: MachinePlan) async {
@@ -66,12 +63,10 @@ struct MasterUpkeep: Sendable {
 
   private func publish(_ settings: ClusterSettings) async {
     await RetryLoop.run("update this master's Node and cluster-info", logger: machine.logger) {
-      var config = try machine.kubeconfig()
-      config.servers = [own.apiServer]
-      let client = try KubeClient(config, group: MultiThreadedEventLoopGroup.singleton)
-      defer { client.close() }
-      let selections = try await updateNode(settings, client) + [updateClusterInfo(settings, client)]
-      try await ObjectSelection.waitForChange(selections, client)
+      try await machine.withAPI(on: [own]) { client in
+        let selections = try await updateNode(settings, client) + [updateClusterInfo(settings, client)]
+        try await ObjectSelection.waitForChange(selections, client)
+      }
     }
   }
 

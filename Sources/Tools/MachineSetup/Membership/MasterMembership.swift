@@ -22,13 +22,13 @@ package enum MasterMembership {
     if let objection = view.objection(toRemoving: name) ?? (others.isEmpty ? "no other master is up" : nil) {
       throw CommandFailure("cannot remove \(name): \(objection).")
     }
-    try await Patience.retrying("the removal of \(name)", for: .seconds(30)) {
+    try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
       try await machine.withStore(on: others) { store in
         let members = try await store.memberList().members
         for member in members where member.name == name { try await removeMember(member.id, store) }
       }
     }
-    try await Patience.retrying("the removal of \(name)", for: .seconds(30)) {
+    try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
       try await forget(name, through: others, from: machine)
     }
   }
@@ -72,7 +72,7 @@ package enum MasterMembership {
   {
     do {
       let path = RequestText.path(.nodes, namespace: "", name: name)
-      try await Patience.retrying("an API server", for: .seconds(20)) {
+      try await Retry.run("an API server", timeout: .seconds(20)) {
         do {
           _ = try await machine.withAPI(on: masters) { try await $0.raw("DELETE", path) }
         } catch let status as APIStatus where status.isNotFound {}

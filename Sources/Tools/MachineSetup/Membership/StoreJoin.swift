@@ -151,10 +151,6 @@ struct StoreJoin {
   }
 }
 
-extension Machine {
-  var asMaster: ClusterSettings.Master { .init(name: configuration.name, address: configuration.address) }
-}
-
 extension ClusterSettings {
   /// The settings from which a joining master makes its files. It is last, and so never the founding member.
   func including(_ master: Master) -> ClusterSettings {

@@ -1,18 +1,12 @@
 internal import BootstrapTokens
-internal import FoundationEssentials
 internal import Host
 internal import MachineState
 internal import NodeSupervisor
 internal import PKI
 
 extension MachineObservation {
-  /// Empty for anything but a directory.
-  static func entries(of directory: String) -> [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
-  }
-
   init(reading layout: MachineLayout) throws {
-    let entries = Self.entries
+    let entries = MachineLayout.entries
     self.init(
       configuration: try MachineConfiguration.load(layout), settings: try? ClusterSettings.load(layout))
     if let bytes = try SmallFile.readIfPresent(layout.setupFile) {
@@ -29,7 +23,8 @@ extension MachineObservation {
     pins = authorities.flatMap { (try? Certificate.all(pem: $0)) ?? [] }.map(ClusterInfo.pin)
 
     // Keys and members' data are in subdirectories. Old snapshots and volumes do no harm.
-    traces = entries(layout.stateDirectory).filter { !$0.hasPrefix(".") && $0 != "lost+found" }
+    let harmless = layout.foreignDirectories(member: configuration?.name) + ["lost+found"]
+    traces = entries(layout.stateDirectory).filter { !$0.hasPrefix(".") && !harmless.contains($0) }
       .map { layout.stateDirectory + "/" + $0 }
       .filter { $0 != layout.snapshotDirectory && $0 != layout.volumeDirectory }
       .filter { $0 == layout.settingsFile || !entries($0).isEmpty }

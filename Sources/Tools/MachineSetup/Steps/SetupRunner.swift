@@ -75,7 +75,7 @@ struct SetupRunner {
       try await MachineUnit.enable()
     case .storeSettings:
       let wanted = try knownSettings()
-      settings = try await Patience.retrying("the store") { [machine] in
+      settings = try await Retry.run("the store") { [machine] in
         try await machine.withStore { try await SettingsStore($0).update { $0 ?? wanted } }
       }
     case .joinStore:
@@ -86,7 +86,7 @@ struct SetupRunner {
       if !down.isEmpty { report.notes.append("These masters are down: \(down.joined(separator: ", ")).") }
     case .confirmMembership: try await confirmMembership()
     case .awaitAPI:
-      try await Patience.retrying("the API server") { [machine] in
+      try await Retry.run("the API server") { [machine] in
         _ = try await machine.withAPI(on: [machine.asMaster]) { try await $0.raw("GET", "/readyz") }
       }
     case .deleteOldMasters:
@@ -151,7 +151,7 @@ struct SetupRunner {
 
   private func restoreStore() async throws {
     let directory = layout.dataDirectory(ofMember: machine.configuration.name)
-    guard MachineObservation.entries(of: directory).isEmpty || access(directory + "/restoring", F_OK) == 0
+    guard MachineLayout.entries(of: directory).isEmpty || access(directory + "/restoring", F_OK) == 0
     else { return }
     try await backup?.restoreStore(for: machine, as: user)
   }
@@ -171,7 +171,7 @@ struct SetupRunner {
   }
 
   private mutating func confirmMembership() async throws {
-    let stored = try await Patience.retrying("the store", for: .seconds(60)) { [machine] in
+    let stored = try await Retry.run("the store", timeout: .seconds(60)) { [machine] in
       try await machine.withStore { try await SettingsStore($0).read() }
     }
     guard let masters = stored?.masters, masters.contains(machine.asMaster) else {
@@ -187,7 +187,7 @@ struct SetupRunner {
       Timestamp.now().adding(seconds: Self.nodeTokenSeconds),
       Timestamp.now().adding(seconds: Self.masterTokenSeconds)
     )
-    let (node, master) = try await Patience.retrying("the API server", for: .seconds(60)) { [machine] in
+    let (node, master) = try await Retry.run("the API server", timeout: .seconds(60)) { [machine] in
       let config = try machine.kubeconfig()
       return try await machine.withAPI { client in
         let node = try await JoinTokens(client: client, config: config).create(
@@ -205,7 +205,7 @@ struct SetupRunner {
 
   private func awaitNode() async throws {
     let path = RequestText.path(.nodes, namespace: "", name: machine.configuration.name)
-    try await Patience.retrying("the node") { [machine] in
+    try await Retry.run("the node") { [machine] in
       let node = Node(try await machine.withAPI { try await $0.raw("GET", path).json() })
       let ready = node.status.conditions.first { $0.type == "Ready" }
       guard ready?.status == .true else { throw CommandFailure(ready?.message ?? "it has no status yet") }

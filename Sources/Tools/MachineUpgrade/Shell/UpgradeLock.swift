@@ -3,7 +3,7 @@ package import EtcdClient
 internal import FoundationEssentials
 internal import Glibc
 internal import Host
-internal import SwiftProtobuf
+internal import MachineState
 
 /// A key of the store that lets only one command at a time restart machines. It expires soon after its process.
 package final class UpgradeLock {
@@ -54,14 +54,9 @@ package final class UpgradeLock {
     let stored = try await client.get(Self.key)
     if let stored, stored.value != holder { return String(decoding: stored.value.prefix(200), as: UTF8.self) }
     let id = try await client.leaseGrant(timeToLive: Self.timeToLive).id
-    var request = Etcdserverpb_TxnRequest()
-    request.compare = [
-      .with { ($0.key, $0.target, $0.modRevision) = (Self.key, .mod, stored?.modRevision ?? 0) }
-    ]
-    request.success = [
-      .with { $0.requestPut = .with { ($0.key, $0.value, $0.lease) = (Self.key, holder, id) } }
-    ]
-    guard try await client.txn(request).succeeded else { return "another command" }
+    guard try await client.put(Self.key, holder, lease: id, ifUnchangedSince: stored?.modRevision ?? 0) else {
+      return "another command"
+    }
     lease?.renewal.cancel()
     lease = (id, Task { [client] in await client.keepAlive(lease: id, timeToLive: UpgradeLock.timeToLive) })
     return nil

@@ -1,0 +1,57 @@
+internal import BootstrapTokens
+internal import Host
+internal import KubeClient
+internal import KubeObject
+internal import KubeSchema
+internal import Logging
+internal import MachineCertificates
+internal import MachineState
+
+/// Follows what the masters publish in cluster-info: the steps of a CA's rotation and, on a node, the list of API
+/// servers, with which it finds the cluster after all masters were replaced. At rest it only holds one watch.
+struct ClusterInfoWatch: Sendable {
+  let machine: Machine
+  let inbox: MachineSupervisor.Inbox
+
+  /// Runs until the task is cancelled.
+  func run() async {
+    var running: [ServerAddress]?
+    await RetryLoop.run("follow the cluster's API servers and CAs", logger: machine.logger) {
+      running = try running ?? machine.kubeconfig().servers
+      try await machine.withAPI { client in
+        let selection = try await ObjectSelection(
+          .configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name, client)
+        let info = selection.items.first ?? [:]
+        if !machine.isMaster { running = try followServers(in: info, running: running ?? []) }
+        switch try await CertificateRenewal.followRotation(in: info, on: machine) {
+        case .noRotation: try await ObjectSelection.waitForChange([selection], client)
+        case .waiting: break
+        case .confirmed:
+          // A Node that is created again lacks the confirmation.
+          let node = try await ObjectSelection(.nodes, name: machine.configuration.name, client)
+          try await ObjectSelection.waitForChange([selection, node], client)
+        }
+      }
+      // All machines are woken at once. This spreads their requests and restarts, and bounds the rate of both.
+      try await Task.sleep(for: .milliseconds(Int.random(in: 1000...4000)))
+    }
+  }
+
+  /// Returns the servers that the node's components know afterwards.
+  private func followServers(in info: JSONValue, running: [ServerAddress]) throws -> [ServerAddress] {
+    var config = try machine.kubeconfig()
+    let servers = ServerLists.following(ServerLists.servers(in: info), from: config.servers)
+    if servers != config.servers {
+      config.servers = servers
+      let contents = try config.fileContents(user: "node")
+      try SmallFile.replace(machine.layout.nodeKubeconfig, with: contents, mode: 0o600)
+      machine.logger.info(
+        "the API servers have changed",
+        metadata: ["servers": "\(servers.map(\.description).joined(separator: ","))"])
+    }
+    guard ServerLists.needsRestart(running: running, current: servers) else { return running }
+    machine.logger.notice("restarting the node's components, so that they know the present API servers")
+    inbox.send(.restart(.node))
+    return servers
+  }
+}

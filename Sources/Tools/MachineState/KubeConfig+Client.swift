@@ -1,0 +1,14 @@
+package import KubeClient
+internal import NIOPosix
+
+extension KubeConfig {
+  /// Runs `body` with a client of its own, and closes that afterwards. `timeout` does not apply to watches.
+  package func withClient<Value>(
+    timeout: Duration = .seconds(10), _ body: (KubeClient) async throws -> Value
+  ) async throws -> Value {
+    var client = try KubeClient(self, group: MultiThreadedEventLoopGroup.singleton)
+    defer { client.close() }
+    client.timeout = timeout
+    return try await body(client)
+  }
+}
