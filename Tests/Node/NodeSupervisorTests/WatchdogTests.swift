@@ -15,6 +15,15 @@ import Testing
     #expect(!watchdog.isResponsive)
   }
 
+  @Test func `a process has a minute to start`() {
+    var watchdog = Watchdog()
+    watchdog.processStarted()
+
+    let kill = (1...100).first { watchdog.check(at: .seconds($0)) }
+
+    #expect(kill == 61)
+  }
+
   @Test func `a pause of the whole machine kills nothing`() {
     var watchdog = Watchdog()
     watchdog.heartbeat()

@@ -43,7 +43,9 @@ struct ComponentClients: Sendable {
     var clientOptions = KubeClient.Options()
     clientOptions.limit = limit
     clientOptions.monitorsServers = true
-    clientOptions.pingAfter = pingAfter ?? options.pingAfter
+    // A long Lease is for a machine that stalls, where it would only add load to start all watches again.
+    let lease = Duration.seconds(options.election?.leaseDurationSeconds ?? 0)
+    clientOptions.pingAfter = pingAfter ?? max(options.pingAfter, min(lease / 8, .seconds(30)))
     var client = try KubeClient(config, group: loop, options: clientOptions)
     client.userAgent = options.name
     return client

@@ -97,7 +97,9 @@ final class Transport: Sendable {
   ) throws(KubeConfigError) -> WebClient {
     let isSecure = config.servers.contains(where: \.isSecure)
     var options = WebClient.Options(tls: isSecure ? try material.context(config) : nil)
-    options.connectTimeout = connectTimeout
+    // With no other server to turn to, a slow TLS handshake gets more time. It is less than a request's timeout,
+    // after which nobody would know that the request was never sent.
+    options.connectTimeout = config.servers.count == 1 ? .seconds(8) : connectTimeout
     options.pingAfter = amount(pingAfter)
     options.proxies = config.proxies
     return WebClient(group: group, options: options)

@@ -24,8 +24,8 @@ struct Watchdog {
     guard now >= nextCheck else { return false }
     nextCheck = now + .seconds(1)
     silentChecks += 1
-    // Starting takes longer than a heartbeat.
-    guard silentChecks > (heartbeats == 0 ? 4 * limit : limit) else { return false }
+    // Starting takes longer than a heartbeat, above all during a boot, when all components share the CPU.
+    guard silentChecks > (heartbeats == 0 ? max(4 * limit, 60) : limit) else { return false }
     limit = min(2 * limit, Self.limits.upperBound)
     processStarted()
     return true

@@ -1,3 +1,4 @@
+internal import NIOCore
 package import TLS
 
 /// Where a store is, and what a client needs to be let in.
@@ -17,6 +18,9 @@ package struct StoreAccess: Sendable {
     var options = ClientOptions()
     options.tls = tls
     options.credentials = credentials
+    // With no other member to turn to, giving up only discards a TLS handshake, and a machine that is short of CPU
+    // time would never complete one. This is less than a call's timeout, so that a failure still names its cause.
+    if endpoints.count == 1 { options.connectTimeout = .seconds(8) }
     return options
   }
 

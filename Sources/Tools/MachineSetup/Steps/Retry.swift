@@ -21,7 +21,8 @@ enum Retry {
           StandardError.print("  Still waiting: \(cause). `journalctl -u tern` may say why.")
         }
       }
-      try await Task.sleep(for: .milliseconds(250))
+      // Each call costs a TLS handshake, and a machine that takes long has no CPU time to spare.
+      try await Task.sleep(for: min(max((ContinuousClock.now - start) / 20, .milliseconds(250)), .seconds(3)))
     }
   }
 }
