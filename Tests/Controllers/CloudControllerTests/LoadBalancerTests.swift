@@ -71,13 +71,17 @@ import Testing
       })
   }
 
-  @Test func `an address leaves a cordoned node while there is another`() throws {
+  @Test(arguments: [
+    "spec: {unschedulable: true}",
+    "spec: {taints: [{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}]}",
+  ])
+  func `an address leaves a cordoned node or a master while there is another`(patch: String) throws {
     try cluster.addService("a")
     try cluster.settle()
     var holders = [service("a").addressHolder]
 
     for _ in 1...2 {
-      try cluster.patch(Node.self, service("a").addressHolder ?? "", "spec: {unschedulable: true}")
+      try cluster.patch(Node.self, service("a").addressHolder ?? "", patch)
       try cluster.settle()
       holders.append(service("a").addressHolder)
     }

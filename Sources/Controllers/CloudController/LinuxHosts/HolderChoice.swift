@@ -12,8 +12,25 @@ enum HolderChoice {
   /// By the name of a family, the nodes that can hold an address of it.
   static let eligibleNodes = CacheIndex<Node>("load-balancer-families") { families(of: $0) }
 
-  static let cordonedNodes = CacheIndex<Node>("load-balancer-cordoned") {
-    $0.spec.unschedulable ? ["true"] : []
+  /// Why a node holds an address only if no other can, from the stronger reason to the weaker.
+  private enum Drawback: String, CaseIterable {
+    /// A node is drained before it is stopped, and only while it runs can it hand an address over without a gap.
+    case cordoned
+    /// The loss of a master that runs no pods should fail no request to a Service.
+    case controlPlane
+
+    func applies(to node: Node) -> Bool {
+      switch self {
+      case .cordoned: node.spec.unschedulable
+      case .controlPlane: node.spec.taints.contains { $0.key == "node-role.kubernetes.io/control-plane" }
+      }
+    }
+  }
+
+  static let nodesByDrawback = CacheIndex<Node>("load-balancer-drawback") { drawbacks(of: $0) }
+
+  static func drawbacks(of node: Node) -> [String] {
+    Drawback.allCases.filter { $0.applies(to: node) }.map(\.rawValue)
   }
 
   static let slicesByService = CacheIndex<EndpointSlice>("load-balancer-service") {
@@ -42,9 +59,10 @@ enum HolderChoice {
     if service.spec.externalTrafficPolicy == "Local" {
       candidates = withEndpoints(candidates, of: service, in: cache)
     }
-    // A node is drained before it is stopped, and only while it runs can it hand an address over without a gap.
-    let cordoned = Set(cache.keys(cordonedNodes, "true").map(\.name))
-    if !candidates.allSatisfy(cordoned.contains) { candidates.removeAll(where: cordoned.contains) }
+    for drawback in Drawback.allCases {
+      let avoided = Set(cache.keys(nodesByDrawback, drawback.rawValue).map(\.name))
+      if !candidates.allSatisfy(avoided.contains) { candidates.removeAll(where: avoided.contains) }
+    }
     if let present = service.addressHolder, candidates.contains(present) { return present }
     // Rendezvous hashing spreads Services over the nodes, and gives every leader the same answer.
     return candidates.map { (score: hash("\(service.key) \($0)"), name: $0) }.max { $0 < $1 }?.name

@@ -41,14 +41,14 @@ struct PoolLoadBalancers: LoadBalancerProvider {
     watches.index(Self.services)
     watches.index(AddressClaim.byService)
     watches.index(HolderChoice.eligibleNodes)
-    watches.index(HolderChoice.cordonedNodes)
+    watches.index(HolderChoice.nodesByDrawback)
     watches.index(nodesByListedAddress)
     watches.index(nodesByReservedAddress)
     watches.index(HolderChoice.slicesByService)
     watches.watch(Node.self) { [pool] old, new, cache in
       let isSame =
         old.map(HolderChoice.families) == new.map(HolderChoice.families)
-        && old?.spec.unschedulable == new?.spec.unschedulable
+        && old.map(HolderChoice.drawbacks) == new.map(HolderChoice.drawbacks)
       guard isSame else { return cache.keys(Self.services, "all") }
       let listsAny = old.map { !pool.addresses(listedBy: $0).isEmpty } ?? false
       let mayRelease = listsAny && old?.status.addresses != new?.status.addresses
