@@ -576,8 +576,8 @@ let modules: [Target] = [
       "BootstrapTokens", "Bytes", "CloudController", "Configuration", "Doctor", "EtcdAPI", "EtcdClient",
       "Host",
       "JoinTokens", "KubeClient", "KubeObject", "KubeSchema", "KubeTypes", "MachineBackup",
-      "MachineCertificates", "MachineIdentity", "MachineService", "MachineState", "MemberTable", "Monitoring",
-      "NodeSupervisor", "PKI", "Programs", logging, nio, protobuf,
+      "MachineCertificates", "MachineIdentity", "MachineService", "MachineState", "MachineUpgrade",
+      "MemberTable", "Monitoring", "NodeSupervisor", "PKI", "Programs", logging, nio, protobuf,
     ]),
   library(
     "MachineState", in: .tools,

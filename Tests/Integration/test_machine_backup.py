@@ -27,7 +27,7 @@ def revision(cluster):
 
 
 def test_a_cluster_without_masters_is_rebuilt_from_one_encrypted_file_while_its_pods_run():
-    with MachineCluster(masters=1, nodes=1, init_flags="--pods-on-masters never") as cluster:
+    with MachineCluster(masters=3, nodes=1, init_flags="--pods-on-masters never") as cluster:
         hosts = cluster.hosts
         cluster.kubectl("create secret generic kept --from-literal word=swordfish")
         cluster.kubectl("create deployment web --image=localhost/tern-demo")
@@ -77,7 +77,7 @@ def test_a_cluster_without_masters_is_rebuilt_from_one_encrypted_file_while_its_
         assert cluster.kubectl("exec client -- wget -qO- http://web").startswith("web-")
         assert set(containers.split()) < set(hosts.run(["node-1"], CONTAINERS).split())
         assert cluster.kubectl("get nodes --output name").split() == ["node/master-4", "node/node-1"]
-        assert cluster.kubectl("get endpoints kubernetes -o jsonpath='{..ip}'") == "10.0.0.14"
+        assert cluster.kubectl("get endpointslice kubernetes -o jsonpath='{..addresses[*]}'") == "10.0.0.14"
         cluster.add_host("master-5")
         assert "token" in cluster.refusal("master-5", unused_join)
         cluster.add_master("master-5")

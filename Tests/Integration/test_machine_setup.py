@@ -14,6 +14,7 @@ from cluster import ROOT
 from machine_cluster import INSTALL, MachineCluster, address_of
 from namespace_hosts import Hosts
 from polling import eventually
+from steady_requests import deploy_service, steady_requests
 
 # Five hosts of a debug build need more than a core while they are idle, so these tests use the release build.
 pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(900)]
@@ -242,6 +243,23 @@ def test_one_command_replaces_a_dead_master_and_never_a_live_one():
 
         assert "Removed master-1" in same_name
         assert voters(cluster) == cluster.ready_nodes() == ["master-1", "master-2", "master-4"]
+
+
+def test_no_request_fails_while_a_dead_master_and_then_a_live_one_are_replaced():
+    with MachineCluster(masters=3, nodes=1) as cluster:
+        hosts = cluster.hosts
+        service = deploy_service(hosts, "master-1")
+        # A write that is under way when its server dies has an unknown outcome, so the clients begin afterwards.
+        cluster.destroy("master-3")
+
+        with steady_requests(hosts, ["master-2"], node="node-1", service=service):
+            assert "Removed master-3" in cluster.add_master("master-4")
+            cluster.add_master("master-5")
+            assert "10.0.0.10/" in hosts.run(["master-1"], "ip -brief address")
+            hosts.run(["master-1"], "tern reset --yes")
+            cluster.destroy("master-1")
+
+        assert cluster.ready_nodes() == ["master-2", "master-4", "master-5", "node-1"]
 
 
 def test_an_abandoned_join_blocks_no_other_and_can_be_resumed():

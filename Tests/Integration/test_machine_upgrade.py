@@ -44,8 +44,8 @@ def next_program(tmp_path_factory):
 
 
 def install(hosts, names, program):
-    """As with a package, processes that run keep the old file."""
-    hosts.run(names, f"mount --bind {program} /run/bin/tern")
+    """As with a package, running processes keep the old file. A shared mount would pass the next one on."""
+    hosts.run(names, f"mount --bind --make-private {program} /run/bin/tern")
 
 
 def upgrade(hosts, flags=""):

@@ -88,6 +88,9 @@ package struct BackupCreation: Sendable {
         "warning: \(machine.layout.configurationFile) names \(named), which is not in the backup. Keep a copy."
       )
     }
+    if access(machine.layout.storeAdditionsFile, F_OK) == 0 {
+      StandardError.print("warning: \(machine.layout.storeAdditionsFile) is not in the backup. Keep a copy.")
+    }
     if passphrase == nil {
       StandardError.print("warning: the file is not encrypted. Whoever reads it controls the cluster.")
     }

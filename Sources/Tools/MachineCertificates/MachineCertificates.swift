@@ -39,6 +39,13 @@ package enum MachineCertificates {
     }
   }
 
+  /// Returns the command that completes a rotation of the CAs, if one is under way. Only a master can tell.
+  package static func unfinishedRotation(_ machine: Machine) async throws -> String? {
+    try await CASharing(machine: machine, user: .find()).withStore {
+      try await $0.read().record?.rotation?.command
+    }
+  }
+
   /// All certificates and kubeconfigs of the machine, with those that cannot be read.
   package static func list(_ layout: MachineLayout) throws -> [MachineCertificate] {
     guard let configuration = try MachineConfiguration.load(layout) else { return [] }

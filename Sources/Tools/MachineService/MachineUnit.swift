@@ -13,6 +13,11 @@ package enum MachineUnit {
     try await Program("systemctl").run(["disable", "--now", MachineLayout.unit], timeout: .seconds(180))
   }
 
+  /// As `disable`, but it starts again at the next boot.
+  package static func stop() async throws {
+    try await Program("systemctl").run(["stop", MachineLayout.unit], timeout: .seconds(180))
+  }
+
   package static func isActive() async -> Bool {
     (try? await Program("systemctl").run(["is-active", "--quiet", MachineLayout.unit])) != nil
   }

@@ -1,7 +1,7 @@
 /// A machine's name is that of a Node, and on a master also that of a directory and of certificate files.
 package enum MachineName {
   /// Other files and directories of a master have these names.
-  private static let reserved: Set = [
+  static let reserved: Set = [
     "api-servers", "ca", "certs", "client", "cluster.conf", "cluster.json", "cluster.key", "encryption.yaml",
     "kubernetes", "snapshots", "volumes",
   ]

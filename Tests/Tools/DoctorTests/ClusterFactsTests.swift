@@ -49,6 +49,13 @@ private func days(_ count: Int64) -> Timestamp { now.adding(seconds: count * 864
     #expect(facts.findings.firstFault?.problem == "no response from b, so the store now tolerates no failure")
   }
 
+  @Test mutating func `an unfinished rotation comes with its command`() {
+    facts.rotationCommand = "tern certs --rotate-ca store"
+
+    #expect(facts.findings.faults == ["warning certificates"])
+    #expect(facts.findings.firstFault?.remedy.hasSuffix("\ntern certs --rotate-ca store") == true)
+  }
+
   @Test mutating func `a learner does not count as the third master`() {
     facts.members[2].isLearner = true
 

@@ -107,6 +107,7 @@ import Testing
 
     #expect(try first.step(records[step]) == .apply(records[step]))
     #expect(try first.step(records[0]) == (step == 0 ? .apply(records[0]) : .publish(records[1])))
+    #expect(try first.step(records[1]) == (step <= 1 ? .apply(records[1]) : .publish(records[2])))
   }
 
   @Test func `an adopted master waits for the key of the store's CA, and then gets it`() throws {

@@ -81,10 +81,10 @@ import Testing
     #expect(!cleared.contains("/var/lib/tern/volumes") && cleared.contains("/var/lib/tern/snapshots"))
   }
 
-  @Test mutating func `a directory of the owner stays, even with both flags`() {
+  @Test mutating func `what the owner has put there stays, even with both flags`() {
     (options.deletesVolumes, options.deletesSnapshots) = (true, true)
     facts.entries["/var/lib/tern"]?.append("backups")
-    facts.foreignDirectories = ["backups"]
+    facts.foreignEntries = ["backups"]
 
     let kept = ["volumes", "snapshots", "backups", "lost+found"]
     #expect(plan.steps.contains(.clear(directory: "/var/lib/tern", keeping: kept)))

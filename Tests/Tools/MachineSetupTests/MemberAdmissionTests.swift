@@ -94,6 +94,12 @@ extension MemberAdmission.Step {
     #expect(joining.nextStep(in: removed) == .forget("master-3"))
   }
 
+  @Test func `a master stops before its removal only if the quorum does not need it`() {
+    #expect(view(member(1), member(2), member(3)).hasQuorum(without: "master-1"))
+    #expect(!view(member(1), member(2)).hasQuorum(without: "master-1"))
+    #expect(!view(member(1), member(2), member(3), member(4, down: 0)).hasQuorum(without: "master-1"))
+  }
+
   @Test func `a removal must leave a quorum that is up`() {
     let degraded = view(member(1), member(2), member(3, down: 0))
 

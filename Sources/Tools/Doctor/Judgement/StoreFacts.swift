@@ -27,10 +27,18 @@ struct StoreFacts: Sendable {
   var backup = Backup.unknown
   /// This master's. Nil if none are scheduled.
   var snapshots: Snapshots?
+  /// Nil unless a rotation of the CAs is under way.
+  var rotationCommand: String?
 
   private static let oldBackup: Int64 = 7 * 86400
 
-  var findings: [Finding] { quorum + alarms + backupAge + snapshotAge }
+  var findings: [Finding] { quorum + alarms + rotation + backupAge + snapshotAge }
+
+  private var rotation: [Finding] {
+    guard let rotationCommand else { return [] }
+    let remedy = "Unless its command is running, complete it:\n" + rotationCommand
+    return [Finding(.warning, "certificates", "a rotation of the CAs is not finished", remedy: remedy)]
+  }
 
   private var quorum: [Finding] {
     let check = "quorum"

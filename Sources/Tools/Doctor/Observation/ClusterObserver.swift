@@ -91,6 +91,9 @@ struct ClusterObserver {
         ?? StoreFacts.Backup.never
     }
     facts.backup = backup ?? .unknown
+    facts.rotationCommand = try? await withTimeout(Self.timeout, throwing: CancellationError()) {
+      try await MachineCertificates.unfinishedRotation(machine)
+    }
     return facts
   }
 

@@ -64,11 +64,7 @@ struct CARotation {
         let cas = requested.filter { $0 != .frontProxy || record.files.contents[$0.keyFile] != nil }
         if let rotation = record.rotation {
           guard Set(rotation.cas) != Set(cas) else { return }
-          let name =
-            !rotation.cas.contains(.kubernetes)
-            ? "store" : rotation.cas.contains(.store) ? "all" : "kubernetes"
-          throw CommandFailure(
-            "another rotation is under way. Complete it with `tern certs --rotate-ca \(name)`.")
+          throw CommandFailure("another rotation is under way. Complete it with `\(rotation.command)`.")
         }
         try await store.write(Self.beginning(record, cas, now: Timestamp.now().seconds), replacing: revision)
       }

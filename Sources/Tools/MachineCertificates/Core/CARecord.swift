@@ -20,6 +20,12 @@ struct CARecord: Sendable, Equatable {
     var name: String { parts.name }
     var cas: [ClusterCA] { ClusterCA.allCases.filter { parts.values[$0] != nil } }
 
+    /// The command that goes on with it.
+    var command: String {
+      "tern certs --rotate-ca "
+        + (!cas.contains(.kubernetes) ? "store" : cas.contains(.store) ? "all" : "kubernetes")
+    }
+
     fileprivate var parts: (name: String, values: [ClusterCA: String]) {
       switch self {
       case .trust(let values): ("trust", values)

@@ -34,13 +34,17 @@ enum CASharingStep: Equatable {
     }
   }
 
-  /// A backup may combine a snapshot from the first step of a rotation with keys from a later one. The nodes may then
-  /// trust only the new CAs, so the old ones must not issue again.
+  /// A backup may combine a snapshot from one step of a rotation with keys from a later one. The nodes may then trust
+  /// only the new CAs, so the record must catch up. Returns nil unless `local` is past the record's step.
   private static func step(after record: CARecord, reachedBy local: CAFiles) -> CARecord? {
-    guard case .trust(let nextKeys) = record.rotation,
-      nextKeys.contains(where: { local.contents[$0.keyFile] == Array($1.utf8) })
-    else { return nil }
-    return try? record.advanced()
+    guard let cas = record.rotation?.cas, let next = try? record.advanced(), next.files != record.files else {
+      return nil
+    }
+    let isReached = cas.allSatisfy { ca in
+      local.contents[ca.keyFile] == next.files.contents[ca.keyFile]
+        && local.bundle(of: ca).allSatisfy(next.files.bundle(of: ca).has)
+    }
+    return isReached ? next : nil
   }
 
   /// A snapshot from before a rotation must not bring back CAs that the nodes no longer trust. A master that was

@@ -37,8 +37,8 @@ struct ResetFacts: Sendable {
   /// Those of them that are symbolic links.
   var links: Set<String> = []
   var mountPoints: [String] = []
-  /// See `MachineLayout.foreignDirectories`.
-  var foreignDirectories: [String] = []
+  /// See `MachineLayout.foreignEntries`.
+  var foreignEntries: [String] = []
 
   var layout: MachineLayout { paths.layout }
 

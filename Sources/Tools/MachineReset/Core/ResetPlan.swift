@@ -130,10 +130,10 @@ struct ResetPlan: Equatable, Sendable {
         remains.append("\(what) \(directory). `tern reset \(flag)` deletes them.")
       }
     }
-    remains += facts.foreignDirectories.map {
-      "\(layout.stateDirectory)/\($0), which is not one of Tern's own directories. Delete it yourself."
+    remains += facts.foreignEntries.map {
+      "\(layout.stateDirectory)/\($0), which is not one of Tern's default files. It may hold data or keys."
     }
-    let kept = stores.map { ResetPaths.split($0.0).name } + facts.foreignDirectories
+    let kept = stores.map { ResetPaths.split($0.0).name } + facts.foreignEntries
     clear(layout.stateDirectory, facts, keeping: kept)
     for directory in [paths.nodeRunDirectory, layout.runDirectory, layout.nodeDirectory] {
       clear(directory, facts)

@@ -53,7 +53,7 @@ struct ResetObserver: Sendable {
     )
     .split(separator: "\n").compactMap { $0.split(separator: " ").dropFirst().first.map(String.init) }
     let settings = try? ServiceUser.find().accessingFiles { try ClusterSettings.load(layout) }
-    facts.foreignDirectories = layout.foreignDirectories(member: machine?.configuration.name)
+    facts.foreignEntries = layout.foreignEntries(member: machine?.configuration.name)
     facts.floatingAddress = settings?.floatingAddress
     facts.kubeconfig = UserKubeconfig.installed(from: layout)?.path
     facts.units = await units()

@@ -10,22 +10,29 @@ internal import MachineState
 /// Follows what the masters publish in cluster-info: the steps of a CA's rotation and, on a node, the list of API
 /// servers, with which it finds the cluster after all masters were replaced. At rest it only holds one watch.
 struct ClusterInfoWatch: Sendable {
+  private static let promptAttempts = 30
+
   let machine: Machine
   let inbox: MachineSupervisor.Inbox
 
   /// Runs until the task is cancelled.
   func run() async {
     var running: [ServerAddress]?
+    var waits = 0
     await RetryLoop.run("follow the cluster's API servers and CAs", logger: machine.logger) {
       running = try running ?? machine.kubeconfig().servers
       try await machine.withAPI { client in
         let selection = try await ObjectSelection(
           .configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name, client)
         let info = selection.items.first ?? [:]
-        if !machine.isMaster { running = try followServers(in: info, running: running ?? []) }
-        switch try await CertificateRenewal.followRotation(in: info, on: machine) {
+        if !machine.isMaster { running = try await followServers(in: info, running: running ?? []) }
+        let state = try await CertificateRenewal.followRotation(in: info, on: machine)
+        waits = state == .waiting ? waits + 1 : 0
+        switch state {
         case .noRotation: try await ObjectSelection.waitForChange([selection], client)
-        case .waiting: break
+        case .waiting:
+          // Each attempt may create a CertificateSigningRequest, and a rotation can rest for any length of time.
+          if waits > Self.promptAttempts { try await Task.sleep(for: .seconds(60)) }
         case .confirmed:
           // A Node that is created again lacks the confirmation.
           let node = try await ObjectSelection(.nodes, name: machine.configuration.name, client)
@@ -38,11 +45,15 @@ struct ClusterInfoWatch: Sendable {
   }
 
   /// Returns the servers that the node's components know afterwards.
-  private func followServers(in info: JSONValue, running: [ServerAddress]) throws -> [ServerAddress] {
+  private func followServers(in info: JSONValue, running: [ServerAddress]) async throws -> [ServerAddress] {
     var config = try machine.kubeconfig()
     let servers = ServerLists.following(ServerLists.servers(in: info), from: config.servers)
     if servers != config.servers {
       config.servers = servers
+      // A restored store lists the lost masters until the new one has published itself.
+      guard (try? await config.withClient { try await $0.raw("GET", "/version") }) != nil else {
+        return running
+      }
       let contents = try config.fileContents(user: "node")
       try SmallFile.replace(machine.layout.nodeKubeconfig, with: contents, mode: 0o600)
       machine.logger.info(

@@ -7,6 +7,8 @@ enum RetryLoop {
   private static let backoff = Backoff(initial: .milliseconds(100), maximum: .seconds(5))
   /// Fewer failures in a row are part of each start, while the servers come up.
   private static let failuresToWarn = 10
+  /// That many take about an hour.
+  private static let failuresToWarnAgain = 720
 
   /// Runs until the task is cancelled. `goal` completes the sentence "cannot …".
   static func run(_ goal: String, logger: Logger, _ step: () async throws -> Void) async {
@@ -19,7 +21,7 @@ enum RetryLoop {
         failures += 1
         let cause = (error as? APIStatus)?.message ?? "\(error)"
         logger.log(
-          level: failures == failuresToWarn ? .warning : .debug,
+          level: failures % failuresToWarnAgain == failuresToWarn ? .warning : .debug,
           "cannot \(goal), and will try again: \(cause)")
       }
       try? await Task.sleep(for: backoff.delay(afterFailures: max(failures, 1)))

@@ -29,6 +29,11 @@ struct MembershipView: Sendable {
 
   var voters: [Member] { members.filter { !$0.isLearner } }
 
+  /// Whether the store would go on if the master of this name stopped while it is still a member.
+  func hasQuorum(without name: String) -> Bool {
+    voters.count { $0.isUp && $0.name != name } > voters.count / 2
+  }
+
   /// Returns why the master of this name cannot be removed, or nil if it can.
   func objection(toRemoving name: String) -> String? {
     let rest = voters.filter { $0.name != name }

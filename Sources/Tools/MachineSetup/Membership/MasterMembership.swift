@@ -4,7 +4,9 @@ internal import Host
 internal import KubeClient
 internal import KubeObject
 internal import KubeSchema
+internal import MachineService
 package import MachineState
+internal import MachineUpgrade
 internal import SwiftProtobuf
 
 /// Takes masters out of a cluster.
@@ -13,6 +15,31 @@ package enum MasterMembership {
   /// that leaves. Throws if the others would have no quorum. It may be run again after an interruption.
   package static func remove(_ name: String, from machine: Machine) async throws {
     var observer = try MembershipObserver(machine)
+    let (_, others) = try await check(removalOf: name, &observer)
+    try await machine.withStore(on: others) { store in
+      // Otherwise two masters could each find that the quorum does not need it, and both stop.
+      try await UpgradeLock.holding(as: "`tern reset` on \(machine.configuration.name)", in: store) { _ in
+        let (view, others) = try await check(removalOf: name, &observer)
+        // A master that stops hands its address, its clients and its Leases over, for which it needs its member.
+        let stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
+        if stopsFirst, await MachineUnit.isActive() { try await MachineUnit.stop() }
+        try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
+          try await machine.withStore(on: others) { store in
+            let members = try await store.memberList().members
+            for member in members where member.name == name { try await removeMember(member.id, store) }
+          }
+        }
+        try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
+          try await forget(name, through: others, from: machine)
+        }
+      }
+    }
+  }
+
+  /// Throws unless the master can be removed. Also returns the other masters that are up.
+  private static func check(removalOf name: String, _ observer: inout MembershipObserver) async throws -> (
+    view: MembershipView, others: [ClusterSettings.Master]
+  ) {
     let view: MembershipView
     do { view = try await observer.observe() } catch {
       throw CommandFailure(
@@ -22,15 +49,7 @@ package enum MasterMembership {
     if let objection = view.objection(toRemoving: name) ?? (others.isEmpty ? "no other master is up" : nil) {
       throw CommandFailure("cannot remove \(name): \(objection).")
     }
-    try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
-      try await machine.withStore(on: others) { store in
-        let members = try await store.memberList().members
-        for member in members where member.name == name { try await removeMember(member.id, store) }
-      }
-    }
-    try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
-      try await forget(name, through: others, from: machine)
-    }
+    return (view, others)
   }
 
   /// Returns why `remove` would refuse, or nil. Throws unless the store has a quorum.

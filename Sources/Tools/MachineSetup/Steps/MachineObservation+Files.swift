@@ -23,7 +23,7 @@ extension MachineObservation {
     pins = authorities.flatMap { (try? Certificate.all(pem: $0)) ?? [] }.map(ClusterInfo.pin)
 
     // Keys and members' data are in subdirectories. Old snapshots and volumes do no harm.
-    let harmless = layout.foreignDirectories(member: configuration?.name) + ["lost+found"]
+    let harmless = layout.foreignEntries(member: configuration?.name) + ["lost+found"]
     traces = entries(layout.stateDirectory).filter { !$0.hasPrefix(".") && !harmless.contains($0) }
       .map { layout.stateDirectory + "/" + $0 }
       .filter { $0 != layout.snapshotDirectory && $0 != layout.volumeDirectory }

@@ -87,13 +87,21 @@ struct SetupRunner {
     case .confirmMembership: try await confirmMembership()
     case .awaitAPI:
       try await Retry.run("the API server") { [machine] in
-        _ = try await machine.withAPI(on: [machine.asMaster]) { try await $0.raw("GET", "/readyz") }
+        do {
+          _ = try await machine.withAPI(on: [machine.asMaster]) { try await $0.raw("GET", "/readyz") }
+        } catch let status as APIStatus where status.code == 500 {
+          // Its message is the start of a long list, which has only checks that have passed.
+          throw CommandFailure("the API server responds, but is not ready")
+        }
       }
     case .deleteOldMasters:
       // This machine's kubelet has taken over the Node of its name, and new masters may have joined already.
       let present = try knownSettings().masters
       for old in backup?.settings.masters ?? [] where !present.contains(where: { $0.name == old.name }) {
         await MasterMembership.deleteNode(old.name, through: [machine.asMaster], from: machine)
+      }
+      if let command = try? await MachineCertificates.unfinishedRotation(machine) {
+        report.notes.append("The backup is from a rotation of the CAs. Complete that with `\(command)`.")
       }
     case .createTokens: try await createTokens()
     case .awaitNode: try await awaitNode()

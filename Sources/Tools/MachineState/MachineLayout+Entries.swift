@@ -1,0 +1,21 @@
+internal import FoundationEssentials
+
+extension MachineLayout {
+  /// Returns the names in order. They are none for anything but a directory.
+  package static func entries(of directory: String) -> [String] {
+    ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
+  }
+
+  /// Returns the names in `stateDirectory` that Tern does not create by default, such as an audit log or another
+  /// directory of snapshots. They belong to the machine's owner. `member` is the machine's name, if it has one.
+  package func foreignEntries(member: String?) -> [String] {
+    // Those of a creation or a restore that was interrupted, and the file system's own.
+    let own = MachineName.reserved.union(["creating_keys", "restored_snapshot.part", "lost+found"])
+    return Self.entries(of: stateDirectory).filter { name in
+      guard name != member, !own.contains(where: { name == $0 || name == $0 + ".new" }) else { return false }
+      return !Self.entries(of: dataDirectory(ofMember: name)).contains {
+        ["identity", "restoring"].contains($0)
+      }
+    }
+  }
+}
