@@ -552,8 +552,8 @@ let modules: [Target] = [
     "MachineReset", in: .tools,
     [
       "CRI", "ContainerRuntime", "HTTP2", "Host", "KubeClient", "KubeObject", "KubeProxy", "MachineBackup",
-      "MachineSetup", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor", "PodEnvironment",
-      "Programs", logging, nio, nioPosix,
+      "MachineCertificates", "MachineSetup", "MachineState", "Netlink", "NodeNetwork", "NodeSupervisor",
+      "PodEnvironment", "Programs", logging, nio, nioPosix,
     ]),
   library(
     "MachineService", in: .tools,
@@ -923,7 +923,10 @@ let moduleTests: [Target] = [
   tests("MachineFailover", in: .tools, ["Reporting"]),
   tests(
     "MachineService", in: .tools,
-    ["Configuration", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", logging]),
+    [
+      "Configuration", "Host", "KubeClient", "KubeObject", "KubeTypes", "MachineState", "TestSupport",
+      logging,
+    ]),
   tests("MachineSetup", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("MachineAdoption", in: .tools, ["Host", "KubeClient", "KubeObject", "MachineState"]),
   tests("MachineUpgrade", in: .tools, ["KubeObject"]),

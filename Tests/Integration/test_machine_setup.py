@@ -326,3 +326,11 @@ def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
         assert output("exec web -- sh -c 'wget -qO /data/page http://site && cat /data/page'") == "web\n"
         assert "Mi" in output("top pod web")
         assert "Mi" in output("top node master-1")
+
+        # kubectl rewrites the whole file when it changes a context.
+        output("config set-context --current --namespace=kube-system")
+        copy = hosts.path("master-1", "/var/lib/alice/.kube/config")
+        before = copy.read_text()
+        hosts.run(["master-1"], "tern certs --renew")
+        eventually(lambda: copy.read_text() != before, 120, "the user's kubeconfig is renewed", interval=1)
+        assert "kube-dns" in output("get services") and copy.stat().st_uid != 0

@@ -5,6 +5,7 @@ internal import KubeClient
 internal import KubeObject
 internal import KubeProxy
 package import Logging
+internal import MachineCertificates
 internal import MachineSetup
 package import MachineState
 internal import Netlink

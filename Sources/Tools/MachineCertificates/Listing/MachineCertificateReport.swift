@@ -52,7 +52,7 @@ package struct MachineCertificateReport: Encodable, Sendable {
     var notes = warnings.map { "warning: " + $0 } + errors.map { "error: " + $0 }
     if certificates.contains(where: { $0.file.hasSuffix("/admin.conf") }) {
       notes.append(
-        "A copy of admin.conf is not renewed. Use the file itself, or copy it again after each renewal.")
+        "Of the copies of admin.conf, only the ~/.kube/config that Tern has written is renewed.")
     }
     return ([table.text()] + (notes.isEmpty ? [] : [""] + notes)).joined(separator: "\n")
   }

@@ -11,6 +11,7 @@ package enum CertificateRenewal {
   package static func run(_ machine: Machine) async {
     await withDiscardingTaskGroup { group in
       group.addTask { await renew(machine) }
+      group.addTask { await renewUserKubeconfig(machine) }
       group.addTask { await share(machine) }
     }
   }
@@ -43,6 +44,19 @@ package enum CertificateRenewal {
         log.add("cannot renew this master's certificates: \(error)")
       }
       try? await Task.sleep(for: pause)
+    }
+  }
+
+  /// It is a loop of its own, because a home directory on a network may hang.
+  private static func renewUserKubeconfig(_ machine: Machine) async {
+    var log = Warnings(logger: machine.logger)
+    while !Task.isCancelled {
+      do {
+        try await BlockingThread.run { try UserKubeconfig.renew(machine.layout, owner: .find()) }
+      } catch {
+        log.add("cannot renew the user's ~/.kube/config: \(error)")
+      }
+      try? await Task.sleep(for: .seconds(20))
     }
   }
 

@@ -5,6 +5,7 @@ internal import KubeClient
 internal import KubeObject
 internal import Logging
 internal import MachineBackup
+internal import MachineCertificates
 internal import MachineSetup
 internal import MachineState
 internal import NodeSupervisor

@@ -6,7 +6,7 @@ package import MachineState
 /// Gives whoever has run the command, through sudo or not, an administrator's `~/.kube/config`.
 package enum UserKubeconfig {
   /// Never replaces a file. Returns its path if it is the cluster's, and otherwise what the user can do.
-  static func install(on machine: Machine, owner: ServiceUser) -> (path: String?, note: String) {
+  package static func install(on machine: Machine, owner: ServiceUser) -> (path: String?, note: String) {
     let source = machine.layout.adminKubeconfig
     do {
       let id = KubeConfig.processEnvironment("SUDO_UID").flatMap { UInt32($0) }
@@ -28,8 +28,8 @@ package enum UserKubeconfig {
           try SmallFile.replace(path, with: contents, mode: 0o600)
         }
       }
-      let expiry = user.user == 0 ? "" : " It is a copy of \(source), and only that one is renewed."
-      return (path, "kubectl uses \(path).\(expiry)")
+      if user.user != 0 { try SmallFile.replace(record(machine.layout), with: Array("\(user.user)\n".utf8)) }
+      return (path, "kubectl uses \(path).")
     } catch {
       return (
         nil,
@@ -41,6 +41,27 @@ package enum UserKubeconfig {
       )
     }
   }
+
+  /// Brings the copy that `install` has written up to date with admin.conf. A copy that is gone stays away.
+  static func renew(_ layout: MachineLayout, owner: ServiceUser) throws {
+    guard let stored = try SmallFile.readIfPresent(record(layout)),
+      let id = UInt32(String(decoding: stored.prefix { $0 != 0x0A }, as: UTF8.self)),
+      let (user, directory) = try? account(id)
+    else { return }
+    let source = try owner.accessingFiles { try SmallFile.read(layout.adminKubeconfig) }
+    let path = directory + "/.kube/config"
+    try user.accessingFiles {
+      // A link that the user has put there must not be replaced by a file.
+      var status = stat()
+      guard lstat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
+        let renewed = KubeconfigCopy.renewing(try SmallFile.read(path, limit: 1 << 20), from: source)
+      else { return }
+      try SmallFile.replace(path, with: renewed, mode: 0o600)
+    }
+  }
+
+  /// It has the ID of the user whose copy is renewed.
+  private static func record(_ layout: MachineLayout) -> String { layout.nodeDirectory + "/kubeconfig-user" }
 
   /// Returns the user's file if it is for this master's cluster, and nothing has been added to it.
   package static func installed(from layout: MachineLayout) -> (path: String, user: ServiceUser)? {

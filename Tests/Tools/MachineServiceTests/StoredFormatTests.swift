@@ -1,0 +1,30 @@
+import Foundation
+import Host
+import KubeObject
+import MachineState
+import TestSupport
+import Testing
+
+@Suite struct StoredFormatTests {
+  private func fixture(_ name: String) throws -> [UInt8] {
+    try SmallFile.read(Checkout.root.path + "/Tests/Compatibility/formats/machine-1/" + name)
+  }
+
+  @Test func `the first machine configuration still opens`() throws {
+    var expected = MachineConfiguration(kind: .master, name: "master-1", address: IPAddress("10.0.0.11")!)
+    expected.runtimeEndpoint = "unix:///run/crio/crio.sock"
+    expected.arguments = [.node: ["--kubelet-arg=--max-pods=200"]]
+
+    #expect(try MachineConfiguration.parse(fixture("machine.yaml")) == expected)
+  }
+
+  @Test func `the first shared settings still open, and keep the fields of a later release`() throws {
+    var stored = try JSONValue.parse(fixture("cluster.json"))
+    stored["later"] = ["a": 1]
+
+    let settings = try ClusterSettings.parse(stored.encoded())
+
+    #expect(settings.podsOnMasters == .never && settings.certificateLifetime == .seconds(600))
+    #expect(try JSONValue.parse(settings.encoded()).encodedSorted() == stored.encodedSorted())
+  }
+}
