@@ -87,6 +87,12 @@ import Testing
     #expect(bridge.at("ipam", "ranges")?.text == #"[[{"subnet":"10.244.1.0/24"}]]"#)
   }
 
+  @Test func `the runtime is told not to check a pod's network`() throws {
+    let json = try JSONValue.parse(try #require(NetworkPlan(desired, on: host).cniConfiguration))
+
+    #expect(json["disableCheck"]?.bool == true)
+  }
+
   @Test func `an ARP announcement asks for the sender's own address`() {
     let announcement = NetworkPlan(desired, on: host, announcing: [IPAddress("192.0.2.200")!]).announcements[
       0]

@@ -18,6 +18,7 @@ enum CNIConfiguration {
     bridge.set("ipam", to: ["type": "host-local", "ranges": .array(ranges), "routes": .array(routes)])
     let portmap: JSONValue = ["type": "portmap", "capabilities": ["portMappings": true]]
     // Plugins before 1.0, as in Ubuntu 22.04, know no later version.
-    return ["cniVersion": "0.4.0", "name": "tern", "plugins": [bridge, portmap]]
+    // CRI-O runs CHECK on each new sandbox, which fails if udev has meanwhile changed the MAC address of its veth.
+    return ["cniVersion": "0.4.0", "name": "tern", "disableCheck": true, "plugins": [bridge, portmap]]
   }
 }
