@@ -20,8 +20,9 @@ IMAGES = Path(os.environ.get("TERN_GUEST_IMAGES", ROOT / ".build-tools/guest"))
 ADDRESS = "10.0.0.21"
 # Seconds for any one step. An emulated guest on a busy host is very slow.
 PATIENCE = 600
+# The emulator translates code once for each address. With `norandmaps`, Tern's processes share that work.
 KERNEL_ARGUMENTS = (
-    "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off "
+    "root=/dev/nvme0n1 rootwait rw console=ttyS0 quiet mitigations=off norandmaps "
     f"systemd.default_timeout_start_sec={PATIENCE} systemd.default_device_timeout_sec={PATIENCE}"
 )
 
@@ -36,11 +37,14 @@ class Guest:
     def power_on(self) -> None:
         # With two CPUs, the emulator races with the kernel's code patching.
         machine = "-accel tcg -cpu Nehalem -smp 1 -m 2048 -nodefaults -display none -device virtio-rng-pci"
+        # While the CPU is busy, the guest's clock counts 2 ns an instruction. So it is like a slow real
+        # machine, however much slower the emulator is, and whatever else the host runs.
+        clock = "-icount shift=1"
         disk = "-drive file=disk.qcow2,if=none,id=d -device nvme,drive=d,serial=d"
         network = "-netdev tap,id=n,ifname=tap0,script=no,downscript=no -device virtio-net-pci,netdev=n"
         console = "-chardev file,id=c,path=console.log,append=on -serial chardev:c"
         kernel = ["-kernel", str(IMAGES / "vmlinuz"), "-append", self.kernel_arguments]
-        options = f"{machine} {disk} {network} {console}".split()
+        options = f"{machine} {clock} {disk} {network} {console}".split()
         command = ["setpriv", "--pdeathsig=KILL", "qemu-system-x86_64", *options, *kernel]
         self.process = subprocess.Popen([*self.inside, *command], cwd=self.directory)
         self.await_boot()

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from cluster import ROOT
-from guest import PATIENCE, new_guest
+from guest import IMAGES, PATIENCE, new_guest
 from polling import eventually
 
 # Each pod records how it was stopped. After SIGTERM it takes a moment, which a kill would cut short.
@@ -38,6 +38,10 @@ cat >>/etc/containerd/config.toml <<END
 END
 systemctl restart containerd
 """
+# By the name of the disk: the start of what the node reports as its runtime.
+RUNTIMES = {"containerd-1": "containerd://1", "containerd-2": "containerd://2", "crio": "cri-o://"}
+SCOPE_PREFIXES = {"containerd": "cri-containerd", "cri-o": "crio"}
+CREDENTIALS = "/var/lib/tern/kubernetes/"
 BURSTABLE = "/sys/fs/cgroup/kubepods.slice/kubepods-burstable.slice"
 
 
@@ -88,10 +92,17 @@ def limits(guest, cgroup):
     return guest.run(f"cd {cgroup}; cat cpu.weight cpu.max memory.max").splitlines()
 
 
+def fetch_kubeconfig(guest):
+    """It names its certificates by their paths in the guest."""
+    for name in ("ca.crt", "admin.crt", "admin.key"):
+        (guest.directory / name).write_text(guest.run(f"cat {CREDENTIALS}{name}"))
+    (guest.directory / "kubeconfig").write_text(guest.run("cat .kube/config").replace(CREDENTIALS, ""))
+
+
 def install(guest, deb):
     guest.upload(deb, "/root/tern.deb")
     guest.run("dpkg -i tern.deb; tern init")
-    (guest.directory / "kubeconfig").write_text(guest.run("cat .kube/config"))
+    fetch_kubeconfig(guest)
 
 
 def change_driver(guest):
@@ -113,7 +124,8 @@ def change_driver(guest):
 
 def check_limits(guest, pod):
     cgroup, name = slice_of(pod), pod["metadata"]["name"]
-    scope = f"{cgroup}/cri-containerd-{instance(pod).split('/')[-1]}.scope"
+    runtime, identifier = instance(pod).split("://")
+    scope = f"{cgroup}/{SCOPE_PREFIXES[runtime]}-{identifier}.scope"
     assert limits(guest, cgroup) == ["8", "50000 100000", str(64 << 20)]
     assert limits(guest, scope)[1:] == ["50000 100000", str(64 << 20)]
 
@@ -163,7 +175,7 @@ def lose_power(guest, pod):
     assert limits(guest, slice_of(pod)) == ["8", "50000 100000", str(64 << 20)]
 
 
-def remove(guest):
+def remove(guest, image):
     pod = deploy(guest, "brief")
     guest.kubectl("delete", "deployment", "brief")
     wait_for(lambda: not pods(guest, "brief"), "the pod is gone")
@@ -172,22 +184,29 @@ def remove(guest):
 
     guest.run("tern reset --yes; dpkg --purge tern")
 
-    assert guest.run("ctr --namespace k8s.io containers list --quiet; pgrep -a tern || true") == ""
+    containers = "crun --root /run/crun list" if image == "crio" else "ctr --namespace k8s.io containers list"
+    assert guest.run(f"{containers} --quiet; pgrep -a 'tern|conmon|busybox|httpd' || true") == ""
     assert guest.run("systemctl list-units --plain --no-legend 'tern*' 'kubepods*'") == ""
     assert guest.run("ls -d /sys/fs/cgroup/kubepods* /etc/tern /var/lib/tern* 2>/dev/null || true") == ""
     assert "tern" not in guest.run("nft list tables") and "cni0" not in guest.run("ip link")
 
 
-@pytest.mark.parametrize("image", ["containerd-1", "containerd-2"])
+needs_crio = pytest.mark.skipif(
+    not (IMAGES / "crio.img").exists(),
+    reason=f"Debian has no package of CRI-O. docs/testing.md says how to make {IMAGES}/crio.img",
+)
+
+
+@pytest.mark.parametrize("image", ["containerd-1", "containerd-2", pytest.param("crio", marks=needs_crio)])
 def test_a_machine_from_installation_to_purge(image, deb, tmp_path):
     with new_guest(image, tmp_path) as guest:
         guest.power_on()
         install(guest, deb)
-        assert guest.get("/api/v1/nodes/guest")["status"]["nodeInfo"]["containerRuntimeVersion"].startswith(
-            image.replace("-", "://")
-        )
-        pod = change_driver(guest)
+        node = guest.get("/api/v1/nodes/guest")["status"]["nodeInfo"]
+        assert node["containerRuntimeVersion"].startswith(RUNTIMES[image])
+        # CRI-O's default is the systemd driver.
+        pod = deploy(guest, "web") if image == "crio" else change_driver(guest)
         check_limits(guest, pod)
         restart_service(guest, pod)
         lose_power(guest, reboot(guest, pod))
-        remove(guest)
+        remove(guest, image)
