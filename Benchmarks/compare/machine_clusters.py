@@ -21,6 +21,7 @@ import cluster  # type: ignore[import-not-found]
 import deploying_guide as guide  # type: ignore[import-not-found]
 import kube  # type: ignore[import-not-found]
 import kubeadm_masters
+import machine_cluster  # type: ignore[import-not-found]
 import namespace_hosts  # type: ignore[import-not-found]
 import up_cluster  # type: ignore[import-not-found]
 from api_clients import Server
@@ -152,17 +153,40 @@ def process_in_pod(hosts: Any, address: str) -> int:
 
 
 @contextlib.contextmanager
+def serving(hosts: Any, kubeconfig: str) -> Iterator[Cluster]:
+    """Tern on hosts that serve the Service `web`. The caller runs on their link."""
+    context = kube.administrator(hosts.directory / "master-1/lib/tern/kubernetes")
+    tern = on_hosts(hosts, context, kubeconfig)
+    with namespace_hosts.network_of(hosts.switch.pid):
+        address = tern.kubectl("get", "service/web", "-o=jsonpath={.status.loadBalancer.ingress[0].ip}")
+        tern.service = Server(address, 80)
+        address = tern.kubectl("get", "pods", "-l=app=web", "-o=jsonpath={.items[0].status.podIP}")
+        tern.pod = process_in_pod(hosts, address)
+        yield tern
+
+
+@contextlib.contextmanager
+def initialized() -> Iterator[Cluster]:
+    """The cluster of `tern init` and `tern join`."""
+    flags = "--load-balancer-pool 10.0.0.192/27"
+    with machine_cluster.MachineCluster(len(guide.MASTERS), len(guide.NODES), flags) as machines:
+        # The masters take pods until they have noticed the first node.
+        tainted = "jsonpath={.spec.taints[0].key}=node-role.kubernetes.io/control-plane"
+        machines.kubectl(f"wait node {' '.join(machines.masters)} --for='{tainted}' --timeout=2m")
+        machines.kubectl("create deployment web --image=localhost/tern-demo --replicas=2")
+        machines.kubectl("expose deployment web --port=80 --target-port=8080 --type=LoadBalancer")
+        machines.kubectl("rollout status deployment/web --timeout=2m")
+        machines.kubectl("wait service/web --for=condition=tern.dev/AddressHeld --timeout=2m")
+        with serving(machines.hosts, machine_cluster.ADMIN_KUBECONFIG) as tern:
+            yield tern
+
+
+@contextlib.contextmanager
 def deployed() -> Iterator[Cluster]:
-    """The deployment guide's cluster. The caller runs on its link."""
+    """The cluster of separate units."""
     with namespace_hosts.Hosts(guide.MASTERS | guide.NODES) as hosts:
         guide.deploy(hosts)
-        context = kube.administrator(hosts.directory / "master-1/lib/tern/kubernetes")
-        tern = on_hosts(hosts, context, "~/.kube/config")
-        with namespace_hosts.network_of(hosts.switch.pid):
-            address = tern.kubectl("get", "service/web", "-o=jsonpath={.status.loadBalancer.ingress[0].ip}")
-            tern.service = Server(address, 80)
-            address = tern.kubectl("get", "pods", "-l=app=web", "-o=jsonpath={.items[0].status.podIP}")
-            tern.pod = process_in_pod(hosts, address)
+        with serving(hosts, "~/.kube/config") as tern:
             yield tern
 
 

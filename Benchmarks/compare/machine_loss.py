@@ -28,7 +28,8 @@ import polling  # type: ignore[import-not-found]
 
 SYSTEMS = {
     "up": ("Tern, `tern up`", machine_clusters.local),
-    "tern": ("Tern, five hosts", machine_clusters.deployed),
+    "init": ("Tern, `tern init`", machine_clusters.initialized),
+    "tern": ("Tern, separate units", machine_clusters.deployed),
     "kubeadm": ("kubeadm, haproxy, keepalived", machine_clusters.upstream),
 }
 DEPLOYMENTS = "/apis/apps/v1/namespaces/default/deployments"
@@ -147,7 +148,8 @@ def measure(cluster: Cluster, rounds: int) -> Gaps:
 
 def workload_state(api: Server) -> list[Any]:
     """What changes if a node becomes unready, or a container of the Service is restarted or replaced."""
-    nodes = request(api, "GET", "/api/v1/nodes")["items"]
+    # A master that is cut off takes its own Node with it.
+    nodes = request(api, "GET", "/api/v1/nodes?labelSelector=!node-role.kubernetes.io/control-plane")["items"]
     pods = request(api, "GET", f"{PODS}?labelSelector=app%3Dweb")["items"]
     conditions = [each for node in nodes for each in node["status"]["conditions"] if each["type"] == "Ready"]
     return [
