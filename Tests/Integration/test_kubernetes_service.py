@@ -150,7 +150,7 @@ def test_a_server_whose_connections_to_the_store_hang_steps_aside_until_they_wor
     servers.watch_at(servers.second).close()
 
 
-@pytest.mark.slow
+# Not `slow`, because those tests get the release build, which ignores the delay.
 def test_a_server_whose_caches_lag_steps_aside(servers):
     def restart(environment):
         servers.second.kill()
