@@ -21,6 +21,7 @@ package enum NodePreparation {
       plan.podResolvConf = resolvedFile
     }
     guard plan.components.contains(.nodeNetwork) else { return }
+    removeEmptyResults(in: "/var/lib/cni/results")
     do {
       try await filterBridges()
     } catch {
@@ -75,6 +76,15 @@ package enum NodePreparation {
     let servers = resolvConf.split(separator: "\n").map { $0.split(whereSeparator: \.isWhitespace) }
       .filter { $0.count >= 2 && $0[0] == "nameserver" }
     return !servers.isEmpty && servers.allSatisfy { IPAddress($0[1])?.isLoopback == true }
+  }
+
+  /// The runtime records each sandbox's addresses there without a sync, so a power loss can leave the file empty.
+  /// containerd 1.7 then fails to remove the sandbox for ever, although it does without a file that is missing.
+  static func removeEmptyResults(in directory: String) {
+    for name in RegistryHosts.entries(of: directory) where name.hasPrefix("tern-") {
+      var status = stat()
+      if lstat(directory + "/" + name, &status) == 0, status.st_size == 0 { unlink(directory + "/" + name) }
+    }
   }
 
   /// A response from one pod to another crosses only the bridge, and must get the Service's address back there.
