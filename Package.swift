@@ -976,6 +976,33 @@ let fuzz: Target = {
     ])
 }()
 
+/// Makes each target depend directly on all of our targets that it depends on indirectly.
+///
+/// SwiftPM recompiles a module only when a direct dependency has changed. But the size of a struct may depend on a
+/// module further down: if A uses B's struct, which holds one of C's, then a new field in C leaves B's interface as it
+/// is. A would keep the old size, and the next incremental build would write past a variable on its stack.
+func addingIndirectDependencies(_ targets: [Target]) -> [Target] {
+  var direct: [String: [String]] = [:]
+  for target in targets {
+    direct[target.name] = target.dependencies.compactMap { dependency in
+      switch dependency {
+      case .byNameItem(let name, _), .targetItem(let name, _): name
+      default: nil
+      }
+    }
+  }
+  for target in targets {
+    var (all, pending) = (Set<String>(), direct[target.name, default: []])
+    while let name = pending.popLast() {
+      if all.insert(name).inserted { pending += direct[name, default: []] }
+    }
+    target.dependencies += all.subtracting(direct[target.name, default: []]).sorted().map {
+      .target(name: $0)
+    }
+  }
+  return targets
+}
+
 let package = Package(
   name: "tern",
   products: [
@@ -994,11 +1021,12 @@ let package = Package(
     .package(url: "https://github.com/LebJe/TOMLKit", from: "0.6.0"),
     .package(url: "https://github.com/HdrHistogram/hdrhistogram-swift", from: "0.2.0"),
   ],
-  targets: cModules + modules + moduleTests + powerLoss + [
-    .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: strict),
-    .testTarget(name: "RepositoryTests", dependencies: ["TestSupport"], swiftSettings: strict),
-    fuzz,
-  ],
+  targets: addingIndirectDependencies(
+    cModules + modules + moduleTests + powerLoss + [
+      .target(name: "TestSupport", path: "Tests/TestSupport", swiftSettings: strict),
+      .testTarget(name: "RepositoryTests", dependencies: ["TestSupport"], swiftSettings: strict),
+      fuzz,
+    ]),
   swiftLanguageModes: [.v6],
   cxxLanguageStandard: .cxx17
 )
