@@ -57,6 +57,7 @@ def test_monotonic_clocks_that_start_elsewhere(net, tell):
             offset.close()
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(120 + 2 * SECONDS)
 def test_wall_clocks_that_jump(net, tell, tmp_path):
     """By up to ten years, back and forth, also between the end of a process and the next one's start."""

@@ -70,6 +70,7 @@ def test_damaged_identity(world, tell):
     examine(Specimen(world, lambda member: member.kill()), places, tell, 3)
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(300)
 def test_missing_files(world, tell):
     """What is gone altogether is noticed as well."""

@@ -46,7 +46,10 @@ def said(member, start, words):
     return [line for line in text.splitlines() if any(word in line for word in words)]
 
 
-@pytest.mark.parametrize("who", ["leader", "follower", "all"])
+FOLLOWER = pytest.param("follower", marks=pytest.mark.slow)
+
+
+@pytest.mark.parametrize("who", ["leader", FOLLOWER, pytest.param("all", marks=pytest.mark.slow)])
 def test_full_disk(world, tell, who):
     """It stops, or waits, and says so; once there is room, it goes on or can be started."""
     with CheckedLoad(world, watchers=1, padding=8000) as load:
@@ -100,6 +103,7 @@ def wait_for_silence(load, timeout=60):
     eventually(is_silent, timeout, "no write is acknowledged while all disks are full", interval=0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("who", ["leader", "follower"])
 def test_slow_disk(world, tell, who):
     need(disk.missing_throttle())
@@ -121,7 +125,7 @@ def test_slow_disk(world, tell, who):
         assert seconds / count > 0.05, "the disk was not slow"
 
 
-@pytest.mark.parametrize("who", ["leader", "follower"])
+@pytest.mark.parametrize("who", ["leader", FOLLOWER])
 def test_hanging_disk(world, tell, who):
     with CheckedLoad(world, watchers=1) as load:
         wait_for_progress(load)
@@ -137,7 +141,7 @@ def test_hanging_disk(world, tell, who):
 
 
 @pytest.mark.tern
-@pytest.mark.parametrize("who", ["leader", "follower"])
+@pytest.mark.parametrize("who", ["leader", FOLLOWER])
 @pytest.mark.parametrize("how", ["read-only", "dead"])
 def test_failing_disk(world, tell, how, who):
     """A failed sync is final: the member stops by itself, and says why."""

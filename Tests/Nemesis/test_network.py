@@ -159,6 +159,13 @@ SLOW = {
     "leader and follower killed",
     "clients cut off from the leader",
     "peers' connections of the leader refused",
+    "follower cut off",
+    "one follower does not hear the leader",
+    "followers apart, the leader sees both",
+    "a tenth of packets lost",
+    "leader killed",
+    "leader frozen",
+    "follower frozen",
 }
 
 
@@ -191,6 +198,7 @@ def test_fault(filters, world, tell, name):
     tell(f"{told[-1]}; {load.writes} acknowledged writes in all")
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(120 + 60 * ROUNDS)
 def test_one_fault_after_the_other(filters, world, tell):
     """In a random order, with no pause between."""

@@ -10,6 +10,7 @@ from load import BalancedClient, wait_for_progress
 from world import ROUNDS, World
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(60 + 60 * ROUNDS)
 def test_rolling_restarts(net, tell):
     with World() as world, CheckedLoad(world, clients=4, watchers=3, client=BalancedClient) as load:
