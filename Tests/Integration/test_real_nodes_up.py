@@ -55,7 +55,7 @@ def test_an_init_sees_its_own_proc_before_it_has_a_link(cluster):
         "env", f"PATH={spy.parent}:{cluster.environment['PATH']}", cluster.binary, "up", "--detach"
     )
 
-    assert (cluster.directory / "seen").read_text() == "tern\n"
+    assert (cluster.directory / "seen").read_text() == os.path.basename(cluster.binary)[:15] + "\n"
 
 
 def test_auto_simulates_without_the_capabilities_and_containerd_then_replaces_those_nodes(cluster):
