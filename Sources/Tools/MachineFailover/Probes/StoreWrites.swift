@@ -13,9 +13,13 @@ import Synchronization
 /// Clients of the store that know all members, and put a new key with each write.
 final class StoreWrites: Sendable {
   private static let writers = 2
+  /// In seconds. It outlasts any run, and leaves time to look at the keys of one that has lost a write.
+  private static let timeToLive: Int64 = 30 * 86400
 
   private let store: StoreAccess
   private let prefix = "failover/\(UInt64.random(in: .min ... .max))/"
+  /// The keys have it. A put that a partition has held back may arrive after the cleanup, and is then refused.
+  private let lease = Mutex<Int64?>(nil)
   private let acknowledged = Mutex<Set<String>>([])
 
   init(store: StoreAccess) { self.store = store }
@@ -23,6 +27,7 @@ final class StoreWrites: Sendable {
   private var end: Data { KeySpan.end(ofPrefix: Data(prefix.utf8)) }
 
   func startWriters() async throws -> Probe {
+    let id = try await leaseID()
     var clients: [EtcdClient] = []
     for index in 0..<Self.writers {
       let options = store.options(ofWriter: index, pings: true)
@@ -32,12 +37,20 @@ final class StoreWrites: Sendable {
     for (index, client) in clients.enumerated() {
       probe.keepTrying(client: index) { [self] in
         let key = "\(prefix)\(index)/\(Int64(Probe.now / .microseconds(1)))"
-        _ = try await client.put(Data(key.utf8), Data())
+        _ = try await client.put(Data(key.utf8), Data(), lease: id)
         acknowledged.withLock { _ = $0.insert(key) }
       }
       probe.onStop { await client.shutdown() }
     }
     return probe
+  }
+
+  /// All rounds share one lease.
+  private func leaseID() async throws -> Int64 {
+    if let id = lease.withLock({ $0 }) { return id }
+    let id = try await withClient("grant a lease") { try await $0.leaseGrant(timeToLive: Self.timeToLive).id }
+    lease.withLock { $0 = id }
+    return id
   }
 
   func verify() async throws -> MachineReport.Writes {
@@ -54,8 +67,10 @@ final class StoreWrites: Sendable {
   }
 
   func delete() async throws {
-    _ = try await withClient("delete the keys under \(prefix)") {
-      try await $0.delete(Data(prefix.utf8), rangeEnd: end)
+    guard let id = lease.withLock({ $0 }) else { return }
+    try await withClient("delete the keys under \(prefix)") { client in
+      // An earlier attempt may have succeeded without a response.
+      if try await client.leaseTimeToLive(id).ttl >= 0 { _ = try await client.leaseRevoke(id) }
     }
   }
 
