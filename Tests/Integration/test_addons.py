@@ -207,6 +207,7 @@ def compare_random_objects(servers, group, version, rounds):
 
 
 @needs_addons
+@pytest.mark.slow
 def test_random_routes_get_the_same_verdicts(servers):
     (crd,) = [crd for crd in crds("gateway-api") if crd["spec"]["names"]["kind"] == "HTTPRoute"]
 

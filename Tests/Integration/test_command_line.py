@@ -71,7 +71,7 @@ def test_up_detached_and_down(here):
 
 
 @pytest.mark.failover
-@pytest.mark.parametrize("replica", ["apiserver-1", "apiserver-2"])
+@pytest.mark.parametrize("replica", ["apiserver-1", pytest.param("apiserver-2", marks=pytest.mark.slow)])
 def test_kubectl_goes_on_when_the_leader_and_an_api_server_of_up_are_killed(here, replica):
     balancer, *replicas = (f"127.0.0.1:{port}" for port in free_ports(3))
     with open(here.directory / "cluster.conf", "a") as file:

@@ -93,6 +93,7 @@ def assert_passed(report, probes):
 
 
 @pytest.mark.failover
+@pytest.mark.slow
 def test_a_silent_master_is_measured_and_restored(up):
     report = failover(up, "--mode=stop", "--rounds=1", "--victim=each")
 

@@ -16,8 +16,7 @@ from namespace_hosts import Hosts
 from polling import eventually
 from steady_requests import deploy_service, steady_requests
 
-# Five hosts of a debug build need more than a core while they are idle, so these tests use the release build.
-pytestmark = [pytest.mark.slow, pytest.mark.real_nodes, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.real_nodes, pytest.mark.timeout(900)]
 
 MASTERS, NODES = ["master-1", "master-2", "master-3"], ["node-1", "node-2"]
 PLACES = {
@@ -194,6 +193,7 @@ def kill_at_each_step(hosts, host, command):
         assert process.returncode == -signal.SIGKILL % 256, output
 
 
+@pytest.mark.slow
 def test_init_and_join_are_killed_at_each_step_and_end_well():
     with MachineCluster(masters=0) as cluster:
         for name in ("master-1", "master-2", "node-1"):
@@ -220,6 +220,7 @@ def voters(cluster):
     return sorted(row[2] for row in rows)
 
 
+@pytest.mark.slow
 def test_one_command_replaces_a_dead_master_and_never_a_live_one():
     with MachineCluster(masters=3, floating=False) as cluster:
         cluster.add_host("master-4")
@@ -245,11 +246,12 @@ def test_one_command_replaces_a_dead_master_and_never_a_live_one():
         assert voters(cluster) == cluster.ready_nodes() == ["master-1", "master-2", "master-4"]
 
 
+@pytest.mark.slow
 def test_no_request_fails_while_a_dead_master_and_then_a_live_one_are_replaced():
     with MachineCluster(masters=3, nodes=1) as cluster:
         hosts = cluster.hosts
         service = deploy_service(hosts, "master-1")
-        # A write that is under way when its server dies has an unknown outcome, so the clients begin afterwards.
+        # The death of a server breaks the writes that are under way, so the clients begin afterwards.
         cluster.destroy("master-3")
 
         with steady_requests(hosts, ["master-2"], node="node-1", service=service):
@@ -262,6 +264,7 @@ def test_no_request_fails_while_a_dead_master_and_then_a_live_one_are_replaced()
         assert cluster.ready_nodes() == ["master-2", "master-4", "master-5", "node-1"]
 
 
+@pytest.mark.slow
 def test_an_abandoned_join_blocks_no_other_and_can_be_resumed():
     with MachineCluster(masters=1, floating=False) as cluster:
         cluster.add_host("master-2")
@@ -297,6 +300,7 @@ spec:
 """
 
 
+@pytest.mark.slow
 def test_init_alone_runs_a_pod_with_dns_a_claim_and_metrics():
     with Hosts({"master-1": "10.0.0.11"}) as hosts:
         user = "useradd --create-home --no-log-init --home-dir /var/lib/alice alice; chmod 755 /var/lib"

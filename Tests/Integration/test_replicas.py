@@ -30,6 +30,7 @@ def kube():
 
 
 @pytest.mark.timeout(SECONDS + 180)
+@pytest.mark.slow
 def test_kills_lose_no_write_and_no_event(kube):
     rng = random.Random(SECONDS)
     with KubeLoad(kube, "kills") as load:
@@ -57,6 +58,7 @@ def test_kills_lose_no_write_and_no_event(kube):
             *sorted(set(map(str, load.refused))), sep="\n")
 
 
+@pytest.mark.slow
 def test_a_replica_that_is_asked_to_stop_fails_no_request(kube):
     with KubeLoad(kube, "stops", writers=4, watchers=2) as load:
         for replica in kube.replicas:

@@ -141,7 +141,8 @@ def best_nodes(log, pod):
     return {node for node, score in scores.items() if score == max(scores.values())}
 
 
-@pytest.mark.parametrize("api_server", ["tern", pytest.param("upstream", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("api_server", ["tern", "upstream"])
+@pytest.mark.slow
 def test_both_schedulers_decide_alike(api_server):
     rng = random.Random(api_server)
     with ControlPlane(components=None, api_server=api_server, nodes=0) as plane:

@@ -62,6 +62,7 @@ def test_a_snapshot_from_any_member_holds_every_acknowledged_write(cluster, tmp_
         assert f"before-{member.name}".encode() in file.read_bytes()
 
 
+@pytest.mark.slow
 def test_defrag_returns_the_space_under_load_and_snapshots_hold_only_live_pages(cluster, tmp_path):
     member = cluster.leader()
     ctl = Etcdctl(member.endpoint)

@@ -66,6 +66,7 @@ def up():
         cluster.close()
 
 
+@pytest.mark.slow
 def test_pods_run_and_outlive_a_scheduler_a_controller_manager_and_a_node(up):
     up.kubectl("create", "deployment", "web", "--image=nginx", "--replicas=3")
     up.kubectl("rollout", "status", "deployment/web")

@@ -584,6 +584,7 @@ def test_every_accepted_difference_still_occurs(compare, ledger):
     assert not ledger.unused(), f"remove these from accepted_differences.py:\n{ledger.unused()}"
 
 
+@pytest.mark.slow
 def test_upstream_controllers_and_scheduler_make_pods_on_a_node():
     with Cluster(size=1) as masters, Kube(masters=masters, options=["--no-controllers"]) as kube:
         api, config = Client(kube.replicas[0]), f"--kubeconfig={kube.kubeconfig}"
