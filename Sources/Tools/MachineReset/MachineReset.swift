@@ -60,7 +60,9 @@ package struct MachineReset: Sendable {
       do {
         try await carryOut(step, remains: &report.remains)
       } catch {
-        throw CommandFailure("cannot \(step): \(error)\nCure that, and run `tern reset` again.")
+        throw CommandFailure(
+          "cannot \(step): \(error)\nCure that, and run `tern reset` again.",
+          status: (error as? CommandFailure)?.status ?? .failure)
       }
     }
     return report

@@ -68,7 +68,9 @@ struct ResetPlan: Equatable, Sendable {
         "This is the last master, so the reset destroys the cluster \(cluster), with its objects and keys. "
           + "`tern backup FILE` saves them.")
     case .masterWithoutQuorum(let name, let problem):
-      needForce("this master cannot leave its cluster, whose store does not respond: \(problem)", options)
+      needForce(
+        "this master cannot leave its cluster, whose store does not respond: \(problem). The quorum may need "
+          + "`systemctl start tern`, also here", options)
       warnings.append("If the other masters have lost their data, the reset destroys its last copy.")
       remains.append(Self.remainingMember(name))
     case .unmanagedMaster(let name):

@@ -25,8 +25,10 @@ struct ClusterInfoWatch: Sendable {
         let selection = try await ObjectSelection(
           .configMaps, namespace: ClusterInfo.namespace, name: ClusterInfo.name, client)
         let info = selection.items.first ?? [:]
-        if !machine.isMaster { running = try await followServers(in: info, running: running ?? []) }
-        let state = try await CertificateRenewal.followRotation(in: info, on: machine)
+        let known = machine.isMaster ? running : try await followServers(in: info, running: running ?? [])
+        running = known ?? running
+        var state = try await CertificateRenewal.followRotation(in: info, on: machine)
+        if known == nil { state = .waiting }
         waits = state == .waiting ? waits + 1 : 0
         switch state {
         case .noRotation: try await ObjectSelection.waitForChange([selection], client)
@@ -44,15 +46,15 @@ struct ClusterInfoWatch: Sendable {
     }
   }
 
-  /// Returns the servers that the node's components know afterwards.
-  private func followServers(in info: JSONValue, running: [ServerAddress]) async throws -> [ServerAddress] {
+  /// Returns the servers that the node's components know afterwards, or nil if none of the published ones responds.
+  private func followServers(in info: JSONValue, running: [ServerAddress]) async throws -> [ServerAddress]? {
     var config = try machine.kubeconfig()
     let servers = ServerLists.following(ServerLists.servers(in: info), from: config.servers)
     if servers != config.servers {
       config.servers = servers
       // A restored store lists the lost masters until the new one has published itself.
       guard (try? await config.withClient { try await $0.raw("GET", "/version") }) != nil else {
-        return running
+        return nil
       }
       let contents = try config.fileContents(user: "node")
       try SmallFile.replace(machine.layout.nodeKubeconfig, with: contents, mode: 0o600)

@@ -21,13 +21,20 @@ package enum MasterMembership {
       try await UpgradeLock.holding(as: "`tern reset` on \(machine.configuration.name)", in: store) { _ in
         let (view, others) = try await check(removalOf: name, &observer)
         // A master that stops hands its address, its clients and its Leases over, for which it needs its member.
-        let stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
-        if stopsFirst, await MachineUnit.isActive() { try await MachineUnit.stop() }
-        try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
-          try await machine.withStore(on: others) { store in
-            let members = try await store.memberList().members
-            for member in members where member.name == name { try await removeMember(member.id, store) }
+        var stopsFirst = name == machine.configuration.name && view.hasQuorum(without: name)
+        if stopsFirst { stopsFirst = await MachineUnit.isActive() }
+        do {
+          if stopsFirst { try await MachineUnit.stop() }
+          try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
+            try await machine.withStore(on: others) { store in
+              let members = try await store.memberList().members
+              for member in members where member.name == name { try await removeMember(member.id, store) }
+            }
           }
+        } catch {
+          // Another master may have failed meanwhile, so that the quorum needs this one.
+          if stopsFirst { try? await MachineUnit.enable() }
+          throw error
         }
         try await Retry.run("the removal of \(name)", timeout: .seconds(30)) {
           try await forget(name, through: others, from: machine)
