@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The CPU that idle nodes cost the API servers, beside release 0.2.0, which has no pings.
+"""The CPU that idle nodes cost an API server, with and without the pings of fast failure detection.
 
 Simulated nodes share their pings, so this script adds those that real nodes would send. TERN in the
-environment names the program's file, and scripts/build-released builds the release.
+environment names the program's file.
 """
 
 import argparse
@@ -13,7 +13,6 @@ import struct
 import time
 from pathlib import Path
 
-import executables
 import workloads  # noqa: F401
 
 # isort: split
@@ -22,18 +21,21 @@ import tomllib
 
 import up_cluster  # type: ignore[import-not-found]
 
-RELEASE = executables.ROOT / ".build/released/0.2.0/tern"
 # The kubelet, the proxy, the DNS server and the network agent.
 CLIENTS_PER_NODE = 4
 # docs/internals/failure-detection.md has the format.
 PING = struct.Struct(">4sBBHQ")
 MAX_RATE = 30_000
+# The two conditions alternate, so that a drift of the machine affects both.
+PERIODS = 6
 
 
-def ping(port: int, clients: int, seconds: float) -> int:
-    """Sends evenly spaced pings at the pace that the server asks for, and returns how many."""
-    # Without a response it asks once a second. Real nodes of 0.2.0 would not ask at all.
-    pace, sent = None, 0
+def ping(
+    port: int, clients: int, seconds: float, fixed_pace: float | None = None
+) -> tuple[int, float | None]:
+    """Sends evenly spaced pings, by default at the server's pace. Returns how many, and the last pace."""
+    # Without a response it asks once a second.
+    pace, sent = fixed_pace, 0
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sender:
         sender.setblocking(False)
         due = time.monotonic()
@@ -45,8 +47,9 @@ def ping(port: int, clients: int, seconds: float) -> int:
             time.sleep(max(0, due - time.monotonic()))
             with contextlib.suppress(BlockingIOError):
                 while True:
-                    pace = PING.unpack(sender.recv(PING.size))[3] / 1000
-    return sent
+                    asked = PING.unpack(sender.recv(PING.size))[3] / 1000
+                    pace = fixed_pace or asked
+    return sent, pace
 
 
 def cpu_seconds(process: str) -> float:
@@ -54,29 +57,30 @@ def cpu_seconds(process: str) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def measure(binary: str, nodes: int, seconds: int) -> str:
-    os.environ["TERN"] = binary
-    with up_cluster.up("--dashboard=off") as cluster:
-        cluster.add_nodes(4, nodes, lease="40s")
-        configuration = tomllib.loads((cluster.masters.directory / "cluster.conf").read_text())
-        port = int(configuration["kubernetes"]["replicas"][0].rpartition(":")[2])
-        server = (cluster.data / "apiserver-1/tern.pid").read_text().strip()
-        ping(port, nodes * CLIENTS_PER_NODE, 30)
-        before = cpu_seconds(server)
-        pings = ping(port, nodes * CLIENTS_PER_NODE, seconds)
-        return f"{(cpu_seconds(server) - before) / seconds * 1000:.0f} | {pings / seconds:.0f}"
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--nodes", type=int, default=5000)
-    parser.add_argument("--seconds", type=int, default=60)
-    parser.add_argument("--release", default=str(RELEASE), help="the program's file of 0.2.0")
+    parser.add_argument("--quick", action="store_const", const=500, dest="nodes", help="500 nodes")
+    parser.add_argument("--seconds", type=int, default=60, help="with pings, and as many without")
     arguments = parser.parse_args()
+    clients, period = arguments.nodes * CLIENTS_PER_NODE, arguments.seconds / PERIODS
+    with_pings, without, pings = 0.0, 0.0, 0
+    with up_cluster.up("--dashboard=off") as cluster:
+        cluster.add_nodes(4, arguments.nodes, lease="40s")
+        configuration = tomllib.loads((cluster.masters.directory / "cluster.conf").read_text())
+        port = int(configuration["kubernetes"]["replicas"][0].rpartition(":")[2])
+        server = (cluster.data / "apiserver-1/tern.pid").read_text().strip()
+        # The server needs a few ever longer windows to find its pace, and the pauses below would mislead it.
+        _, pace = ping(port, clients, 150)
+        for _ in range(PERIODS):
+            start = cpu_seconds(server)
+            pings += ping(port, clients, period, pace)[0]
+            middle = cpu_seconds(server)
+            time.sleep(period)
+            with_pings, without = with_pings + middle - start, without + cpu_seconds(server) - middle
     print("| API server | Millicores | Pings a second |\n|---|--:|--:|")
-    current = executables.tern()  # type: ignore[no-untyped-call]
-    for name, binary in ("0.2.0", arguments.release), ("Now", current):
-        print(f"| {name} | {measure(binary, arguments.nodes, arguments.seconds)} |", flush=True)
+    for name, used, count in ("With pings", with_pings, pings), ("Without", without, 0):
+        print(f"| {name} | {used / arguments.seconds * 1000:.0f} | {count / arguments.seconds:.0f} |")
 
 
 if __name__ == "__main__":
