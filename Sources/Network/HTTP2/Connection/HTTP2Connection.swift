@@ -107,6 +107,8 @@ struct HTTP2Connection<Owner: AnyObject> {
   var idleFrames: TokenBucket
   /// PINGs are free after HEADERS or DATA of ours: clients probe the bandwidth so.
   var hasSentSincePing = true
+  /// Nil unless the owner calls `acknowledgeBandwidthPing`.
+  var bandwidthPing: BandwidthPing?
 
   init(_ configuration: Configuration, now: NIODeadline) {
     self.configuration = configuration
@@ -142,6 +144,7 @@ struct HTTP2Connection<Owner: AnyObject> {
   mutating func takeOutbound() -> ByteBuffer {
     defer { outbound = ByteBuffer() }
     takenCount += 1
+    bandwidthPing?.sentBytes += outbound.readableBytes
     return outbound
   }
 

@@ -50,7 +50,11 @@ extension HTTP2Connection {
     } else {
       try spendIdleFrame(now)
     }
-    outbound.writePing(opaque, ack: true)
+    if opaque == BandwidthPing.payload, bandwidthPing?.isHeld == false {
+      bandwidthPing?.isHeld = true
+    } else {
+      outbound.writePing(opaque, ack: true)
+    }
     return nil
   }
 

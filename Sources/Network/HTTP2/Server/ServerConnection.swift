@@ -41,6 +41,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   private var isClosing = false
   private var lastHeard: NIODeadline
   private var deadlineTimer = DeadlineTimer()
+  private var pingTimer = DeadlineTimer()
   /// The preface's, then the first call's, then keepalive's, then the shutdown's.
   private var timer: Scheduled<Void>?
 
@@ -62,6 +63,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     inflater = MessageInflater(
       maxMessageBytes: limits.maxMessageBytes, bytesPerSecond: limits.inflatedBytesPerSecond, now: now)
     http2 = HTTP2Connection(limits.configuration, now: now)
+    http2.bandwidthPing = BandwidthPing()
   }
 
   // MARK: The channel
@@ -83,6 +85,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     end(.init(.cancelled, "the connection closed"))
     timer?.cancel()
     deadlineTimer.cancel()
+    pingTimer.cancel()
     context.fireChannelInactive()
   }
 
@@ -103,6 +106,9 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
   func channelReadComplete(context: ChannelHandlerContext) {
     isReading = false
     flush()
+    if http2.bandwidthPing?.isHeld == true, !isClosing {
+      pingTimer.set(lastHeard + BandwidthPing.maxDelay, on: eventLoop) { self.pingTimerFired() }
+    }
     context.fireChannelReadComplete()
   }
 
@@ -397,6 +403,7 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
     guard let context, !isFlushing else { return }
     isFlushing = true
     startHeld()
+    http2.acknowledgeBandwidthPing()
     while http2.outbound.readableBytes > 0 {
       // The channel may tell of its writability within the write, and then more is framed.
       var frames = http2.takeOutbound()
@@ -524,6 +531,13 @@ final class ServerConnection: ChannelDuplexHandler, RemovableChannelHandler {
       }
     }
     if next < .distantFuture { setTimer(next) }
+  }
+
+  private func pingTimerFired() {
+    pingTimer.rang()
+    guard !isClosing else { return }
+    http2.acknowledgeBandwidthPing(evenWithoutBulk: true)
+    flush()
   }
 
   private func checkPreface() {

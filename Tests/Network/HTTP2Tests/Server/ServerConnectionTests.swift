@@ -119,6 +119,37 @@ struct ServerConnectionTests {
     _ = try channel.finish(acceptAlreadyClosed: true)
   }
 
+  @Test("grpc-go's bandwidth PING is acknowledged with bulk data, or else later", arguments: [false, true])
+  func bandwidthPing(isBulk: Bool) throws {
+    // Given that PING and another, followed by a small call.
+    let channel = EmbeddedChannel()
+    try channel.pipeline.syncOperations.addHandler(
+      ServerConnection(channel: channel, router: TestRouter(), limits: ServerLimits(), plainHTTP: nil))
+    let acknowledged = { try channel.frames().filter { $0.type == .ping }.map(\.payload) }
+    var peer = Peer()
+    peer.preface()
+    peer.frame(FrameType.ping.rawValue, stream: 0, [2, 4, 16, 16, 9, 14, 7, 7])
+    peer.bytes.writePing(1, ack: false)
+    peer.big(1, bytes: 100)
+    try channel.writeInbound(peer.bytes)
+    #expect(try acknowledged() == [[0, 0, 0, 0, 0, 0, 0, 1]])
+
+    // When a large response follows, or nothing does.
+    if isBulk {
+      peer.bytes.clear()
+      peer.big(3, bytes: 20_000)
+      try channel.writeInbound(peer.bytes)
+    } else {
+      channel.embeddedEventLoop.advanceTime(to: .now() + .seconds(2))
+    }
+
+    // Then it is acknowledged, and only once.
+    #expect(try acknowledged() == [[2, 4, 16, 16, 9, 14, 7, 7]])
+    channel.embeddedEventLoop.advanceTime(to: .now() + .seconds(4))
+    #expect(try acknowledged() == [])
+    _ = try channel.finish(acceptAlreadyClosed: true)
+  }
+
   @Test(
     "a handler hears that an invalid message has ended its call",
     arguments: [[0, 0xff, 0, 0, 0], [1, 0, 0, 0, 1, 9], [2, 0, 0, 0, 0]] as [[UInt8]])
