@@ -175,7 +175,7 @@ package final class Member: ServingMember {
           metrics.record($0.leaseChanges)
           reference.object?.post(.applied($0))
         },
-        release: { reference.object?.release(proposalBytes: $0) },
+        release: { reference.object?.release(proposals: $0, bytes: $1) },
         checkpointWanted: { checkpointer.want() },
         awaitCapacity: { checkpointer.awaitCapacity() },
         whilePaused: { try checkpointer.whilePaused($0) },

@@ -13,8 +13,7 @@ package struct RaftConfiguration: Sendable {
   /// A leader steps down if a log write, or a state machine that lacks disk space, has been stuck for this
   /// long.
   package var diskStallTimeout: UInt64
-  /// The longest that a leader delays new entries to form a larger batch, counted from the release of the
-  /// last one.
+  /// The longest that a leader delays new entries to form a larger batch.
   package var maxBatchDelay: UInt64
   /// The limit on appends that have been sent to one peer and are not yet durable there.
   package var maxInflightMessages: Int

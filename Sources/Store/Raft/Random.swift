@@ -25,13 +25,13 @@ extension MonotonicTime {
   static let distantFuture = MonotonicTime(nanoseconds: .max)
 
   /// Adds with saturation, so that `distantFuture` does not overflow.
-  func advanced(by nanoseconds: UInt64) -> MonotonicTime {
+  package func advanced(by nanoseconds: UInt64) -> MonotonicTime {
     let (sum, overflow) = self.nanoseconds.addingReportingOverflow(nanoseconds)
     return overflow ? .distantFuture : MonotonicTime(nanoseconds: sum)
   }
 
   /// Returns the nanoseconds since `earlier`, or 0 if that is in the future.
-  func since(_ earlier: MonotonicTime) -> UInt64 {
+  package func since(_ earlier: MonotonicTime) -> UInt64 {
     earlier < self ? nanoseconds - earlier.nanoseconds : 0
   }
 }

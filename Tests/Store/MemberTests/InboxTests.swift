@@ -1,6 +1,7 @@
 import Keyspace
 import NIOCore
 import NIOEmbedded
+import Raft
 import Testing
 
 @testable import Member
@@ -8,6 +9,7 @@ import Testing
 @Suite("The consensus loop's inbox")
 struct InboxTests {
   private let loop = EmbeddedEventLoop()
+  private let start = MonotonicTime(nanoseconds: 0)
   private var read: PendingRead { PendingRead(deadline: .distantFuture, eventLoop: loop) { _ in } }
 
   private func proposal(bytes: Int = 1, on other: EmbeddedEventLoop? = nil) -> PendingProposal {
@@ -27,10 +29,10 @@ struct InboxTests {
     var inbox = Inbox()
     let other = EmbeddedEventLoop()
     let added = try [inbox.add(proposal()).get(), inbox.add(read), inbox.add(proposal(on: other)).get()]
-    let early = inbox.take()
-    let firstEnd = inbox.endTurn(of: ObjectIdentifier(other))
-    let taken = inbox.take()
-    let secondEnd = inbox.endTurn(of: ObjectIdentifier(loop))
+    let early = inbox.take(at: start)
+    let firstEnd = inbox.endTurn(of: ObjectIdentifier(other), at: start)
+    let taken = inbox.take(at: start)
+    let secondEnd = inbox.endTurn(of: ObjectIdentifier(loop), at: start)
     let nextTurn = inbox.add(read)
 
     #expect(added == [.finishTurn, .nothing, .finishTurn] && early.proposals.isEmpty)
@@ -44,22 +46,67 @@ struct InboxTests {
   func longTurn(bytes: Int, count: Int) throws {
     var inbox = Inbox()
     let actions = try (0...count).map { _ in try inbox.add(proposal(bytes: bytes)).get() }
-    let taken = inbox.take()
+    let taken = inbox.take(at: start)
 
     #expect(actions.indices.filter { actions[$0] == .wake } == [count - 1])
     #expect(taken.proposals.count == count + 1)
+  }
+
+  /// An inbox that has released so many reads at `start`, which have their responses.
+  private func inbox(afterReads count: Int) -> Inbox {
+    var inbox = Inbox()
+    _ = turn(&inbox, reads: count, at: 0)
+    _ = inbox.take(at: start)
+    inbox.complete(reads: count)
+    return inbox
+  }
+
+  private func turn(_ inbox: inout Inbox, reads count: Int, at microseconds: UInt64) -> Inbox.Action {
+    for _ in 0..<count { _ = inbox.add(read) }
+    return inbox.endTurn(of: ObjectIdentifier(loop), at: start.advanced(by: microseconds * 1000))
+  }
+
+  @Test("waits for three quarters of a crowd, with one timer")
+  func crowd() {
+    var inbox = inbox(afterReads: 16)
+    let actions = [1, 10, 1].map { turn(&inbox, reads: $0, at: 100) }
+
+    #expect(actions == [.setTimer(2_000_000), .nothing, .wake] && inbox.take(at: start).reads.count == 12)
+  }
+
+  @Test("waits only once for a crowd that has left")
+  func departure() {
+    var inbox = inbox(afterReads: 16)
+    _ = turn(&inbox, reads: 1, at: 0)
+    let early = inbox.timerFired(at: start.advanced(by: 1_500_000))
+    let due = inbox.timerFired(at: start.advanced(by: 2_000_000))
+    _ = inbox.take(at: start.advanced(by: 2_000_000))
+    inbox.complete(reads: 1)
+
+    #expect([early, due, turn(&inbox, reads: 1, at: 2100)] == [.setTimer(500_000), .wake, .wake])
+  }
+
+  @Test("does not wait for a few clients, for a crowd of long ago, or for one of the other kind")
+  func noWait() {
+    var (few, past, other) = (inbox(afterReads: 7), inbox(afterReads: 16), inbox(afterReads: 16))
+    _ = other.add(proposal())
+    let actions = [
+      turn(&few, reads: 1, at: 0), turn(&past, reads: 1, at: 21_000), turn(&other, reads: 0, at: 0),
+    ]
+
+    #expect(actions == [.wake, .wake, .wake])
   }
 
   @Test("wakes the loop for the applier only if the report is urgent or awaited, and keeps the order")
   func reports() {
     var inbox = Inbox()
     let unawaited = [inbox.add(applied(1)), inbox.add(applied(2, isUrgent: true))]
-    let taken = inbox.take().events.map { event -> UInt64 in
+    let taken = inbox.take(at: start).events.map { event -> UInt64 in
       guard case .applied(let news) = event else { return 0 }
       return news.position.appliedIndex
     }
     let beforeAwaiting = [inbox.add(applied(3)), inbox.setAwaitsApply(true)]
-    _ = inbox.take()
+    _ = inbox.take(at: start)
     let awaited = inbox.add(applied(4))
 
     #expect(unawaited == [.nothing, .wake] && taken == [1, 2])
@@ -72,7 +119,7 @@ struct InboxTests {
     var inbox = Inbox()
     let large = proposal(bytes: 1 << 20)
     let accepted = (0..<200).count { _ in inbox.add(large) != .failure(.overloaded) }
-    inbox.release(proposalBytes: large.size)
+    inbox.complete(proposals: 1, bytes: large.size)
     _ = inbox.add(large)
     let left = inbox.close()
     let late = (inbox.add(large), inbox.add(read), inbox.add(applied(1)))

@@ -47,6 +47,27 @@ import Testing
     play("\(wait - diskTime) ms pass", "then b committed 10")
   }
 
+  @Test mutating func `wait for three quarters of the clients that were busy at once`() {
+    for count in [12, 4] { propose(count) }
+    play("1 ms pass", "disk of a finishes", "settle")
+    propose(7)
+    #expect(writes == [])
+
+    propose(1)
+
+    #expect(writes == [12])
+  }
+
+  @Test(arguments: [(8, 20, true), (7, 2, true), (8, 2, false)])
+  mutating func `leave at once after a pause or a few clients`(clients: Int, pause: Int, leaves: Bool) {
+    propose(clients)
+    play("1 ms pass", "disk of a finishes", "settle", "\(pause) ms pass")
+
+    propose(1)
+
+    #expect(writes == (leaves ? [1] : []))
+  }
+
   @Test mutating func `do not wait for a stalled disk beyond the limit`() {
     propose(8)
     propose(1)

@@ -36,8 +36,8 @@ package final class Applier: Sendable {
 
   struct Sinks: Sendable {
     var applied: @Sendable (ApplyResult) -> Void
-    /// Reports the total size in bytes of the proposals that have been completed.
-    var release: @Sendable (Int) -> Void
+    /// Reports the number and the total size of the proposals that have been completed.
+    var release: @Sendable (_ count: Int, _ bytes: Int) -> Void
     var checkpointWanted: @Sendable () -> Void
     /// Waits until the Delta has capacity. Returns false if the applier must stop.
     var awaitCapacity: @Sendable () -> Bool
@@ -182,7 +182,7 @@ package final class Applier: Sendable {
         responses.append(
           (proposal, CommandOutcome(result: result, revision: outcomes[origin.index].revision)))
       }
-      sinks.release(bytes)
+      sinks.release(responses.count, bytes)
       completions.add(each: responses, on: { $0.proposal.eventLoop }) {
         $0.proposal.completion(.success($0.outcome))
       }

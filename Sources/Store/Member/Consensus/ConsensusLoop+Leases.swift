@@ -5,6 +5,7 @@ internal import Logging
 internal import Metrics
 internal import NIOCore
 internal import Raft
+internal import Synchronization
 
 struct PendingLeaseQuery: Sendable {
   var lease: LeaseID
@@ -189,6 +190,7 @@ extension ConsensusLoop {
   func confirmed(
     until deadline: NIODeadline, _ body: @escaping @Sendable (Result<Void, RequestError>) -> Void
   ) {
+    inbox.withLock { $0.countOwnRead() }
     reads.queued.append(PendingRead(deadline: deadline, eventLoop: eventLoop, completion: body))
   }
 

@@ -108,7 +108,7 @@ extension ConsensusLoop: PeerLinkOwner, PeerListenerOwner {
       heartbeatInterval: configuration.timing.heartbeatInterval.nanoseconds,
       electionTimeout: configuration.timing.electionTimeout.nanoseconds,
       maxElectionTimeout: configuration.timing.longestElectionTimeout.nanoseconds,
-      maxBatchDelay: 5_000_000,
+      maxBatchDelay: UInt64(Crowd.limits.leaderWait),
       maxInflightMessages: limits.maxInflightMessages,
       maxInflightBytes: limits.maxInflightBytes,
       maxMessageBytes: limits.maxMessageBytes,

@@ -46,8 +46,8 @@ extension ConsensusLoop {
   }
 
   /// Must be called for every accepted command when it completes, on the loop or the apply thread.
-  func release(proposalBytes bytes: Int) {
-    inbox.withLock { $0.release(proposalBytes: bytes) }
+  func release(proposals count: Int, bytes: Int) {
+    inbox.withLock { $0.complete(proposals: count, bytes: bytes) }
   }
 
   func propose(_ batch: [PendingProposal]) {
@@ -150,7 +150,7 @@ extension ConsensusLoop {
 
   func fail(_ proposal: PendingProposal, _ error: RequestError, into completions: inout CompletionBatch) {
     proposals.failedCount += 1
-    release(proposalBytes: proposal.size)
+    release(proposals: 1, bytes: proposal.size)
     proposal.fail(error, into: &completions)
   }
 

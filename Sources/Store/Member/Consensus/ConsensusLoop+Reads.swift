@@ -104,12 +104,14 @@ extension ConsensusLoop {
       late += expired
     }
     let error: RequestError = status.leader == nil ? .noLeader : .timedOut
+    inbox.withLock { $0.complete(reads: late.count) }
     for read in late {
       completions.add(read.eventLoop) { read.completion(.failure(error)) }
     }
   }
 
   private func complete(_ reads: [PendingRead]) {
+    inbox.withLock { $0.complete(reads: reads.count) }
     var completions = CompletionBatch()
     completions.add(each: reads, on: { $0.eventLoop }) { $0.completion(.success(())) }
     completions.dispatch()

@@ -168,10 +168,17 @@ final class ConsensusLoop: @unchecked Sendable {
     case .wake: eventLoop.execute { self.drain() }
     case .finishTurn:
       let finish: @Sendable () -> Void = { [self] in
-        perform(inbox.withLock { $0.endTurn(of: ObjectIdentifier(caller)) }, for: caller)
+        let now = now
+        perform(inbox.withLock { $0.endTurn(of: ObjectIdentifier(caller), at: now) }, for: caller)
       }
       // A task runs after the loop has read all of its sockets that were ready.
       if caller !== eventLoop, caller.inEventLoop { caller.execute(finish) } else { finish() }
+    case .setTimer(let nanoseconds):
+      // Most timers find nothing to do. A client's loop is awake anyway, and this one need not be.
+      caller.scheduleTask(in: .nanoseconds(Int64(nanoseconds))) { [self] in
+        let now = now
+        perform(inbox.withLock { $0.timerFired(at: now) }, for: caller)
+      }
     }
   }
 
@@ -182,7 +189,8 @@ final class ConsensusLoop: @unchecked Sendable {
   }
 
   func takeInbox() {
-    let taken = inbox.withLock { $0.take() }
+    let now = now
+    let taken = inbox.withLock { $0.take(at: now) }
     for event in taken.events { handle(event) }
     if !taken.reads.isEmpty { enqueue(taken.reads) }
     if !taken.proposals.isEmpty { propose(taken.proposals) }

@@ -5,9 +5,10 @@ internal import Raft
 /// What other threads hand to the consensus loop, and the rules for when that is worth waking it.
 ///
 /// A wake-up costs more than a request does, so the requests of one turn of a client loop share one, and most
-/// reports of the applier wait for the loop's next turn.
+/// reports of the applier wait for the loop's next turn. Under load, requests also wait for their `Crowd`.
 ///
-/// Invariant: while there are requests, `areRequestsDue` is set or a loop in `gathering` has yet to call `endTurn`.
+/// Invariant: while there are requests, `areRequestsDue` or `isTimerSet` is set, or a loop in `gathering` has
+/// yet to call `endTurn`.
 struct Inbox {
   /// What the caller must do after adding something.
   enum Action: Equatable {
@@ -16,6 +17,8 @@ struct Inbox {
     case wake
     /// Call `endTurn` at the end of the current turn of the request's event loop.
     case finishTurn
+    /// Call `timerFired` after so many nanoseconds.
+    case setTimer(UInt64)
   }
 
   struct Contents {
@@ -35,6 +38,13 @@ struct Inbox {
   private var gathering: [ObjectIdentifier] = []
   private var gatheredBytes = 0
   private var areRequestsDue = false
+  /// When the first of the requests began to wait for its crowd.
+  private var waitingSince: MonotonicTime?
+  private var isTimerSet = false
+  /// Reads and proposals take different times, and one kind must not wait for a crowd of the other.
+  private var crowds = (proposals: Crowd(), reads: Crowd())
+  /// The requests that were accepted and have no response yet.
+  private var outstanding = (proposals: 0, reads: 0)
   private var isWaking = false
   private var awaitsApply = false
   /// The size of the proposals that were accepted and have no response yet.
@@ -63,6 +73,7 @@ struct Inbox {
     guard proposalBytes + size <= Self.proposalBytesLimit else { return .failure(.overloaded) }
     proposalBytes += size
     gatheredBytes += size
+    outstanding.proposals += 1
     contents.proposals.append(proposal)
     return .success(gather(on: loop))
   }
@@ -71,20 +82,52 @@ struct Inbox {
   mutating func add(_ read: consuming PendingRead) -> Action? {
     guard !isClosed else { return nil }
     let loop = ObjectIdentifier(read.eventLoop)
+    outstanding.reads += 1
     contents.reads.append(read)
     return gather(on: loop)
   }
 
-  mutating func endTurn(of loop: ObjectIdentifier) -> Action {
+  mutating func endTurn(of loop: ObjectIdentifier, at now: MonotonicTime) -> Action {
     gathering.removeAll { $0 == loop }
-    guard !contents.proposals.isEmpty || !contents.reads.isEmpty else { return .nothing }
-    areRequestsDue = true
-    return wake()
+    return releaseIfDue(at: now)
+  }
+
+  mutating func timerFired(at now: MonotonicTime) -> Action {
+    isTimerSet = false
+    return releaseIfDue(at: now)
   }
 
   /// Makes room for other proposals, once these have their response.
-  mutating func release(proposalBytes bytes: Int) {
+  mutating func complete(proposals count: Int, bytes: Int) {
+    outstanding.proposals -= count
     proposalBytes -= bytes
+  }
+
+  /// Counts a read that the consensus loop has started itself, and completes like any other.
+  mutating func countOwnRead() {
+    outstanding.reads += 1
+  }
+
+  mutating func complete(reads count: Int) {
+    outstanding.reads -= count
+  }
+
+  /// Requests of both kinds count towards either crowd, because clients alternate between the kinds.
+  private mutating func releaseIfDue(at now: MonotonicTime) -> Action {
+    let waiting = contents.proposals.count + contents.reads.count
+    guard waiting > 0, !areRequestsDue else { return .nothing }
+    crowds.proposals.observe(outstanding: outstanding.proposals, at: now)
+    crowds.reads.observe(outstanding: outstanding.reads, at: now)
+    let since = waitingSince ?? now
+    waitingSince = since
+    let limits = Crowd.limits
+    let deadline = since.advanced(by: UInt64(contents.reads.isEmpty ? limits.proposalWait : limits.readWait))
+    areRequestsDue =
+      now >= deadline
+      || (!contents.proposals.isEmpty && crowds.proposals.hasGathered(waiting, share: limits.inboxShare))
+      || (!contents.reads.isEmpty && crowds.reads.hasGathered(waiting, share: limits.inboxShare))
+    if areRequestsDue { return wake() }
+    return exchange(&isTimerSet, with: true) ? .nothing : .setTimer(deadline.since(now))
   }
 
   private mutating func gather(on loop: ObjectIdentifier) -> Action {
@@ -106,12 +149,16 @@ struct Inbox {
   // MARK: The consensus loop
 
   /// Takes all events, in order, and the requests if they are due.
-  mutating func take() -> Contents {
+  mutating func take(at now: MonotonicTime) -> Contents {
     isWaking = false
     guard exchange(&areRequestsDue, with: false) else {
       return Contents(events: exchange(&contents.events, with: []))
     }
     gatheredBytes = 0
+    waitingSince = nil
+    crowds = (
+      Crowd(outstanding: outstanding.proposals, at: now), Crowd(outstanding: outstanding.reads, at: now)
+    )
     return exchange(&contents, with: Contents())
   }
 

@@ -1,7 +1,7 @@
 extension Raft {
   mutating func persisted(_ ticket: PersistTicket) {
     durability.persisted(ticket)
-    shortenBatchDeadline()
+    noteBatchWritten()
     while let first = deferred.first, first.ticket <= ticket {
       deferred.removeFirst()
       outputs.append(.send(first.message, to: first.to))
