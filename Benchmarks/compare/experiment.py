@@ -123,9 +123,14 @@ def milliseconds(report: Report, percentile: str, operation: str | None = None) 
     raise Failure(f"the load completed no {operation}; its errors: {report['errors']}")
 
 
-def alternate(name: str, given: argparse.Namespace, measure: Callable[[Side], Rows]) -> dict[str, Figures]:
+def alternate(
+    name: str,
+    given: argparse.Namespace,
+    measure: Callable[[Side], Rows],
+    layout: Callable[[dict[str, Figures]], str] | None = None,
+) -> dict[str, Figures]:
     """Measures the sides in turn, the other one first in each round. Saves all figures, and returns each
-    side's medians."""
+    side's medians. `layout` replaces the usual table."""
     started, busy = datetime.datetime.now(), busy_cores()
     sides = [
         Side(side, given, executables.tern(), executables.etcd() if side == "etcd" else None)
@@ -145,7 +150,7 @@ def alternate(name: str, given: argparse.Namespace, measure: Callable[[Side], Ro
     }
     versions = " beside ".join(f"etcd {side.etcd[1]}" if side.etcd else "tern" for side in sides)
     title = f"{name}: {versions}; {of_rounds(vars(given))} of {given.seconds:g} s; {os.cpu_count()} cores"
-    print(f"\n{title}\n\n{table(medians)}")
+    print(f"\n{title}\n\n{(layout or table)(medians)}")
     if busy > BUSY_CORES:
         print(f"! other programs took {busy:.1f} cores before the start, so the figures are only a hint")
     for side in sides:
