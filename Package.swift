@@ -144,7 +144,7 @@ let modules: [Target] = [
     "EtcdServer", in: .store,
     [
       "Auth", "Authentication", "Bytes", "Configuration", "EtcdAPI", "EtcdGateway", "Failpoints", "HTTP2",
-      "Keyspace", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
+      "Keyspace", "LMDB", "Member", "MemberTable", "Metrics", "Monitoring", "PlantedBugs", "Raft", "SnapshotFile",
       "Sockets", "TLS", logging, nio, nioPosix, protobuf,
     ]),
   library("EtcdSnapshot", in: .store, ["Auth", "Bytes", "Keyspace"]),

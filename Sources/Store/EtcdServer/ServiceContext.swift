@@ -21,6 +21,7 @@ package final class ServiceContext: Sendable {
   package let pools: WorkerPools
   let authenticator: StoreAuthenticator
   let quota: Quota
+  let uncachedReads: UncachedReads
   let passwords = PasswordQueue()
   let streams = OpenStreams()
   let reflectionStreams = Atomic(0)
@@ -39,6 +40,7 @@ package final class ServiceContext: Sendable {
     self.pools = pools
     self.authenticator = authenticator
     quota = Quota(bytes: limits.quotaBytes)
+    uncachedReads = UncachedReads(majorFaults: pools.majorFaults)
     keyspace = member.keyspace
   }
 

@@ -38,6 +38,8 @@ package struct ServiceLimits: Sendable {
   package var keepAliveBatch = 256
   /// Ranges of more than one page that run at the same time; more are refused.
   package var maxLargeReads = 256
+  /// Reads that wait for the disk on other threads; more wait on their event loops.
+  package var maxPrefetches = 16_384
   /// Passwords that wait to be hashed or verified; more are refused.
   package var maxWaitingPasswords = 1024
   /// Bytes of one message of a snapshot stream.

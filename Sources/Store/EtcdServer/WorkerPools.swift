@@ -1,4 +1,12 @@
+import LMDB
 package import NIOPosix
+import Synchronization
+
+#if canImport(Glibc)
+  import Glibc
+#else
+  import Musl
+#endif
 
 /// Runs work that blocks. The simulator has one without threads.
 package protocol BlockingPool: Sendable {
@@ -21,30 +29,70 @@ package final class WorkerPools: Sendable {
   package let snapshots: any BlockingPool
   /// Hashing and verifying passwords.
   package let passwords: any BlockingPool
+  /// Reads of data that is not cached. Its threads are the requests that the disk can have at a time.
+  package let prefetches: any BlockingPool
+  /// Returns how often the process has waited for the disk in a page fault. If it is nil, nothing is prefetched.
+  let majorFaults: (@Sendable () -> Int)?
 
   package convenience init() {
-    self.init { threads in
+    // Under a limit on address space, the stacks of threads that start later may not fit.
+    let majorFaults = AddressSpace.remaining() == nil ? Self.processMajorFaults : nil
+    self.init(prefetches: OnDemandPool(threads: 16), majorFaults: majorFaults) { threads in
       let pool = NIOThreadPool(numberOfThreads: threads)
       pool.start()
       return pool
     }
   }
 
-  package convenience init(all pool: any BlockingPool) {
-    self.init { _ in pool }
+  package convenience init(all pool: any BlockingPool, majorFaults: (@Sendable () -> Int)? = nil) {
+    self.init(prefetches: pool, majorFaults: majorFaults) { _ in pool }
   }
 
-  private init(_ makePool: (_ threads: Int) -> any BlockingPool) {
+  private init(
+    prefetches: any BlockingPool, majorFaults: (@Sendable () -> Int)?,
+    _ makePool: (_ threads: Int) -> any BlockingPool
+  ) {
     reads = makePool(2)
     history = makePool(1)
     hashes = makePool(1)
     snapshots = makePool(2)
     passwords = makePool(2)
+    self.prefetches = prefetches
+    self.majorFaults = majorFaults
   }
 
   package func shutdown() async {
     for case let pool as NIOThreadPool in [reads, history, hashes, snapshots, passwords] {
       try? await pool.shutdownGracefully()
     }
+    await (prefetches as? OnDemandPool)?.shutdown()
+  }
+
+  private static let processMajorFaults: @Sendable () -> Int = {
+    var usage = rusage()
+    // RUSAGE_SELF, whose type differs between C libraries.
+    getrusage(0, &usage)
+    return usage.ru_majflt
+  }
+}
+
+/// A pool that starts its threads for its first work, since a member whose data is cached has none.
+private final class OnDemandPool: BlockingPool {
+  private let pool: NIOThreadPool
+  /// Whether it was started or shut down. The lock keeps a start from following the shutdown, which would trap.
+  private let isUsed = Mutex(false)
+
+  init(threads: Int) {
+    pool = NIOThreadPool(numberOfThreads: threads)
+  }
+
+  func submit(_ work: @escaping @Sendable (NIOThreadPool.WorkItemState) -> Void) {
+    isUsed.withLock { if !exchange(&$0, with: true) { pool.start() } }
+    pool.submit(work)
+  }
+
+  func shutdown() async {
+    isUsed.withLock { $0 = true }
+    try? await pool.shutdownGracefully()
   }
 }

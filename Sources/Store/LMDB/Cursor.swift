@@ -64,8 +64,18 @@ package struct Cursor: ~Copyable {
       appending ? "appending a record" : "writing a record")
   }
 
+  /// Appends a record of `count` bytes, which the caller must fill before the transaction writes again.
+  package mutating func append(
+    _ key: UnsafeRawBufferPointer, reserving count: Int
+  ) throws(LMDBError) -> UnsafeMutableRawBufferPointer {
+    var key = MDB_val(key)
+    var value = MDB_val(mv_size: count, mv_data: nil)
+    try check(mdb_cursor_put(raw, &key, &value, UInt32(MDB_APPEND | MDB_RESERVE)), "appending a record")
+    return UnsafeMutableRawBufferPointer(start: value.mv_data, count: count)
+  }
+
   /// Returns false, and changes nothing, if there is a record under `key`. Unlike a transaction's `insert`, it
-  /// does not search from the root for a key that belongs in the cursor's page.
+  /// does not search from the root for a key that belongs in the cursor's page. The cursor is then at the new record.
   package mutating func insert(
     _ key: UnsafeRawBufferPointer, _ value: UnsafeRawBufferPointer
   ) throws(LMDBError) -> Bool {
@@ -74,6 +84,7 @@ package struct Cursor: ~Copyable {
     let code = mdb_cursor_put(raw, &key, &value, UInt32(MDB_NOOVERWRITE))
     if code == MDB_KEYEXIST { return false }
     try check(code, "writing a record")
+    _ = try move(MDB_GET_CURRENT)
     return true
   }
 

@@ -50,6 +50,7 @@ package final class Environment: @unchecked Sendable {
   let gate = ReaderWriterLock()
   let copies = ReaderWriterLock()
   package let pageSize: Int
+  private let readsAhead: Bool
   private let remainingAddressSpace: @Sendable () -> Int?
   /// Set if LMDB has unmapped the file and failed to map it again. Its pointers dangle from then on, so no
   /// call but closing is safe. Guarded by `gate`.
@@ -68,6 +69,7 @@ package final class Environment: @unchecked Sendable {
     self.path = path
     raw = try Environment.open(path: path, flags: flags, options: options)
     pageSize = Environment.pageSize(of: raw)
+    readsAhead = options.readAhead
     remainingAddressSpace = options.remainingAddressSpace
     var stale: Int32 = 0
     mdb_reader_check(raw, &stale)
@@ -79,6 +81,7 @@ package final class Environment: @unchecked Sendable {
     let flags = UInt32(MDB_NOTLS) | UInt32(MDB_NOSUBDIR) | UInt32(MDB_RDONLY) | UInt32(MDB_NOLOCK)
     raw = try Environment.open(path: path, flags: flags, options: EnvironmentOptions(mapSize: 1 << 20))
     pageSize = Environment.pageSize(of: raw)
+    readsAhead = true
     remainingAddressSpace = AddressSpace.remaining
   }
 
@@ -212,6 +215,15 @@ package final class Environment: @unchecked Sendable {
   /// Makes all commits durable, for an environment that does not sync each.
   package func sync() throws(LMDBError) {
     try check(mdb_env_sync(raw, 1), "syncing \(path)")
+  }
+
+  /// Starts to read a value that lies in the map, in one request. Without read-ahead, each of its pages would be
+  /// a request of its own.
+  package func willRead(_ value: UnsafeRawBufferPointer) {
+    guard !readsAhead, value.count > pageSize else { return }
+    let address = Int(bitPattern: value.baseAddress)
+    let offset = address % Int(getpagesize())
+    madvise(UnsafeMutableRawPointer(bitPattern: address - offset), offset + value.count, MADV_WILLNEED)
   }
 
   // MARK: Databases

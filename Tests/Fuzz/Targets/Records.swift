@@ -77,7 +77,6 @@ private func checkRevisionRecord(main: Int64, _ bytes: [UInt8]) throws {
     guard let header = try? RevisionRecord.Header(bytes, main: main) else { return }
     try check(
       header.length <= bytes.count && header.total >= header.length, "a header of \(header.length) bytes")
-    _ = header.chunks
   }
   _ = try? bytes.withUnsafeBytes { try RevisionRecord.place($0) }
 }

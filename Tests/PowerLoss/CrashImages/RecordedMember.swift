@@ -32,8 +32,9 @@ final class RecordedMember {
   private var commit: LogIndex = 0
   /// Where the keyspace really stands while its applied index is written late.
   private var latePosition: StorePosition?
+  /// With pieces this small, most checkpoints and compactions write pages before their commit.
   private static let storeOptions = StoreOptions(
-    deltaLimit: 1 << 20, initialMapSize: 1 << 20, readAhead: true)
+    deltaLimit: 1 << 20, initialMapSize: 1 << 20, readAhead: true, pieceBytes: 8 << 10)
 
   /// `found`: what the disk may hold. `term`: greater than any that was ever used.
   init(

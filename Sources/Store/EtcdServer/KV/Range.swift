@@ -18,6 +18,9 @@ extension KVService {
     try refuse(TxnValidation.check(query))
     let stale = Planted.has(.authorizesBeforeConfirm) ? call.context.permissions(of: call.caller) : nil
     try call.confirmRead(serializable: fields.serializable) { call throws(GRPCStatus) in
+      if call.context.uncachedReads.isActive {
+        return try call.prefetch([query]) { call throws(GRPCStatus) in try read(query, for: call, stale) }
+      }
       try read(query, for: call, stale)
     }
   }
@@ -59,10 +62,11 @@ extension KVService {
         if query.limit > 0 { scan.knownCount = try count(query.range, at: scan.revision, context) }
         var page = RangeResult(keyValues: [], more: false, count: 0)
         var parts = [KVEncoding.range(context.header(revision: revision), page)]
+        let reader = PagedReader(keyspace.store, continuing: scan.revision)
         while !isDone {
           page.keyValues = scan.takeFound()
           if !page.keyValues.isEmpty { parts.append(KVEncoding.range(nil, page)) }
-          isDone = try keyspace.store.read { (reader) throws(KeyspaceError) in try scan.step(reader, .page) }
+          isDone = try scan.step(reader, .page)
           Failpoints.reach(.rangeContinued)
         }
         let result = scan.result

@@ -89,10 +89,17 @@ final class RangeStream: EndableStream {
     eventLoop.assumeIsolated().scheduleTask(in: .microseconds(1)) { self.send(pages) }
   }
 
-  private func send(_ pages: RangePages) {
+  private func send(_ pages: RangePages, isPrefetched: Bool = false) {
     guard let call else { return }
     guard call.bufferedBytes < context.limits.watchBufferBytes else { return state = .awaitingClient(pages) }
     if let refusal = authorization.update(context) { return end(refusal) }
+    if !isPrefetched, context.uncachedReads.isActive, let next = pages.nextQuery {
+      let bound = NIOLoopBound(self, eventLoop: eventLoop)
+      let waits = context.prefetch([next], for: authorization.caller, on: eventLoop) {
+        bound.value.send(pages, isPrefetched: true)
+      }
+      if waits { return }
+    }
     var pages = pages
     let page: RangeResult
     do throws(KeyspaceError) {
@@ -140,6 +147,16 @@ private struct RangePages: Sendable {
   }
 
   var isDone: Bool { rest == nil }
+
+  /// The part of `query` that is left.
+  var nextQuery: RangeQuery? {
+    guard let rest else { return nil }
+    var next = query
+    next.range = rest
+    if query.revision <= 0 { next.revision = storeRevision }
+    if query.limit > 0, count >= query.limit { next.keysOnly = true }
+    return next
+  }
 
   /// Keys beyond the limit are only counted, so a page may be empty.
   mutating func next(_ reader: some VersionReading) throws(KeyspaceError) -> RangeResult {

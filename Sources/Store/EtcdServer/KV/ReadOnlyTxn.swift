@@ -32,6 +32,12 @@ enum ReadOnlyTxn {
 }
 
 extension TxnRequest {
+  /// What its compares and the ranges of both branches may read.
+  var queries: [RangeQuery] {
+    compares.map { RangeQuery(range: $0.range) }
+      + (success + failure).compactMap { if case .range(let query) = $0 { query } else { nil } }
+  }
+
   /// Whether it is short enough to be read in one go, on an event loop.
   var readsSingleKeysOnly: Bool {
     compares.allSatisfy { $0.range.end == .single }

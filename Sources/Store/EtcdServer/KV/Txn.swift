@@ -23,20 +23,27 @@ extension KVService {
       }
     }
     try call.confirmRead(serializable: fields.isSerializable) { call throws(GRPCStatus) in
-      let (context, caller) = (call.context, call.caller)
-      let read: @Sendable () -> Result<ByteBuffer, GRPCStatus> = {
-        do throws(KeyspaceError) {
-          let (result, revision) = try ReadOnlyTxn.evaluate(request, for: caller, context)
-          return .success(KVEncoding.txn(context.header(revision: revision), result))
-        } catch {
-          return .failure(GRPCStatus(error))
-        }
+      if request.readsSingleKeysOnly, call.context.uncachedReads.isActive {
+        return try call.prefetch(request.queries) { call throws(GRPCStatus) in try read(request, for: call) }
       }
-      if request.readsSingleKeysOnly {
-        call.respond(try read().get())
-      } else {
-        call.respondFromPool(work: read)
+      try read(request, for: call)
+    }
+  }
+
+  private static func read(_ request: TxnRequest, for call: UnaryCall) throws(GRPCStatus) {
+    let (context, caller) = (call.context, call.caller)
+    let read: @Sendable () -> Result<ByteBuffer, GRPCStatus> = {
+      do throws(KeyspaceError) {
+        let (result, revision) = try ReadOnlyTxn.evaluate(request, for: caller, context)
+        return .success(KVEncoding.txn(context.header(revision: revision), result))
+      } catch {
+        return .failure(GRPCStatus(error))
       }
+    }
+    if request.readsSingleKeysOnly {
+      call.respond(try read().get())
+    } else {
+      call.respondFromPool(work: read)
     }
   }
 }

@@ -32,7 +32,7 @@ extension VersionStore {
     let dropped = CheckpointWriting.superseded(checkpoint.frozen, compactRevision: position.compactRevision)
     let tally = try writing { (transaction, databases) throws(LMDBError) in
       let tally = ContentTally(meta.content, scan: scan, defragmentation: defragmentation)
-      try CheckpointWriting.write(checkpoint.frozen, without: dropped, transaction, databases, tally)
+      try CheckpointWriting.write(checkpoint.frozen, without: dropped, transaction, databases, tally, pacer)
       for (name, bytes) in checkpoint.blobs {
         try BlobRecord.write(name, bytes, transaction, databases, tally)
       }
@@ -90,11 +90,11 @@ struct BegunCheckpoint {
 private enum CheckpointWriting {
   static func write(
     _ generation: Generation, without dropped: [Bool], _ transaction: borrowing WriteTransaction,
-    _ databases: Databases, _ tally: ContentTally
+    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer
   ) throws(LMDBError) {
     var scratch = WriteScratch()
-    try writeRevisions(generation, dropped, transaction, databases, tally, &scratch)
-    try writeIndex(generation, dropped, transaction, databases, tally, &scratch)
+    try writeRevisions(generation, dropped, transaction, databases, tally, pacer, &scratch)
+    try writeIndex(generation, dropped, transaction, databases, tally, pacer, &scratch)
     for (id, change) in generation.leases.sorted(by: { $0.key < $1.key }) {
       switch change {
       case .set(let lease): try LeaseRecord.write(lease, transaction, databases, tally)
@@ -126,17 +126,18 @@ private enum CheckpointWriting {
 
   private static func writeRevisions(
     _ generation: Generation, _ dropped: [Bool], _ transaction: borrowing WriteTransaction,
-    _ databases: Databases, _ tally: ContentTally, _ scratch: inout WriteScratch
+    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer, _ scratch: inout WriteScratch
   ) throws(LMDBError) {
     var cursor = try transaction.cursor(databases.revisions)
     for index in 0..<generation.log.count where dropped.isEmpty || !dropped[index] {
       try RevisionRecord.write(generation.log[index], of: generation, with: &cursor, tally, scratch: &scratch)
+      try pacer.pace(tally, transaction)
     }
   }
 
   private static func writeIndex(
     _ generation: Generation, _ dropped: [Bool], _ transaction: borrowing WriteTransaction,
-    _ databases: Databases, _ tally: ContentTally, _ scratch: inout WriteScratch
+    _ databases: Databases, _ tally: ContentTally, _ pacer: WritePacer, _ scratch: inout WriteScratch
   ) throws(LMDBError) {
     var writer = try IndexWriter(transaction, databases, tally)
     var place = generation.tree.start
@@ -149,6 +150,7 @@ private enum CheckpointWriting {
         }
         index = generation.log[Int(index)].previous
       }
+      try pacer.pace(tally, transaction)
       generation.tree.advance(&place)
     }
   }

@@ -3,7 +3,7 @@ internal import LMDB
 internal import Synchronization
 
 extension VersionStore {
-  /// Bounds the pages that one transaction of `compactStep` holds in memory when it keeps pace.
+  /// Bounds the keys that one transaction of `compactStep` holds in memory when it keeps pace.
   private static let largestPacedStep = 1 << 16
 
   /// How many versions compactions have removed since the store was opened.
@@ -46,7 +46,7 @@ extension VersionStore {
         let least = max(maxRevisions, 1)
         let share = Int(clamping: (target - start.compactedBefore.main) / 8)
         let result = try CompactionStep.run(
-          start, maxRevisions: max(least, min(share, least * 32), pace), transaction, databases, tally)
+          start, maxRevisions: max(least, min(share, least * 32), pace), transaction, databases, tally, pacer)
         return (result, tally)
       }
       Failpoints.reach(.compactionCommitted)
@@ -71,22 +71,31 @@ private enum CompactionStep {
 
   static func run(
     _ start: MetaRecord, maxRevisions: Int, _ transaction: borrowing WriteTransaction, _ databases: Databases,
-    _ tally: ContentTally
+    _ tally: ContentTally, _ pacer: WritePacer
   ) throws(LMDBError) -> (meta: MetaRecord, removed: Int) {
     let target = start.position.compactRevision
     let (candidates, next) = try gather(
       from: start.compactedBefore, through: target, maxRevisions, transaction.handle, databases)
     var writer = try IndexWriter(transaction, databases, tally)
-    var removed = 0
+    var removed: [Revision] = []
     for candidate in newest(candidates) {
-      removed += try treat(candidate, target: target, &writer, transaction, databases, tally)
+      for revision in try obsolete(candidate, target: target, transaction.handle, databases) {
+        try writer.remove(candidate.key, revision, transaction)
+        removed.append(revision)
+      }
+      try pacer.pace(tally, transaction)
+    }
+    // In the order of the history, so that no page is changed again after it was written.
+    for revision in removed.sorted() {
+      try RevisionRecord.delete(revision, in: transaction, databases, tally)
+      try pacer.pace(tally, transaction)
     }
     var result = start
     result.compactedBefore = next
     result.content = tally.checksums
     try result.write(transaction, databases.meta)
     Failpoints.reach(.compactionBeforeCommit)
-    return (result, removed)
+    return (result, removed.count)
   }
 
   /// The versions to look at, and where the next step goes on: at the compact revision itself when this one
@@ -126,17 +135,15 @@ private enum CompactionStep {
       .map { sorted[$0] }
   }
 
-  /// Returns how many versions it has removed.
-  private static func treat(
-    _ candidate: Candidate, target: Int64, _ writer: inout IndexWriter,
-    _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
-  ) throws(LMDBError) -> Int {
+  /// Returns the versions of its key that `candidate` makes unreadable.
+  private static func obsolete(
+    _ candidate: Candidate, target: Int64, _ handle: TransactionHandle, _ databases: Databases
+  ) throws(LMDBError) -> [Revision] {
     // A txn can delete a key and put it. A watch from the compact revision gets both changes.
     let bound = min(candidate.revision, Revision(main: target))
-    var obsolete = try versions(before: bound, of: candidate.key, transaction.handle, databases)
+    var obsolete = try versions(before: bound, of: candidate.key, handle, databases)
     if candidate.isDeletion, candidate.revision.main < target { obsolete.append(candidate.revision) }
-    for revision in obsolete { try remove(candidate.key, revision, &writer, transaction, databases, tally) }
-    return obsolete.count
+    return obsolete
   }
 
   private static func versions(
@@ -150,13 +157,5 @@ private enum CompactionStep {
       try cursor.next()
     }
     return result
-  }
-
-  private static func remove(
-    _ encoded: [UInt8], _ revision: Revision, _ writer: inout IndexWriter,
-    _ transaction: borrowing WriteTransaction, _ databases: Databases, _ tally: ContentTally
-  ) throws(LMDBError) {
-    try writer.remove(encoded, revision, transaction)
-    try RevisionRecord.delete(revision, in: transaction, databases, tally)
   }
 }

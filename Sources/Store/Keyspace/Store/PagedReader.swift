@@ -12,10 +12,13 @@ package final class PagedReader: VersionReading {
   /// The oldest revision that was read at.
   private var oldest: Int64
 
-  package init(_ store: VersionStore) {
+  private lazy var checkpoint = CheckpointReader(store)
+
+  /// `revision` is that of a reading which this one continues.
+  package init(_ store: VersionStore, continuing revision: Int64 = .max) {
     self.store = store
     position = store.position
-    oldest = position.revision
+    oldest = min(position.revision, revision)
   }
 
   private func read<R>(
@@ -41,10 +44,12 @@ package final class PagedReader: VersionReading {
     var rest = range
     while true {
       var found: [VersionInfo] = []
+      var bytes = 0
       let last = try read(at: revision) { (reader) throws(KeyspaceError) in
         try reader.visit(rest, at: revision, maxScanned: min(maxScanned, Self.page.scanned)) { info in
           found.append(info)
-          return found.count < Self.page.keys
+          bytes += info.key.count + info.valueLength
+          return found.count < Self.page.keys && bytes < Self.page.bytes
         }
       }
       for info in found { guard try visit(info) else { return info.key } }
@@ -64,7 +69,9 @@ package final class PagedReader: VersionReading {
   }
 
   package func value(of version: VersionInfo) throws(KeyspaceError) -> [UInt8] {
-    try read(at: oldest) { (reader) throws(KeyspaceError) in try reader.value(of: version) }
+    if version.valueLength == 0 { return [] }
+    if let value = checkpoint.value(of: version) { return value }
+    return try read(at: oldest) { (reader) throws(KeyspaceError) in try reader.value(of: version) }
   }
 
   package func lease(_ id: LeaseID) throws(KeyspaceError) -> StoredLease? {

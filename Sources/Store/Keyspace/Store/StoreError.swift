@@ -42,14 +42,17 @@ package struct StoreOptions: Sendable {
   /// With less room than that left on its file system, a write that fails may have been cut short for it: as much
   /// as others that write there may have given back meanwhile.
   package var fullBelow: Int
+  /// About how many bytes of a transaction are written to the disk at a time.
+  package var pieceBytes: Int
 
   package init(
     deltaLimit: Int = 32 << 20, initialMapSize: Int = 16 << 30, readAhead: Bool? = nil,
-    fullBelow: Int = 128 << 20
+    fullBelow: Int = 128 << 20, pieceBytes: Int = 512 << 10
   ) {
     self.deltaLimit = deltaLimit
     self.initialMapSize = initialMapSize
     self.readAhead = readAhead
     self.fullBelow = fullBelow
+    self.pieceBytes = pieceBytes
   }
 }

@@ -52,14 +52,11 @@ import Testing
 
   /// The keys take turns. `mebibytes` is the generation's size when it becomes due.
   @Test(arguments: [
-    (keys: 10_000, valueBytes: 8192, limit: 64, mebibytes: 4),
-    (keys: 100, valueBytes: 1000, limit: 64, mebibytes: 4),
-    (keys: 2_100, valueBytes: 1000, limit: 64, mebibytes: 8),
-    (keys: 10_000, valueBytes: 1000, limit: 64, mebibytes: 16),
-    (keys: 60_000, valueBytes: 256, limit: 64, mebibytes: 6),
+    (keys: 10_000, valueBytes: 8192, limit: 64, mebibytes: 16),
+    (keys: 100, valueBytes: 1000, limit: 64, mebibytes: 16),
     (keys: 10_000, valueBytes: 8192, limit: 4, mebibytes: 1),
   ])
-  func `a checkpoint waits only while that saves index pages`(
+  func `a checkpoint is due at a quarter of the limit`(
     keys: Int, valueBytes: Int, limit: Int, mebibytes: Int
   ) {
     let generation = Generation()

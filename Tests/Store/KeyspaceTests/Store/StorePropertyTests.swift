@@ -26,7 +26,7 @@ private struct Run {
   var model = StoreModel()
   var directories: [StoreDirectory]
   var stores: [VersionStore]
-  let options = StoreOptions(deltaLimit: 1 << 20, initialMapSize: 1 << 20)
+  let options = StoreOptions(deltaLimit: 1 << 20, initialMapSize: 1 << 20, pieceBytes: 16 << 10)
   let keys: [[UInt8]]
 
   init(seed: UInt64, storeCount: Int = 1) throws {
@@ -90,6 +90,7 @@ private struct Run {
       case 0: 1_572_864
       case 1...6: 32_748 - 20 + Int.random(in: 0..<40, using: &numbers)
       case 7...9: 70_000
+      case 10...24: Int.random(in: 3000..<9000, using: &numbers)
       default: Int.random(in: 0..<300, using: &numbers)
       }
     return [UInt8](repeating: UInt8.random(in: 0...255, using: &numbers), count: length)

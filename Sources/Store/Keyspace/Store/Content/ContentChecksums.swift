@@ -90,11 +90,27 @@ final class ContentTally {
   private(set) var checksums: ContentChecksums
   private(set) var scan: ContentScan?
   private let defragmentation: Defragmentation?
+  /// An estimate of the pages that were changed since `WritePacer` last reset it, for records in key order.
+  var changedBytes = 0
+  private var lastPage: UInt = 0
 
   init(_ checksums: ContentChecksums, scan: ContentScan?, defragmentation: Defragmentation? = nil) {
     self.defragmentation = defragmentation
     self.checksums = checksums
     self.scan = scan
+  }
+
+  /// A record that was appended to its database.
+  func appended(_ record: UnsafeRawBufferPointer, under key: UnsafeRawBufferPointer, to part: ContentPart) {
+    // A record of more than half a page gets pages of its own.
+    changedBytes += record.count > 2048 ? max(record.count, 4096) : key.count + record.count
+    added(record, under: key, to: part)
+  }
+
+  /// Counts the page that `bytes` lie in, unless the last change was there too.
+  private func changedPage(of bytes: UnsafeRawBufferPointer) {
+    let page = ContentScan.pageNumber(bytes)
+    if exchange(&lastPage, with: page) != page { changedBytes += 4096 }
   }
 
   /// A record that was not there before.
@@ -120,6 +136,7 @@ final class ContentTally {
       guard try cursor.insert(key, record) else {
         throw .corrupt("\(part.name) already contains a record that should be new")
       }
+      changedPage(of: cursor.key)
       added(record, under: key, to: part)
     }
   }
@@ -138,14 +155,18 @@ final class ContentTally {
     }
   }
 
-  /// Of a record that may be there.
+  /// Of a record that may be there. Returns its length, if it was.
+  @discardableResult
   func remove(
     _ key: [UInt8], from part: ContentPart, _ transaction: borrowing WriteTransaction, _ databases: Databases
-  ) throws(LMDBError) {
-    try withBytes(key) { (key) throws(LMDBError) in
-      guard let old = try transaction.get(key, from: databases[part]) else { return }
+  ) throws(LMDBError) -> Int? {
+    try withBytes(key) { (key) throws(LMDBError) -> Int? in
+      guard let old = try transaction.get(key, from: databases[part]) else { return nil }
+      // Pages that a record has to itself are freed without being written.
+      if old.count <= 2048 { changedPage(of: old) }
       removed(old, under: key, from: part)
       try transaction.delete(key, from: databases[part])
+      return old.count
     }
   }
 }

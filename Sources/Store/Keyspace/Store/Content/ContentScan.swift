@@ -82,7 +82,7 @@ struct ContentScan: Sendable {
   }
 
   /// Of the key's place in the map. LMDB's pages are no smaller than these.
-  private static func pageNumber(_ key: UnsafeRawBufferPointer) -> UInt {
+  static func pageNumber(_ key: UnsafeRawBufferPointer) -> UInt {
     UInt(bitPattern: key.baseAddress) >> 12
   }
 

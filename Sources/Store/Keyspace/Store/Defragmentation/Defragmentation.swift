@@ -20,6 +20,7 @@ final class Defragmentation {
 
   private let copy: Environment
   private let databases: Databases
+  private let pacer: WritePacer
   private var checksums = ContentChecksums()
   /// The part that is being copied, or nil after the last one.
   private var part: ContentPart? = .index
@@ -37,7 +38,9 @@ final class Defragmentation {
   }
 
   /// Creates an empty copy in the keyspace's directory.
-  init(in directory: String) throws(LMDBError) {
+  init(in directory: String, pieceBytes: Int) throws(LMDBError) {
+    // Checkpoints wait for each step.
+    pacer = WritePacer(pieceBytes: pieceBytes) { true }
     let path = Self.copyDirectory(in: directory)
     guard mkdir(path, 0o700) == 0 else {
       throw LMDBError(code: errno, operation: "creating directory \(path)")
@@ -104,7 +107,8 @@ final class Defragmentation {
       // The position shares its database with the blobs, and is written last.
       if part != .blobs || BlobRecord.isBlob(key) {
         try target.put(key, record, appending: true)
-        tally.added(record, under: key, to: part)
+        tally.appended(record, under: key, to: part)
+        try pacer.pace(tally, transaction)
       }
       records += 1
       bytes += key.count + record.count

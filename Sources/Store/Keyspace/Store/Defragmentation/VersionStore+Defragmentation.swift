@@ -47,7 +47,9 @@ extension VersionStore {
     guard !StoreFiles.isFull(directory, below: needed + needed / 8) else {
       throw .defragmentation("\(directory) needs \(needed + needed / 8) bytes of free space for the copy")
     }
-    let copy = try copying { () throws(LMDBError) in try Defragmentation(in: directory) }
+    let copy = try copying { () throws(LMDBError) in
+      try Defragmentation(in: directory, pieceBytes: options.pieceBytes)
+    }
     try maintain { defragmentation = copy }
     var steps = 0
     while !copy.hasReachedEnd {

@@ -45,16 +45,10 @@ final class Generation: @unchecked Sendable {
   /// Returns the value of the version at `index` in `log`.
   func value(at index: Int) -> [UInt8] { values.value(log[index].value) }
 
-  /// Returns whether to checkpoint this generation, in a Delta that may take `limit` bytes.
-  ///
-  /// A checkpoint rewrites up to one index page for each key, however many versions the key has, and LMDB holds
-  /// all changed pages in memory until the commit. Waiting spreads those pages over more versions. That gains
-  /// little once the values outweigh them, and costs too much memory once there are many keys.
-  func isDue(limit: Int) -> Bool {
-    if bytes >= limit / 4 { return true }
-    let indexBytes = tree.count * 4096
-    return bytes >= 4 << 20 && (bytes >= indexBytes || indexBytes >= limit)
-  }
+  /// Returns whether to checkpoint this generation, in a Delta that may take `limit` bytes. A checkpoint rewrites
+  /// up to one index page for each key, and waiting spreads those pages over more versions. The rest of the Delta
+  /// is room for the writes that arrive meanwhile.
+  func isDue(limit: Int) -> Bool { bytes >= limit / 4 }
 
   /// Its index in `log`.
   func newest(of key: [UInt8], atOrBefore bound: Revision) -> Int? {

@@ -8,9 +8,16 @@ internal import LMDB
 ///
 /// (lengths and numbers as varints), each piece with its CRC32C. A piece fills at most eight pages, so that a
 /// long value never asks LMDB for a long run of contiguous free pages.
+///
+/// LMDB rounds a long record up to whole pages. So what would fill less than half of the last page becomes a piece
+/// of its own, which shares a page with others: a version of 8,250 bytes takes two pages and 78 bytes, not three
+/// pages. Readers take pieces of any length.
 struct RevisionRecord {
   /// 8 pages of 4,096 bytes less the page header and the checksum.
-  static let chunkLength = 8 * 4096 - 16 - RecordChecksum.size
+  static let chunkLength = 8 * 4096 - overhead
+  private static let overhead = 16 + RecordChecksum.size
+  /// LMDB keeps a piece of up to this length in a leaf page.
+  private static let longestTail = 2000
   static let keyLength = 14
   static let maximumChunks = Int(UInt16.max)
 
@@ -48,7 +55,6 @@ struct RevisionRecord {
     var length: Int
 
     var total: Int { length + keyLength + valueLength }
-    var chunks: Int { (total + chunkLength - 1) / chunkLength }
 
     init(_ bytes: UnsafeRawBufferPointer, main: Int64) throws(LMDBError) {
       var reader = RawReader(bytes)
@@ -78,34 +84,40 @@ struct RevisionRecord {
     scratch.body.varint(UInt64(bitPattern: version.version))
     scratch.body.varint(UInt64(bitPattern: version.lease))
     generation.tree.table.withKey(Int(version.key)) { scratch.body.raw($0) }
-    generation.values.withBytes(version.value) { scratch.body.raw($0) }
-    let total = scratch.body.count
-    var chunk = 0
-    var offset = 0
+    let total = scratch.body.count + Int(version.value.count)
+    var (chunk, offset) = (0, 0)
     while offset < total {
-      let end = min(offset + chunkLength, total)
+      let length = pieceLength(of: total - offset)
       key(version.revision, chunk: chunk, into: &scratch.key)
-      if total <= chunkLength {
-        RecordChecksum.append(key: scratch.key, to: &scratch.body)
-        try put(scratch.key, scratch.body, with: &cursor, tally)
-      } else {
-        scratch.piece.removeAll()
-        scratch.piece.raw(scratch.body.bytes[offset..<end])
-        RecordChecksum.append(key: scratch.key, to: &scratch.piece)
-        try put(scratch.key, scratch.piece, with: &cursor, tally)
+      try withBytes(scratch.key, scratch.body.bytes) { (key, head) throws(LMDBError) in
+        let record = try cursor.append(key, reserving: length + RecordChecksum.size)
+        let piece = UnsafeMutableRawBufferPointer(rebasing: record[..<length])
+        copy(head, at: -offset, into: piece)
+        generation.values.withBytes(version.value) { copy($0, at: head.count - offset, into: piece) }
+        let checksum = RecordChecksum.checksum(key: key, body: UnsafeRawBufferPointer(piece))
+        record.storeBytes(of: checksum.littleEndian, toByteOffset: length, as: UInt32.self)
+        tally.appended(UnsafeRawBufferPointer(record), under: key, to: .revisions)
       }
       chunk += 1
-      offset = end
+      offset += length
     }
   }
 
-  private static func put(
-    _ key: [UInt8], _ record: ByteWriter, with cursor: inout Cursor, _ tally: ContentTally
-  ) throws(LMDBError) {
-    try withBytes(key, record.bytes) { (key, value) throws(LMDBError) in
-      try cursor.put(key, value, appending: true)
-      tally.added(value, under: key, to: .revisions)
-    }
+  /// The length of the next piece, when `rest` bytes of a version are left.
+  static func pieceLength(of rest: Int) -> Int {
+    if rest >= chunkLength { return chunkLength }
+    let tail = (rest + overhead) % 4096
+    return tail < rest && tail <= longestTail ? rest - tail : rest
+  }
+
+  /// Copies the part of `source` that overlaps `target`, if it begins at `offset` from the start of `target`.
+  private static func copy(
+    _ source: UnsafeRawBufferPointer, at offset: Int, into target: UnsafeMutableRawBufferPointer
+  ) {
+    let (start, end) = (max(offset, 0), min(offset + source.count, target.count))
+    guard start < end else { return }
+    UnsafeMutableRawBufferPointer(rebasing: target[start..<end])
+      .copyMemory(from: UnsafeRawBufferPointer(rebasing: source[start - offset..<end - offset]))
   }
 
   /// Deletes all pieces of a version; nothing happens when there are none.
@@ -115,10 +127,12 @@ struct RevisionRecord {
   ) throws(LMDBError) {
     guard let first = try record(revision, chunk: 0, transaction.handle, databases) else { return }
     var key: [UInt8] = []
-    let chunks = try Header(first, main: revision.main).chunks
-    for chunk in 0..<chunks {
+    var rest = try Header(first, main: revision.main).total
+    for chunk in 0..<maximumChunks {
       RevisionRecord.key(revision, chunk: chunk, into: &key)
-      try tally.remove(key, from: .revisions, transaction, databases)
+      guard let length = try tally.remove(key, from: .revisions, transaction, databases) else { return }
+      rest -= length - RecordChecksum.size
+      if rest <= 0 { return }
     }
   }
 
@@ -126,7 +140,8 @@ struct RevisionRecord {
 
   /// A piece of a version without its checksum; nil when it is not there.
   private static func record(
-    _ revision: Revision, chunk: Int, _ handle: TransactionHandle, _ databases: Databases
+    _ revision: Revision, chunk: Int, _ handle: TransactionHandle, _ databases: Databases,
+    prefetchingIn environment: Environment? = nil
   ) throws(LMDBError) -> UnsafeRawBufferPointer? {
     let sub = UInt64(UInt32(truncatingIfNeeded: revision.sub))
     let words = (
@@ -137,12 +152,26 @@ struct RevisionRecord {
       let key = UnsafeRawBufferPointer(rebasing: words[..<keyLength])
       do throws(LMDBError) {
         guard let record = try handle.get(key, from: databases.revisions) else { return .success(nil) }
+        environment?.willRead(record)
         return .success(try RecordChecksum.verified(key: key, record: record, "a version"))
       } catch {
         return .failure(error)
       }
     }
     return try result.get()
+  }
+
+  /// Brings the pieces of a version into the page cache.
+  static func prefetch(_ version: VersionInfo, _ session: ReadSession) throws(LMDBError) {
+    var (chunk, rest) = (0, version.key.count + version.valueLength)
+    while rest > 0, chunk < maximumChunks,
+      let piece = try record(
+        version.revision, chunk: chunk, session.handle(), session.databases,
+        prefetchingIn: session.environment)
+    {
+      chunk += 1
+      rest -= piece.count
+    }
   }
 
   struct Parts: OptionSet {
@@ -190,9 +219,12 @@ struct RevisionRecord {
       if wants.contains(.key) { userKey = [UInt8](first[header.length..<keyEnd]) }
       if wants.contains(.value) { value = [UInt8](first[keyEnd..<header.total]) }
     } else {
-      let all = try gather(revision, header: header, first: first, handle, databases)
-      if wants.contains(.key) { userKey = Array(all[header.length..<keyEnd]) }
-      if wants.contains(.value) { value = Array(all[keyEnd...]) }
+      if wants.contains(.key) {
+        userKey = try gather(header.length..<keyEnd, of: revision, header, first, handle, databases)
+      }
+      if wants.contains(.value) {
+        value = try gather(keyEnd..<header.total, of: revision, header, first, handle, databases)
+      }
     }
     let info = VersionInfo(
       key: userKey, revision: revision, createRevision: header.createRevision, version: header.version,
@@ -200,27 +232,33 @@ struct RevisionRecord {
     return RevisionRecord(info: info, value: value)
   }
 
+  /// Returns `range` of the bytes of a version that has several pieces.
   private static func gather(
-    _ revision: Revision, header: Header, first: UnsafeRawBufferPointer,
+    _ range: Range<Int>, of revision: Revision, _ header: Header, _ first: UnsafeRawBufferPointer,
     _ handle: TransactionHandle, _ databases: Databases
   ) throws(LMDBError) -> [UInt8] {
-    var all: [UInt8] = []
+    var bytes: [UInt8] = []
     // The lengths come from the disk: what is reserved for them stays below what the map can hold.
-    all.reserveCapacity(min(header.total, 1 << 24))
-    all.append(contentsOf: first)
-    var chunk = 1
-    while all.count < header.total, chunk < maximumChunks {
-      guard let piece = try record(revision, chunk: chunk, handle, databases), !piece.isEmpty else {
+    bytes.reserveCapacity(min(range.count, 1 << 24))
+    var (piece, chunk, offset) = (first, 0, 0)
+    while true {
+      let end = offset + piece.count
+      guard end <= header.total else {
+        throw .corrupt("revision \(revision.main).\(revision.sub) has \(end) bytes, expected \(header.total)")
+      }
+      let part = range.clamped(to: offset..<end)
+      bytes.append(
+        contentsOf: UnsafeRawBufferPointer(
+          rebasing: piece[part.lowerBound - offset..<part.upperBound - offset]))
+      if end >= range.upperBound { return bytes }
+      chunk += 1
+      guard chunk < maximumChunks, let next = try record(revision, chunk: chunk, handle, databases),
+        !next.isEmpty
+      else {
         throw .corrupt("chunk \(chunk) of revision \(revision.main).\(revision.sub) is missing")
       }
-      all.append(contentsOf: piece)
-      chunk += 1
+      (piece, offset) = (next, end)
     }
-    guard all.count == header.total else {
-      throw .corrupt(
-        "revision \(revision.main).\(revision.sub) has \(all.count) bytes, expected \(header.total)")
-    }
-    return all
   }
 }
 
@@ -229,7 +267,6 @@ struct WriteScratch {
   var key: [UInt8] = []
   var encoded: [UInt8] = []
   var body = ByteWriter(capacity: 4096)
-  var piece = ByteWriter(capacity: RevisionRecord.chunkLength + RecordChecksum.size)
 }
 
 func withBytes<R>(

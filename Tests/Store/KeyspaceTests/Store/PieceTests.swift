@@ -1,0 +1,72 @@
+import Testing
+
+@testable import Keyspace
+
+/// How versions are cut into records, and transactions into pieces.
+@Suite struct PieceTests {
+  private let directory = StoreDirectory()
+  private let options = StoreOptions(initialMapSize: 16 << 20, pieceBytes: 32 << 10)
+
+  @Test(arguments: [
+    (100, [100]), (4076, [4076]), (4077, [4076, 1]), (6076, [4076, 2000]), (6077, [6077]), (8172, [8172]),
+    (8250, [8172, 78]), (32_749, [32_748, 1]), (37_000, [32_748, 4076, 176]),
+  ])
+  func `a short end of a version is a piece of its own`(total: Int, expected: [Int]) {
+    var (pieces, rest) = ([Int](), total)
+    while rest > 0 {
+      pieces.append(RevisionRecord.pieceLength(of: rest))
+      rest -= pieces[pieces.count - 1]
+    }
+    #expect(pieces == expected)
+  }
+
+  @Test func `values of 8 KiB take little more than that, and a compaction frees all of it`() throws {
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    let value = (0..<8192).map { UInt8(truncatingIfNeeded: $0 * 7 + $0 / 256) }
+    for _ in 0..<200 { try model.apply([.put([1], value, lease: 0)], to: [store]) }
+    _ = try store.checkpoint()
+    #expect(try store.sizes().inUse < 200 * 8700)
+
+    model.position.compactRevision = model.position.revision
+    try model.change([store]) { _ in }
+    _ = try store.checkpoint()
+    while try store.compactStep(maxRevisions: 1000) {}
+
+    // One version in the index, and its two pieces.
+    #expect(try VersionStore.check(directory: directory.path)?.records == 3)
+    let query = RangeQuery(range: KeyRange(start: [1], end: .single))
+    #expect(try Keyspace(store: store).range(query).result.keyValues.map(\.value) == [value])
+  }
+
+  @Test func `a key that spans pieces is read from history`() throws {
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    let key = (0..<4500).map { UInt8(truncatingIfNeeded: $0 / 7) }
+    try model.apply([.put(key, [1, 2, 3], lease: 0)], to: [store])
+    _ = try store.checkpoint()
+
+    let found = try Keyspace(store: store).changes(
+      from: 2, through: 2, range: nil, wantsPrevious: false, maxBytes: .max)
+
+    #expect(found.changes.flatMap(\.events).map(\.keyValue) == [model.keyValue(model.versions[key]![0])])
+  }
+
+  @Test func `stored values are read and prefetched while the applier holds the store`() throws {
+    let store = try VersionStore.open(directory: directory.path, options: options)
+    var model = StoreModel()
+    try model.apply([.put([1], [7], lease: 0)], to: [store])
+    _ = try store.checkpoint()
+    try model.apply([.put([2], [8], lease: 0)], to: [store])
+    let versions = model.visit(KeyRange(start: [0], end: .unbounded), at: 3).map(\.info)
+    let reader = CheckpointReader(store)
+
+    let values = try store.write { _ in
+      reader.prefetch(RangeQuery(range: KeyRange(start: [0], end: .unbounded)))
+      return versions.map(reader.value)
+    }
+
+    #expect(values == [[7], nil])
+    #expect(!store.isInDelta([1]) && store.isInDelta([2]))
+  }
+}
