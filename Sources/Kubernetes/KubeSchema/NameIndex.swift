@@ -17,8 +17,9 @@ final class NameIndex: Sendable {
       while slots[slot] >= 0 { slot = (slot + 1) & (size - 1) }
       slots[slot] = Int16(place)
     }
-    self.names = names
-    self.slots = slots
+    self.names = Immortal.array(names)
+    self.slots = Immortal.array(slots)
+    Immortal.make(self)
   }
 
   subscript(_ name: String) -> Int? {
@@ -35,11 +36,10 @@ final class NameIndex: Sendable {
 
   @inline(__always)
   private static func hash(_ name: String) -> Int {
-    var name = name
-    return name.withUTF8 { bytes in
+    name.utf8.withContiguousStorageIfAvailable { bytes in
       guard let first = bytes.first, let last = bytes.last else { return 0 }
       let sample = bytes.count << 24 | Int(first) << 16 | Int(bytes[bytes.count / 2]) << 8 | Int(last)
       return (sample &* 0x61C8_8646_80B5_83EB) >> 40
-    }
+    } ?? 0
   }
 }

@@ -1,25 +1,23 @@
 /// The types, resources and columns of the Kubernetes API, read from the tables in `Generated` when they are first
-/// asked for: some milliseconds, some megabytes.
+/// asked for. All types together take some milliseconds and some megabytes, so each is read on its own.
 package final class Schema: Sendable {
   package static let shared = Schema()
 
-  private let types: [TypeInfo]
-  private let byName: [String: TypeID]
+  private static let reader = TypesReader(typesTable)
+  private static let byName = Dictionary(
+    uniqueKeysWithValues: (0..<reader.count).map { (reader.name(of: $0), TypeID(index: $0)) })
+  private static let columnsByKind = ColumnsReader.read(columnsTable)
+
+  private let types = LazyTable(count: reader.count) { index in reader.type(index) { shared[$0] } }
   private let byKind: KindIndex
   package let resources: [ResourceInfo]
   private let byResource: [GroupVersionResource: Int]
-  private let columnsByKind: [String: [ColumnInfo]]
 
   private init() {
-    types = TypesReader.read(typesTable)
-    var byName: [String: TypeID] = [:]
     var byKind: [GroupVersionKind: TypeID] = [:]
-    byName.reserveCapacity(types.count)
-    for (index, type) in types.enumerated() {
-      byName[type.name] = TypeID(index: index)
-      for kind in type.kinds { byKind[kind] = TypeID(index: index) }
+    for index in 0..<Self.reader.count {
+      for kind in Self.reader.kinds(of: index) { byKind[kind] = TypeID(index: index) }
     }
-    self.byName = byName
     self.byKind = KindIndex(byKind)
     resources = ResourcesReader.read(resourcesTable, byKind)
     var byResource: [GroupVersionResource: Int] = [:]
@@ -29,7 +27,6 @@ package final class Schema: Sendable {
       byResource[name] = index
     }
     self.byResource = byResource
-    columnsByKind = ColumnsReader.read(columnsTable)
   }
 
   /// An ID is only ever given by the schema itself.
@@ -38,13 +35,13 @@ package final class Schema: Sendable {
   package var typeCount: Int { types.count }
 
   /// By its full name, `io.k8s.api.core.v1.Pod`.
-  package func type(named name: String) -> TypeID? { byName[name] }
+  package func type(named name: String) -> TypeID? { Self.byName[name] }
 
   /// Of kinds that stand alone, lists included; of the kinds that every group has (DeleteOptions, WatchEvent, …) too.
   package func type(of kind: GroupVersionKind) -> TypeID? {
     if let type = byKind[kind] { return type }
     guard Self.everyGroups.contains(kind.kind) else { return nil }
-    return byName["io.k8s.apimachinery.pkg.apis.meta.v1." + kind.kind]
+    return Self.byName["io.k8s.apimachinery.pkg.apis.meta.v1." + kind.kind]
   }
 
   private static let everyGroups: Set<String> = [
@@ -56,7 +53,7 @@ package final class Schema: Sendable {
     byResource[name].map { resources[$0] }
   }
 
-  package func columns(of kind: String) -> [ColumnInfo] { columnsByKind[kind] ?? [] }
+  package func columns(of kind: String) -> [ColumnInfo] { Self.columnsByKind[kind] ?? [] }
 }
 
 /// Finds the type of a kind, which each write does several times.
@@ -79,8 +76,10 @@ private final class KindIndex: Sendable {
 struct TableLines: Sequence {
   let text: UnsafeBufferPointer<UInt8>
 
-  init(_ table: StaticString) {
-    text = UnsafeBufferPointer(start: table.utf8Start, count: table.utf8CodeUnitCount)
+  /// `range` counts bytes.
+  init(_ table: StaticString, range: Range<Int>? = nil) {
+    let range = range ?? 0..<table.utf8CodeUnitCount
+    text = UnsafeBufferPointer(start: table.utf8Start + range.lowerBound, count: range.count)
   }
 
   func makeIterator() -> AnyIterator<[String]> {

@@ -1,26 +1,33 @@
 // The tables are ours and committed: a line that can't be read is our own mistake, and traps.
 
 /// Reads the table of types.
-enum TypesReader {
-  private struct Raw {
-    var name: String
-    var kinds: [GroupVersionKind]
-    var lines: [[String]] = []
+struct TypesReader: Sendable {
+  private let table: StaticString
+  /// Where each type's first line begins, and then the end of the table.
+  private let starts: [Int]
+
+  init(_ table: StaticString) {
+    self.table = table
+    let text = TableLines(table).text
+    // A field may be named T too, but its number follows, and not the name of a package.
+    starts =
+      (0..<text.count - 2).filter { at in
+        text[at] == UInt8(ascii: "T") && (at == 0 || text[at - 1] == UInt8(ascii: "\n"))
+          && text[at + 1] == UInt8(ascii: "\t") && text[at + 2] > UInt8(ascii: "9")
+      } + [text.count]
   }
 
-  static func read(_ table: StaticString) -> [TypeInfo] {
-    var raws: [Raw] = []
-    raws.reserveCapacity(1300)
-    for words in TableLines(table) {
-      if words[0] == "T", words.count > 1, words[1].contains(".") {
-        raws.append(Raw(name: "io.k8s." + words[1], kinds: words.dropFirst(2).map(kind)))
-      } else {
-        raws[raws.count - 1].lines.append(words)
-      }
-    }
-    let own = raws.map { $0.lines.filter { !isInlined($0) }.map(field) }
-    return raws.indices.map { type(raws, own, $0) }
+  var count: Int { starts.count - 1 }
+
+  func name(of index: Int) -> String { "io.k8s." + heading(of: index)[1] }
+
+  func kinds(of index: Int) -> [GroupVersionKind] { heading(of: index).dropFirst(2).map(Self.kind) }
+
+  private func lines(of index: Int) -> TableLines {
+    TableLines(table, range: starts[index]..<starts[index + 1])
   }
+
+  private func heading(of index: Int) -> [String] { lines(of: index).makeIterator().next()! }
 
   private static func kind(_ text: String) -> GroupVersionKind {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
@@ -29,21 +36,19 @@ enum TypesReader {
 
   private static func isInlined(_ words: [String]) -> Bool { words.count > 3 && words[3] == "I" }
 
-  private static func type(_ raws: [Raw], _ own: [[FieldInfo]], _ index: Int) -> TypeInfo {
-    let raw = raws[index]
+  /// An inlined message shares its `FieldInfo`s with the type that `inlined` returns for it.
+  func type(_ index: Int, inlined: (TypeID) -> TypeInfo) -> TypeInfo {
     var fields: [FieldInfo] = []
     var layout: [WireField] = []
-    var next = 0
-    for words in raw.lines {
+    for words in lines(of: index).dropFirst() {
       let number = Int(words[1])!
-      if isInlined(words) {
+      if Self.isInlined(words) {
         let inner = Int(words[2].dropFirst())!
         layout.append(WireField(number: number, content: .inlined(TypeID(index: inner), at: fields.count)))
-        fields += flattened(raws, own, inner)
+        fields += inlined(TypeID(index: inner)).fields
       } else {
         layout.append(WireField(number: number, content: .field(fields.count)))
-        fields.append(own[index][next])
-        next += 1
+        fields.append(Self.field(words))
       }
     }
     let ranks = layout.indices.filter { layout[$0].number > 0 }.sorted {
@@ -51,22 +56,8 @@ enum TypesReader {
     }
     let wire = ranks.map { layout[$0] }
     return TypeInfo(
-      name: raw.name, kinds: raw.kinds, fields: fields, wire: wire, layout: layout, ranks: ranks)
-  }
-
-  /// All fields that JSON has of a type.
-  private static func flattened(_ raws: [Raw], _ own: [[FieldInfo]], _ index: Int) -> [FieldInfo] {
-    var fields: [FieldInfo] = []
-    var next = 0
-    for words in raws[index].lines {
-      if isInlined(words) {
-        fields += flattened(raws, own, Int(words[2].dropFirst())!)
-      } else {
-        fields.append(own[index][next])
-        next += 1
-      }
-    }
-    return fields
+      name: name(of: index), kinds: kinds(of: index), fields: fields, wire: wire, layout: layout, ranks: ranks
+    )
   }
 
   private static func field(_ words: [String]) -> FieldInfo {

@@ -63,7 +63,7 @@ package final class FieldInfo: Sendable {
     defaultValue: String?, list: ListSemantics?, isAtomicMap: Bool, patchMerges: Bool, patchRetainsKeys: Bool,
     patchReplaces: Bool, patchMergeKey: String?, number: Int
   ) {
-    self.name = name
+    self.name = Immortal.text(name)
     self.type = type
     self.isRequired = isRequired
     self.isPointer = isPointer
@@ -76,6 +76,7 @@ package final class FieldInfo: Sendable {
     self.patchReplaces = patchReplaces
     self.patchMergeKey = patchMergeKey
     self.number = number
+    Immortal.make(self)
   }
 }
 
@@ -116,15 +117,16 @@ package final class TypeInfo: Sendable {
   ) {
     self.name = name
     self.kinds = kinds
-    self.fields = fields
-    self.wire = wire
-    self.layout = layout
-    self.ranks = ranks
-    alwaysWritten = fields.map(\.isAlwaysWritten)
+    self.fields = Immortal.array(fields)
+    self.wire = Immortal.array(wire)
+    self.layout = Immortal.array(layout)
+    self.ranks = Immortal.array(ranks)
+    alwaysWritten = Immortal.array(fields.map(\.isAlwaysWritten))
     byName = NameIndex(fields.map(\.name))
     var places = [Int16](repeating: -1, count: (wire.last?.number ?? -1) + 1)
     for (place, field) in wire.enumerated() { places[field.number] = Int16(place) }
-    self.places = places
+    self.places = Immortal.array(places)
+    Immortal.make(self)
   }
 
   package func field(_ name: String) -> FieldInfo? { byName[name].map { fields[$0] } }

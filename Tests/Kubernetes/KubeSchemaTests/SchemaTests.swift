@@ -3,10 +3,24 @@ import Testing
 
 @Suite("The tables of the API")
 struct SchemaTests {
+  private final class Element: Sendable {}
+
   private let schema = Schema.shared
 
   private func type(_ name: String) throws -> TypeInfo {
     schema[try #require(schema.type(named: "io.k8s.api." + name))]
+  }
+
+  @Test("a type that threads ask for at once is one object, since its fields are known by their identity")
+  func identity() async {
+    let table = LazyTable(count: 1) { _ in Element() }
+
+    let seen = await withTaskGroup { group in
+      for _ in 0..<8 { group.addTask { ObjectIdentifier(table[0]) } }
+      return await group.reduce(into: Set()) { $0.insert($1) }
+    }
+
+    #expect(seen == [ObjectIdentifier(table[0])])
   }
 
   @Test("a kind leads to its type, a kind that every group has to the same one")
