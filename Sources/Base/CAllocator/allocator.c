@@ -1,4 +1,38 @@
 #include "tern_allocator.h"
 
-/* Where the kernel gives huge pages unasked, an idle API server would take 30 MB more. */
-const char *malloc_conf = "thp:never";
+#include <string.h>
+
+#if __has_include(<jemalloc/jemalloc.h>)
+#include <jemalloc/jemalloc.h>
+#endif
+
+/* Where the kernel gives huge pages unasked, an idle API server would take 30 MB more. Without the background
+ * thread, free pages go back to the system only while a process keeps allocating. */
+#define COMMON_OPTIONS "thp:never,background_thread:true,max_background_threads:1"
+
+/* An older jemalloc would print a warning about this option. */
+#if JEMALLOC_VERSION_MAJOR * 100 + JEMALLOC_VERSION_MINOR >= 503
+#define FEW_CACHED_OBJECTS ",tcache_nslots_small_max:20"
+#else
+#define FEW_CACHED_OBJECTS ""
+#endif
+
+const char *malloc_conf = COMMON_OPTIONS;
+
+/* These roles run on every node or mostly wait, so their memory counts for more than the speed of `malloc`. */
+static const char *const light_roles[] = {
+    "balance", "cloud-controller-manager", "dashboard", "dns", "kubelet", "machine", "node-machine",
+    "node-network", "proxy", "up",
+};
+
+static void choose_options(int count, char **arguments, char **environment) {
+  (void)environment;
+  for (size_t index = 0; count > 1 && index < sizeof light_roles / sizeof *light_roles; index++) {
+    if (strcmp(arguments[1], light_roles[index]) != 0) continue;
+    malloc_conf = COMMON_OPTIONS ",narenas:1,lg_tcache_max:8" FEW_CACHED_OBJECTS;
+  }
+}
+
+/* The libraries' initializers allocate, and only this array runs before them. */
+__attribute__((used, section(".preinit_array"))) static void (*const before_libraries)(int, char **, char **) =
+    choose_options;
