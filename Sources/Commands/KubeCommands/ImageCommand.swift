@@ -14,7 +14,7 @@ struct ImageCommand: ParsableCommand {
 
   struct Import: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Load images into nodes, without a registry.",
+      commandName: "import", abstract: "Load images into nodes, without a registry.",
       discussion: """
         Images keep their names, and stay on a node when it restarts. Kubelets never pull or delete an image whose \
         name begins with localhost/. Other images need a tag other than `latest`, or \
@@ -57,7 +57,8 @@ struct ImageCommand: ParsableCommand {
       var size: String
     }
 
-    static let configuration = CommandConfiguration(abstract: "List the images that nodes have.")
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List the images that nodes have.")
 
     @OptionGroup var targets: ImageTargets
 
@@ -91,7 +92,7 @@ struct ImageCommand: ParsableCommand {
 
   struct Remove: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Remove images from nodes.",
+      commandName: "remove", abstract: "Remove images from nodes.",
       discussion: "Running containers are not affected. It fails if no node has one of the images.")
 
     @Argument(help: ArgumentHelp("Names of images, as in a Pod.", valueName: "image"))

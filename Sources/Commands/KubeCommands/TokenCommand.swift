@@ -80,7 +80,7 @@ struct TokenCommand: AsyncParsableCommand {
 
   struct Create: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Create a token, and print the command that joins a machine with it.",
+      commandName: "create", abstract: "Create a token, and print the command that joins a machine with it.",
       discussion: """
         Also publishes the CA in kube-public/cluster-info, and creates the role bindings with which nodes get and \
         renew their certificates and read Services and other Nodes.
@@ -181,7 +181,8 @@ struct TokenCommand: AsyncParsableCommand {
   }
 
   struct List: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "List the tokens, without their secrets.")
+    static let configuration = CommandConfiguration(
+      commandName: "list", abstract: "List the tokens, without their secrets.")
 
     @OptionGroup var options: Options
 
@@ -200,7 +201,7 @@ struct TokenCommand: AsyncParsableCommand {
 
   struct Delete: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Delete tokens. Machines that have joined with them are not affected.")
+      commandName: "delete", abstract: "Delete tokens. Machines that have joined with them are not affected.")
 
     @Argument(
       help: ArgumentHelp("A token, or its ID: the six characters before the dot.", valueName: "token"))

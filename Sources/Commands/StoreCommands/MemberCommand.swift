@@ -13,7 +13,7 @@ struct MemberCommand: AsyncParsableCommand {
 
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "List the members, as the first endpoint that responds knows them.")
+      commandName: "list", abstract: "List the members, as the first endpoint that responds knows them.")
 
     @OptionGroup var options: MemberOptions
 
@@ -24,7 +24,7 @@ struct MemberCommand: AsyncParsableCommand {
 
   struct Add: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-      abstract: "Add a member, and show how to start it.",
+      commandName: "add", abstract: "Add a member, and show how to start it.",
       discussion: """
         The member votes as soon as it has started and caught up. With --learner, it votes only after \
         `tern member promote`.
@@ -53,7 +53,8 @@ struct MemberCommand: AsyncParsableCommand {
   }
 
   struct Remove: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Remove a member for good.")
+    static let configuration = CommandConfiguration(
+      commandName: "remove", abstract: "Remove a member for good.")
 
     @Argument(help: "The member's name or hexadecimal ID.")
     var member: String
@@ -66,7 +67,8 @@ struct MemberCommand: AsyncParsableCommand {
   }
 
   struct Update: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Change where the peers reach a member.")
+    static let configuration = CommandConfiguration(
+      commandName: "update", abstract: "Change where the peers reach a member.")
 
     @Argument(help: "The member's name or hexadecimal ID.")
     var member: String
@@ -80,7 +82,8 @@ struct MemberCommand: AsyncParsableCommand {
   }
 
   struct Promote: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(abstract: "Make a learner that has caught up a voter.")
+    static let configuration = CommandConfiguration(
+      commandName: "promote", abstract: "Make a learner that has caught up a voter.")
 
     @Argument(help: "The learner's name or hexadecimal ID.")
     var member: String
