@@ -2,11 +2,12 @@ import ClusterControl
 import Host
 import KubeMonitor
 import StoreMonitor
+import Synchronization
 
 /// What a dashboard shows and controls. Any part may be absent.
 ///
 /// Requests read the monitors' latest views, so the number of open pages does not change the cluster's load.
-struct ObservedCluster: Sendable {
+final class ObservedCluster: Sendable {
   /// The response to `GET /api/state`.
   struct State: Encodable {
     /// In Unix milliseconds.
@@ -21,6 +22,7 @@ struct ObservedCluster: Sendable {
   let controls: ClusterControls?
   /// This stream has no elements, and ends with the first request for the state.
   private let firstRequest = AsyncStream.makeStream(of: Void.self)
+  private let wasRequested = Atomic(false)
 
   init(store: StoreMonitor? = nil, kubernetes: KubeMonitor? = nil, controls: ClusterControls? = nil) {
     self.store = store
@@ -30,6 +32,7 @@ struct ObservedCluster: Sendable {
 
   func state(_ query: NodeQuery) -> State {
     firstRequest.continuation.finish()
+    wasRequested.store(true, ordering: .relaxed)
     let control = controls?.view()
     if let control { kubernetes?.setKnownInstances(control.processes.compactMap(Self.instance)) }
     return State(
@@ -39,12 +42,12 @@ struct ObservedCluster: Sendable {
   /// Returns when the task is cancelled, or when the cluster of `tern up` is gone.
   func run() async {
     await withTaskGroup(of: Void.self) { group in
-      if let store { group.addTask { await store.run() } }
+      if let store { group.addTask { await store.run { self.wasRequested.load(ordering: .relaxed) } } }
       if let controls { group.addTask { await controls.run() } }
       if let kubernetes {
         group.addTask {
           // A watch of all pods costs the API servers too much to keep for a page that nobody opens.
-          for await _ in firstRequest.stream {}
+          for await _ in self.firstRequest.stream {}
           if !Task.isCancelled { await kubernetes.run() }
         }
       }

@@ -8,6 +8,7 @@ import Synchronization
 package final class StoreMonitor: Sendable {
   /// The member list is read in every so many rounds.
   private static let roundsPerList = 4
+  private static let roundsSkippedUnwatched = 9
   /// Each attempt with a wrong password costs a member a bcrypt hash.
   private static let pauseAfterRefusal = Duration.seconds(5)
 
@@ -37,8 +38,8 @@ package final class StoreMonitor: Sendable {
   /// The newest view. Its `time` is 0 until the first round has ended.
   package var view: StoreView { state.withLock { $0.view } }
 
-  /// Polls until the task is cancelled.
-  package func run() async {
+  /// Polls until the task is cancelled. Until `isWatched` holds, it polls only often enough for a coarse chart.
+  package func run(isWatched: () -> Bool = { true }) async {
     var probes: [String: MemberProbe] = [:]
     await withDiscardingTaskGroup { polls in
       var round = 0
@@ -58,6 +59,7 @@ package final class StoreMonitor: Sendable {
         endRound()
         try? await Task.sleep(for: interval / 2)
         round += 1
+        for _ in 0..<Self.roundsSkippedUnwatched where !isWatched() { try? await Task.sleep(for: interval) }
       }
     }
     for probe in probes.values { await probe.close() }
