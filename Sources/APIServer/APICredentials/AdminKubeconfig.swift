@@ -36,9 +36,11 @@ struct AdminKubeconfig {
   }
 
   private static func values(of field: String, in text: String) -> [String] {
-    text.split(whereSeparator: \.isNewline).compactMap { line in
-      let words = line.split(separator: " ")
-      return words.count == 2 && words[0] == field + ":" ? String(words[1]) : nil
+    // By bytes, which is many times as fast as by characters: each API server does this every ten seconds.
+    Array(text.utf8).split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.compactMap { line in
+      let words = line.split(separator: UInt8(ascii: " "))
+      guard words.count == 2, words[0].elementsEqual((field + ":").utf8) else { return nil }
+      return String(decoding: words[1], as: UTF8.self)
     }
   }
 

@@ -59,7 +59,10 @@ package struct ClusterCredentials: Sendable {
   ///   - server: The URL that the kubeconfig names, such as `https://127.0.0.1:6443`.
   ///   - hosts: The names and addresses by which clients reach this server.
   ///   - now: Seconds since 1970.
-  package func ensure(server: String, hosts: [String], now: Int64) throws -> [String] {
+  ///   - createsAccountKey: False leaves `sa.key` to the first API server. An RSA key takes up to a second.
+  package func ensure(server: String, hosts: [String], now: Int64, createsAccountKey: Bool = true) throws
+    -> [String]
+  {
     // Servers that start at the same time would each create a CA of their own.
     let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
     defer { if lock >= 0 { close(lock) } }
@@ -69,7 +72,7 @@ package struct ClusterCredentials: Sendable {
     let hasAccountKey = try readKey(accountKeyFile) != nil
     let frontProxy = try readFrontProxy(now: now)
     let ca = try readCA(now: now) ?? createCA("ca", commonName: "kubernetes", for: leaves, now: now)
-    if !hasAccountKey { try write(try PrivateKey.generateRSA2048(), to: accountKeyFile) }
+    if !hasAccountKey, createsAccountKey { try write(try PrivateKey.generateRSA2048(), to: accountKeyFile) }
     return try update(leaves, ca, creates: true, now: now) + updateKubeconfig(server: server)
       + update(frontProxy, createsCA: ca.key != nil, now: now)
   }

@@ -20,6 +20,8 @@ package enum ListeningPorts {
   /// The ports on which a process listens, or nil if /proc does not tell.
   package static func of(process: Int32) -> Set<Int>? {
     guard let files = openFiles(of: process) else { return nil }
+    // To list the sockets, the kernel walks a hash table of all connections, which takes milliseconds.
+    guard files.contains(where: { $0.hasPrefix("socket:") }) else { return [] }
     let tables = ["tcp", "tcp6"].compactMap { try? SmallFile.read("/proc/net/\($0)", limit: 256 << 20) }
     guard !tables.isEmpty else { return nil }
     var ports: Set<Int> = []

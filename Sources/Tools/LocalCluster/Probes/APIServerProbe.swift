@@ -60,7 +60,10 @@ struct APIServerProbe: Sendable {
     guard status == 200 || status == 404 else { throw CommandFailure("\(path): status \(status)") }
   }
 
-  func sample(_ address: Address, after before: APIServerSample? = nil) async -> Outcome {
+  /// Without `readsMetrics` the sample says only whether the server is ready.
+  func sample(_ address: Address, after before: APIServerSample? = nil, readsMetrics: Bool = true) async
+    -> Outcome
+  {
     let ready: HTTPProbe.Response
     do {
       ready = try await probe.get("/readyz", from: address)
@@ -75,7 +78,7 @@ struct APIServerProbe: Sendable {
       return Outcome(
         sample: sample, credentialsError: status?.string(at: "message").escapingControlCharacters)
     }
-    guard let page = try? await probe.get("/metrics", from: address), page.status == 200 else {
+    guard readsMetrics, let page = try? await probe.get("/metrics", from: address), page.status == 200 else {
       return Outcome(sample: sample)
     }
     let metrics = PrometheusText(page.text)

@@ -32,14 +32,14 @@ final class MemberPoller: Sendable {
   var sample: MemberSample? { newest.withLock { $0 } }
 
   /// Polls until the task is cancelled.
-  func watch() -> Task<Void, Never> {
+  func watch(_ pace: PollPace) -> Task<Void, Never> {
     Task.detached { [self] in
       let probe = HTTPProbe(tls: tls)
       defer { probe.close() }
       while !Task.isCancelled {
         let sample = await ask(probe)
         newest.withLock { $0 = sample }
-        try? await Task.sleep(for: .milliseconds(200))
+        try? await Task.sleep(for: pace.pause(usual: .milliseconds(200), isReady: sample?.isHealthy == true))
       }
     }
   }

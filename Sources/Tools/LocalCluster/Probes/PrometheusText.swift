@@ -1,18 +1,21 @@
 /// The values in a page of the Prometheus text format, by name; of a name with labels, the sum.
 struct PrometheusText {
-  private var values: [Substring: Double] = [:]
+  private var values: [ArraySlice<UInt8>: Double] = [:]
 
+  /// It goes by bytes, since splitting a page into characters takes longer than the server takes to write it.
   init(_ page: String) {
-    for line in page.split(separator: "\n") where !line.hasPrefix("#") {
-      let name = line.prefix { $0 != "{" && $0 != " " }
+    let space = UInt8(ascii: " ")
+    for line in Array(page.utf8).split(separator: UInt8(ascii: "\n")) where line.first != UInt8(ascii: "#") {
+      let name = line.prefix { $0 != UInt8(ascii: "{") && $0 != space }
       // A label's value may hold a space, so the number is what follows the closing brace.
-      let rest = line.lastIndex(of: "}").map { line[line.index(after: $0)...] } ?? line[name.endIndex...]
-      guard let number = rest.split(separator: " ").first.flatMap({ Double($0) }) else { continue }
+      let rest = line[(line.lastIndex(of: UInt8(ascii: "}")).map { $0 + 1 } ?? name.endIndex)...]
+      let digits = rest.drop { $0 == space }.prefix { $0 != space }
+      guard let number = Double(String(decoding: digits, as: UTF8.self)) else { continue }
       values[name, default: 0] += number
     }
   }
 
-  subscript(name: String) -> Double? { values[name[...]] }
+  subscript(name: String) -> Double? { values[ArraySlice(name.utf8)] }
 
   /// A count; nil when it is missing or is no whole number that fits.
   func count(_ name: String) -> UInt64? {

@@ -36,7 +36,8 @@ final class APIServerGroup: Sendable {
     do {
       let warnings = try credentials.ensure(
         server: "https://\(configuration.address)",
-        hosts: ClusterCredentials.standardHosts(serviceIPs: serviceIPs) + hosts, now: Timestamp.now().seconds)
+        hosts: ClusterCredentials.standardHosts(serviceIPs: serviceIPs) + hosts, now: Timestamp.now().seconds,
+        createsAccountKey: false)
       for warning in warnings { StandardError.print("warning: \(warning)") }
       firstProbe = try APIServerProbe(credentials: credentials)
     } catch {
@@ -98,8 +99,9 @@ final class APIServerGroup: Sendable {
     ]
   }
 
-  /// Asks each of them twice a second, until the task is cancelled.
-  func watch() -> Task<Void, Never> {
+  /// Asks each of them twice a second, until the task is cancelled. Without a live view it asks only whether they
+  /// are ready.
+  func watch(forLiveView: Bool, _ pace: PollPace) -> Task<Void, Never> {
     Task.detached { [self] in
       var probe = firstProbe
       while !Task.isCancelled {
@@ -108,10 +110,11 @@ final class APIServerGroup: Sendable {
           probe = renewed
         }
         for (index, address) in layout.listening.enumerated() {
-          let outcome = await probe.sample(address, after: outcomes.withLock { $0[index].sample })
+          let before = outcomes.withLock { $0[index].sample }
+          let outcome = await probe.sample(address, after: before, readsMetrics: forLiveView)
           outcomes.withLock { $0[index] = outcome }
         }
-        try? await Task.sleep(for: .milliseconds(500))
+        try? await Task.sleep(for: pace.pause(usual: .milliseconds(500), isReady: unready.isEmpty))
       }
     }
   }

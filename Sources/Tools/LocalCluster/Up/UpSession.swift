@@ -35,6 +35,7 @@ final class UpSession {
   private let restarts: Bool
 
   private var dashboard: LocalDashboard
+  private var announcedURL: String?
   private var overview: Overview
   private var events: [String] = []
   private var selected = 0
@@ -42,6 +43,9 @@ final class UpSession {
   private var restarting: Set<Int> = []
   /// Clients that are started once the API is ready, so that they do not begin with errors and back-off.
   private var deferred: [Int] = []
+  /// For the real nodes among them, which boot meanwhile.
+  private var holds: [BootHold] = []
+  private let pace = PollPace()
   /// A client whose process could not be created.
   private var failedClient: String?
   private var wasReady = false
@@ -98,9 +102,13 @@ final class UpSession {
     for index in missing where index < firstClient && !start(index) {
       return stop(signals, afterFailure: true)
     }
+    bootRealNodes()
     if !isDetached, Terminal.isAvailable { terminal = Terminal() }
-    let groups = [apiServers?.watch(), workloads?.watch(forLiveView: terminal != nil)]
-    let watchers = pollers.map { $0.watch() } + groups.compactMap { $0 }
+    let groups = [
+      apiServers?.watch(forLiveView: terminal != nil, pace),
+      workloads?.watch(forLiveView: terminal != nil, pace),
+    ]
+    let watchers = pollers.map { $0.watch(pace) } + groups.compactMap { $0 }
     defer { for watcher in watchers { watcher.cancel() } }
     let began = Clocks.monotonicNanoseconds()
     while true {
@@ -119,12 +127,21 @@ final class UpSession {
     }
   }
 
+  private func bootRealNodes() {
+    for index in deferred {
+      guard let hold = workloads?.earlyNode(of: servers[index]).flatMap({ BootHold($0) }) else { continue }
+      holds.append(hold)
+      if !start(index) { failedClient = servers[index].name }
+    }
+  }
+
   // MARK: - Polling
 
   private func wait(_ signals: Int32) -> (shouldStop: Bool, pressed: [UInt8]) {
     var waiting = [pollfd(fd: signals, events: Int16(POLLIN), revents: 0)]
     if terminal != nil { waiting.append(pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)) }
-    _ = poll(&waiting, nfds_t(waiting.count), 250)
+    let pause = pace.pause(usual: .milliseconds(250), isReady: wasReady)
+    _ = poll(&waiting, nfds_t(waiting.count), Int32(pause / .milliseconds(1)))
     let shouldStop = !Signals.drain(signals).isEmpty
     guard let terminal, waiting.count == 2, waiting[1].revents != 0 else { return (shouldStop, []) }
     guard let keys = terminal.keys() else { return (true, []) }
@@ -150,7 +167,7 @@ final class UpSession {
       for index in deferred where servers[index].process.state == .notStarted && !start(index) {
         failedClient = servers[index].name
       }
-      deferred = []
+      (deferred, holds) = ([], [])
     }
     if deferred.isEmpty, !isDetached, !state.isFollowing {
       state.isFollowing = true
@@ -158,15 +175,20 @@ final class UpSession {
     }
     let isReady = wasReady || unready.isEmpty
     // A cluster that does not become ready is worth looking at too, but `--detach` would stop it.
-    guard isReady || (!isDetached && now - startTime > Self.dashboardDelay) else { return }
-    let knownURL = dashboard.url
+    let isOverdue = !isDetached && now - startTime > Self.dashboardDelay
+    // The dashboard starts beside the other clients of the API.
+    let isAPIReady = workloads != nil && deferred.isEmpty && apiServers?.hasReadyServer == true
+    guard isReady || isOverdue || isAPIReady else { return }
     if let problem = dashboard.refresh(at: now, restarts: restarts) { note(problem) }
     if !wasReady, isReady, dashboard.isSettled {
       wasReady = true
       for line in welcome() { note(line) }
-    } else if dashboard.url != knownURL, terminal == nil, let line = dashboard.announcement {
+    } else if !wasReady, !isOverdue {
+      return
+    } else if dashboard.url != announcedURL, terminal == nil, let line = dashboard.announcement {
       note(line)
     }
+    announcedURL = dashboard.url
   }
 
   /// `tern failover` and the dashboard start and pause servers too.
@@ -230,7 +252,7 @@ final class UpSession {
     }
     // What a button has stopped, a button can start again.
     if dashboard.url != nil, ended.contains(where: \.wasStoppedByDashboard) { return .keepWaiting }
-    if ended.count + deferred.count >= servers.count, restarting.isEmpty,
+    if servers.indices.allSatisfy({ servers[$0].hasExited || deferred.contains($0) }), restarting.isEmpty,
       !wasReady || (terminal == nil && !restarts)
     {
       return .giveUp("all servers have exited")

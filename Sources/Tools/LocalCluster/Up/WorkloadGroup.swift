@@ -44,6 +44,12 @@ final class WorkloadGroup: Sendable {
   /// Real nodes start only when the simulated ones of an earlier run, which have the same names, are gone.
   var canStart: Bool { runtime.plan == nil || access(credentials.simulatedNodesFile, F_OK) != 0 }
 
+  /// The real node that a server runs, if it may boot before the API is ready.
+  func earlyNode(of server: LocalServer) -> LocalNode? {
+    guard case .containerd(let host, _) = runtime, canStart else { return nil }
+    return server.nodes.map { host.node($0.lowerBound) }
+  }
+
   /// The roles without an active instance, and the processes whose nodes are not all ready.
   var unready: [String] {
     let sample = newest.withLock { $0 }
@@ -75,7 +81,7 @@ final class WorkloadGroup: Sendable {
 
   /// Samples twice a second until the task is cancelled, and less often where a sample takes long. Without
   /// a live view it ends as soon as everything is ready.
-  func watch(forLiveView: Bool) -> Task<Void, Never> {
+  func watch(forLiveView: Bool, _ pace: PollPace) -> Task<Void, Never> {
     Task.detached { [self] in
       var probe: APIServerProbe?
       defer { probe?.close() }
@@ -94,7 +100,9 @@ final class WorkloadGroup: Sendable {
         }
         let hasResponded = newest.withLock { $0 != nil }
         let pause = hasResponded ? (ContinuousClock.now - began) * (unready.isEmpty ? 10 : 3) : .zero
-        try? await Task.sleep(for: min(max(pause, .milliseconds(forLiveView ? 500 : 200)), .seconds(30)))
+        let least = pace.pause(
+          usual: .milliseconds(forLiveView ? 500 : 200), isReady: !hasResponded || unready.isEmpty)
+        try? await Task.sleep(for: min(max(pause, least), .seconds(30)))
       }
     }
   }

@@ -13,10 +13,10 @@ struct WorkloadLayout: Sendable {
   }
 
   static let nodePrefix = "node-"
-  /// It has a /24 for each of 16,384 nodes, and does not overlap the default range of Services.
-  static let podRange = "10.128.0.0/10"
+  /// It has a /24 for each of 32,768 nodes, and does not overlap the default range of Services.
+  static let podRange = "10.128.0.0/9"
   private static let maxSingleNodes = 8
-  /// A process with several nodes has to watch all pods, so there are only a few of them.
+  /// A process with several nodes has to list all pods, so there are only a few of them.
   private static let groups = 4
 
   let roles: [ComponentRole]

@@ -11,6 +11,7 @@ package struct NodeInit {
     var executable: Executable
     var arguments: [String]
     var output = STDERR_FILENO
+    var usesAPI = false
     var process: Int32?
     var startTime: UInt64?
   }
@@ -45,7 +46,7 @@ package struct NodeInit {
       open("/var/log/containerd.log", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o644),
       "open containerd's log")
     let tern = Executable.tern
-    var main = Service(name: "node", executable: tern, arguments: nodeArguments)
+    var main = Service(name: "node", executable: tern, arguments: nodeArguments, usesAPI: true)
     if access(NodeFileSystem.nodeDirectory + "/command", X_OK) == 0 {
       main.executable = Executable(path: NodeFileSystem.nodeDirectory + "/command")
       main.arguments = [tern.path] + nodeArguments
@@ -54,7 +55,7 @@ package struct NodeInit {
       Service(name: "containerd", executable: try Executable("containerd"), arguments: [], output: log),
       Service(
         name: "balancer", executable: tern,
-        arguments: ["balance", "--listen", LocalNode.apiAddress, "--servers", apiServers]),
+        arguments: ["balance", "--listen", LocalNode.apiAddress, "--servers", apiServers], usesAPI: true),
       Service(
         name: images, executable: tern,
         arguments: [
@@ -93,6 +94,9 @@ package struct NodeInit {
       let service = services[index]
       let isImages = service.name == Self.images
       if isImages, access(ContainerdConfiguration.socket, F_OK) != 0 { return }
+      if service.usesAPI, service.startTime == nil, BootHold.exists(at: LocalNode.kubernetesMountPoint) {
+        continue
+      }
       if service.process == nil, service.startTime.map({ now - $0 >= Self.restartInterval }) ?? true {
         services[index].startTime = now
         do {
