@@ -70,6 +70,13 @@ import Testing
     }
   }
 
+  /// One use of a symbol of libFoundation makes every process load it and ICU. `FoundationEssentials` needs neither.
+  @Test func `nothing imports all of Foundation on Linux`() throws {
+    for file in try Repository.swiftFiles(under: "Sources") where file.imports.contains("Foundation") {
+      #expect(file.imports.contains("FoundationEssentials"), "\(file.path) imports Foundation")
+    }
+  }
+
   @Test func `only the module LMDB calls LMDB`() throws {
     for file in try Repository.swiftFiles(under: "Sources") where !file.path.hasPrefix("Sources/Store/LMDB/")
     {

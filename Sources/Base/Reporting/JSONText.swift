@@ -1,4 +1,4 @@
-import Foundation
+import FoundationEssentials
 
 package enum JSONText {
   /// Indented, with sorted fields.

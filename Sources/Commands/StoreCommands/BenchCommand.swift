@@ -1,7 +1,7 @@
 import ArgumentParser
 import CommandSupport
 import EtcdClient
-import Foundation
+import FoundationEssentials
 import Host
 import LoadGenerator
 import NIOCore

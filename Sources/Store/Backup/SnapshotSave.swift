@@ -1,6 +1,6 @@
 import EtcdAPI
 package import EtcdClient
-import Foundation
+import FoundationEssentials
 import HTTP2
 package import Host
 import NIOCore

@@ -1,4 +1,4 @@
-import Foundation
+import Glibc
 import Host
 import PlantedBugs
 
@@ -28,27 +28,37 @@ package enum PlantedBugSearch {
   }
 
   private static func run(_ bug: String, arguments: [String]) throws -> Row {
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/proc/self/exe").resolvingSymlinksInPath()
-    process.arguments = ["simulate", "--planted", bug] + arguments
-    process.environment = ProcessInfo.processInfo.environment.merging(["SWIFT_BACKTRACE": "enable=no"]) { $1 }
-    let output = Pipe()
-    process.standardOutput = output
-    process.standardError = output
     let began = Clocks.monotonicSeconds()
-    try process.run()
-    let text = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
-    process.waitUntilExit()
+    let (text, termination) = try simulate(["--planted", bug] + arguments)
     let row = Row(
-      bug: bug, finder: finder(text, process.terminationReason), seeds: count(text),
+      bug: bug, finder: finder(text, termination), seeds: count(text),
       seconds: Clocks.monotonicSeconds() - began)
     StandardError.print(line(row).joined(separator: "  "))
     return row
   }
 
-  static func finder(_ text: String, _ reason: Process.TerminationReason) -> String? {
+  /// Runs `tern simulate` to its end, and returns all that it has printed.
+  private static func simulate(_ arguments: [String]) throws -> (String, ChildProcess.Termination) {
+    var ends: [Int32] = [-1, -1]
+    guard pipe(&ends) == 0 else {
+      throw CommandFailure("cannot create a pipe: \(String(cString: strerror(errno)))")
+    }
+    defer { close(ends[0]) }
+    let process: Int32
+    do {
+      defer { close(ends[1]) }
+      process = try ChildProcess.start(
+        ["simulate"] + arguments, output: .descriptor(ends[1]), environment: ["SWIFT_BACKTRACE=enable=no"])
+    }
+    let output = SmallFile.readAll(from: ends[0], limit: .max) ?? []
+    var status: Int32 = 0
+    while waitpid(process, &status, 0) < 0, errno == EINTR {}
+    return (String(decoding: output, as: UTF8.self), ChildProcess.Termination(waitStatus: status))
+  }
+
+  static func finder(_ text: String, _ termination: ChildProcess.Termination) -> String? {
     let lines = text.split(separator: "\n")
-    if reason == .uncaughtSignal {
+    if case .signal = termination {
       let fatal = lines.first { $0.contains("Fatal error") || $0.contains("Precondition failed") }
       return "trap: " + (fatal.flatMap { $0.split(separator: ": ").last.map(String.init) } ?? "fatal signal")
     }
@@ -74,7 +84,7 @@ package enum PlantedBugSearch {
     let lines = [["planted bug", "", "seeds", "seconds", "found by"]] + rows.map(line)
     let widths = (0..<5).map { column in lines.map { $0[column].count }.max() ?? 0 }
     let text = lines.map { line in
-      zip(line, widths).map { $0.padding(toLength: $1, withPad: " ", startingAt: 0) }.joined(separator: "  ")
+      zip(line, widths).map { $0 + String(repeating: " ", count: $1 - $0.count) }.joined(separator: "  ")
     }
     let missing = rows.count { $0.finder == nil }
     return text.joined(separator: "\n")

@@ -1,4 +1,5 @@
-import Foundation
+import Glibc
+import Host
 import Testing
 
 @testable import SimulationRunner
@@ -10,14 +11,14 @@ struct PlantedBugSearchTests {
     let text = SimulationReport().text
 
     #expect(PlantedBugSearch.count(text) == "0")
-    #expect(PlantedBugSearch.finder(text, .exit) == nil)
+    #expect(PlantedBugSearch.finder(text, .code(0)) == nil)
   }
 
   @Test("given a violation or a trap, then the invariant or the trap's message is named")
   func found() {
-    #expect(PlantedBugSearch.finder("seed 7: log matching: entry 3 differs\n", .exit) == "log matching")
+    #expect(PlantedBugSearch.finder("seed 7: log matching: entry 3 differs\n", .code(1)) == "log matching")
     #expect(
-      PlantedBugSearch.finder("Log.swift:9: Precondition failed: gap in the log\n", .uncaughtSignal)
+      PlantedBugSearch.finder("Log.swift:9: Precondition failed: gap in the log\n", .signal(SIGILL))
         == "trap: gap in the log")
   }
 }

@@ -80,7 +80,7 @@ package enum SmallFile {
   private static let unsyncableDirectoryCodes: [Int32] = [EACCES, EPERM, EINVAL, EOPNOTSUPP, ENOSYS, EBADF]
 
   /// Reads to the end of the file, or until it has more than `limit` bytes. Returns nil with `errno` set.
-  static func readAll(from descriptor: Int32, limit: Int) -> [UInt8]? {
+  package static func readAll(from descriptor: Int32, limit: Int) -> [UInt8]? {
     var bytes: [UInt8] = []
     var buffer = [UInt8](repeating: 0, count: 16_384)
     while bytes.count <= limit {

@@ -31,9 +31,10 @@ package enum ChildProcess {
     case descriptor(Int32)
   }
 
-  /// `environment` takes the place of the variables of the same names, as `NAME=value`.
+  /// `environment` takes the place of the variables of the same names, as `NAME=value`. `program` is the path of
+  /// another executable to run.
   package static func start(
-    _ arguments: [String], output: Output, environment changed: [String] = []
+    _ arguments: [String], output: Output, environment changed: [String] = [], program: String? = nil
   ) throws(CommandFailure) -> Int32 {
     var actions = posix_spawn_file_actions_t()
     posix_spawn_file_actions_init(&actions)
@@ -60,8 +61,8 @@ package enum ChildProcess {
     let flags = POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | 0x80  // POSIX_SPAWN_SETSID
     posix_spawnattr_setflags(&attributes, Int16(flags))
 
-    let executable = ownExecutable()
-    var argv: [UnsafeMutablePointer<CChar>?] = (["tern"] + arguments).map { strdup($0) } + [nil]
+    let executable = program ?? ownExecutable()
+    var argv: [UnsafeMutablePointer<CChar>?] = ([program ?? "tern"] + arguments).map { strdup($0) } + [nil]
     var environment = changed.map { strdup($0) } + inherited(except: changed) + [nil]
     defer { for text in argv + environment { free(text) } }
     var process: pid_t = 0

@@ -1,5 +1,5 @@
 import EtcdClient
-import Foundation
+import FoundationEssentials
 import Host
 
 #if canImport(Glibc)
@@ -14,7 +14,7 @@ struct EtcdTarget: TargetCluster {
   private let executable: String
   private let directory: String
   private let peerPorts: [Int]
-  private var processes: [String: Process] = [:]
+  private var processes: [String: Int32] = [:]
 
   /// Starts them. `executable` nil: `etcd` from PATH.
   init(executable: String?) throws {
@@ -24,7 +24,7 @@ struct EtcdTarget: TargetCluster {
           + "Install it (Debian: apt-get install etcd-server) or give its path with --etcd.")
     }
     self.executable = found
-    directory = NSTemporaryDirectory() + "tern-failover-etcd-\(getpid())"
+    directory = URL.temporaryDirectory.appending(path: "tern-failover-etcd-\(getpid())").path
     let ports = try Self.freePorts(6)
     peerPorts = Array(ports[3...])
     members = ["a", "b", "c"].enumerated().map { ($1, Endpoint(host: "127.0.0.1", port: ports[$0])) }
@@ -35,8 +35,7 @@ struct EtcdTarget: TargetCluster {
   var store: StoreAccess { StoreAccess(endpoints: members.map(\.endpoint)) }
 
   func process(of member: String) -> Int32? {
-    guard let process = processes[member], process.isRunning else { return nil }
-    return process.processIdentifier
+    processes[member].flatMap { waitpid($0, nil, WNOHANG) == 0 ? $0 : nil }
   }
 
   func logFile(of member: String) -> String { "\(directory)/\(member).log" }
@@ -45,31 +44,20 @@ struct EtcdTarget: TargetCluster {
     guard let index = members.firstIndex(where: { $0.name == member }) else { return }
     let client = "http://\(members[index].endpoint)"
     let peers = members.indices.map { "\(members[$0].name)=http://127.0.0.1:\(peerPorts[$0])" }
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: executable)
-    process.arguments = [
+    let arguments = [
       "--name", member, "--data-dir", "\(directory)/\(member)", "--listen-client-urls", client,
       "--advertise-client-urls", client, "--listen-peer-urls", "http://127.0.0.1:\(peerPorts[index])",
       "--initial-advertise-peer-urls", "http://127.0.0.1:\(peerPorts[index])",
       "--initial-cluster", peers.joined(separator: ","), "--initial-cluster-token", directory,
     ]
-    let log = logFile(of: member)
-    if !FileManager.default.fileExists(atPath: log) {
-      _ = FileManager.default.createFile(atPath: log, contents: nil)
-    }
-    let output = try FileHandle(forWritingTo: URL(fileURLWithPath: log))
-    try output.seekToEnd()
-    process.standardOutput = output
-    process.standardError = output
-    process.standardInput = FileHandle.nullDevice
-    try process.run()
-    processes[member] = process
+    processes[member] = try ChildProcess.start(
+      arguments, output: .appended(to: logFile(of: member)), program: executable)
   }
 
   func remove() {
-    for process in processes.values where process.isRunning {
-      kill(process.processIdentifier, SIGKILL)
-      process.waitUntilExit()
+    for process in processes.keys.compactMap(process(of:)) {
+      kill(process, SIGKILL)
+      waitpid(process, nil, 0)
     }
     try? FileManager.default.removeItem(atPath: directory)
   }
