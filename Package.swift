@@ -52,7 +52,12 @@ func cLibrary(_ name: String, in group: Group, links: [LinkerSetting] = [], excl
 
 func executable(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
   .executableTarget(
-    name: name, dependencies: dependencies, path: "Sources/Commands/\(name)", swiftSettings: strict)
+    name: name, dependencies: dependencies, path: "Sources/Commands/\(name)", swiftSettings: strict,
+    linkerSettings: [
+      .unsafeFlags(
+        ["-Xclang-linker", "--config=\(Context.packageDirectory)/packaging/linker.cfg"],
+        .when(configuration: .release))
+    ])
 }
 
 func tests(
