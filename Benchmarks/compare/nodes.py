@@ -85,11 +85,13 @@ def compare(report: Report, pods: int, rest: float) -> None:
         used = [(cpu_seconds(cluster, node) - before[node]) / rest * 1000 for node in NODES]
         add(f"{pods} pods at rest: kubelet and proxy, millicores", used)
         for service in SERVICES:
+            add(f"{pods} pods: {service}, PSS MiB", [mebibytes(cluster, n, service, "Pss") for n in NODES])
             add(
                 f"{pods} pods: {service}, resident MiB",
                 [mebibytes(cluster, n, service, "Rss") for n in NODES],
             )
-        for kind, name, target in [("Rss", "resident", "≤ 0.33"), ("Anonymous", "anonymous", "")]:
+        kinds = [("Pss", "PSS", "≤ 0.33"), ("Rss", "resident", ""), ("Anonymous", "anonymous", "")]
+        for kind, name, target in kinds:
             totals = [sum(mebibytes(cluster, node, each, kind) for each in SERVICES) for node in NODES]
             add(f"{pods} pods: both, {name} MiB", totals, target)
 

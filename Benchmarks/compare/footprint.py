@@ -1,0 +1,158 @@
+#!/usr/bin/env python3
+"""What the example cluster of `tern up` takes with real nodes: time to a first pod, memory and CPU at rest.
+
+Prints two tables; docs/benchmarks.md has the method. It needs root, and all its traffic stays in network
+namespaces of its own. TERN in the environment names the program's file.
+"""
+
+import argparse
+import contextlib
+import dataclasses
+import datetime
+import json
+import os
+import pathlib
+import re
+import statistics
+import time
+from http.client import HTTPSConnection
+from typing import Any
+
+from workloads import ROOT, Report, Row
+
+# isort: split
+# Importing `workloads` has put Tests/Integration on the path.
+import real_nodes  # type: ignore[import-not-found]
+
+PODS = "/api/v1/namespaces/default/pods"
+# The processes of containerd and of the pod, which are the same under any Kubernetes.
+RUNTIME = "not Tern"
+
+
+@dataclasses.dataclass
+class Usage:
+    """Of all processes of one role."""
+
+    processes: int = 0
+    proportional_mebibytes: float = 0
+    anonymous_mebibytes: float = 0
+    millicores: float = 0
+
+
+class ExampleCluster(real_nodes.RealCluster):  # type: ignore[misc]
+    """Without a cluster.conf, `tern up` runs the example. Entering it only creates the host."""
+
+    def write_configuration(self) -> None:
+        pass
+
+    def up(self) -> str:
+        return ""
+
+
+def start(cluster: Any) -> tuple[float, float]:
+    """The seconds until `tern up --detach` returns, and until a pod that is created then is ready."""
+    container = {"name": "web", "image": real_nodes.DEMO, "imagePullPolicy": "IfNotPresent"}
+    pod = {"metadata": {"name": "first"}, "spec": {"containers": [container]}}
+    started = time.monotonic()
+    output = cluster.tern("up", "--detach")
+    returned = time.monotonic()
+    assert "3 nodes are ready" in output, output
+    # The API refuses pods until the namespace has its service account.
+    real_nodes.wait_for(lambda: cluster.api("POST", PODS, pod)[0] == 201, interval=0.02)
+    context = real_nodes.administrator(cluster.credentials)
+    with (
+        cluster.network(),
+        contextlib.closing(HTTPSConnection("127.0.0.1", 6443, timeout=60, context=context)) as watch,
+    ):
+        watch.request("GET", f"{PODS}?watch=true")
+        next(line for line in watch.getresponse() if real_nodes.is_ready(json.loads(line)["object"]))
+    return returned - started, time.monotonic() - started
+
+
+def roles(cluster: Any) -> dict[int, str]:
+    """The subcommand of each process below the host's process 1."""
+
+    def children(process: int) -> list[int]:
+        files = pathlib.Path(f"/proc/{process}/task").glob("*/children")
+        return [int(child) for file in files for child in file.read_text().split()]
+
+    result = {}
+    pending = children(children(cluster.host.pid)[0])
+    while pending:
+        process = pending.pop()
+        # A program that has only done one job may be gone by now.
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            pending += children(process)
+            is_tern = os.path.samefile(f"/proc/{process}/exe", cluster.binary)
+            arguments = pathlib.Path(f"/proc/{process}/cmdline").read_text().split("\0")
+            result[process] = arguments[1] if is_tern else RUNTIME
+    return result
+
+
+def cpu_seconds(process: int) -> float:
+    """By the process's CPU clock, which is finer than the ticks in /proc (clock_getcpuclockid(3))."""
+    return time.clock_gettime((~process << 3) | 2)
+
+
+def at_rest(cluster: Any, seconds: float) -> dict[str, Usage]:
+    processes = roles(cluster)
+    before = {process: cpu_seconds(process) for process in processes}
+    time.sleep(seconds)
+    used = {process: cpu_seconds(process) - before[process] for process in processes}
+    result: dict[str, Usage] = {}
+    for process, role in sorted(processes.items()):
+        rollup = pathlib.Path(f"/proc/{process}/smaps_rollup").read_text()
+        kibibytes = dict(re.findall(r"^(\w+):\s+(\d+) kB", rollup, re.MULTILINE))
+        usage = result.setdefault(role, Usage())
+        usage.processes += 1
+        usage.proportional_mebibytes += int(kibibytes["Pss"]) / 1024
+        usage.anonymous_mebibytes += int(kibibytes["Anonymous"]) / 1024
+        usage.millicores += used[process] / seconds * 1000
+    return result
+
+
+def table(usages: dict[str, Usage]) -> str:
+    lines = [f"{'':26}processes  PSS MiB  anonymous  millicores"]
+    for role, usage in sorted(usages.items(), key=lambda item: item[0] == RUNTIME):
+        lines.append("{:26}{:9}{:9.1f}{:11.1f}{:12.1f}".format(role, *dataclasses.astuple(usage)))
+    return "\n".join(lines)
+
+
+def measure(starts: int, settle: float, rest: float) -> tuple[Report, dict[str, Usage]]:
+    times = []
+    for index in range(starts):
+        with ExampleCluster() as cluster:
+            times.append(start(cluster))
+            if index == starts - 1:
+                time.sleep(settle)
+                usages = at_rest(cluster, rest)
+    own = [usage for role, usage in usages.items() if role != RUNTIME]
+    report = Report()
+    report.add(Row("tern up --detach returns, s", statistics.median(up for up, _ in times)))
+    report.add(Row("a first pod is ready, s", statistics.median(pod for _, pod in times), target="≤ 3"))
+    report.add(Row("Tern's processes", sum(usage.processes for usage in own)))
+    report.add(Row("their PSS, MiB", sum(usage.proportional_mebibytes for usage in own), target="≤ 250"))
+    report.add(Row("their CPU at rest, millicores", sum(usage.millicores for usage in own), target="≤ 50"))
+    return report, usages
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--quick", action="store_true", help="one start, and 3 s at rest")
+    given = parser.parse_args()
+    if obstacle := real_nodes.obstacle():
+        print(f"footprint: skipped: {obstacle}")
+        return
+    started = datetime.datetime.now()
+    report, usages = measure(1, 1, 3) if given.quick else measure(3, 15, 20)
+    print(f"the example cluster on {os.cpu_count()} cores\n\n{table(usages)}\n\n{report.table()}")
+    file = ROOT / f"Benchmarks/results/footprint-{started:%Y%m%d-%H%M%S}.json"
+    file.parent.mkdir(exist_ok=True)
+    rows = [dataclasses.asdict(row) for row in report.rows]
+    by_role = {role: dataclasses.asdict(usage) for role, usage in usages.items()}
+    file.write_text(json.dumps({"rows": rows, "roles": by_role}, indent=1))
+    print(f"\nwritten: {os.path.relpath(file)}")
+
+
+if __name__ == "__main__":
+    main()
