@@ -57,16 +57,12 @@ def cpu_seconds(process: str) -> float:
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--nodes", type=int, default=5000)
-    parser.add_argument("--quick", action="store_const", const=500, dest="nodes", help="500 nodes")
-    parser.add_argument("--seconds", type=int, default=60, help="with pings, and as many without")
-    arguments = parser.parse_args()
-    clients, period = arguments.nodes * CLIENTS_PER_NODE, arguments.seconds / PERIODS
+def measure(nodes: int, seconds: int, has_pings: bool) -> tuple[float, float, int]:
+    """Returns the server's CPU seconds with pings and without, and the number of pings."""
+    clients, period = nodes * CLIENTS_PER_NODE, seconds / PERIODS
     with_pings, without, pings = 0.0, 0.0, 0
     with up_cluster.up("--dashboard=off") as cluster:
-        cluster.add_nodes(4, arguments.nodes, lease="40s")
+        cluster.add_nodes(4, nodes, lease="40s")
         configuration = tomllib.loads((cluster.masters.directory / "cluster.conf").read_text())
         port = int(configuration["kubernetes"]["replicas"][0].rpartition(":")[2])
         server = (cluster.data / "apiserver-1/tern.pid").read_text().strip()
@@ -74,13 +70,35 @@ def main() -> None:
         _, pace = ping(port, clients, 150)
         for _ in range(PERIODS):
             start = cpu_seconds(server)
-            pings += ping(port, clients, period, pace)[0]
+            if has_pings:
+                pings += ping(port, clients, period, pace)[0]
             middle = cpu_seconds(server)
             time.sleep(period)
             with_pings, without = with_pings + middle - start, without + cpu_seconds(server) - middle
+    return with_pings, without, pings
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--nodes", type=int, default=5000)
+    parser.add_argument("--quick", action="store_const", const=500, dest="nodes", help="500 nodes")
+    parser.add_argument("--seconds", type=int, default=60, help="with pings, and as many without")
+    parser.add_argument("--release", help="the program's file of 0.2.0, which has no pings, for a third row")
+    arguments = parser.parse_args()
+
+    def row(name: str, used: float, count: int) -> None:
+        print(
+            f"| {name} | {used / arguments.seconds * 1000:.0f} | {count / arguments.seconds:.0f} |",
+            flush=True,
+        )
+
+    with_pings, without, pings = measure(arguments.nodes, arguments.seconds, has_pings=True)
     print("| API server | Millicores | Pings a second |\n|---|--:|--:|")
-    for name, used, count in ("With pings", with_pings, pings), ("Without", without, 0):
-        print(f"| {name} | {used / arguments.seconds * 1000:.0f} | {count / arguments.seconds:.0f} |")
+    row("With pings", with_pings, pings)
+    row("Without", without, 0)
+    if arguments.release:
+        os.environ["TERN"] = arguments.release
+        row("0.2.0", measure(arguments.nodes, arguments.seconds, has_pings=False)[1], 0)
 
 
 if __name__ == "__main__":

@@ -54,9 +54,7 @@ def processes(cluster):
 
 def complaints(cluster):
     logs = cluster.hosts.run(machines(cluster), "cat /var/log/tern.log")
-    return re.findall(
-        r".*(?:expired|Unauthorized|cannot renew (?!the Lease)|cannot reload|cannot follow the cl).*", logs
-    )
+    return re.findall(r".*(?:expired|Unauthorized|cannot renew|cannot reload|cannot follow the cl).*", logs)
 
 
 def expect_all_components_to_work(cluster):

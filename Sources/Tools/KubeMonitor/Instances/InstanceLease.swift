@@ -14,6 +14,8 @@ internal import PKI
 package struct InstanceLease: Sendable {
   private static let durationSeconds = 10
   private static let renewPeriod = Duration.seconds(3)
+  /// A component starts beside its API server, so its first attempts fail until that server is ready.
+  private static let failuresAtStart = 20
 
   let key: ObjectKey
   private let identity: String
@@ -43,7 +45,7 @@ package struct InstanceLease: Sendable {
 
   static func prefix(for election: String) -> String { election + "." }
 
-  /// Renews the Lease until the task is cancelled. `onFailure` is called for the first of the failures in a row.
+  /// Renews the Lease until the task is cancelled. `onFailure` is called once for the failures in a row.
   package func run(config: KubeConfig, userAgent: String, onFailure: (String) -> Void) async {
     var client: KubeClient
     do throws(KubeConfigError) {
@@ -54,14 +56,16 @@ package struct InstanceLease: Sendable {
     defer { client.close() }
     client.userAgent = userAgent
     client.timeout = Self.renewPeriod
-    var isFailing = false
+    var (failures, tolerated) = (0, Self.failuresAtStart)
     while !Task.isCancelled {
       do throws(APIStatus) {
         try await renew(with: client)
-        isFailing = false
+        (failures, tolerated) = (0, 0)
       } catch {
-        if !isFailing, !Task.isCancelled { onFailure("cannot renew the Lease \(key): \(error.message)") }
-        isFailing = true
+        if failures == tolerated, !Task.isCancelled {
+          onFailure("cannot renew the Lease \(key): \(error.message)")
+        }
+        failures += 1
       }
       try? await Task.sleep(for: Self.renewPeriod)
     }
