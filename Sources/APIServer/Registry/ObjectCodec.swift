@@ -18,7 +18,7 @@ internal import Strategies
 package final class ObjectCodec: Sendable {
   package let storedAs: GroupVersionKind
   package let resource: GroupResource
-  private let served: ServedResource
+  let served: ServedResource
   private let custom: CustomVersion?
   private let isText: Bool
 

@@ -4,6 +4,8 @@ package import KubeStorage
 /// The operations on one resource's objects that the verbs need. Each write is a single transaction, and may be
 /// retried only when it is known to have had no effect.
 package protocol Storage: Sendable {
+  /// Tells the stores of one API server apart. A transaction can compare only keys of its own store.
+  var storeIndex: Int { get }
   /// Returns the latest version of the object, by a linearizable read.
   func get(_ key: String) async throws(APIStatus) -> StoredObject?
   /// Returns the object from this server's cache. It may be stale; a write that starts from it finds that out
@@ -21,5 +23,6 @@ package protocol Storage: Sendable {
 }
 
 extension Storage {
+  package var storeIndex: Int { 0 }
   package func isStale(_ key: String) async throws(APIStatus) -> Bool { false }
 }

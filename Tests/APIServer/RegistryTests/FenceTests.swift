@@ -5,8 +5,9 @@ import KubeAccess
 import KubeObject
 import KubeSchema
 import KubeStorage
-import Registry
 import Testing
+
+@testable import Registry
 
 private struct AdmitAll: AdmissionSteps {
   func mutate(_ object: inout JSONValue, _ request: AdmissionRequest) {}
@@ -18,13 +19,14 @@ private struct AdmitAll: AdmissionSteps {
 
   private let storage = MemoryStorage()
   private let known = FenceRevisions()
+  private let environment: RegistryEnvironment
   private let served: ServedResource
   private let registry: Registry
   private let leases: Registry
   private let user = UserInfo(name: "jane", groups: [])
 
   init() throws {
-    let environment = RegistryEnvironment(
+    environment = RegistryEnvironment(
       now: { Timestamp(seconds: 0) }, makeUID: { "uid" }, random: { _ in 0 }, admission: AdmitAll())
     let leaseInfo = try #require(Schema.shared.resources.first { $0.resource == "leases" })
     served = ServedResource(try #require(Schema.shared.resources.first { $0.resource == "configmaps" }))
@@ -52,7 +54,8 @@ private struct AdmitAll: AdmissionSteps {
   private func scope(_ name: String) -> ObjectScope { ObjectScope(served, namespace: "b", name: name) }
 
   /// Returns the code of the failure, or nil.
-  private func create(_ name: String, _ fence: WriteFence) async -> Int? {
+  private func create(_ name: String, _ fence: WriteFence, in other: MemoryStorage? = nil) async -> Int? {
+    let registry = other.map { Registry(served, storage: $0, environment: environment) } ?? registry
     var options = WriteOptions()
     options.fence = fence
     let object: JSONValue = ["apiVersion": "v1", "kind": "ConfigMap", "metadata": ["name": .string(name)]]
@@ -95,5 +98,59 @@ private struct AdmitAll: AdmissionSteps {
     #expect(deletion?.reason == "LeaseLost")
     #expect(storage.get(scope("x").key) == nil)
     #expect(storage.get(scope("y").key) != nil)
+  }
+
+  @Test("given objects in another store than the Lease, then the leader writes across renewals")
+  func otherStore() async throws {
+    let other = MemoryStorage(storeIndex: 1)
+    let first = await create("x", try hold("a", term: 0), in: other)
+
+    let second = await create("y", try hold("a", term: 0), in: other)
+
+    #expect(first == nil && second == nil)
+    #expect(other.get(scope("y").key) != nil && storage.get(scope("y").key) == nil)
+  }
+
+  @Test("given objects in another store, when the cache shows a takeover, then the old leader is refused")
+  func takeoverInCache() async throws {
+    let other = MemoryStorage(storeIndex: 1)
+    let old = try hold("a", term: 0)
+    #expect(await create("x", old, in: other) == nil)
+
+    try hold("b", term: 1)
+
+    #expect(await create("y", old, in: other) == 412)
+    #expect(other.get(scope("y").key) == nil)
+  }
+
+  @Test(
+    "given objects in another store and a stale cache, when the successor writes, then the old leader is refused"
+  )
+  func takeoverInRecord() async throws {
+    let other = MemoryStorage(storeIndex: 1)
+    let old = try hold("a", term: 0)
+    #expect(await create("x", old, in: other) == nil)
+    storage.freezeCache()
+
+    let new = try hold("b", term: 1)
+    #expect(await create("y", new, in: other) == nil)
+
+    #expect(await create("z", old, in: other) == 412)
+    #expect(other.get(scope("z").key) == nil)
+    #expect(await create("z", new, in: other) == nil)
+  }
+
+  @Test(
+    "given a leader that stalls after confirming its term, then it does not replace its successor's record")
+  func stalledRecord() async throws {
+    let other = MemoryStorage(storeIndex: 1)
+    let stalled = FenceRecord(
+      try hold("a", term: 0).fence, leaseKey: Self.leaseKey, prefix: "/registry/leases")
+    let new = try hold("b", term: 1)
+
+    let revision = try await stalled.establish(in: other) { _ = await create("y", new, in: other) }
+
+    #expect(revision == nil)
+    #expect(other.get(stalled.key)?.value == Array(new.fence.headerValue.utf8))
   }
 }

@@ -13,6 +13,9 @@ final class MemoryStorage: Storage {
   }
 
   private let state = Mutex(State())
+  let storeIndex: Int
+
+  init(storeIndex: Int = 0) { self.storeIndex = storeIndex }
 
   /// From now on each write takes effect and then fails with an unknown outcome.
   func loseResponses() { state.withLock { $0.losesResponses = true } }

@@ -24,7 +24,11 @@ final class EncryptionComponents: ServerExtension {
     file = try WatchedFiles([path]) { contents in
       try CredentialsError.parsing(path) { try contents[path].map(EncryptionConfiguration.init) ?? .init() }
     }
-    context.objects.configure(file.value)
+    configure(file.value)
+  }
+
+  private func configure(_ configuration: EncryptionConfiguration) {
+    for store in context.stores { store.objects.configure(configuration) }
   }
 
   func run() async {
@@ -32,7 +36,7 @@ final class EncryptionComponents: ServerExtension {
     var file = file
     while (try? await Task.sleep(for: .seconds(1))) != nil {
       do {
-        guard try file.poll(apply: context.objects.configure) else { continue }
+        guard try file.poll(apply: configure) else { continue }
         reloads.withLock { $0.successes += 1 }
         context.logger.notice("reloaded the encryption configuration")
       } catch {

@@ -133,14 +133,17 @@ final class FitnessMonitor: ServerExtension {
         state.fitness.recordSuccess(of: .caches, startedAt: start, at: now)
         return (now, state.fitness.needsAllCaches, state.probes.revision)
       }
-      let chosen = needsAll ? context.handlers.current.caches : nextCache(&turns, behind: revision)
+      let chosen = needsAll ? caches : nextCache(&turns, behind: revision)
       check = CacheCheck(caches: chosen, revision: revision, startedAt: now)
     }
     for cache in check.caches where cache.isBehind(check.revision) { await cache.requestProgress() }
   }
 
+  /// Only the caches of the main store can be compared with its revision.
+  private var caches: [StoreCache] { context.handlers.current.caches(of: context.stores[0]) }
+
   private func nextCache(_ turns: inout [StoreCache], behind revision: Int64) -> [StoreCache] {
-    if turns.isEmpty { turns = context.handlers.current.caches }
+    if turns.isEmpty { turns = caches }
     while let cache = turns.popLast() {
       if cache.isBehind(revision) { return [cache] }
     }

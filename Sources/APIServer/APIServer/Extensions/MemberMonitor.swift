@@ -4,16 +4,20 @@ internal import KubeStorage
 internal import Logging
 internal import Metrics
 
-/// Pings the store's members, and leaves one that falls silent.
+/// Pings the members of each store, and leaves one that falls silent.
 struct MemberMonitor: ServerExtension {
-  private let endpoints: [String]
-  private let monitor: PeerMonitor
+  /// That of the main store is the first.
+  private let monitors: [(endpoints: [Endpoint], monitor: PeerMonitor)]
 
-  init(_ context: ServerContext) {
-    let stores = context.options.stores
-    endpoints = stores.map(\.description)
-    monitor = PeerMonitor(stores.map { .init(host: $0.host, port: $0.port) }, settings: .init(isUrgent: true))
-    monitor.addObserver { [store = context.store, logger = context.logger, endpoints] change in
+  init(_ stores: [ConnectedStore], logger: Logger) {
+    monitors = stores.map { ($0.endpoints, Self.monitor(of: $0, logger: logger)) }
+  }
+
+  private static func monitor(of store: ConnectedStore, logger: Logger) -> PeerMonitor {
+    let endpoints = store.endpoints
+    let monitor = PeerMonitor(
+      endpoints.map { .init(host: $0.host, port: $0.port) }, settings: .init(isUrgent: true))
+    monitor.addObserver { [store = store.client] change in
       switch change {
       case .failed(let index):
         store.abandonMember(index)
@@ -22,17 +26,20 @@ struct MemberMonitor: ServerExtension {
         logger.info("a member responds again", metadata: ["endpoint": "\(endpoints[index])"])
       }
     }
+    return monitor
   }
 
-  /// False while most members are silent. The store then has no quorum, or this server is cut off from it.
-  var hasMajority: Bool { monitor.suspectedCount * 2 <= endpoints.count }
+  /// False while most members of the main store are silent. It then has no quorum, or this server is cut off from it.
+  var hasMajority: Bool { monitors[0].monitor.suspectedCount * 2 <= monitors[0].endpoints.count }
 
   func writeMetrics(into text: inout MetricText) {
     let name = "tern_store_failure_timeout_seconds"
     text.family(name, .gauge, "Silence after which the API server leaves a member that responds to pings.")
-    for (index, endpoint) in endpoints.enumerated() {
-      guard let timeout = monitor.timeout(of: index) else { continue }
-      text.sample(name, "endpoint=\"\(MetricText.escaped(endpoint))\"", timeout / .seconds(1))
+    for (endpoints, monitor) in monitors {
+      for (index, endpoint) in endpoints.enumerated() {
+        guard let timeout = monitor.timeout(of: index) else { continue }
+        text.sample(name, "endpoint=\"\(MetricText.escaped(endpoint.description))\"", timeout / .seconds(1))
+      }
     }
   }
 }

@@ -14,9 +14,9 @@ internal import WatchCache
 /// Builds the handler of each served resource. Caches are shared by all versions of a resource, and
 /// live on while the catalog changes.
 final class HandlerBuilder: Sendable {
-  typealias MakeCache = @Sendable (_ prefix: String, StoredAttributes) -> any ResourceCache
+  typealias MakeCache = @Sendable (any ObjectStore, _ prefix: String, StoredAttributes) -> any ResourceCache
 
-  private let store: any ObjectStore
+  private let stores: [ConnectedStore]
   private let storePrefix: String
   private let environment: RegistryEnvironment
   private let allocator: any ServiceAllocator
@@ -32,13 +32,15 @@ final class HandlerBuilder: Sendable {
 
   /// By storage prefix.
   private let caches = Mutex<[String: Known]>([:])
+  private let builtInHandlers = Mutex<[GroupVersionResource: ResourceHandler]>([:])
 
   init(
-    store: any ObjectStore, storePrefix: String, environment: RegistryEnvironment,
+    stores: [ConnectedStore], storePrefix: String, environment: RegistryEnvironment,
     allocator: any ServiceAllocator, additional: [ServedResource] = [], makeCache: @escaping MakeCache
   ) {
-    builtIn = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) } + additional
-    self.store = store
+    let usual = ServedCatalog.usual(Schema.shared.resources).map { ServedResource($0) }
+    builtIn = (usual + additional).map { Self.relocated($0, under: storePrefix).immortal }
+    self.stores = stores
     self.storePrefix = storePrefix
     self.environment = environment
     self.allocator = allocator
@@ -48,11 +50,11 @@ final class HandlerBuilder: Sendable {
   /// Outdated caches stop last, because `table` sends requests to them until its handlers are replaced.
   func serve(custom: [ServedResource], in table: HandlerTable) {
     let custom = custom.filter { !isBuiltIn($0) }
-    let catalog = ServedCatalog(builtIn: builtIn.map(relocated), custom: custom.map(relocated))
+    let catalog = ServedCatalog(builtIn: builtIn, custom: custom.map(relocated))
     let all = catalog.groups.flatMap { $0.versions.flatMap(\.resources) }
     let stored = Dictionary(grouping: all, by: \.storagePrefix).mapValues(Self.fields)
     let previous = caches.withLock { $0 }
-    let handlers = all.map { handler($0, stored[$0.storagePrefix] ?? []) }
+    let handlers = all.map { lastingHandler($0, stored[$0.storagePrefix] ?? []) }
     table.replace(HandlerTable.State(catalog: catalog, handlers: handlers))
     let current = caches.withLock { $0 }
     for (prefix, known) in previous where known.specHash != current[prefix]?.specHash {
@@ -67,7 +69,7 @@ final class HandlerBuilder: Sendable {
     let served = relocated(custom)
     return (
       served,
-      Registry(served, storage: CachedStorage(store: store, cache: NoCache()), environment: environment)
+      Registry(served, storage: CachedStorage(stores[0], cache: NoCache()), environment: environment)
     )
   }
 
@@ -82,8 +84,10 @@ final class HandlerBuilder: Sendable {
     return versions.flatMap { SelectableFields.of($0).fields }.filter { names.insert($0.name).inserted }
   }
 
+  private func relocated(_ served: ServedResource) -> ServedResource { Self.relocated(served, under: storePrefix) }
+
   /// The tables have upstream's usual prefix.
-  private func relocated(_ served: ServedResource) -> ServedResource {
+  private static func relocated(_ served: ServedResource, under storePrefix: String) -> ServedResource {
     guard served.storagePrefix.hasPrefix("/registry") else { return served }
     return served.stored(under: storePrefix + served.storagePrefix.dropFirst("/registry".utf8.count))
   }
@@ -100,19 +104,30 @@ final class HandlerBuilder: Sendable {
 
   func stop() { drop(except: []) }
 
+  /// No CRD changes a built-in resource, so its handler is made once and never freed.
+  private func lastingHandler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
+    guard served.custom == nil else { return handler(served, fields) }
+    if let known = builtInHandlers.withLock({ $0[served.name] }) { return known }
+    let made = handler(served, fields)
+    for part in [made, made.registry, made.registry.codec] as [AnyObject] { Immortal.make(part) }
+    builtInHandlers.withLock { $0[served.name] = made }
+    return made
+  }
+
   private func handler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
     let selectable = SelectableFields.of(served)
     let attributes = StoredAttributes(served: served, fields: fields)
     let specHash: Int? = served.custom?.specHash
+    let store = stores.first { $0.prefixes.contains(served.storagePrefix) } ?? stores[0]
     let cache = caches.withLock { (caches) -> any ResourceCache in
       guard served.isStored else { return NoCache() }
       if let known = caches[served.storagePrefix], known.specHash == specHash { return known.cache }
-      let made = makeCache(served.storagePrefix + "/", attributes)
+      let made = makeCache(store.objects, served.storagePrefix + "/", attributes)
       caches[served.storagePrefix] = Known(cache: made, specHash: specHash)
       return made
     }
     let registry = Registry(
-      served, storage: CachedStorage(store: store, cache: cache), environment: environment,
+      served, storage: CachedStorage(store, cache: cache), environment: environment,
       allocator: served.groupResource == GroupResource(group: "", resource: "services") ? allocator : nil)
     return ResourceHandler(served: served, registry: registry, cache: cache, selectable: selectable)
   }
@@ -135,10 +150,10 @@ extension HandlerBuilder {
     var limits = CacheLimits()
     limits.deliveryDelay = TestDelay.duration
     self.init(
-      store: context.objects, storePrefix: context.options.storePrefix, environment: environment,
+      stores: context.stores, storePrefix: context.options.storePrefix, environment: environment,
       allocator: allocator,
       additional: context.options.servesResourceMetrics ? MetricsResources.all : []
-    ) { [store = context.objects, logger = context.logger, limits] prefix, attributes in
+    ) { [logger = context.logger, limits] store, prefix, attributes in
       StoreCache(
         store: store, prefix: Array(prefix.utf8), indexedField: attributes.indexedField, limits: limits,
         memory: memory, attributes: attributes.read, indexedAttributes: attributes.indexedOnly.read,

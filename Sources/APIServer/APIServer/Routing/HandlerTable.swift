@@ -1,5 +1,6 @@
 internal import Catalog
 internal import KubeSchema
+internal import Registry
 internal import Synchronization
 internal import WatchCache
 
@@ -13,9 +14,11 @@ final class HandlerTable: Sendable {
     subscript(_ name: GroupVersionResource) -> ResourceHandler? { handlers[name] }
 
     /// Each cache once, although the versions of a resource share it.
-    var caches: [StoreCache] {
+    func caches(of store: ConnectedStore) -> [StoreCache] {
       var seen: Set<ObjectIdentifier> = []
-      let all = handlers.values.compactMap { $0.cache as? StoreCache }
+      let all = handlers.values.compactMap {
+        $0.registry.storage.storeIndex == store.index ? $0.cache as? StoreCache : nil
+      }
       return all.filter { seen.insert(ObjectIdentifier($0)).inserted }
     }
 

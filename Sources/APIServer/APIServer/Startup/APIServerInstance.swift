@@ -41,11 +41,9 @@ package enum APIServerInstance {
     let storeTLS =
       options.storeTLS == TLSFiles() ? nil : try ClientTLS(.init(files: options.storeTLS), logger: logger)
     let group = MultiThreadedEventLoopGroup(numberOfThreads: options.threads)
-    let store = EtcdStore(
-      StoreAccess(endpoints: options.stores, tls: storeTLS), on: group,
-      options: EtcdStore.Options(prefix: options.storePrefix), warn: { logger.warning("\($0)") })
+    let stores = ConnectedStore.all(options, tls: storeTLS, group: group, logger: logger)
     let components = try ServerComponents(
-      ServerContext(options, store: store, group: group, logger: logger), credentials)
+      ServerContext(options, stores: stores, group: group, logger: logger), credentials)
     let clientCAs = credentials.acceptedCAs
     let tls = try TLSServerContext(
       chain: credentials.serving.value.chain, key: credentials.serving.value.key,
@@ -102,7 +100,7 @@ package enum APIServerInstance {
       await work.value
       for part in components.extensions { await part.shutDown() }
       components.stopCaches()
-      await store.shutdown()
+      for store in stores { await store.client.shutdown() }
     }.value
     try await group.shutdownGracefully()
   }

@@ -7,6 +7,8 @@ package import TLS
 package struct APIServerOptions: Sendable {
   /// The store's members.
   package var stores: [Endpoint]
+  /// Further stores, which hold some resources in its place.
+  package var storeOverrides: [StoreOverride] = []
   /// The CA that verifies the store, and the certificate that the server shows to it.
   package var storeTLS = TLSFiles()
   /// What all keys in the store begin with, without a slash at its end.

@@ -8,7 +8,7 @@ internal import Synchronization
 internal import Timing
 
 /// The background tasks of an API server: those of its extensions, the CRD controller, the system objects,
-/// the endpoint reconciler, the repair of allocations, compaction, and the reloading of credentials.
+/// the endpoint reconciler, the repair of allocations, and the reloading of credentials.
 struct PostStartHooks: Sendable {
   private let components: ServerComponents
   private let options: APIServerOptions
@@ -16,7 +16,6 @@ struct PostStartHooks: Sendable {
   private let logger: Logger
   private let isPrepared: ReadyFlag
   private let hasRoles: ReadyFlag
-  private let reachesStore: ReadyFlag
   private let crdController: CRDController
 
   /// Before the server listens: without the checks that this adds, `/readyz` says yes.
@@ -30,7 +29,6 @@ struct PostStartHooks: Sendable {
     self.logger = logger
     isPrepared = ReadyFlag(components.health, "poststarthook/bootstrap-controller")
     hasRoles = ReadyFlag(components.health, "poststarthook/rbac/bootstrap-roles")
-    reachesStore = ReadyFlag(components.health, "etcd")
     crdController = CRDController(components: components, logger: logger)
   }
 
@@ -42,8 +40,6 @@ struct PostStartHooks: Sendable {
   /// Until the task is cancelled. `companion` runs from when the cluster is complete.
   func run(_ companion: @escaping @Sendable () async -> Void) async {
     await withTaskGroup { group in
-      group.addTask { await watchStore() }
-      group.addTask { await components.store.monitorAvailability() }
       for part in components.extensions { group.addTask { await part.run() } }
       group.addTask { await crdController.run() }
       group.addTask { await credentials.run() }
@@ -66,9 +62,6 @@ struct PostStartHooks: Sendable {
         }
       }
       group.addTask { await repairAllocations() }
-      if options.compactionInterval > .zero {
-        group.addTask { await components.store.compact(every: options.compactionInterval) }
-      }
     }
   }
 
@@ -78,18 +71,6 @@ struct PostStartHooks: Sendable {
       components: components, options: options, credentials: credentials, writer: writer, logger: logger
     )
     .run()
-  }
-
-  private func watchStore() async {
-    while !Task.isCancelled {
-      do throws(StoreFailure) {
-        _ = try await components.store.currentRevision()
-        reachesStore.set()
-      } catch {
-        reachesStore.clear("\(error)")
-      }
-      try? await Task.sleep(for: .seconds(2))
-    }
   }
 
   private func untilDone(_ what: String, _ body: () async throws(APIStatus) -> Void) async {

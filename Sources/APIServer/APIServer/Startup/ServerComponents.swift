@@ -37,10 +37,11 @@ final class ServerComponents: Sendable {
     aggregation = try AggregationComponents(context, credentials)
     let flowControl = try FlowControlComponents(context)
     let audit = try AuditComponents(context)
-    let members = MemberMonitor(context)
+    let members = MemberMonitor(context.stores, logger: context.logger)
     fitness = FitnessMonitor(context, members: members)
     servers = ServerMonitor(context, fitness: fitness, watches: watches)
-    let monitors: [any ServerExtension] = [members, fitness, servers]
+    let monitors: [any ServerExtension] =
+      [members, fitness, servers] + context.stores.map { StoreUpkeep($0, context) }
     extensions =
       [try EncryptionComponents(context), access, admission, aggregation, flowControl, audit]
       + monitors + admission.parts

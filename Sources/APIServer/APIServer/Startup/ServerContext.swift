@@ -11,9 +11,8 @@ internal import WebhookClient
 /// What all components of one API server share.
 final class ServerContext: Sendable {
   let options: APIServerOptions
-  let store: EtcdStore
-  /// The store as API objects reach it, through encryption.
-  let objects: EncryptedStore
+  /// The main store, followed by the overrides.
+  let stores: [ConnectedStore]
   /// Empty while the components are being made; it has the built-in resources before any of them runs.
   let handlers = HandlerTable(.init(catalog: ServedCatalog(builtIn: [], custom: []), handlers: []))
   let reader: CachedObjectReader
@@ -25,16 +24,19 @@ final class ServerContext: Sendable {
   let group: any EventLoopGroup
   let logger: Logger
 
-  init(_ options: APIServerOptions, store: EtcdStore, group: any EventLoopGroup, logger: Logger) {
+  init(_ options: APIServerOptions, stores: [ConnectedStore], group: any EventLoopGroup, logger: Logger) {
     self.options = options
-    self.store = store
-    objects = EncryptedStore(store, prefix: options.storePrefix)
+    self.stores = stores
     self.group = group
     self.logger = logger
     reader = CachedObjectReader(handlers)
     webhooks = WebhookClients(group: group, services: EndpointResolver(reader: reader))
   }
 
+  /// The main store.
+  var store: EtcdStore { stores[0].client }
+  /// The main store as API objects reach it, through encryption.
+  var objects: EncryptedStore { stores[0].objects }
   var writer: SystemWriter { SystemWriter(handlers: handlers) }
   var serverAddress: String { "\(options.advertisedAddress):\(options.port)" }
 
@@ -55,7 +57,7 @@ struct ResourceInformer: Sendable {
   fileprivate let hasSynced: ReadyFlag
 
   /// Reports every object and then every change, until the task is cancelled.
-  func run(requiring field: String? = nil, _ change: CacheInformer.Change, onSync: @Sendable () -> Void = {})
+  func run(onlyPodGrants: Bool = false, _ change: CacheInformer.Change, onSync: @Sendable () -> Void = {})
     async
   {
     @Sendable func markSynced() {
@@ -67,7 +69,7 @@ struct ResourceInformer: Sendable {
       return markSynced()
     }
     var informer = CacheInformer(handler: handler)
-    informer.requiredField = field
+    informer.onlyPodGrants = onlyPodGrants
     informer.onStart = { progress.markStarted(resource) }
     informer.onProgress = { progress.record(resource, $0) }
     await informer.run(change, hasSynced: markSynced)

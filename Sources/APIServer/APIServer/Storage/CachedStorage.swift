@@ -1,3 +1,4 @@
+internal import Encryption
 internal import KubeObject
 internal import KubeStorage
 internal import Registry
@@ -6,7 +7,14 @@ internal import WatchCache
 /// A resource's objects in the store, and what this server's cache has of them.
 struct CachedStorage: Storage {
   let store: any ObjectStore
+  let storeIndex: Int
   let cache: any ResourceCache
+
+  init(_ store: ConnectedStore, cache: any ResourceCache) {
+    self.store = store.objects
+    storeIndex = store.index
+    self.cache = cache
+  }
 
   func get(_ key: String) async throws(APIStatus) -> StoredObject? {
     do throws(StoreFailure) {

@@ -38,6 +38,14 @@ struct APIServerCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Comma-separated list of the store's client URLs.", valueName: "urls"))
   var etcdServers = "http://127.0.0.1:2379,http://127.0.0.1:22379,http://127.0.0.1:32379"
 
+  @Option(
+    help: ArgumentHelp(
+      """
+      Keep built-in resources in other stores: comma-separated GROUP/RESOURCE#URL;URL, such as \
+      /events#https://10.0.0.21:2379. No objects are moved. All API servers need the same list.
+      """, valueName: "list"))
+  var etcdServersOverrides: [String] = []
+
   @Option(help: ArgumentHelp("CA bundle that verifies the store.", valueName: "file"), completion: .file())
   var etcdCafile: String?
 
@@ -142,8 +150,8 @@ struct APIServerCommand: AsyncParsableCommand {
 
   @Flag(
     help: """
-      Let every node read all Nodes, Services and EndpointSlices, as its proxy and DNS server must. \
-      `tern token create` grants the same.
+      Let every node read all Nodes, Services and EndpointSlices, as its proxy and DNS server must, and all \
+      NetworkPolicies, Namespaces and the labels and addresses of pods, to enforce policies. `tern token create` grants the same.
       """)
   var authorizeNodeComponents = false
 
@@ -247,7 +255,8 @@ struct APIServerCommand: AsyncParsableCommand {
     let logger = log.logger(name: "apiserver")
     try selectCredentials(&options, logger)
     // It is no error, because it is a step of a store's move to TLS.
-    if options.storeTLS != TLSFiles(), options.stores.contains(where: { $0.usesTLS == false }) {
+    let members = options.stores + options.storeOverrides.flatMap(\.endpoints)
+    if options.storeTLS != TLSFiles(), members.contains(where: { $0.usesTLS == false }) {
       logger.warning(
         "--etcd-cafile and --etcd-certfile do not protect the --etcd-servers with http://; use https://")
     }
@@ -292,6 +301,12 @@ struct APIServerCommand: AsyncParsableCommand {
       options = APIServerOptions(stores: try Endpoint.list(parsing: etcdServers))
     } catch {
       throw ValidationError("--etcd-servers: \(error)")
+    }
+    do {
+      let entries = etcdServersOverrides.flatMap { $0.split(separator: ",").map(String.init) }
+      options.storeOverrides = try StoreOverride.list(parsing: entries, main: options.stores)
+    } catch {
+      throw ValidationError("--etcd-servers-overrides: \(error)")
     }
     guard (etcdCertfile == nil) == (etcdKeyfile == nil) else {
       throw ValidationError("--etcd-certfile and --etcd-keyfile must be given together")
