@@ -140,7 +140,7 @@ class Bench:
             "--output", "json"
         ]
         for key, value in {"duration": self.given.seconds, **SPREAD, **options}.items():
-            words += ["--" + key.replace("_", "-"), f"{value}"]
+            words += ["--" + key.replace("_", "-")] + ([] if value is True else [f"{value}"])
         samples = [load.ProcessorSamples(server) for server in (self.replica, self.masters)]
         for each in samples:
             each.start()
@@ -178,14 +178,30 @@ def loads(bench):
     bench.add("resident memory, idle", idle, "MB", "≤ 60", idle <= 60)
     bench.measure("Lease updates, 1,000 clients", "lease", bar=8000, target=10, **CROWD)
     bench.measure("Lease updates, 64 clients", "lease")
-    bench.measure("creates of ConfigMaps", "create")
+    bench.measure("Lease updates in protobuf, 1,000 clients", "lease", target=4, encoding="protobuf", **CROWD)
+    bench.measure("creates of ConfigMaps", "create", target=8)
     bench.measure("reads of a ConfigMap", "get")
     listed = min(given.objects, 10_000)
     bench.measure("creates of pods", "fill", target=8, objects=listed)
-    bench.measure(f"LISTs of {listed:,} pods", "list", target=8, clients=2, connections=2, objects=0)
+    # However short the duration, one request is sent.
+    bench.measure(f"the first LIST of {listed:,} pods", "list", target=4, clients=1, objects=0, duration=0.001)
+    listing = {"clients": 2, "connections": 2, "objects": 0}
+    bench.measure(f"LISTs of {listed:,} pods", "list", target=8, **listing)
+    bench.measure("the same with gzip", "list", target=4, gzip=True, **listing)
+    bench.measure("the same in protobuf", "list", target=4, encoding="protobuf", **listing)
+    bench.measure("the same in protobuf with gzip", "list", target=4, encoding="protobuf", gzip=True, **listing)
+    bench.measure("the same as watch lists", "watch-list", target=4, **listing)
+    bench.measure("the same as watch lists in protobuf", "watch-list", target=4, encoding="protobuf", **listing)
     watching = {"clients": 5, "connections": 20, "watchers": given.watchers}
     bench.measure(f"events to {given.watchers:,} watchers, 5 writes/s", "watch", rate=5, **watching)
     bench.measure(f"events to {given.watchers:,} watchers, all that fit", "watch", target=5, **watching)
+    bench.measure("patches of a pod's status", "status", target=4, encoding="protobuf")
+    bench.measure("server-side applies of a Deployment", "apply", target=4)
+
+
+def pod_starts(bench: Bench) -> None:
+    """It comes last, because the faster server is left with more pods."""
+    bench.measure("pods created, bound and started, in protobuf", "start", target=4, encoding="protobuf")
 
 
 def cached_pods(replica):
@@ -216,6 +232,8 @@ def measure(given, tern, masters, replica):
     full, stored = cached_pods(replica)
     ratio = (full - empty) / stored
     bench.add(f"memory for each stored byte of them ({stored / 1e6:.0f} MB)", ratio, "", "≤ 1.5", ratio <= 1.5)
+    replica.start()
+    pod_starts(bench)
     return bench.rows
 
 
@@ -223,6 +241,7 @@ def measure_loads(given, tern, masters, replica):
     bench = Bench(given, tern, masters, replica)
     replica.start()
     loads(bench)
+    pod_starts(bench)
     return bench.rows
 
 

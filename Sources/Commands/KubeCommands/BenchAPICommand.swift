@@ -5,6 +5,7 @@ import Host
 import KubeClient
 
 extension APILoad.Workload: ExpressibleByArgument {}
+extension LoadEncoding: ExpressibleByArgument {}
 
 struct BenchAPICommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
@@ -12,13 +13,17 @@ struct BenchAPICommand: AsyncParsableCommand {
     abstract: "Benchmark any Kubernetes API server.",
     discussion: """
       Workloads:
-        create  each client creates ConfigMaps, one after another
-        lease   each client renews its own Lease, as a kubelet does
-        get     clients read one ConfigMap repeatedly
-        fill    creates the missing pods of --objects; ignores --duration
-        list    clients list all pods; --objects pods are created first
-        watch   ConfigMap updates, timed until each watcher receives the event
-        post    each client creates copies of --object at --path, one after another
+        create      each client creates ConfigMaps, one after another
+        lease       each client renews its own Lease, as a kubelet does
+        get         clients read one ConfigMap repeatedly
+        fill        creates the missing pods of --objects; ignores --duration
+        list        clients list all pods; --objects pods are created first
+        watch-list  the same by watches with initial events
+        watch       ConfigMap updates, timed until each watcher receives the event
+        post        each client creates copies of --object at --path, one after another
+        status      each client patches the status of its own pod, as a kubelet does
+        apply       each client changes its own Deployment by server-side apply
+        start       four writes for each operation: a pod, its binding, an Event and its status
 
       The clients share --connections HTTP/2 connections. Except with `post`, all objects are in the namespace \
       `bench`. Nothing is deleted afterwards.
@@ -45,7 +50,7 @@ struct BenchAPICommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Number of watchers in the `watch` workload.", valueName: "count"))
   var watchers = 1000
 
-  @Option(help: ArgumentHelp("Number of pods in the `fill` and `list` workloads.", valueName: "count"))
+  @Option(help: ArgumentHelp("Number of pods in `fill`, `list` and `watch-list`.", valueName: "count"))
   var objects = 10_000
 
   @Option(
@@ -57,6 +62,12 @@ struct BenchAPICommand: AsyncParsableCommand {
     help: ArgumentHelp(
       "Collection for the `post` workload, such as /api/v1/namespaces/bench/pods.", valueName: "path"))
   var path: String?
+
+  @Option(help: ArgumentHelp("Encoding of objects. `watch` and `post` take only JSON.", valueName: "format"))
+  var encoding = LoadEncoding.json
+
+  @Flag(help: "Accept compressed responses in the `list` workload.")
+  var gzip = false
 
   @Option(help: ArgumentHelp("Total requests per second. 0 means no limit.", valueName: "number"))
   var rate = 0.0
@@ -75,6 +86,10 @@ struct BenchAPICommand: AsyncParsableCommand {
     guard (workload == .post) == (object != nil), (workload == .post) == (path != nil) else {
       throw ValidationError("the workload `post` needs --object and --path, and the others take neither")
     }
+    guard encoding == .json || (workload != .watch && workload != .post) else {
+      throw ValidationError("the workload `\(workload.rawValue)` takes only --encoding json")
+    }
+    guard !gzip || workload == .list else { throw ValidationError("only the workload `list` takes --gzip") }
     guard objects >= 0 else { throw ValidationError("--objects must not be negative") }
     guard rate >= 0, rate.isFinite else {
       throw ValidationError("--rate must be a number that is not negative")
@@ -89,6 +104,7 @@ struct BenchAPICommand: AsyncParsableCommand {
       try loadKubeconfig(), workload: workload, connections: connections, clients: clients,
       watchers: watchers,
       objects: objects, rate: rate, seconds: duration.seconds)
+    (load.encoding, load.takesGzip) = (encoding, gzip)
     let report: APILoad.Report
     do {
       if let object, let path { load.template = try ObjectTemplate(file: object, path: path) }

@@ -11,7 +11,8 @@ import Synchronization
 /// Clients of an API server that do one thing as often as they can.
 package struct APILoad: Sendable {
   package enum Workload: String, CaseIterable, Sendable {
-    case create, lease, get, fill, list, watch, post
+    case create, lease, get, fill, list, watch, post, status, apply, start
+    case watchList = "watch-list"
   }
 
   package struct Report: Codable, Sendable {
@@ -66,7 +67,9 @@ package struct APILoad: Sendable {
   }
 
   private static let namespace = "/api/v1/namespaces/bench"
+  private static let pods = namespace + "/pods"
   private static let leases = "/apis/coordination.k8s.io/v1/namespaces/bench/leases"
+  private static let deployments = "/apis/apps/v1/namespaces/bench/deployments"
 
   private let executor = LoopTaskExecutor(MultiThreadedEventLoopGroup.singleton.next())
   private let config: KubeConfig
@@ -80,6 +83,9 @@ package struct APILoad: Sendable {
   private let seconds: Double
   /// What the workload `post` creates.
   package var template: ObjectTemplate?
+  package var encoding = LoadEncoding.json
+  /// Whether responses may be compressed.
+  package var takesGzip = false
 
   package init(
     _ config: KubeConfig, workload: Workload, connections: Int, clients: Int, watchers: Int,
@@ -101,17 +107,22 @@ package struct APILoad: Sendable {
   }
 
   private func measureOnLoop() async throws -> Report {
-    let pool = try (0..<connections).map { _ in try KubeClient(config, group: executor.loop) }
+    let pool = try (0..<connections).map { _ in
+      var client = try KubeClient(config, group: executor.loop)
+      if takesGzip { client.headers["accept-encoding"] = "gzip" }
+      return client
+    }
     // Connecting is no part of what is measured.
     for client in pool { _ = try await client.raw("GET", "/version") }
     try await ignoringConflict {
-      _ = try await pool[0].raw("POST", "/api/v1/namespaces", body: Self.named("bench"))
+      _ = try await pool[0].raw("POST", "/api/v1/namespaces", body: LoadObjects.named("bench"))
     }
     // Pods need it, and the server may run without the controller that makes it.
     try await ignoringConflict {
-      _ = try await pool[0].raw("POST", Self.namespace + "/serviceaccounts", body: Self.named("default"))
+      _ = try await pool[0].raw(
+        "POST", Self.namespace + "/serviceaccounts", body: LoadObjects.named("default"))
     }
-    if workload == .list { try await makePods(pool, SharedMeasurements()) }
+    if workload == .list || workload == .watchList { try await makePods(pool, SharedMeasurements()) }
     if workload == .get { try await put(pool[0], "get", "0") }
     let measurements = SharedMeasurements()
     let run = String(UInt32.random(in: 0 ... .max), radix: 36)
@@ -192,40 +203,60 @@ package struct APILoad: Sendable {
   {
     switch workload {
     case .create:
-      _ = try await client.raw("POST", Self.namespace + "/configmaps", body: Self.named("\(name)-\(count)"))
+      let body = LoadObjects.named("\(name)-\(count)")
+      try await send(client, "POST", Self.namespace + "/configmaps", body, as: .core("ConfigMap"))
     case .post:
       guard let template else { preconditionFailure("the command requires a template") }
       _ = try await client.raw("POST", template.path, body: template.body(named: "\(name)-\(count)"))
-    case .get: _ = try await client.raw("GET", Self.namespace + "/configmaps/get")
+    case .get: _ = try await client.raw("GET", Self.namespace + "/configmaps/get", accept: encoding.accept)
     case .fill: break
-    case .list: try await Self.list(client)
+    case .list: try await PodLists.list(Self.pods, client, encoding)
+    case .watchList: try await PodLists.watchList(Self.pods, client, encoding)
     case .watch: try await put(client, name, "\(Self.microseconds)")
     case .lease:
       let isNew = version.isEmpty
-      let body = Self.lease(name, version, count)
-      let response = try await client.raw(
-        isNew ? "POST" : "PUT", isNew ? Self.leases : Self.leases + "/" + name, body: body)
-      version = Self.version(in: response.body)
+      let response = try await send(
+        client, isNew ? "POST" : "PUT", isNew ? Self.leases : Self.leases + "/" + name,
+        LoadObjects.lease(name, version, count), as: .lease)
+      version = encoding.resourceVersion(in: response.body)
+    case .status:
+      if count == 0 { try await createPod(client, "pod-" + name, count) }
+      try await patchStatus(client, "pod-" + name, count)
+    case .apply:
+      _ = try await client.raw(
+        "PATCH", Self.deployments + "/bench-" + name, query: [("fieldManager", "bench")],
+        body: LoadObjects.deployment("bench-" + name, count), contentType: PatchType.apply.rawValue,
+        accept: encoding.accept)
+    case .start: try await startPod(client, "pod-\(name)-\(count)", count)
     }
   }
 
-  /// Keeps only the two ends of the list: collecting it would cost more than the server takes to send it.
-  private static func list(_ client: KubeClient) async throws(APIStatus) {
-    let response = try await client.stream(
-      namespace + "/pods", query: [("resourceVersion", "0")], accept: "application/json")
-    let (start, end) = (Array(#"{"kind":"PodList","#.utf8), Array("]}\n".utf8))
-    let ends = Mutex<(first: [UInt8], last: [UInt8])>(([], []))
-    try await response.forEach { bytes in
-      ends.withLock { ends in
-        let view = bytes.readableBytesView
-        ends.first += view[..<min(view.startIndex + start.count - ends.first.count, view.endIndex)]
-        ends.last += view[max(view.endIndex - end.count, view.startIndex)...]
-        ends.last.removeFirst(max(ends.last.count - end.count, 0))
-      }
-    }
-    guard ends.withLock({ $0 == (start, end) }) else {
-      throw .internalError("the response is not a whole PodList")
-    }
+  @discardableResult
+  private func send(
+    _ client: KubeClient, _ method: String, _ path: String, _ json: [UInt8], as kind: GroupVersionKind
+  ) async throws(APIStatus) -> RawResponse {
+    try await client.raw(
+      method, path, body: encoding.body(json, as: kind), contentType: encoding.contentType,
+      accept: encoding.accept)
+  }
+
+  private func createPod(_ client: KubeClient, _ name: String, _ number: Int) async throws(APIStatus) {
+    try await send(client, "POST", Self.pods, LoadObjects.pod(name, number), as: .core("Pod"))
+  }
+
+  private func patchStatus(_ client: KubeClient, _ pod: String, _ count: Int) async throws(APIStatus) {
+    _ = try await client.raw(
+      "PATCH", "\(Self.pods)/\(pod)/status", body: LoadObjects.statusPatch(count),
+      contentType: PatchType.strategicMerge.rawValue, accept: encoding.accept)
+  }
+
+  /// The writes of a controller, a scheduler and a kubelet for one pod.
+  private func startPod(_ client: KubeClient, _ pod: String, _ count: Int) async throws(APIStatus) {
+    try await createPod(client, pod, count)
+    try await send(
+      client, "POST", "\(Self.pods)/\(pod)/binding", LoadObjects.binding(pod), as: .core("Binding"))
+    try await send(client, "POST", Self.namespace + "/events", LoadObjects.event(pod), as: .core("Event"))
+    try await patchStatus(client, pod, 0)
   }
 
   private func put(_ client: KubeClient, _ name: String, _ value: String) async throws(APIStatus) {
@@ -313,7 +344,7 @@ package struct APILoad: Sendable {
           for number in stride(from: index, to: total, by: workers) {
             try await ignoringConflict {
               let began = ContinuousClock.now
-              _ = try await client.raw("POST", Self.namespace + "/pods", body: Self.pod(number))
+              try await createPod(client, "pod-\(number)", number)
               Self.note(began, measurements)
             }
           }
@@ -321,33 +352,5 @@ package struct APILoad: Sendable {
       }
       try await tasks.waitForAll()
     }
-  }
-
-  private static func named(_ name: String) -> [UInt8] {
-    Array(#"{"metadata":{"name":"\#(name)"},"data":{"key":"value"}}"#.utf8)
-  }
-
-  private static func lease(_ name: String, _ version: String, _ count: Int) -> [UInt8] {
-    let time =
-      "2026-01-01T00:00:\(count / 1000 % 60 / 10)\(count / 1000 % 10).\(String(count % 1000 + 1000).dropFirst())000Z"
-    return Array(
-      """
-      {"apiVersion":"coordination.k8s.io/v1","kind":"Lease","metadata":{"name":"\(name)","namespace":"bench",\
-      "resourceVersion":"\(version)"},"spec":{"holderIdentity":"\(name)","leaseDurationSeconds":40,\
-      "renewTime":"\(time)"}}
-      """.utf8)
-  }
-
-  private static func pod(_ number: Int) -> [UInt8] {
-    Array(
-      """
-      {"metadata":{"name":"pod-\(number)","labels":{"app":"bench","number":"\(number)"}},"spec":{"containers":[\
-      {"name":"main","image":"registry.example/bench:1.2.3","args":["--number","\(number)"],"resources":{"limits":\
-      {"cpu":"100m","memory":"64Mi"}},"ports":[{"containerPort":8080}],"env":[{"name":"A","value":"B"}]}]}}
-      """.utf8)
-  }
-
-  private static func version(in body: [UInt8]) -> String {
-    (try? JSONTape(body))?.root["metadata"]?["resourceVersion"]?.string ?? ""
   }
 }
