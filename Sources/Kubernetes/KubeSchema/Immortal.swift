@@ -21,7 +21,7 @@ package enum Immortal {
     guard let start = bytes.baseAddress else { return text }
     return String(
       _builtinStringLiteral: start._rawValue, utf8CodeUnitCount: count._builtinWordValue,
-      isASCII: true._getBuiltinLogicValue())
+      isASCII: true._value)
   }
 }
 

@@ -4,14 +4,24 @@ package struct QueryItems: Sendable {
 
   /// Items beyond `limit` are dropped.
   package init(_ query: String?, limit: Int = 1000) {
-    guard let query else {
-      items = []
-      return
+    var query = query ?? ""
+    items = query.withUTF8 { Self.items(of: $0, limit: limit) }
+  }
+
+  private static func items(of query: UnsafeBufferPointer<UInt8>, limit: Int) -> [(
+    name: String, value: String
+  )] {
+    var items: [(name: String, value: String)] = []
+    var rest = query
+    while !rest.isEmpty, items.count < limit {
+      let item = rest.extracting(..<(rest.firstIndex(of: UInt8(ascii: "&")) ?? rest.count))
+      rest = rest.extracting(min(item.count + 1, rest.count)...)
+      if item.isEmpty { continue }
+      let name = item.extracting(..<(item.firstIndex(of: UInt8(ascii: "=")) ?? item.count))
+      let value = item.extracting(min(name.count + 1, item.count)...)
+      items.append((decoded(bytes: name, plusIsSpace: true), decoded(bytes: value, plusIsSpace: true)))
     }
-    items = query.utf8.split(separator: UInt8(ascii: "&")).prefix(limit).map { part in
-      let pair = part.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
-      return (Self.decoded(pair[0]), pair.count > 1 ? Self.decoded(pair[1]) : "")
-    }
+    return items
   }
 
   /// The first of that name.

@@ -25,12 +25,15 @@ struct Offer: Sendable {
 
   /// The first form that the client asks for and that there is. Throws 406 when there is none.
   func choose(accept: String?, pretty: String?, userAgent: String?) throws(APIStatus) -> ResponseFormat {
-    // Nearly all clients send one of a few, and most of those this one or client-go's.
-    if accept?.isEmpty ?? true || accept == ResponseFormat.Encoding.json.mediaType {
+    // Nearly all clients send one of these: client-go's typed clients, its others, and Tern's own.
+    switch accept ?? "" {
+    case "", "application/json", "application/json, */*":
       return ResponseFormat(encoding: .json, isPretty: isPretty(pretty, userAgent))
-    }
-    if hasProtobuf, accept == "application/vnd.kubernetes.protobuf,application/json" {
+    case "application/vnd.kubernetes.protobuf,application/json" where hasProtobuf,
+      "application/vnd.kubernetes.protobuf, */*" where hasProtobuf,
+      "application/vnd.kubernetes.protobuf" where hasProtobuf:
       return ResponseFormat(encoding: .protobuf)
+    default: break
     }
     for range in MediaRange.list(accept ?? "") {
       for encoding in [ResponseFormat.Encoding.json, .yaml, .protobuf] where takes(encoding, range) {

@@ -54,6 +54,7 @@ final class RequestPipeline: Sendable {
     masterJoin = MasterJoinHandler(context)
     metrics = context.metrics
     storeOutage = { [store = context.store] in store.outage }
+    Immortal.make(self)
   }
 
   func respond(_ request: WebRequest) async -> WebResponse {

@@ -20,8 +20,11 @@ extension PatchBody {
   /// Reads a patch by its media type. Throws 415 for another than the resource takes, and 400 for what can't
   /// be read.
   init(_ bytes: [UInt8], contentType: String?, isBuiltIn: Bool) throws(APIStatus) {
-    let type = MediaRange.list(contentType ?? "").first.map { "\($0.type)/\($0.subtype)" } ?? ""
-    guard let format = Format(rawValue: type), format != .strategic || isBuiltIn else {
+    let header = contentType ?? ""
+    let format =
+      Format(rawValue: header)
+      ?? MediaRange.list(header).first.flatMap { Format(rawValue: "\($0.type)/\($0.subtype)") }
+    guard let format, format != .strategic || isBuiltIn else {
       let accepted = [Format.json, .merge, .strategic, .apply].filter { $0 != .strategic || isBuiltIn }
       throw .unsupportedMediaType(
         "the body of the request was in an unknown format - accepted media types include: "

@@ -25,7 +25,7 @@ extension WriteOptions {
     let managerPath = FieldPath("fieldManager")
     if isApply, fieldManager.isEmpty { errors.append(.required(managerPath, "is required for apply patch")) }
     if fieldManager.utf8.count > 128 { errors.append(.tooLong(managerPath, .string(fieldManager), 128)) }
-    if fieldManager.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) {
+    if fieldManager.unicodeScalars.contains(where: { $0.value < 0x20 || (0x7F...0x9F).contains($0.value) }) {
       errors.append(.invalid(managerPath, .string(fieldManager), "should only contain printable characters"))
     }
     if let text = query["fieldValidation"], !text.isEmpty {

@@ -11,8 +11,16 @@ final class ClientCertificates: Sendable {
   /// The subject attribute that holds the user's UID.
   private static let uidAttribute = "1.3.6.1.4.1.57683.2"
 
+  /// Comparing a certificate takes less time than its digest.
+  private struct Leaf: Hashable {
+    let der: [UInt8]
+
+    /// It ends with its signature, which is random enough. Only verified ones are kept.
+    func hash(into hasher: inout Hasher) { der.suffix(16).withUnsafeBytes { hasher.combine(bytes: $0) } }
+  }
+
   private let caBundle: [Certificate]
-  private let known = Mutex(ExpiringCache<Digest, UserInfo>(capacity: 2048))
+  private let known = Mutex(ExpiringCache<Leaf, UserInfo>(capacity: 2048))
 
   init(caBundle: [Certificate]) { self.caBundle = caBundle }
 
@@ -22,8 +30,7 @@ final class ClientCertificates: Sendable {
   /// - chain: DER, the leaf first.
   func user(of chain: [[UInt8]], now: Int64) throws(CredentialError) -> UserInfo? {
     guard let first = chain.first, !caBundle.isEmpty else { return nil }
-    let digest = Digest(of: first)
-    if let user = known.withLock({ $0.value(digest, now: now) }) { return user }
+    if let user = known.withLock({ $0.value(Leaf(der: first), now: now) }) { return user }
     let leaf: Certificate
     var between: [Certificate] = []
     do {
@@ -50,10 +57,10 @@ final class ClientCertificates: Sendable {
     }
     let user = UserInfo(
       name: leaf.subject.commonName, uid: uids.first ?? "", groups: leaf.subject.organizations,
-      extra: [KnownExtra.credential: ["X509SHA256=" + Hex.encode(digest.bytes)]])
+      extra: [KnownExtra.credential: ["X509SHA256=" + Hex.encode(SHA256.hash(first))]])
     let expiries = ([leaf] + between + caBundle).map(\.notAfter).filter { $0 >= now }
     let until = expiries.reduce(now + Self.trustedSeconds, min)
-    known.withLock { $0.set(digest, user, now: now, until: until) }
+    known.withLock { $0.set(Leaf(der: first), user, now: now, until: until) }
     return user
   }
 }

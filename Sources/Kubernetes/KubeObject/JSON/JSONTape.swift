@@ -192,7 +192,7 @@ struct JSONScanner {
   /// Where a quote, a backslash or a control character stands next; the end where none does. Eight bytes at a time:
   /// most of a text is in strings.
   @inline(__always)
-  private static func ordinaryEnd(_ text: Text, _ from: Int) -> Int {
+  static func ordinaryEnd(_ text: Text, _ from: Int) -> Int {
     let ones: UInt64 = 0x0101_0101_0101_0101
     let highs: UInt64 = 0x8080_8080_8080_8080
     var at = from

@@ -25,7 +25,7 @@ extension JSONValue {
     var text = TextBuffer()
     text.append(utf8: prefix)
     write(into: &text)
-    return String(decoding: text.array, as: UTF8.self)
+    return text.string
   }
 
   package func write(into bytes: inout [UInt8]) {
@@ -148,8 +148,7 @@ enum JSONWriting {
   private static let hex = Array("0123456789abcdef".utf8)
 
   static func string(_ text: String, into bytes: inout TextBuffer) {
-    var text = text
-    text.withUTF8 { string($0, into: &bytes) }
+    text.withBytes { string($0, into: &bytes) }
   }
 
   /// A text of valid UTF-8, with its quotes.

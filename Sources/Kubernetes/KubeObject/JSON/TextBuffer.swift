@@ -37,8 +37,7 @@ struct TextBuffer: ~Copyable {
 
   @inline(__always)
   mutating func append(text: String) {
-    var text = text
-    text.withUTF8 { append(contentsOf: $0) }
+    text.withBytes { append(contentsOf: $0) }
   }
 
   subscript(_ index: Int) -> UInt8 {
@@ -60,6 +59,11 @@ struct TextBuffer: ~Copyable {
     count &+= written
   }
 
+  mutating func set(_ byte: UInt8, at index: Int) {
+    precondition(index >= 0 && index < count)
+    start[index] = byte
+  }
+
   /// Puts the last `length` bytes in the place of the one at `index`.
   mutating func replace(at index: Int, withLast length: Int) {
     precondition(index >= 0 && length > 0 && index + length < count)
@@ -74,6 +78,8 @@ struct TextBuffer: ~Copyable {
   }
 
   var array: [UInt8] { Array(UnsafeBufferPointer(start: start, count: count)) }
+
+  var string: String { String(decoding: UnsafeBufferPointer(start: start, count: count), as: UTF8.self) }
 
   func copy(to bytes: inout [UInt8]) {
     bytes.append(contentsOf: UnsafeBufferPointer(start: start, count: count))

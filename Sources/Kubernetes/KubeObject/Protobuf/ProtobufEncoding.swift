@@ -54,6 +54,7 @@ private struct ProtobufEncoder {
   ) throws(CodecError) {
     guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     precondition(positions.count >= info.fields.count)
+    let alwaysWritten = info.alwaysWritten
     for wire in info.wire {
       switch wire.content {
       case .inlined(let inner, let first):
@@ -62,7 +63,7 @@ private struct ProtobufEncoder {
         }
       case .field(let index):
         let at = positions[index]
-        guard at >= 0 || info.alwaysWritten[index] else { continue }
+        guard at >= 0 || alwaysWritten[index] else { continue }
         let field = info.fields[index]
         guard let value = at >= 0 ? object.value(at: at) : zero(of: field) else { continue }
         do {

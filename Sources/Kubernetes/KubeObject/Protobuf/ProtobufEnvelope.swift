@@ -58,7 +58,7 @@ extension Protobuf {
   package static func envelope(
     _ object: JSONValue, kind: GroupVersionKind, type: TypeID
   ) throws(CodecError) -> [UInt8] {
-    var bytes = TextBuffer()
+    var bytes = TextBuffer(capacity: 4096)
     begin(kind, &bytes)
     try bytes.appendBlock(2) { (bytes) throws(CodecError) in try encode(object, as: type, into: &bytes) }
     end(&bytes)

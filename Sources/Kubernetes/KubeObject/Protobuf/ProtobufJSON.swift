@@ -101,7 +101,8 @@ private struct ProtobufJSONWriter: ~Copyable {
     guard depth < Protobuf.maxDepth else { throw .nestedTooDeep }
     let all = try scan(range, info)
     var at = all.lowerBound
-    for (rank, wire) in info.layout.enumerated() {
+    let (layout, alwaysWritten) = (info.layout, info.alwaysWritten)
+    for (rank, wire) in layout.enumerated() {
       let first = at
       while at < all.upperBound, found[at].rank == rank { at += 1 }
       switch wire.content {
@@ -111,7 +112,7 @@ private struct ProtobufJSONWriter: ~Copyable {
           try members(block, schema[inner], &isFirst, depth: depth + 1)
         }
       case .field(let index):
-        guard first < at || info.alwaysWritten[index] || isMetadata else { continue }
+        guard first < at || alwaysWritten[index] || isMetadata else { continue }
         let field = info.fields[index]
         if isMetadata, let resourceVersion, exactly(field.name, "resourceVersion") {
           key(field.name, &isFirst)
@@ -244,11 +245,12 @@ private struct ProtobufJSONWriter: ~Copyable {
       text.append(UInt8(ascii: "\""))
       try SpecialParts(bytes, range).time.write(withFraction: type == .microTime, into: &text)
       text.append(UInt8(ascii: "\""))
+    case .quantity: string(try SpecialParts(bytes, try block(found)).firstBlock ?? 0..<0)
     case .fieldsV1:
-      // A third of most objects, and JSON already.
-      guard let json = try SpecialParts(bytes, try block(found)).firstBlock,
-        let tape = try? JSONTape(Array(UnsafeBufferPointer(rebasing: bytes[json])), limits: .stored)
-      else { fallthrough }
+      guard let range = try SpecialParts(bytes, try block(found)).firstBlock else { fallthrough }
+      let json = UnsafeBufferPointer(rebasing: bytes[range])
+      if FieldsText.isPlain(json) { return text.append(contentsOf: json) }
+      guard let tape = try? JSONTape(Array(json), limits: .stored) else { fallthrough }
       tape.write(into: &text)
     default:
       var reader = KubeWireReader(bytes, found.range)

@@ -25,9 +25,9 @@ package struct ProtobufView: Sendable {
     for wire in info.wire {
       switch wire.content {
       case .field(let index) where wire.number == field.number && info.fields[index] === field:
-        return blocks(wire.number).last.map { ProtobufView(bytes: $0, type: field.type) }
+        return lastBlock(wire.number).map { ProtobufView(bytes: $0, type: field.type) }
       case .inlined(let inner, _) where Schema.shared[inner].field(name) != nil:
-        return blocks(wire.number).last.flatMap { ProtobufView(bytes: $0, type: .object(inner))[name] }
+        return lastBlock(wire.number).flatMap { ProtobufView(bytes: $0, type: .object(inner))[name] }
       default: continue
       }
     }
@@ -56,8 +56,8 @@ package struct ProtobufView: Sendable {
     return blocks(field.number).map { entry in
       let pair = ProtobufView(bytes: entry, type: type)
       return (
-        pair.blocks(1).last.map { String(decoding: $0, as: UTF8.self) } ?? "",
-        pair.blocks(2).last.map { String(decoding: $0, as: UTF8.self) } ?? ""
+        pair.lastBlock(1).map { String(decoding: $0, as: UTF8.self) } ?? "",
+        pair.lastBlock(2).map { String(decoding: $0, as: UTF8.self) } ?? ""
       )
     }
   }
@@ -89,6 +89,27 @@ package struct ProtobufView: Sendable {
       guard number == wanted, wire == 2 else { return try reader.skipValue(ofType: wire) }
       found.append(slice(try reader.block()))
     }
+  }
+
+  private func lastBlock(_ wanted: Int) -> ArraySlice<UInt8>? {
+    let range = bytes.withUnsafeBufferPointer { buffer -> Range<Int>? in
+      var last: Range<Int>?
+      var reader = KubeWireReader(buffer, buffer.indices)
+      do throws(CodecError) {
+        while !reader.isAtEnd {
+          let (number, wire) = try reader.tag()
+          if number == wanted, wire == 2 {
+            last = try reader.block()
+          } else {
+            try reader.skipValue(ofType: wire)
+          }
+        }
+      } catch {
+        return nil
+      }
+      return last
+    }
+    return range.map(slice)
   }
 
   private func varint(_ wanted: Int) -> Int64? {

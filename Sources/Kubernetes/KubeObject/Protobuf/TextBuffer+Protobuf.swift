@@ -17,8 +17,15 @@ extension TextBuffer {
     let start = count
     append(0)
     try body(&self)
+    finishBlock(at: start)
+  }
+
+  /// One byte was left for the length, which is enough for most.
+  mutating func finishBlock(at start: Int) {
     let end = count
-    append(varint: UInt64(end - start - 1))
+    let length = end - start - 1
+    if length < 0x80 { return set(UInt8(truncatingIfNeeded: length), at: start) }
+    append(varint: UInt64(length))
     replace(at: start, withLast: count - end)
   }
 
@@ -29,8 +36,7 @@ extension TextBuffer {
   }
 
   mutating func appendText(_ number: Int, _ text: String) {
-    var text = text
-    text.withUTF8 { appendField(number, $0) }
+    text.withBytes { appendField(number, $0) }
   }
 
   mutating func appendNumber(_ number: Int, _ value: Int64) {

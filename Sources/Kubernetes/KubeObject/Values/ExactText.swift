@@ -18,16 +18,25 @@ package func exactly(_ one: String, _ other: String) -> Bool {
 
 @inline(never)
 private func haveSameBytes(_ one: String, _ other: String) -> Bool {
-  var other = other
-  return other.withUTF8 { exactly(one, $0[...]) }
+  other.withBytes { exactly(one, $0[...]) }
 }
 
 func exactly(_ text: String, _ bytes: Slice<UnsafeBufferPointer<UInt8>>) -> Bool {
   guard text.utf8.count == bytes.count else { return false }
-  var text = text
-  return text.withUTF8 { own in
+  return text.withBytes { own in
     guard let left = own.baseAddress, let right = bytes.base.baseAddress else { return true }
     return memcmp(left, right + bytes.startIndex, own.count) == 0
+  }
+}
+
+extension String {
+  /// Unlike `withUTF8` it needs no copy of the string, and so counts no reference.
+  @inline(__always)
+  func withBytes<Result>(_ body: (UnsafeBufferPointer<UInt8>) -> Result) -> Result {
+    guard let result = utf8.withContiguousStorageIfAvailable(body) else {
+      preconditionFailure("only strings from Objective-C are not contiguous")
+    }
+    return result
   }
 }
 
@@ -44,15 +53,13 @@ package struct ExactText: Hashable, Comparable, Sendable, CustomStringConvertibl
 
   /// Swift's hash normalizes, so a client could send any number of distinct keys that all collide.
   package func hash(into hasher: inout Hasher) {
-    var text = text
-    text.withUTF8 { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
+    text.withBytes { hasher.combine(bytes: UnsafeRawBufferPointer($0)) }
     // No text has this byte, so it separates the parts of a compound key.
     hasher.combine(UInt8.max)
   }
 
   /// Go's order of strings: by their bytes.
   package static func < (one: ExactText, other: ExactText) -> Bool {
-    var (left, right) = (one.text, other.text)
-    return left.withUTF8 { left in right.withUTF8 { left.lexicographicallyPrecedes($0) } }
+    one.text.withBytes { left in other.text.withBytes { left.lexicographicallyPrecedes($0) } }
   }
 }

@@ -1,46 +1,29 @@
-/// The fields of an object, in the order in which they were written or set. A field that is removed leaves a gap
-/// until there are as many gaps as fields, so that each change costs the same, however many there are.
-package struct JSONObject: Sendable {
-  @usableFromInline
-  struct Field: Sendable {
-    let key: String
-    /// nil: a gap.
-    var value: JSONValue?
-    /// The key's length and its last byte. It tells most keys apart, and lies where else there would be padding.
-    let tag: UInt32
-
-    var isGap: Bool { if case .none = value { true } else { false } }
-
-    @inline(__always)
-    static func tag(of key: String) -> UInt32 {
-      let bytes = key.utf8
-      // The view's own `last` is not inlined.
-      let last = bytes.withContiguousStorageIfAvailable { $0.last } ?? bytes.last
-      return UInt32(truncatingIfNeeded: bytes.count) &<< 8 | UInt32(last ?? 0)
-    }
-  }
-
-  /// Few fields are found by looking at each.
-  private static let indexedAbove = 32
-
-  private var fields: [Field] = []
-  private var gaps = 0
-  /// Where each key is; there whenever `fields` are more than `indexedAbove`.
-  private var index: [ExactText: Int]?
+/// The fields of an object, in the order in which they were written or set. A field that is removed may leave a gap.
+///
+/// `@unchecked Sendable`: the storage is copied before a change, unless this value is its only owner.
+package struct JSONObject: @unchecked Sendable {
+  /// Managed fields are mostly empty objects, which need no memory.
+  private var storage: FieldStorage?
 
   package init() {}
 
   package init(minimumCapacity: Int) {
-    // Managed fields are mostly empty objects, which need no memory.
-    if minimumCapacity > 0 { fields.reserveCapacity(minimumCapacity) }
+    if minimumCapacity > 0 { storage = .make(capacity: minimumCapacity) }
   }
 
-  package var count: Int { fields.count - gaps }
+  package var count: Int { storage.map { $0.header.count &- $0.header.gaps } ?? 0 }
   package var isEmpty: Bool { count == 0 }
   package var keys: [String] { map(\.key) }
 
   /// The positions of the fields, with those of gaps among them. Removing a field invalidates them.
-  var positions: Range<Int> { fields.indices }
+  var positions: Range<Int> { 0..<(storage?.header.count ?? 0) }
+
+  /// For an object that has a position.
+  @inline(__always)
+  private var fields: FieldStorage {
+    guard let storage else { preconditionFailure("an empty object has no positions") }
+    return storage
+  }
 
   func key(at position: Int) -> String { fields[position].key }
 
@@ -54,57 +37,57 @@ package struct JSONObject: Sendable {
   /// Returns nil for a gap.
   func value(at position: Int) -> JSONValue? { fields[position].value }
 
+  @inline(__always)
+  func position(_ key: String) -> Int? { storage?.position(key) }
+
+  /// Makes the storage this value's own, with room for `more` fields. Positions stay as they are.
+  @inline(__always)
+  private mutating func prepare(adding more: Int = 0) {
+    let isOwn = isKnownUniquelyReferenced(&storage)
+    if !isOwn || fields.header.capacity &- fields.header.count < more { reallocate(moves: isOwn) }
+  }
+
+  @inline(never)
+  private mutating func reallocate(moves: Bool) {
+    let count = positions.count
+    storage = storage?.copy(capacity: moves ? count * 2 + 2 : count + 2, moves: moves) ?? .make(capacity: 4)
+  }
+
   /// Changes the value of a field in place.
   @inline(__always)
   mutating func update<Result>(at position: Int, _ body: (inout JSONValue) throws -> Result) rethrows
     -> Result
   {
+    prepare()
     var value = fields[position].value.take() ?? .null
     defer { fields[position].value = value }
     return try body(&value)
   }
 
-  @inline(__always)
-  func position(_ key: String) -> Int? {
-    if fields.count > Self.indexedAbove { return indexedPosition(key) }
-    if fields.isEmpty { return nil }
-    let tag = Field.tag(of: key)
-    var at = 0
-    while at < fields.count {
-      if fields[at].tag == tag, isField(at, key) { return at }
-      at &+= 1
-    }
-    return nil
-  }
-
-  @inline(never)
-  private func indexedPosition(_ key: String) -> Int? { index?[ExactText(key)] }
-
-  @inline(never)
-  private func isField(_ at: Int, _ key: String) -> Bool {
-    exactly(fields[at].key, key) && (gaps == 0 || !fields[at].isGap)
-  }
-
   package subscript(_ key: String) -> JSONValue? {
     get {
-      guard let at = position(key) else { return nil }
-      return fields[at].value
+      guard let storage, let at = storage.position(key) else { return nil }
+      return storage[at].value
     }
     set {
-      if let at = position(key) {
-        if let newValue { fields[at].value = newValue } else { remove(at: at) }
-      } else if let newValue {
-        append(key, newValue)
+      if let newValue {
+        _ = insert(key, newValue)
+      } else if let at = position(key) {
+        prepare()
+        fields.remove(at: at)
       }
     }
     _modify {
       let at = position(key)
       var value: JSONValue?
-      if let at { swap(&value, &fields[at].value) }
+      if let at {
+        prepare()
+        swap(&value, &fields[at].value)
+      }
       defer {
         if let at {
           swap(&value, &fields[at].value)
-          if fields[at].isGap { remove(at: at) }
+          if fields[at].isGap { fields.remove(at: at) }
         } else if let value {
           append(key, value)
         }
@@ -116,14 +99,16 @@ package struct JSONObject: Sendable {
   @discardableResult
   package mutating func removeValue(forKey key: String) -> JSONValue? {
     guard let at = position(key) else { return nil }
+    prepare()
     let value = fields[at].value
-    remove(at: at)
+    fields.remove(at: at)
     return value
   }
 
   /// Sets a field; true when there was one of that name already. For parsers, which tell of such.
   mutating func insert(_ key: String, _ value: consuming JSONValue) -> Bool {
     if let at = position(key) {
+      prepare()
       fields[at].value = value
       return true
     }
@@ -135,62 +120,31 @@ package struct JSONObject: Sendable {
   package mutating func edit<Failure: Error>(
     _ body: (_ key: String, _ value: inout JSONValue) throws(Failure) -> Bool
   ) throws(Failure) {
-    for at in fields.indices {
+    if isEmpty { return }
+    prepare()
+    let fields = fields
+    for at in positions {
       // Taken out, so that it is changed in place instead of copied.
       guard var value = fields[at].value.take() else { continue }
-      let key = fields[at].key
       do throws(Failure) {
-        if try body(key, &value) {
-          fields[at].value = value
-        } else {
-          gaps += 1
-          index?[ExactText(key)] = nil
-        }
+        if try body(fields[at].key, &value) { fields[at].value = value } else { fields.clear(at) }
       } catch {
         fields[at].value = value
         throw error
       }
     }
-    closeGaps()
+    fields.closeGaps()
   }
 
   /// Adds a field without looking for its name, which must not be present yet.
   package mutating func append(_ key: consuming String, _ value: consuming JSONValue) {
-    index?[ExactText(copy key)] = fields.count
-    let tag = Field.tag(of: key)
-    fields.append(Field(key: key, value: value, tag: tag))
-    if fields.count > Self.indexedAbove, index == nil { buildIndex() }
-  }
-
-  private mutating func remove(at position: Int) {
-    index?[ExactText(fields[position].key)] = nil
-    if position == fields.count - 1 {
-      fields.removeLast()
-    } else {
-      fields[position].value = nil
-      gaps += 1
-    }
-    closeGaps()
-  }
-
-  private mutating func closeGaps() {
-    guard gaps > count else { return }
-    fields.removeAll(where: \.isGap)
-    gaps = 0
-    index = nil
-    if fields.count > Self.indexedAbove { buildIndex() }
-  }
-
-  private mutating func buildIndex() {
-    var built: [ExactText: Int] = [:]
-    built.reserveCapacity(fields.count * 2)
-    for (at, field) in fields.enumerated() where !field.isGap { built[ExactText(field.key)] = at }
-    index = built
+    prepare(adding: 1)
+    fields.append(key, value)
   }
 
   /// Whether `sorted()` would keep the order. It may be false for a sorted object with gaps.
   package var isSorted: Bool {
-    fields.indices.dropFirst().allSatisfy { ExactText(fields[$0 - 1].key) < ExactText(fields[$0].key) }
+    positions.dropFirst().allSatisfy { ExactText(key(at: $0 - 1)) < ExactText(key(at: $0)) }
   }
 
   /// In the byte order of the keys, as Go writes its maps.
@@ -201,19 +155,20 @@ package struct JSONObject: Sendable {
 
 extension JSONObject: Sequence {
   package struct Iterator: IteratorProtocol {
-    private var fields: IndexingIterator<[Field]>
-
-    fileprivate init(_ fields: [Field]) { self.fields = fields.makeIterator() }
+    fileprivate let storage: FieldStorage?
+    fileprivate var position = 0
 
     package mutating func next() -> (key: String, value: JSONValue)? {
-      while let field = fields.next() {
-        if let value = field.value { return (field.key, value) }
+      guard let storage else { return nil }
+      while position < storage.header.count {
+        position &+= 1
+        if let value = storage[position &- 1].value { return (storage[position &- 1].key, value) }
       }
       return nil
     }
   }
 
-  package func makeIterator() -> Iterator { Iterator(fields) }
+  package func makeIterator() -> Iterator { Iterator(storage: storage) }
 
   package var underestimatedCount: Int { count }
 }
@@ -223,19 +178,15 @@ extension JSONObject: Equatable {
   package static func == (one: JSONObject, other: JSONObject) -> Bool {
     guard one.count == other.count else { return false }
     // What a change left alone is still shared.
-    let isShared = one.fields.withUnsafeBufferPointer { left in
-      other.fields.withUnsafeBufferPointer { $0.baseAddress == left.baseAddress }
-    }
-    if isShared { return true }
-    return one.fields.indices.allSatisfy { at in
-      if one.fields[at].isGap { return true }
+    guard let left = one.storage, let right = other.storage, left !== right else { return true }
+    for at in one.positions where !left[at].isGap {
       // Two versions of an object mostly have their fields in the same order.
       let isAligned =
-        at < other.fields.count && other.fields[at].tag == one.fields[at].tag
-        && other.isField(at, one.fields[at].key)
-      guard let there = isAligned ? at : other.position(one.fields[at].key) else { return false }
-      return one.fields[at].value == other.fields[there].value
+        at < right.header.count && right[at].tag == left[at].tag && right.isField(at, left[at].key)
+      guard let there = isAligned ? at : right.position(left[at].key), left[at].value == right[there].value
+      else { return false }
     }
+    return true
   }
 }
 

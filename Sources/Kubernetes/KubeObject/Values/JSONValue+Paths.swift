@@ -6,19 +6,23 @@
 /// crosses a module boundary, and most paths are that short.
 extension JSONValue {
   /// Returns the value at the path, or `.null`.
+  @_disfavoredOverload
   package func value(at first: String, _ second: String? = nil, _ rest: String...) -> JSONValue {
     lookUp(first, second, rest) ?? .null
   }
 
   /// Returns the value at the path, or nil if it is missing or null.
+  @_disfavoredOverload
   package func optionalValue(at first: String, _ second: String? = nil, _ rest: String...) -> JSONValue? {
     lookUp(first, second, rest)
   }
 
+  @_disfavoredOverload
   package func hasValue(at first: String, _ second: String? = nil, _ rest: String...) -> Bool {
     lookUp(first, second, rest) != nil
   }
 
+  @_disfavoredOverload
   package func string(at first: String, _ second: String? = nil, _ rest: String...) -> String {
     lookUp(first, second, rest)?.string ?? ""
   }
@@ -27,6 +31,7 @@ extension JSONValue {
     lookUp(first, second, rest)?.string
   }
 
+  @_disfavoredOverload
   package func bool(at first: String, _ second: String? = nil, _ rest: String...) -> Bool {
     lookUp(first, second, rest)?.bool ?? false
   }
@@ -43,6 +48,7 @@ extension JSONValue {
     lookUp(first, second, rest)?.int64
   }
 
+  @_disfavoredOverload
   package func array(at first: String, _ second: String? = nil, _ rest: String...) -> [JSONValue] {
     lookUp(first, second, rest)?.array ?? []
   }
@@ -72,6 +78,21 @@ extension JSONValue {
     case .object(let fields): fields.isEmpty
     default: false
     }
+  }
+
+  // Validation asks for hundreds of single fields of a pod, most of which are missing. These overloads spare it the
+  // arguments and the loop of a path.
+
+  package func value(at name: String) -> JSONValue { self[name] ?? .null }
+  package func hasValue(at name: String) -> Bool { position(of: name) { $0?.isNull == false } != nil }
+  package func string(at name: String) -> String { self[name]?.string ?? "" }
+  package func bool(at name: String) -> Bool { self[name]?.bool ?? false }
+  package func array(at name: String) -> [JSONValue] { self[name]?.array ?? [] }
+
+  package func optionalValue(at name: String) -> JSONValue? {
+    let value = self[name]
+    if case .null = value { return nil }
+    return value
   }
 
   /// Returns the value at a path that is computed at run time, or nil if it is missing or null.

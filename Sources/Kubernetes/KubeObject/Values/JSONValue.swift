@@ -123,7 +123,17 @@ extension JSONValue {
   package func at(_ outer: String, _ inner: String) -> JSONValue? { self[outer]?[inner] }
 
   /// Sets the field at the end of a path, making the objects on the way.
+  @_disfavoredOverload
   package mutating func set(_ path: String..., to value: JSONValue) { put(path[...], value) }
+
+  /// The same without an array of names.
+  package mutating func set(_ outer: String, _ inner: String, to value: JSONValue) {
+    guard let at = position(of: outer) else {
+      self[outer] = .object([inner: value])
+      return
+    }
+    updateField(at: at) { $0[inner] = value }
+  }
 
   private mutating func put(_ path: ArraySlice<String>, _ value: JSONValue) {
     guard let first = path.first else {
@@ -137,9 +147,16 @@ extension JSONValue {
   }
 
   /// Removes the field at the end of a path, and nothing on the way to it.
+  @_disfavoredOverload
   package mutating func remove(_ path: String...) {
     // Taking nothing would still copy what is shared on the way.
     if path.reduce(Optional(self), { $0?[$1] }) != nil { take(path[...]) }
+  }
+
+  /// The same without an array of names.
+  package mutating func remove(_ outer: String, _ inner: String) {
+    guard let at = position(of: outer, where: { $0?.position(of: inner) != nil }) else { return }
+    updateField(at: at) { $0[inner] = nil }
   }
 
   private mutating func take(_ path: ArraySlice<String>) {

@@ -7,16 +7,21 @@ package struct PathElement: Hashable, Sendable {
 
   /// nil for a text of no such form.
   init?(_ text: String) {
-    guard text.utf8.count >= 2, text.utf8.dropFirst().first == UInt8(ascii: ":"),
-      Self.kinds.utf8.contains(text.utf8.first ?? 0)
-    else { return nil }
+    let isKnown = text.utf8.withContiguousStorageIfAvailable {
+      $0.count >= 2 && $0[1] == UInt8(ascii: ":") && Self.isKind($0[0])
+    }
+    guard isKnown == true else { return nil }
     self.text = ExactText(text)
   }
 
   private init(whole: String) { text = ExactText(whole) }
 
-  /// In their order in a set.
-  private static let kinds = "fkvi"
+  private static func isKind(_ letter: UInt8) -> Bool {
+    switch Unicode.Scalar(letter) {
+    case "f", "k", "v", "i": true
+    default: false
+    }
+  }
 
   static func field(_ name: String) -> PathElement {
     // Appending would copy a long name twice.
@@ -66,12 +71,12 @@ package struct PathElement: Hashable, Sendable {
   }
 
   static func precedes(_ one: PathElement, _ other: PathElement) -> Bool {
-    var (left, right) = (one.text.text, other.text.text)
-    return left.withUTF8 { left in
-      right.withUTF8 { right in
+    let (left, right) = (one.text.text.utf8, other.text.text.utf8)
+    return left.withContiguousStorageIfAvailable { left in
+      right.withContiguousStorageIfAvailable { right in
         left[0] == right[0] ? left.lexicographicallyPrecedes(right) : rank(left[0]) < rank(right[0])
-      }
-    }
+      } == true
+    } == true
   }
 
   /// The kinds are in the order of their letters, but for indices, which come last.

@@ -58,9 +58,15 @@ private struct StrategicMerger {
     }
     var result = target
     if let kept = patch[Self.retain] { try retain(kept, patch, &result) }
-    for (name, change) in patch where !Self.isDirective(name) {
-      try set(name, change, patch, &result, type, depth)
+    var hasDirectives = false
+    for (name, change) in patch {
+      if Self.isDirective(name) {
+        hasDirectives = true
+      } else {
+        try set(name, change, patch, &result, type, depth)
+      }
     }
+    guard hasDirectives else { return result }
     for (name, change) in patch where name.hasPrefix(Self.deletion) {
       let list = String(name.dropFirst(Self.deletion.count))
       guard patch[list] == nil, let there = result[list]?.array else { continue }
@@ -243,6 +249,7 @@ private struct StrategicMerger {
   }
 
   private static func isDirective(_ name: String) -> Bool {
-    name == directive || name == retain || name.hasPrefix(deletion) || name.hasPrefix(order)
+    name.utf8.first == UInt8(ascii: "$")
+      && (name == directive || name == retain || name.hasPrefix(deletion) || name.hasPrefix(order))
   }
 }

@@ -11,6 +11,14 @@ enum WebTarget {
     if path.withUTF8({ $0.first == UInt8(ascii: "/") && !$0.contains(where: endsPath) }) {
       return (path, nil, nil)
     }
+    let usual = path.withUTF8 { bytes -> (String, String?, String?)? in
+      guard bytes.first == UInt8(ascii: "/"), let end = bytes.firstIndex(where: endsPath),
+        bytes[end] == UInt8(ascii: "?")
+      else { return nil }
+      let (path, query) = (bytes.extracting(..<end), bytes.extracting((end + 1)...))
+      return (String(decoding: path, as: UTF8.self), String(decoding: query, as: UTF8.self), nil)
+    }
+    if let usual { return usual }
     var rest = Substring(target)
     var authority: String?
     if target.utf8.first != UInt8(ascii: "/"), target != "*" {
