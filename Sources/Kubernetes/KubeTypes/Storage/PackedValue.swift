@@ -98,6 +98,16 @@ struct PackedValue: @unchecked Sendable {
     }
   }
 
+  private var fieldCount: Int {
+    var (next, count) = (payload, 0)
+    while next < end {
+      let first = PackedValue(at: next + 2)
+      let isSpelledOut = Int(next[0]) | Int(next[1]) &<< 8 == FieldNames.spelledOut
+      (next, count) = (isSpelledOut ? PackedValue(at: first.end).end : first.end, count + 1)
+    }
+    return count
+  }
+
   var json: JSONValue {
     switch kind {
     case .null: return .null
@@ -110,7 +120,7 @@ struct PackedValue: @unchecked Sendable {
       forEachElement { elements.append($0.json) }
       return .array(elements)
     case .object:
-      var object = JSONObject()
+      var object = JSONObject(minimumCapacity: fieldCount)
       forEachField { object.append($0, $1.json) }
       return .object(object)
     }

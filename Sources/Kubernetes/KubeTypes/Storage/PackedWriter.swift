@@ -68,6 +68,8 @@ struct PackedWriter: ~Copyable {
 
   mutating func writeHeader(_ kind: PackedValue.Kind, length: Int) {
     var rest = length << 3 | Int(kind.rawValue)
+    // Most values are short.
+    guard rest >= 0x80 else { return prepend(1).pointee = UInt8(truncatingIfNeeded: rest) }
     var size = 1
     while rest >> (7 * size) != 0 { size += 1 }
     var bytes = prepend(size)
@@ -79,15 +81,18 @@ struct PackedWriter: ~Copyable {
     bytes.pointee = UInt8(rest)
   }
 
+  @inline(__always)
   private mutating func prepend(_ size: Int) -> UnsafeMutablePointer<UInt8> {
-    if count + size > capacity {
-      let larger = 2 * (count + size)
-      let moved = UnsafeMutablePointer<UInt8>.allocate(capacity: larger)
-      (moved + (larger - count)).initialize(from: buffer + (capacity - count), count: count)
-      buffer.deallocate()
-      (buffer, capacity) = (moved, larger)
-    }
+    if count + size > capacity { grow(to: 2 * (count + size)) }
     count += size
     return buffer + (capacity - count)
+  }
+
+  @inline(never)
+  private mutating func grow(to larger: Int) {
+    let moved = UnsafeMutablePointer<UInt8>.allocate(capacity: larger)
+    (moved + (larger - count)).initialize(from: buffer + (capacity - count), count: count)
+    buffer.deallocate()
+    (buffer, capacity) = (moved, larger)
   }
 }

@@ -50,7 +50,7 @@ extension PackedObject.Omissions {
 
 /// Converts protobuf to the packed form. It throws at rare types and at malformed input, and leaves both to the
 /// general decoder.
-private struct ProtobufPacker {
+private struct ProtobufPacker: ~Copyable {
   private typealias Reader = ProtobufReader<CodecError>
 
   /// One occurrence of a field in a message.
@@ -63,26 +63,21 @@ private struct ProtobufPacker {
   }
 
   private static let maxDepth = 32
-  /// The numbers in `FieldNames` of each type's fields.
-  private static let nameNumbers: [[Int32]] = (0..<Schema.shared.typeCount).map { index in
-    Schema.shared[TypeID(index: index)].fields.map {
-      Int32(FieldNames.numbers[$0.name] ?? FieldNames.spelledOut)
-    }
-  }
 
   private static var unsupported: CodecError { CodecError("not packed directly") }
 
   private let bytes: UnsafeBufferPointer<UInt8>
   private let omissions: PackedObject.Omissions
-  private let schema = Schema.shared
-  /// A stack with the entries of each open message, sorted by field.
-  private var entries: [Entry] = []
+  /// A stack with the entries of each open message, sorted by field. The first `entryCount` are initialized.
+  private var entries = UnsafeMutableBufferPointer<Entry>.allocate(capacity: 96)
+  private var entryCount = 0
 
   init(_ bytes: UnsafeBufferPointer<UInt8>, omitting omissions: PackedObject.Omissions) {
     self.bytes = bytes
     self.omissions = omissions
-    entries.reserveCapacity(96)
   }
+
+  deinit { entries.deallocate() }
 
   mutating func writeObject(_ type: TypeID, _ kind: GroupVersionKind, to writer: inout PackedWriter)
     throws(CodecError)
@@ -100,46 +95,64 @@ private struct ProtobufPacker {
     _ range: Range<Int>, _ type: TypeID, depth: Int, isMetadata: Bool, _ writer: inout PackedWriter
   ) throws(CodecError) {
     guard depth < Self.maxDepth else { throw .nestedTooDeep }
-    let (info, base) = (schema[type], entries.count)
-    try collect(range, info, offset: 0, base: base, isMetadata: isMetadata)
-    let alwaysWritten = info.alwaysWritten
-    for index in alwaysWritten.indices.reversed() {
-      var first = entries.count
+    let (layout, base) = (PackingLayout.of(type), entryCount)
+    try collect(range, layout, offset: 0, base: base, isMetadata: isMetadata)
+    var always = layout.alwaysWritten.count - 1
+    while entryCount > base || always >= 0 {
+      let index = max(
+        entryCount > base ? entries[entryCount - 1].field : -1,
+        always >= 0 ? layout.alwaysWritten[always] : -1)
+      if always >= 0, layout.alwaysWritten[always] == index { always -= 1 }
+      var first = entryCount
       while first > base, entries[first - 1].field == index { first -= 1 }
-      guard first < entries.count || alwaysWritten[index] else { continue }
-      let (field, end) = (info.fields[index], writer.count)
-      try write(field, first..<entries.count, depth: depth, &writer)
-      entries.removeLast(entries.count - first)
+      let (field, end) = (layout.fields[index], writer.count)
+      try write(field, first..<entryCount, depth: depth, &writer)
+      entryCount = first
       guard writer.count > end else { continue }
-      let number = Int(Self.nameNumbers[type.index][index])
-      if number == FieldNames.spelledOut { writer.write(field.name, as: .string) }
-      writer.write(nameNumber: number)
+      if field.nameNumber == FieldNames.spelledOut {
+        writer.write(Schema.shared[type].fields[index].name, as: .string)
+      }
+      writer.write(nameNumber: field.nameNumber)
     }
   }
 
   /// Pushes the entries of a message, with those of the messages that JSON inlines.
   private mutating func collect(
-    _ range: Range<Int>, _ info: TypeInfo, offset: Int, base: Int, isMetadata: Bool
+    _ range: Range<Int>, _ layout: PackingLayout, offset: Int, base: Int, isMetadata: Bool
   ) throws(CodecError) {
     var reader = Reader(bytes, range)
     while let (number, wire) = try reader.field() {
-      guard let place = info.wireIndex(number), !(isMetadata && omissions.covers(number)) else {
+      guard let content = layout.content(of: number), !(isMetadata && omissions.covers(number)) else {
         try reader.skipValue(ofType: wire)
         continue
       }
       var entry = try Self.entry(&reader, wire)
-      switch info.wire[place].content {
+      switch content {
       case .inlined(let inner, let at):
-        try collect(entry.block, schema[inner], offset: offset + at, base: base, isMetadata: false)
+        try collect(entry.block, .of(inner), offset: offset + at, base: base, isMetadata: false)
       case .field(let index):
         entry.field = offset + index
-        var position = entries.count
-        while position > base, entries[position - 1].field > entry.field { position -= 1 }
-        // Sorting by insertion is quadratic if long lists are out of order.
-        guard entries.count - position < 256 else { throw Self.unsupported }
-        entries.insert(entry, at: position)
+        try insert(entry, base: base)
       }
     }
+  }
+
+  private mutating func insert(_ entry: Entry, base: Int) throws(CodecError) {
+    if entryCount == entries.count {
+      let larger = UnsafeMutableBufferPointer<Entry>.allocate(capacity: 2 * entryCount)
+      _ = larger.initialize(fromContentsOf: entries)
+      entries.deallocate()
+      entries = larger
+    }
+    var position = entryCount
+    while position > base, entries[position - 1].field > entry.field {
+      entries.initializeElement(at: position, to: entries[position - 1])
+      position -= 1
+    }
+    entries.initializeElement(at: position, to: entry)
+    entryCount += 1
+    // Sorting by insertion is quadratic if long lists are out of order.
+    guard entryCount - position <= 256 else { throw Self.unsupported }
   }
 
   private static func entry(_ reader: inout Reader, _ wire: Int) throws(CodecError) -> Entry {
@@ -152,15 +165,18 @@ private struct ProtobufPacker {
 
   /// Writes nothing for a field that JSON omits.
   private mutating func write(
-    _ field: FieldInfo, _ found: Range<Int>, depth: Int, _ writer: inout PackedWriter
+    _ field: PackingLayout.Field, _ found: Range<Int>, depth: Int, _ writer: inout PackedWriter
   ) throws(CodecError) {
     let end = writer.count
-    guard let last = found.last else { return try writeZero(field.type, depth: depth, &writer) }
-    switch field.type {
-    case .array(let element):
+    guard let last = found.last else {
+      guard field.collection == .single else { return writer.writeHeader(.null, length: 0) }
+      return try writeZero(field.value, depth: depth, &writer)
+    }
+    switch (field.collection, field.value) {
+    case (.array, let element):
       for position in found.reversed() { try write(entries[position], as: element, depth: depth, &writer) }
       writer.writeHeader(.array, length: writer.count - end)
-    case .map(let element):
+    case (.map, let element):
       for position in found.reversed() {
         let (key, value, _) = try parts(of: entries[position])
         if let value {
@@ -172,12 +188,12 @@ private struct ProtobufPacker {
         writer.write(nameNumber: FieldNames.spelledOut)
       }
       writer.writeHeader(.object, length: writer.count - end)
-    case .object(let type):
+    case (.single, .object(let type)):
       guard entries[last].isBlock else { throw Self.unsupported }
-      let isMetadata = depth == 0 && field.number == 1 && field.name == "metadata"
+      let isMetadata = depth == 0 && field.isMetadata
       try writeFields(entries[last].block, type, depth: depth + 1, isMetadata: isMetadata, &writer)
       writer.writeHeader(.object, length: writer.count - end)
-    case let type:
+    case (.single, let type):
       let entry = entries[last]
       if entry.varint == 0, entry.block.isEmpty, !field.isAlwaysWritten {
         switch type {
@@ -190,11 +206,11 @@ private struct ProtobufPacker {
     }
   }
 
-  private mutating func writeZero(_ type: ValueType, depth: Int, _ writer: inout PackedWriter)
+  private mutating func writeZero(_ type: PackingLayout.Value, depth: Int, _ writer: inout PackedWriter)
     throws(CodecError)
   {
     switch type {
-    case .array, .map, .intOrString: writer.write(.null)
+    case .intOrString: writer.writeHeader(.null, length: 0)
     case .boolean, .int32, .int64: try write(Entry(), as: type, depth: depth, &writer)
     case .quantity: writer.write("0", as: .string)
     default: try write(Entry(isBlock: true), as: type, depth: depth, &writer)
@@ -202,7 +218,7 @@ private struct ProtobufPacker {
   }
 
   private mutating func write(
-    _ entry: Entry, as type: ValueType, depth: Int, _ writer: inout PackedWriter
+    _ entry: Entry, as type: PackingLayout.Value, depth: Int, _ writer: inout PackedWriter
   ) throws(CodecError) {
     switch (type, entry.isBlock) {
     case (.string, true): writer.write(utf8: text(of: entry))
@@ -221,12 +237,13 @@ private struct ProtobufPacker {
       try write(number ?? Entry(), as: .int32, depth: depth, &writer)
     case (.time, true), (.microTime, true):
       // Go's zero time is an empty message.
-      guard !entry.block.isEmpty else { return writer.write(.null) }
+      guard !entry.block.isEmpty else { return writer.writeHeader(.null, length: 0) }
       let (seconds, nanoseconds, _) = try parts(of: entry)
       let time = Timestamp(
         seconds: Int64(bitPattern: seconds?.varint ?? 0),
         nanoseconds: Int(min(nanoseconds?.varint ?? 0, 999_999_999)))
-      writer.write(type == .time ? time.text : time.microText, as: .string)
+      guard case .time = type else { return writer.write(time.microText, as: .string) }
+      writer.write(time.text, as: .string)
     default: throw Self.unsupported
     }
   }

@@ -93,6 +93,20 @@ package struct ViewStorage: Sendable {
     }
   }
 
+  /// It is not generic, so that `FieldMap` needs no specialization to be iterated cheaply.
+  var sortedFields: [(name: String, field: ViewStorage)] {
+    var fields: [(name: String, field: ViewStorage)] = []
+    guard hasFields else { return fields }
+    fields.reserveCapacity(4)
+    var isSorted = true
+    forEachField { name, field in
+      if let last = fields.last, !(ExactText(last.name) < ExactText(name)) { isSorted = false }
+      fields.append((name, field))
+    }
+    if !isSorted { fields.sort { ExactText($0.name) < ExactText($1.name) } }
+    return fields
+  }
+
   func field(named name: String) -> ViewStorage? {
     switch form {
     case .packed(let owner, let value):
@@ -134,6 +148,8 @@ package struct ViewStorage: Sendable {
   @inline(never)
   mutating func set(_ name: String, _ value: JSONValue?) {
     var tree = json
+    // A view that is being built gets several fields, and would grow with most of them.
+    if value != nil, tree.object?.isEmpty == true { tree = .object(JSONObject(minimumCapacity: 6)) }
     // Lets go of the tree, so that it is changed in place.
     form = .tree(.null)
     tree[name] = value

@@ -29,11 +29,11 @@ package struct FieldMap<Value: FieldValue>: ZeroableFieldValue {
   }
 
   package var isEmpty: Bool { !storage.hasFields }
-  package var count: Int { unsortedEntries.count }
-  package var keys: [String] { map(\.key) }
+  package var count: Int { reduce(0) { count, _ in count + 1 } }
+  package var keys: [String] { map { $0.key } }
 
   package var dictionary: [String: Value] {
-    Dictionary(unsortedEntries.map { ($0.key, $0.value) }) { _, last in last }
+    Dictionary(lazy.map { ($0.key, $0.value) }) { _, last in last }
   }
 
   /// Sets each entry of the other map.
@@ -45,20 +45,21 @@ package struct FieldMap<Value: FieldValue>: ZeroableFieldValue {
     one.storage.isIdentical(to: other.storage)
       || one.elementsEqual(other) { exactly($0.key, $1.key) && $0.value == $1.value }
   }
-
-  private var unsortedEntries: [(key: String, value: Value)] {
-    var entries: [(key: String, value: Value)] = []
-    storage.forEachField { key, field in
-      if let value = Value(field: field) { entries.append((key, value)) }
-    }
-    return entries
-  }
 }
 
 extension FieldMap: Sequence, ExpressibleByDictionaryLiteral, CustomStringConvertible {
-  package func makeIterator() -> IndexingIterator<[(key: String, value: Value)]> {
-    unsortedEntries.sorted { ExactText($0.key) < ExactText($1.key) }.makeIterator()
+  package struct Iterator: IteratorProtocol {
+    fileprivate var fields: IndexingIterator<[(name: String, field: ViewStorage)]>
+
+    package mutating func next() -> (key: String, value: Value)? {
+      while let (name, field) = fields.next() {
+        if let value = Value(field: field) { return (name, value) }
+      }
+      return nil
+    }
   }
+
+  package func makeIterator() -> Iterator { Iterator(fields: storage.sortedFields.makeIterator()) }
 
   package init(dictionaryLiteral entries: (String, Value)...) {
     self.init(entries.map { (key: $0.0, value: $0.1) })

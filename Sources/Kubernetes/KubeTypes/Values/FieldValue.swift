@@ -51,7 +51,8 @@ extension JSONValue: ZeroableFieldValue {
 
 extension Array: FieldValue, ZeroableFieldValue where Element: FieldValue {
   package static var zeroField: Self { [] }
-  package var fieldJSON: JSONValue { .array(map(\.fieldJSON)) }
+  // A key path would be instantiated at each call, because it is generic.
+  package var fieldJSON: JSONValue { .array(map { $0.fieldJSON }) }
 
   package init?(field: ViewStorage) {
     self = []
