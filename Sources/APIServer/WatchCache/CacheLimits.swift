@@ -1,5 +1,7 @@
 /// How much a cache keeps, and how long it waits.
 package struct CacheLimits: Sendable {
+  /// While the objects take more than this, new ones are kept as differences from similar ones.
+  package var wholeBytes = 16 << 20
   /// Events are kept for this long, where the two bounds below allow it.
   package var windowSeconds = 75
   package var windowEvents = 100_000

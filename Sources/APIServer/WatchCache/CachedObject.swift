@@ -36,8 +36,7 @@ package final class CachedObject: Sendable, Equatable {
   private static let attributeBytes = 600
 
   package let key: [UInt8]
-  /// The stored bytes, held here only.
-  package let value: [UInt8]
+  private let bytes: StoredBytes
   package let modRevision: Int64
   package let createRevision: Int64
   /// The value of the field that the cache has an index on; nil where the object can't be decoded.
@@ -47,14 +46,22 @@ package final class CachedObject: Sendable, Equatable {
   /// Keeps the forms whole while two watchers ask for them.
   private let derived = Mutex(Derived())
 
-  package init(_ object: StoredObject, _ reader: AttributeReader) {
+  package convenience init(_ object: StoredObject, _ reader: AttributeReader) {
+    self.init(object, reader) { StoredBytes(base: $0) }
+  }
+
+  init(_ object: StoredObject, _ reader: AttributeReader, encode: ([UInt8]) -> StoredBytes) {
     key = Self.fitted(object.key)
-    value = Self.fitted(object.value)
+    bytes = encode(Self.fitted(object.value))
     modRevision = object.modRevision
     createRevision = object.createRevision
     self.reader = reader
     fieldValue = reader.indexedValue(of: object)
   }
+
+  /// The stored bytes. In a large cache each call puts them together anew.
+  package var value: [UInt8] { bytes.whole }
+  package var valueCount: Int { bytes.count }
 
   package static func == (left: CachedObject, right: CachedObject) -> Bool { left === right }
 
@@ -74,18 +81,18 @@ package final class CachedObject: Sendable, Equatable {
     return made.attributes
   }
 
-  /// Whether a selectable field has a value. For the indexed field, nothing is decoded.
-  package func hasField(_ path: String) -> Bool {
-    (path == reader.indexedPath ? fieldValue?.isEmpty : attributes?.fields[path]?.isEmpty) == false
+  /// The value of a selectable field, or nil if the object can't be decoded. For the indexed field, nothing is.
+  package func field(_ path: String) -> [UInt8]? {
+    path == reader.indexedPath ? fieldValue : attributes.map { Array(($0.fields[path] ?? "").utf8) }
   }
 
   package var stored: StoredObject {
     StoredObject(key: key, value: value, modRevision: modRevision, createRevision: createRevision)
   }
 
-  var storedBytes: Int { value.count + key.count }
+  var storedBytes: Int { valueCount + key.count }
 
-  /// About the memory that it takes.
+  /// About the most memory that it takes.
   var footprint: Int { storedBytes + 200 }
 
   /// The encoded form number `form`, made at the first call and kept for a while, so meant for events, which

@@ -25,8 +25,8 @@ extension CacheEvent {
   /// The stored bytes that it is about.
   var size: Int {
     switch self {
-    case .added(let object), .modified(let object), .deleted(let object, _): object.value.count
-    case .replaced(let old, let new): old.value.count + new.value.count
+    case .added(let object), .modified(let object), .deleted(let object, _): object.valueCount
+    case .replaced(let old, let new): old.valueCount + new.valueCount
     case .bookmark: 0
     }
   }

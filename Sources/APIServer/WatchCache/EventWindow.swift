@@ -87,7 +87,7 @@ package struct EventWindow: Sendable {
       if isFull, change.revision != slice.revision { return slice }
       if selection.mayConcern(change) {
         slice.changes.append(change)
-        size += (change.object ?? change.previous)?.value.count ?? 0
+        size += (change.object ?? change.previous)?.valueCount ?? 0
       }
       slice.revision = change.revision
       index += 1

@@ -28,7 +28,7 @@ package enum VersionMatch: Sendable, Equatable {
   case exact(Int64)
 }
 
-/// Which objects a list or a watch is about. The index fields only narrow; `matches` decides.
+/// Which objects a list or a watch is about. The index fields only narrow; `preselects` and `matches` decide.
 package struct CacheScope: Sendable {
   /// The keys' prefix, ending in "/", or one whole key where `isSingleKey`.
   package var prefix: [UInt8]
@@ -38,6 +38,8 @@ package struct CacheScope: Sendable {
   /// Selectors on labels and fields; nil: all. Objects that cannot be decoded have no attributes and match.
   /// Called with locks held, so it must not call the cache.
   package var matches: (@Sendable (ObjectAttributes) -> Bool)?
+  /// Selects by the key or the indexed field, so that nothing is decoded. With locks held too.
+  package var preselects: (@Sendable (CachedObject) -> Bool)?
   /// Whether a watch is not to be told of an update, by the stored bytes before and after. With locks held too.
   package var hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
   /// Whether a watch gets `replaced` in place of `modified`, so that it can select further by itself.

@@ -6,6 +6,7 @@ package struct Selection: Sendable {
   /// field.
   let field: [UInt8]?
   private let matches: (@Sendable (ObjectAttributes) -> Bool)?
+  private let preselects: (@Sendable (CachedObject) -> Bool)?
   private let hidesUpdate: (@Sendable ([UInt8], [UInt8]) -> Bool)?
   private let includesPrevious: Bool
 
@@ -13,16 +14,17 @@ package struct Selection: Sendable {
     prefix = scope.prefix
     isSingleKey = scope.isSingleKey
     matches = scope.matches
+    preselects = scope.preselects
     hidesUpdate = scope.hidesUpdate
     includesPrevious = scope.includesPrevious
     field = scope.indexedField.flatMap { $0.path == indexedPath ? Array($0.value.utf8) : nil }
   }
 
   /// Whether the key alone decides.
-  var isByKey: Bool { field == nil && matches == nil && hidesUpdate == nil && !includesPrevious }
+  var isByKey: Bool { field == nil && !hasSelector && hidesUpdate == nil && !includesPrevious }
 
   /// Whether it costs something to decide.
-  var hasSelector: Bool { matches != nil }
+  var hasSelector: Bool { matches != nil || preselects != nil }
 
   func contains(_ key: [UInt8]) -> Bool {
     isSingleKey ? key == prefix : ByteOrder.begins(key, with: prefix)
@@ -30,7 +32,7 @@ package struct Selection: Sendable {
 
   /// `isShared`: others will look at this object too, so that its attributes are kept for them.
   func admits(_ object: CachedObject, isShared: Bool = false) -> Bool {
-    guard contains(object.key), isOfField(object) else { return false }
+    guard contains(object.key), isOfField(object), preselects?(object) != false else { return false }
     guard let matches, let attributes = isShared ? object.sharedAttributes : object.attributes else {
       return true
     }

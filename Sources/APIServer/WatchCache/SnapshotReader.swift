@@ -43,7 +43,7 @@ struct SnapshotReader: Sendable {
       looked += 1
       if isByKey || selection.admits(object) {
         found.append(object)
-        if bytes < .max { size += object.value.count }
+        if bytes < .max { size += object.valueCount }
       }
       return true
     }

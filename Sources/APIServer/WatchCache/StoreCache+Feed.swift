@@ -82,7 +82,9 @@ extension StoreCache {
       let page = try await store.page(
         prefix: prefix, from: next, limit: Self.pageObjects, revision: loaded.revision)
       loaded.revision = page.revision
-      for object in page.objects { loaded.append(cached(object, known[object.key])) }
+      for object in page.objects {
+        loaded.append(cached(object, known[object.key], among: loaded.storedBytes))
+      }
       next = page.nextKey
     } while next != nil
     state.withLock { state in
@@ -126,10 +128,11 @@ extension StoreCache {
     switch event {
     case .changes(let changes, let revision):
       reached = revision
+      let storedBytes = state.withLock { $0.snapshot.storedBytes }
       writes = changes.map { change in
         change.kind == .delete
           ? .delete(change.object.key, revision: change.object.modRevision)
-          : .put(CachedObject(change.object, reader))
+          : .put(cached(change.object, nil, among: storedBytes))
       }
     case .progress(let revision): reached = revision
     }

@@ -28,6 +28,8 @@ package final class StoreCache: ResourceCache {
   let delivered = Atomic<Int64>(0)
   let consumers = Mutex<[CacheConsumer]>([])
   let history = Mutex(History())
+  /// Only the feed's task uses it.
+  let encoder = Mutex(DeltaEncoder())
   let timer: DeadlineTimer
 
   /// `indexedField`: the path of a field by which many watchers select, for example "spec.nodeName" for pods;
@@ -214,9 +216,11 @@ package final class StoreCache: ResourceCache {
   }
 
   /// The object as it is kept already, where it is the same version.
-  func cached(_ object: StoredObject, _ known: CachedObject?) -> CachedObject {
+  /// - Parameter storedBytes: The size of the state that it is to be a part of, if any.
+  func cached(_ object: StoredObject, _ known: CachedObject?, among storedBytes: Int = 0) -> CachedObject {
     if let known, known.modRevision == object.modRevision, known.value == object.value { return known }
-    return CachedObject(object, reader)
+    guard storedBytes > limits.wholeBytes else { return CachedObject(object, reader) }
+    return CachedObject(object, reader) { value in encoder.withLock { $0.encode(value) } }
   }
 }
 

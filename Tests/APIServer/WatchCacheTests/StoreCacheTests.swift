@@ -29,6 +29,26 @@ struct StoreCacheTests {
 
   func texts(_ page: ListPage) -> [String] { page.items.map { Model.text("+", $0.stored, $0.modRevision) } }
 
+  @Test("a large cache keeps differences, and serves the whole objects")
+  func differences() async throws {
+    // given objects that are there at the start, and one that comes later
+    let common = (0..<200).map(String.init).joined()
+    for number in 0..<4 { store.put("/things/a/\(number)", "x|n\(number)|\(common)") }
+    var limits = CacheLimits()
+    limits.wholeBytes = 0
+    let cache = makeCache(limits)
+    defer { cache.stop() }
+    _ = try await cache.list(ListRequest(scope: Things.scope(), version: .consistent))
+    store.put("/things/a/4", "x|n4|\(common)")
+    var scope = Things.scope()
+    scope.preselects = { $0.field("node") != Array("n1".utf8) }
+
+    let page = try await cache.list(ListRequest(scope: scope, version: .consistent))
+
+    #expect(page.items.map(\.value) == [0, 2, 3, 4].map { Array("x|n\($0)|\(common)".utf8) })
+    #expect(page.remaining == nil)
+  }
+
   @Test("every watcher that resumes sees each event once, in order, whatever breaks meanwhile")
   func nothingLostOrDoubled() async throws {
     // given two replicas, and watchers that change between them whenever they are cut off

@@ -69,8 +69,10 @@ struct CachedEvents: Sendable {
 
   private mutating func frame(_ kind: EventWriter.Kind, _ object: CachedObject, _ revision: Int64) -> [UInt8]
   {
-    let stored = StoredObject(
-      key: object.key, value: object.value, modRevision: revision, createRevision: object.createRevision)
+    var stored: StoredObject {
+      StoredObject(
+        key: object.key, value: object.value, modRevision: revision, createRevision: object.createRevision)
+    }
     let key = { String(decoding: object.key, as: UTF8.self) }
     do throws(APIStatus) {
       guard let format else { return try writer.event(kind, stored, key: key()) }

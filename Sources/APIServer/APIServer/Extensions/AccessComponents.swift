@@ -84,9 +84,7 @@ final class AccessComponents: ServerExtension {
       group.addTask { await self.authorization.run() }
       for informer in informers {
         group.addTask {
-          // A pod grants nothing before it is on a node.
-          let field = informer.resource.resource == "pods" ? "spec.nodeName" : nil
-          await informer.run(requiring: field) { namespace, name, object in
+          await informer.run(onlyPodGrants: informer.resource.resource == "pods") { namespace, name, object in
             authorizer.apply(informer.resource, namespace: namespace, name: name, object: object)
           } onSync: {
             gate.markAuthorizationResourceSynced()

@@ -136,7 +136,7 @@ extension ResourceHandler {
     _ items: [CachedObject], _ writer: ObjectWriter, _ metadata: ListMetadata, _ call: APICall
   ) throws(APIStatus) -> WebResponse {
     let contentType = writer.format.contentType(stream: false)
-    let size = items.reduce(0) { $0 + $1.value.count }
+    let size = items.reduce(0) { $0 + $1.valueCount }
     var list = ListWriter(writer, metadata)
     if size <= Self.maxWhole || !list.isWrittenInParts {
       var body: [UInt8] = []
@@ -174,17 +174,14 @@ extension ResourceHandler {
     if converted != nil {
       selector = FieldSelector(requirements: selector.requirements.filter { !Self.needsConversion($0) })
     }
-    let fields = selector
     var result = CacheScope(prefix: Array(scope.keyPrefix.utf8))
-    if let name = fields.required("metadata.name"), !name.utf8.contains(UInt8(ascii: "/")),
+    if let name = selector.required("metadata.name"), !name.utf8.contains(UInt8(ascii: "/")),
       !served.isNamespaced || !scope.namespace.isEmpty
     {
       result = CacheScope(prefix: Array(scope.key(of: name).utf8), isSingleKey: true)
     }
-    if let node = fields.required("spec.nodeName"), served.custom == nil, served.kind.kind == "Pod" {
-      result.indexedField = ("spec.nodeName", node)
-    }
-    let labels = options.labels
+    if served.custom == nil, served.kind.kind == "Pod" { NodeFilter.move(from: &selector, to: &result) }
+    let (labels, fields) = (options.labels, selector)
     guard !labels.isEverything || !fields.isEverything else { return result }
     result.matches = { attributes in
       labels.matches { attributes.labels[$0] }

@@ -26,6 +26,7 @@ extension ResourceHandler {
     scope.name = ""
     var cacheScope = try cacheScope(scope, options)
     if let filter = OwnershipFilter(served, call.query) { cacheScope.hidesUpdate = { filter.hides($0, $1) } }
+    try NodeFilter.narrow(&cacheScope, of: served, by: call.query)
     let writer = try writer(format, call.query)
     let view = convertedView(options, writer)
     cacheScope.includesPrevious = view?.isFiltered ?? false

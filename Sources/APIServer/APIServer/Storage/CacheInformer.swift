@@ -15,8 +15,8 @@ struct CacheInformer: Sendable {
   let handler: ResourceHandler
   /// Empty for all.
   var namespace = ""
-  /// Objects in which this selectable field is empty count as absent, and are never decoded.
-  var requiredField: String?
+  /// Pods are reported only as far as their `PodGrants` go, and those without a node count as absent.
+  var onlyPodGrants = false
   /// Is called once the cache knows of this informer.
   var onStart: @Sendable () -> Void = {}
   /// Gets the revision up to which everything has been reported.
@@ -35,9 +35,10 @@ struct CacheInformer: Sendable {
     onStart()
     while !Task.isCancelled {
       do throws(CacheFailure) {
-        let request = WatchRequest(
-          scope: CacheScope(prefix: Array(ObjectScope(handler.served, namespace: namespace).keyPrefix.utf8)),
-          start: .state(.any, endBookmark: true), bookmarks: true)
+        var scope = CacheScope(
+          prefix: Array(ObjectScope(handler.served, namespace: namespace).keyPrefix.utf8))
+        scope.includesPrevious = onlyPodGrants
+        let request = WatchRequest(scope: scope, start: .state(.any, endBookmark: true), bookmarks: true)
         let watcher = try await consumer.watch(request)
         defer { watcher.cancel() }
         var fresh: Set<[UInt8]>? = []
@@ -47,8 +48,8 @@ struct CacheInformer: Sendable {
             case .added(let object), .modified(let object), .replaced(_, let object):
               known.insert(object.key)
               fresh?.insert(object.key)
-              let isWanted = requiredField.map(object.hasField) ?? true
-              await notify(object.key, isWanted ? StoredObject(object) : nil, change)
+              let previous: CachedObject? = if case .replaced(let old, _) = event { old } else { nil }
+              await report(object, after: previous, change)
               if fresh == nil { onProgress(object.modRevision) }
             case .deleted(let object, let revision):
               known.remove(object.key)
@@ -73,10 +74,22 @@ struct CacheInformer: Sendable {
     }
   }
 
-  private func notify(_ key: [UInt8], _ stored: StoredObject?, _ change: Change) async {
+  /// An object that can't be read counts for nothing, as one that isn't there.
+  private func report(_ object: CachedObject, after previous: CachedObject?, _ change: Change) async {
+    if onlyPodGrants {
+      guard let node = object.field("spec.nodeName"), !node.isEmpty else {
+        return await notify(object.key, nil, change)
+      }
+      if let grants = PodGrants(object) {
+        if let previous, previous.field("spec.nodeName") == node, PodGrants(previous) == grants { return }
+        return await notify(object.key, grants.pod, change)
+      }
+    }
+    await notify(object.key, try? handler.registry.codec.decode(StoredObject(object)), change)
+  }
+
+  private func notify(_ key: [UInt8], _ object: JSONValue?, _ change: Change) async {
     let scope = ObjectScope(handler.served, key: key)
-    // An object that can't be read counts for nothing, as one that isn't there.
-    let object = stored.flatMap { try? handler.registry.codec.decode($0) }
     await change(scope.namespace, scope.name, object)
   }
 }

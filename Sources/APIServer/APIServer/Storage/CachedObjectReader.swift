@@ -47,7 +47,7 @@ struct CachedObjectReader: ObjectReader {
         return try? codec.decode(StoredObject(found), key: key)
       }
       guard let tree = try? await decoded.tree(of: found, handler) else { return nil }
-      if let version { recent.keep([tree], storedBytes: found.value.count, for: query, at: version) }
+      if let version { recent.keep([tree], storedBytes: found.valueCount, for: query, at: version) }
       return tree
     } catch {
       throw error.status
@@ -90,7 +90,7 @@ struct CachedObjectReader: ObjectReader {
       }
       if let version {
         let query = RecentReads.Query(resource: resource, namespace: namespace, name: nil)
-        recent.keep(trees, storedBytes: found.reduce(0) { $0 + $1.value.count }, for: query, at: version)
+        recent.keep(trees, storedBytes: found.reduce(0) { $0 + $1.valueCount }, for: query, at: version)
       }
       return trees
     } catch {

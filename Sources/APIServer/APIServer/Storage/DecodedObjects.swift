@@ -34,7 +34,7 @@ final class DecodedObjects: Sendable {
     state.withLock { state in
       if state.bytes > Self.maxBytes { state = ([:], 0) }
       state.entries[key] = Entry(object: object, codec: codec, tree: tree)
-      state.bytes += object.value.count
+      state.bytes += object.valueCount
     }
     return tree
   }
