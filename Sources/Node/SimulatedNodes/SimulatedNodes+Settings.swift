@@ -4,8 +4,8 @@ package import Kubelet
 
 extension SimulatedNodes {
   package struct Settings: Sendable {
-    /// A node's number determines its address and its own pod range, of which there are this many.
-    package static let numbers = 0...16383
+    /// A node's number determines its address, of which there are this many.
+    package static let numbers = 0...131_071
 
     package var count: Int
     package var namePrefix = "node-"
@@ -51,9 +51,11 @@ extension SimulatedNodes {
       return Kubelet(node, settings: settings)
     }
 
-    /// The runtime of the node with this number. Its own range is a /24 of 100.64.0.0/10 (RFC 6598).
+    /// The runtime of the node with this number. Its own range is a /24 of 100.64.0.0/10 (RFC 6598), or once that
+    /// is used up, of the reserved 240.0.0.0/4.
     package func runtime(number: Int) -> SimulatedRuntime {
-      guard let range = CIDR(address: IPAddress(.v4, 0x6440_0000 + UInt128(number) << 8), prefix: 24) else {
+      let first: UInt128 = number < 1 << 14 ? 0x6440_0000 : 0xf000_0000
+      guard let range = CIDR(address: IPAddress(.v4, first + UInt128(number) << 8), prefix: 24) else {
         preconditionFailure("24 is a prefix length of IPv4")
       }
       return SimulatedRuntime(ownRange: range)

@@ -118,10 +118,14 @@ package struct SimulatedNodes: Component {
   private mutating func subscribe() {
     // A field selector can name only one node.
     let only = nodes.count == 1 ? nodes[0].kubelet.name : nil
-    let nodeSelector = only.map { "metadata.name=\($0)" } ?? ""
-    let podSelector = only.map { "spec.nodeName=\($0)" } ?? "spec.nodeName!="
-    outputs.append(.subscribe(Self.nodeWatch, Subscription(Node.resource, fieldSelector: nodeSelector)))
-    outputs.append(.subscribe(Self.podWatch, Subscription(Pod.resource, fieldSelector: podSelector)))
+    var ownNodes = Subscription(Node.resource, fieldSelector: only.map { "metadata.name=\($0)" } ?? "")
+    var pods = Subscription(
+      Pod.resource, fieldSelector: only.map { "spec.nodeName=\($0)" } ?? "spec.nodeName!=")
+    if nodes.count > 1 {
+      ownNodes.nodeRange = [nodes[0].kubelet.name, nodes[nodes.count - 1].kubelet.name]
+      pods.nodeRange = ownNodes.nodeRange
+    }
+    outputs += [.subscribe(Self.nodeWatch, ownNodes), .subscribe(Self.podWatch, pods)]
     guard settings.provisionsVolumes else { return }
     for (index, resource) in Self.storageResources.enumerated() {
       outputs.append(.subscribe(SubscriptionID(2 + index), Subscription(resource)))

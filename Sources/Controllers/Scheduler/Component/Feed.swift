@@ -12,7 +12,8 @@ enum Feed: Int, CaseIterable, Sendable {
   var subscription: Subscription {
     switch self {
     case .nodes: Subscription(Node.resource)
-    case .pods: Subscription(Pod.resource, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed")
+    // Selecting by phase would cost the API server more for every change than the finished pods cost here.
+    case .pods: Subscription(Pod.resource)
     case .namespaces: Subscription(Namespace.resource, onlyMetadata: true)
     case .services: Subscription(Service.resource)
     case .replicationControllers: Subscription(ReplicationController.resource)

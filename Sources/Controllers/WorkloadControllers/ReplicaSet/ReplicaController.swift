@@ -61,7 +61,12 @@ struct ReplicaController<Owner: ReplicaOwner>: Reconciler {
       limit.report(for: owner, in: &plan)
       count = min(count, limit.count)
     }
-    if missing > 0, count > 0 {
+    if count > 1, !context.hasTurn {
+      plan.waitForTurn()
+      // The spec has not been acted on yet, and a ReplicaSet without pods has nothing to report.
+      status.observedGeneration = owner.replicaStatus.observedGeneration
+      if !candidates.isEmpty || owner.replicaStatus.replicas > 0 { write(status, of: owner, in: &plan) }
+    } else if missing > 0, count > 0 {
       plan.send(all: creations(count, for: owner, cache: context.cache))
       plan.resume(at: .report(owner, status, failureReason: "FailedCreate"))
     } else if missing < 0 {

@@ -136,6 +136,8 @@ final class Reflector: @unchecked Sendable {
     var options = ListOptions(
       labelSelector: subscription.labelSelector, fieldSelector: subscription.fieldSelector)
     options.onlyOwnership = subscription.onlyOwnership
+    options.onlyAddresses = subscription.onlyAddresses
+    options.nodeRange = subscription.nodeRange
     return options
   }
 

@@ -16,16 +16,19 @@ enum BuiltInIndexes {
   }
 
   static func definitions(for resource: GroupVersionResource) -> [IndexDefinition] {
-    let byController = IndexDefinition(resource: resource, name: controller) { packed in
-      let object = Unstructured(packed)
-      return [object.controller?.uid ?? orphans(in: object.namespace)]
-    }
+    let byController = IndexDefinition(
+      resource: resource, name: controller,
+      values: { packed in
+        let object = Unstructured(packed)
+        return [object.controller?.uid ?? orphans(in: object.namespace)]
+      })
     guard resource == Pod.resource else { return [byController] }
     let byNode = CacheIndex<Pod>(node) { [$0.spec.nodeName] }
-    let byLabel = CacheIndex<Pod>(label) { pod in
+    var byLabel = CacheIndex<Pod>(label) { pod in
       let namespace = pod.namespace
       return pod.labels.map { label($0.key, $0.value, in: namespace) }
-    }
-    return [byController, byNode.definition, byLabel.definition]
+    }.definition
+    byLabel.isUnchanged = { Pod($0).labels == Pod($1).labels }
+    return [byController, byNode.definition, byLabel]
   }
 }

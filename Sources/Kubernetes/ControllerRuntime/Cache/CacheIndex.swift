@@ -7,7 +7,7 @@ package struct CacheIndex<Object: ResourceView>: Sendable {
 
   /// Indexes of one resource that have the same name are shared, so they must compute the same values.
   package init(_ name: String, _ values: @escaping @Sendable (Object) -> [String]) {
-    definition = IndexDefinition(resource: Object.resource, name: name) { values(Object($0)) }
+    definition = IndexDefinition(resource: Object.resource, name: name, values: { values(Object($0)) })
   }
 }
 
@@ -15,4 +15,6 @@ struct IndexDefinition: Sendable {
   var resource: GroupVersionResource
   var name: String
   var values: @Sendable (PackedObject) -> [String]
+  /// Whether two versions of an object surely have the same values, where that is cheaper to tell.
+  var isUnchanged: (@Sendable (PackedObject, PackedObject) -> Bool)?
 }

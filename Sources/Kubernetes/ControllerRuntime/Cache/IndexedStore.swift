@@ -88,6 +88,7 @@ struct IndexedStore: Sendable {
   }
 
   private mutating func reindex(_ index: Int, _ slot: Slot, from old: PackedObject?, to new: PackedObject?) {
+    if let old, let new, indexes[index].definition.isUnchanged?(old, new) == true { return }
     let before = old.map(indexes[index].definition.values) ?? []
     let after = new.map(indexes[index].definition.values) ?? []
     guard before != after else { return }

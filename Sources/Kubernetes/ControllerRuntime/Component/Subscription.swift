@@ -23,6 +23,11 @@ package struct Subscription: Hashable, Sendable {
   /// Labels and annotations may be left out, and so may updates that change neither owners, finalizers nor
   /// deletion.
   package var onlyOwnership = false
+  /// Pods need only have their names, labels, node, ports and addresses.
+  package var onlyAddresses = false
+  /// Only the nodes from the first to the last of these names are needed, or the pods on them. A shorter name
+  /// comes first. Other objects may be delivered too, and may then be out of date.
+  package var nodeRange: [String] = []
 
   package init(
     _ resource: GroupVersionResource, namespace: String = "", labelSelector: String = "",

@@ -22,6 +22,7 @@ struct Controller: Sendable {
     var resourcesToSynchronize: [GroupVersionResource] = []
     var requeueAt: Duration?
     var retry: (reason: String, isRoutine: Bool)?
+    var waitsForTurn = false
     var listedObjects = 0
     var requestCount = 0
   }
@@ -46,6 +47,7 @@ struct Controller: Sendable {
   var reconciler: any Reconciler
   var phase = Phase.standby
   var queue = KeyQueue()
+  var turns = BulkTurns()
   var tasks: [ObjectKey: Task] = [:]
   /// Tasks that wait for barriers before they resume.
   var synchronizing: [(key: ObjectKey, barriers: [Expectation])] = []
@@ -74,13 +76,25 @@ struct Controller: Sendable {
     if case .starting = phase { true } else { !held.isEmpty || !synchronizing.isEmpty }
   }
 
+  /// When it has something to do. `hasNews` says that the cache has changed.
+  func deadline(hasNews: Bool, now: Duration) -> Duration? {
+    if canStartTask || (hasNews && waitsForCache) { return now }
+    guard let timer = queue.nextTimer else { return heldDeadline }
+    return min(timer, heldDeadline ?? timer)
+  }
+
+  /// Queues the keys whose turn has come.
+  mutating func grantTurns(at now: Duration) {
+    while let key = turns.grant() { queue.add(key, at: now) }
+  }
+
   /// Forgets all work and all that the reconciler has learned.
   mutating func reset() {
     reconciler = initial
     phase = .standby
     queue.clear()
     (tasks, synchronizing, held, heldDeadline) = ([:], [], [], nil)
-    unsent = FairQueue()
+    (unsent, turns) = (FairQueue(), BulkTurns())
     taskSlots.releaseAll()
     requestSlots.releaseAll()
   }

@@ -20,16 +20,26 @@ extension ControllerManager {
     guard let (key, addedAt) = controllers[index].takeKey() else { return }
     controllers[index].queueDuration.record(time.uptime - addedAt)
     controllers[index].tasks[key] = Controller.Task(startedAt: time.uptime)
-    plan(key, index) { reconciler, context in reconciler.erasedReconcile(key, in: context) }
+    let hasTurn = controllers[index].turns.admits(key)
+    let requests = plan(key, index) { reconciler, context in
+      var context = context
+      context.hasTurn = hasTurn
+      return reconciler.erasedReconcile(key, in: context)
+    }
+    controllers[index].turns.begin(key, requests: hasTurn ? requests : 0)
+    controllers[index].grantTurns(at: time.uptime)
     advance(key, index)
   }
 
+  /// Returns the number of requests in the plan's largest stage.
+  @discardableResult
   private mutating func plan(
     _ key: ObjectKey, _ index: Int, _ make: (inout any Reconciler, ReconcileContext) -> ErasedPlan
-  ) {
+  ) -> Int {
     let listedBefore = shared.cache.listedObjects.current
     let plan = call(index, make)
-    guard var task = controllers[index].tasks.removeValue(forKey: key) else { return }
+    guard var task = controllers[index].tasks.removeValue(forKey: key) else { return 0 }
+    task.waitsForTurn = task.waitsForTurn || plan.waitsForTurn
     task.listedObjects += Int(shared.cache.listedObjects.current - listedBefore)
     task.execution = PlanExecution(plan)
     task.resourcesToSynchronize = plan.synchronized
@@ -46,6 +56,7 @@ extension ControllerManager {
     }
     for (other, delay) in plan.enqueued { controllers[index].queue.add(other, after: delay, at: time.uptime) }
     changeSubscriptions(plan, index)
+    return plan.stages.reduce(0) { max($0, $1.requests.count) }
   }
 
   /// The context must not outlive the call, or the next change would copy the cache.
@@ -87,7 +98,13 @@ extension ControllerManager {
         var request = execution.requests[position].request
         if execution.step == nil, request.isWrite { request.onlyMetadata = true }
         let attempt = RequestAttempt(request, key: key, index: position, random: &random)
-        controllers[index].unsent.append(attempt, to: key.namespace)
+        // A lone request, such as a status, does not wait for the batches of other keys. There are fewer tasks
+        // than request slots, so the batches still get some.
+        if batch.count == 1 {
+          controllers[index].unsent.prepend(attempt, to: key.namespace)
+        } else {
+          controllers[index].unsent.append(attempt, to: key.namespace)
+        }
       }
       task.requestCount += batch.count
       let barriers = batch.isEmpty ? takeBarriers(of: &task) : []
@@ -200,13 +217,16 @@ extension ControllerManager {
   ) {
     let now = time.uptime
     controllers[index].taskSlots.release(for: key.namespace)
+    controllers[index].turns.end(key)
+    if task.waitsForTurn { controllers[index].turns.wait(key) }
+    controllers[index].grantTurns(at: now)
     controllers[index].workDuration.record(now - task.startedAt)
     if let at = task.requeueAt { controllers[index].queue.add(key, after: at - now, at: now) }
     if let (request, status) = execution.failure {
       retry(key, index, because: "\(request): \(status.message)", isRoutine: status.isRoutine)
     } else if let (reason, isRoutine) = task.retry {
       retry(key, index, because: reason, isRoutine: isRoutine)
-    } else {
+    } else if !task.waitsForTurn {
       controllers[index].queue.forgetFailures(of: key)
     }
     let unpaid = task.listedObjects - Self.freeObjects * (1 + task.requestCount)

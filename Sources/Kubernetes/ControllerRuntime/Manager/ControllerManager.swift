@@ -59,12 +59,12 @@ package struct ControllerManager: Component {
 
   package var deadline: Duration? {
     var earliest: Duration?
-    for index in controllers.indices {
-      if controllers[index].canStartTask || (hasNews && controllers[index].waitsForCache) {
-        return time.uptime
+    // The host asks after each input, and an array's subscript would copy each controller.
+    controllers.withUnsafeBufferPointer { [hasNews, now = time.uptime] controllers in
+      for index in controllers.indices {
+        guard let next = controllers[index].deadline(hasNews: hasNews, now: now) else { continue }
+        earliest = min(next, earliest ?? next)
       }
-      if let timer = controllers[index].queue.nextTimer { earliest = min(timer, earliest ?? timer) }
-      if let timer = controllers[index].heldDeadline { earliest = min(timer, earliest ?? timer) }
     }
     return earliest
   }

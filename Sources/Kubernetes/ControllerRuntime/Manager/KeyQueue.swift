@@ -23,7 +23,7 @@ struct KeyQueue: Sendable {
   var nextTimer: Duration? { timers.nextDeadline }
 
   func hasReadyKey(for slots: NamespaceSlots) -> Bool {
-    !ready.isEmpty && !slots.isExhausted && ready.containsFlow(where: slots.admits)
+    !ready.isEmpty && !slots.isExhausted && ready.containsFlow { slots.admits($0) }
   }
 
   mutating func add(_ key: ObjectKey, at now: Duration) {

@@ -25,6 +25,7 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
   package private(set) var requeueAfter: Duration?
   package private(set) var retryReason: String?
   private(set) var retriesQuietly = false
+  package private(set) var waitsForTurn = false
   package private(set) var enqueued: [(key: ObjectKey, after: Duration)] = []
   package private(set) var subscribed: [GroupVersionResource] = []
   /// Those of `subscribed` of which every update is wanted.
@@ -92,6 +93,9 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
     retry(because: failure.message)
   }
 
+  /// Reconciles the key again once `ReconcileContext.hasTurn` holds, after the keys that asked earlier.
+  package mutating func waitForTurn() { waitsForTurn = true }
+
   /// Queues another key of the same reconciler.
   package mutating func enqueue(_ key: ObjectKey, after delay: Duration = .zero) {
     enqueued.append((key, delay))
@@ -137,6 +141,7 @@ package struct ReconcilePlan<Step: Sendable>: Sendable {
     plan.requeueAfter = requeueAfter
     plan.retryReason = retryReason
     plan.retriesQuietly = retriesQuietly
+    plan.waitsForTurn = waitsForTurn
     plan.enqueued = enqueued
     plan.subscribed = subscribed
     plan.subscribedToAllUpdates = subscribedToAllUpdates

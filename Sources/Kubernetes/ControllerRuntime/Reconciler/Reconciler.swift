@@ -66,6 +66,8 @@ package struct ReconcileContext: Sendable {
   package var now: Timestamp
   /// The monotonic clock.
   package var uptime: Duration
+  /// Whether the key that is being reconciled may send many requests now. See `ReconcilePlan.waitForTurn`.
+  package var hasTurn = true
 
   package init(cache: Cache, now: Timestamp, uptime: Duration = .zero) {
     self.cache = cache

@@ -43,7 +43,9 @@ package struct Watches: Sendable {
   package mutating func watch<Object: ResourceView>(
     _ type: Object.Type, _ keys: @escaping @Sendable (_ old: Object?, _ new: Object?, Cache) -> [ObjectKey]
   ) {
-    trigger(type) { change, cache in keys(change.old(type), change.new(type), cache) }
+    trigger(type) { change, cache in
+      keys(change.oldObject.map { Object($0) }, change.newObject.map { Object($0) }, cache)
+    }
   }
 
   /// Changes go to `Reconciler.observe`.

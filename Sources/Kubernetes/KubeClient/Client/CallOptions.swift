@@ -17,6 +17,11 @@ package struct ListOptions: Sendable, Equatable {
   package var onlyMetadata = false
   /// A watch may leave out updates that change neither owners, finalizers nor deletion. Only Tern's do.
   package var onlyOwnership = false
+  /// Pods need only have what network policies look at. Tern's servers ask for the right `pods/addresses` then.
+  package var onlyAddresses = false
+  /// The first and the last name of the nodes whose changes, or whose pods' changes, a watch needs. Only Tern's
+  /// servers leave out the others.
+  package var nodeRange: [String] = []
 
   package init(labelSelector: String = "", fieldSelector: String = "", limit: Int = 0) {
     self.labelSelector = labelSelector
@@ -35,6 +40,8 @@ package struct ListOptions: Sendable, Equatable {
     if let timeoutSeconds { query.append(("timeoutSeconds", String(timeoutSeconds))) }
     if allowsBookmarks { query.append(("allowWatchBookmarks", "true")) }
     if onlyOwnership { query.append(("tern.dev/onlyOwnership", "true")) }
+    if onlyAddresses { query.append(("tern.dev/onlyAddresses", "true")) }
+    if !nodeRange.isEmpty { query.append(("tern.dev/nodeRange", nodeRange.joined(separator: ","))) }
     return query
   }
 }

@@ -16,7 +16,7 @@ struct ReplicaControllerTests {
     """
 
   /// Plans for a ReplicaSet that the API server never saw.
-  private func plan(replicas: Int, pods: [Pod] = []) throws -> ReconcilePlan<
+  private func plan(replicas: Int, pods: [Pod] = [], hasTurn: Bool = true) throws -> ReconcilePlan<
     ReplicaController<ReplicaSet>.Step
   > {
     var set: ReplicaSet = try view(manifest("ReplicaSet", "replicas: \(replicas)"))
@@ -25,7 +25,28 @@ struct ReplicaControllerTests {
     var cache = Cache(for: controller)
     cache.put(set)
     for pod in pods { cache.put(pod) }
-    return controller.reconcile(set.key, in: ReconcileContext(cache: cache, now: InMemoryCluster.epoch))
+    var context = ReconcileContext(cache: cache, now: InMemoryCluster.epoch)
+    context.hasTurn = hasTurn
+    return controller.reconcile(set.key, in: context)
+  }
+
+  @Test func waitsForATurnOnlyWithSeveralPodsToCreate() throws {
+    let (one, several) = (try plan(replicas: 1, hasTurn: false), try plan(replicas: 2, hasTurn: false))
+
+    #expect(one.requests.count == 1 && !one.waitsForTurn)
+    #expect(several.requests.isEmpty && several.waitsForTurn)
+  }
+
+  @Test func keepsItsCountsCurrentWhileItWaitsForATurn() throws {
+    var pod: Pod = try view(strayPod)
+    pod.metadata.namespace = "default"
+    pod.metadata.ownerReferences = [.with { ($0.uid, $0.controller) = ("u", true) }]
+
+    let plan = try plan(replicas: 5, pods: [pod], hasTurn: false)
+
+    #expect(plan.waitsForTurn)
+    #expect(plan.requests.map(\.subresource) == ["status"])
+    #expect(ReplicaSet(try #require(plan.requests.first?.body)).status.replicas == 1)
   }
 
   @Test func replacesDeletedAndFailedPodsAndThenRests() throws {
