@@ -18,6 +18,7 @@
 # make test-guest    Take the .deb from installation to purge in an emulated Debian with systemd; needs root.
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
 # make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
+#                    With ETCD_BENCHMARK=FILE, also under etcd's `benchmark` tool.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean
@@ -87,6 +88,7 @@ fuzz:
 bench: build
 	scripts/setup bench
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" TERN="$(CURDIR)/.build/release/tern" python3 Benchmarks/compare/compare.py $(ARGS)
+	$(if $(ETCD_BENCHMARK),PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/grpc_go.py "$(ETCD_BENCHMARK)" $(filter --quick --keep,$(ARGS)))
 	for part in floor scaling watchers lists maintenance capacity distance; do \
 	  PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick --keep,$(ARGS)) || exit; \
 	done
@@ -96,6 +98,7 @@ bench: build
 	  PATH="$(CURDIR)/.build-tools/kubernetes/bin:$$PATH" .build-venv/bin/python Benchmarks/compare/$$part.py $(filter --quick,$(ARGS)) || exit; \
 	done
 	PATH="$(CURDIR)/.build-tools/usr/bin:$$PATH" python3 Benchmarks/compare/hops.py $(filter --quick --keep,$(ARGS))
+	.build-venv/bin/python Benchmarks/compare/large_cluster.py $(filter --quick,$(ARGS)) $(if $(BASELINE),--baseline="$(BASELINE)")
 	scripts/setup browser
 	.build-venv/bin/python Benchmarks/compare/dashboard.py $(filter --quick,$(ARGS))
 
