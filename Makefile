@@ -19,6 +19,7 @@
 # make fuzz          Run each fuzz target for ten minutes (ARGS="--seconds 60 hpack").
 # make bench         Compare Tern with etcd and with each component of Kubernetes; the last parts need root and perf.
 #                    With ETCD_BENCHMARK=FILE, also under etcd's `benchmark` tool.
+#                    With BASELINE=FILE, the burst of Deployments also runs on that optimized build of Tern.
 # make clean         Remove builds and downloaded tools.
 
 .PHONY: up build install package check test test-deep lint format clean

@@ -128,7 +128,7 @@ def usage_rows(before: dict[str, Usage], after: dict[str, Usage], pods: int) -> 
         "resident MiB": lambda _, new: new.resident_bytes / 2**20,
         "anonymous bytes a pod": lambda old, new: (new.anonymous_bytes - old.anonymous_bytes) / pods,
     }
-    rows = {}
+    rows: dict[str, float] = {}
     for title, cost in costs.items():
         values = {f"{title}: {name}": cost(before[name], usage) for name, usage in after.items()}
         rows |= values | {f"{title}: all": sum(values.values())}
