@@ -84,7 +84,9 @@ final class HandlerBuilder: Sendable {
     return versions.flatMap { SelectableFields.of($0).fields }.filter { names.insert($0.name).inserted }
   }
 
-  private func relocated(_ served: ServedResource) -> ServedResource { Self.relocated(served, under: storePrefix) }
+  private func relocated(_ served: ServedResource) -> ServedResource {
+    Self.relocated(served, under: storePrefix)
+  }
 
   /// The tables have upstream's usual prefix.
   private static func relocated(_ served: ServedResource, under storePrefix: String) -> ServedResource {
@@ -105,7 +107,8 @@ final class HandlerBuilder: Sendable {
   func stop() { drop(except: []) }
 
   /// No CRD changes a built-in resource, so its handler is made once and never freed.
-  private func lastingHandler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler {
+  private func lastingHandler(_ served: ServedResource, _ fields: [SelectableFields.Field]) -> ResourceHandler
+  {
     guard served.custom == nil else { return handler(served, fields) }
     if let known = builtInHandlers.withLock({ $0[served.name] }) { return known }
     let made = handler(served, fields)
